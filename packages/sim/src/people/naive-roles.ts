@@ -207,26 +207,33 @@ export class NaiveRoles {
 
   /** All that end this role of the grant. */
   #endingsOf(grant: Grant, role: Role): readonly Ending[] {
-    return (listIn(this.#endingsAt, grant)[role] ??= this.#endings.filter(
-      (ending) =>
-        ending.member === grant.member &&
-        ending.role < role &&
-        !grant.lifted.includes(ending.name) &&
-        (ending.tips === undefined || this.#isBySenior(ending, grant, role)),
-    ));
+    const known = listIn(this.#endingsAt, grant);
+    if (known[role] !== undefined) return known[role];
+    const all = this.#endings.filter(
+      (ending) => ending.member === grant.member && ending.role < role && !grant.lifted.includes(ending.name),
+    );
+    const found = all.filter(({ tips }) => tips === undefined);
+    for (const ending of all)
+      if (ending.tips !== undefined && this.#isBySenior(ending, grant, { role, earlier: found }))
+        found.push(ending);
+    return (known[role] = found);
   }
 
-  #isBySenior({ write, seen }: Ending, grant: Grant, role: Role): boolean {
+  #isBySenior(
+    { write, seen }: Ending,
+    grant: Grant,
+    { role, earlier }: { role: Role; earlier: readonly Ending[] },
+  ): boolean {
     const hasPeople = this.#raiseId !== undefined && write.id > this.#raiseId;
-    // An admin need not outrank the roles that it has seen the grant lose.
-    const outranks = (level: Role, own: Grant): boolean =>
-      ROLES.every(
-        (had) =>
-          had > grant.role ||
-          had < level ||
-          (had === level && own.id < grant.id) ||
-          (had > role && this.#endingsOf(grant, had).some(({ name }) => seen.includes(name))),
-      );
+    const isLost = (had: Role): boolean =>
+      (had === role ? earlier : this.#endingsOf(grant, had)).some(({ name }) => seen.includes(name));
+    // An admin need not outrank the roles that it has seen the grant lose, but it cannot cut those again.
+    const outranks = (level: Role, own: Grant): boolean => {
+      const isAbove = (had: Role): boolean => had < level || (had === level && own.id < grant.id);
+      if (isAbove(grant.role)) return true;
+      const left = ROLES.find((had) => had <= grant.role && had >= role && !isLost(had));
+      return left !== undefined && isAbove(left);
+    };
     return ROLES.some(
       (level) =>
         level >= role &&
