@@ -42,6 +42,9 @@ export const tally: StoreType = defineStore({
   queries: {
     getStatus: ({ read }) => ({ storeCount: read.table("numbers").count() }),
     listTypes: () => ({}),
+    newPhrase: () => ({}),
+    createPerson: () => ({}),
+    renamePerson: () => ({}),
     webLink: () => ({}),
     connectPeer: () => ({}),
     pairDevice: () => ({}),
