@@ -50,6 +50,9 @@ export function tallyOf(schema: 1 | 2, { layout = 1, isIndexed = false }: TallyO
       clusterStatus: () => ({}),
       searchCluster: () => ({}),
       getClusterKey: () => ({}),
+      newPhrase: () => ({}),
+      createPerson: () => ({}),
+      renamePerson: () => ({}),
     },
     streams: {
       async *events() {
