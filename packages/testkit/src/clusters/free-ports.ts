@@ -8,7 +8,8 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 
-const FIRST = 10_000;
+/** Browsers and `fetch` refuse port 10080 and some lower ones. */
+const FIRST = 10_100;
 const BLOCK_SIZE = 50;
 /** Linux assigns ports from 32768 on automatically, other systems from 49152. */
 const BLOCK_COUNT = 440;
