@@ -68,8 +68,9 @@ async function createTeam(
     const done = isFirst ? first : runtime;
     if (isFirst) first = runtime;
     if (done === host) continue;
+    const { name } = done.node;
     await done.close();
-    if (done.node.name !== "device-1") rmSync(join(directory, done.node.name), { recursive: true });
+    if (name !== "device-1") rmSync(join(directory, name), { recursive: true });
   }
   if (first !== host) await first.close();
 }
