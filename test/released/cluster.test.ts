@@ -212,17 +212,17 @@ describe.skipIf(isReleasedMissing)("a cluster of release 0.1", () => {
     const { run, expectSame } = await underLoad(cluster);
 
     await run([first, LATTICE], [second, LATTICE]);
-    expect(await cluster.answer("status")).toMatch(/\ncluster version 1; version 3 waits for n3$/);
+    expect(await cluster.answer("status")).toMatch(/\ncluster version 1; version 4 waits for n3$/);
     await expectSame();
 
     await run([first, released]);
     expect(await cluster.answer("status")).toMatch(
-      /\ncluster version 1; version 3 waits for n(1, n3|3, n1)$/,
+      /\ncluster version 1; version 4 waits for n(1, n3|3, n1)$/,
     );
     await expectSame();
 
     await run([third, LATTICE], [first, LATTICE]);
-    while (!(await cluster.answer("status")).endsWith("\ncluster version 3"));
+    while (!(await cluster.answer("status")).endsWith("\ncluster version 4"));
 
     // After a kill, the state on disk is older than the cluster version, which the member then learns from
     // the log or its peers.
@@ -235,7 +235,7 @@ describe.skipIf(isReleasedMissing)("a cluster of release 0.1", () => {
       await member.ended();
       expect(member.ending).toBe(1);
       expect(member.output.slice(printed)).toMatch(
-        /This Lattice is too old for the cluster\. Update Lattice, then start the member again\.|too old for cluster version 3/,
+        /This Lattice is too old for the cluster\. Update Lattice, then start the member again\.|too old for cluster version 4/,
       );
       await run([member, LATTICE]);
       await expectSame();
@@ -295,7 +295,7 @@ describe.skipIf(isReleasedMissing)("a cluster of release 0.2", () => {
     expect(new Set(await cluster.stateHashes()).size).toBe(1);
 
     await run([first, LATTICE], [third, LATTICE]);
-    while (!(await cluster.answer("status")).endsWith("\ncluster version 3"));
+    while (!(await cluster.answer("status")).endsWith("\ncluster version 4"));
     await sendRandomKeyRequests(cluster.addresses, 4);
     expect(new Set(await cluster.stateHashes()).size).toBe(1);
   });

@@ -1,6 +1,6 @@
 /**
- * Uses a `core:kvstore` in the cluster, through the client of a node. Its writes have sessions and are
- * retried at other members. It has its own history.
+ * Uses a `core:kvstore` in the cluster, through the client of a node. Its calls have no sessions, so they
+ * go to another member only if they had no effect. It has its own history.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { LatticeClient } from "../../../../packages/api/dist/index.js";

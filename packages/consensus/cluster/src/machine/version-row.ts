@@ -19,8 +19,9 @@ import { decodeRequest, encodeRequest, RequestKind } from "./request.ts";
  *   2  an op raises the schema of its store; a store remembers the layout of its rows; members count leases down;
  *      the status of a member needs a login; the steps of an import from etcd
  *   3  large changes share blocks of the history
+ *   4  an op of a store names the pending op before it
  */
-export const LATEST_VERSION = 3;
+export const LATEST_VERSION = 4;
 export const FIRST_VERSION = 1;
 export const PACKING_VERSION = 3;
 

@@ -69,7 +69,7 @@ function apply(batch: StoreBatch, request: StoreOp): StoreOutcome {
   const stores = table(STORES_TABLE);
   const row = readStore(stores, request.store);
   if (row === undefined) return { kind: "no-such-store" };
-  if (request.seq !== row.seq + 1) return { kind: "overtaken", seq: row.seq };
+  if (!isNext(table, { row, request })) return { kind: "overtaken", seq: row.seq };
   const type = types.get(row.type);
   if (type === undefined || request.schema > type.schema) throw unknownType(row, request.schema);
   requireLayout(row, type);
@@ -92,6 +92,13 @@ function apply(batch: StoreBatch, request: StoreOp): StoreOutcome {
   stores.put(utf8(row.name), encodeStoreRow({ ...row, schema, seq: op.seq, firstSeq, timestamp }));
   changes.push({ store: row.name, seq: op.seq, id: op.id, events });
   return { kind: "applied" };
+}
+
+/** The id of an op covers its position, so it is enough that the op before is known. */
+function isNext(table: StoreBatch["table"], { row, request }: { row: StoreRow; request: StoreOp }): boolean {
+  const { seq, after } = request;
+  if (seq !== row.seq + 1) return false;
+  return after === undefined || table(OP_IDS_TABLE).get(opIdKey(row.number, after)) !== undefined;
 }
 
 /** Returns the number of the oldest op that is kept. */

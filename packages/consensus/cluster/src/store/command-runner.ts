@@ -7,12 +7,16 @@
  * are not applied either. Their commands then run again on the new state.
  *
  * Rules
- *  1. An op is applied only in the position that it was made for (`StoreOp.seq`). So everything that its command
- *     read still holds.
- *  2. A command without an op may answer or fail only when all ops that it saw are applied, and a later read
- *     barrier has passed with no other op in between.
- *  3. A command does not run again once one of its ops was applied.
+ *  1. An op is applied only after the very ops that its command saw. So everything that the command read still
+ *     holds. The position (`StoreOp.seq`) proves this only if no op was pending, because another op can take the
+ *     position of a pending one. So an op also names the pending op before it (`StoreOp.after`). Before
+ *     `CHAINING_VERSION`, it is proposed only when that op is applied.
+ *  2. A command may answer or fail only when all ops that it saw are applied. Without an op of its own, it also
+ *     needs a later read barrier to pass with no other op in between.
+ *  3. If one of its ops may have been applied, a command does not run again, and its error does not make a
+ *     client send it again.
  */
+import { EtcdError } from "@lattice/etcd-proto";
 import {
   equalBytes,
   LatticeError,
@@ -24,11 +28,12 @@ import {
 import type { Caches, CommandContext, Op, StateReader, StoreMethod, Submitted } from "@lattice/store";
 import { applyOp } from "./apply-op.ts";
 import type { StoreChange } from "./apply-store-request.ts";
+import { CommandRun, invitesRetry, Overtaken } from "./command-run.ts";
 import { sequenceOp, readOp, type SequencedOp } from "./compose-op.ts";
 import { PAYLOAD_BYTES_MAX, PENDING_OPS_MAX, RUNS_MAX } from "./limits.ts";
 import { NO_PRESENCE } from "./no-presence.ts";
 import { Overlay } from "./overlay.ts";
-import type { StoreOp, StoreOutcome } from "./store-request.ts";
+import { CHAINING_VERSION, type StoreOp, type StoreOutcome } from "./store-request.ts";
 import type { StoreState } from "./store-state.ts";
 
 export interface CommandRunnerOptions {
@@ -36,8 +41,10 @@ export interface CommandRunnerOptions {
   /** The author of all ops. */
   readonly author: PubKey;
   readonly clock: HybridClock;
-  /** Resolves when this member has applied the op. Rejects if the outcome is unknown. */
   readonly caches: Caches;
+  /** The cluster version in force. */
+  readonly clusterVersion: () => number;
+  /** Resolves when this member has applied the op. Rejects if the outcome is unknown. */
   readonly propose: (op: StoreOp) => Promise<StoreOutcome>;
   readonly readBarrier: () => Promise<void>;
   /** A write was refused because too many are pending. */
@@ -54,18 +61,15 @@ interface Position {
   readonly timestamp: Hlc;
 }
 
-/** Another op took the position. Never leaves the runner. */
-class Overtaken extends Error {
-  override readonly name = "Overtaken";
-}
-
 type Command = StoreMethod & { readonly kind: "command" };
 
 export class CommandRunner {
   readonly #options: CommandRunnerOptions;
-  #overlay: Overlay;
+  readonly #overlay: Overlay;
   /** Submitted but not yet applied, oldest first. */
   #pending: SequencedOp[] = [];
+  /** The outcome of the op that was submitted last. */
+  #lastOutcome: Promise<StoreOutcome> | undefined;
   /** Increases when pending ops may have been overtaken. Commands from before must run again. */
   #generation = 0;
   /** Calls that wait for pending ops. */
@@ -79,14 +83,15 @@ export class CommandRunner {
   /** Takes a request message of the method and returns its reply, possibly with missing fields. */
   async run(method: Command, request: object): Promise<object> {
     for (let runs = 1; ; runs++) {
-      const run = new CommandRun();
+      const run = new CommandRun(this.#generation);
       try {
         const answer = await answerOf(() => method.run(this.#contextOf(run), request));
-        if (run.submitted === 0 && !(await this.#holds(run))) throw new Overtaken();
+        if (!run.isDecidedByOps && !(await this.#holds(run))) throw new Overtaken();
         return answer();
       } catch (error) {
+        if (invitesRetry(error) && (await run.mayHaveWritten())) throw EtcdError.of("timeoutDueToLeaderFail");
         if (!(error instanceof Overtaken)) throw error;
-        if (run.applied > 0 || runs === RUNS_MAX) throw tooManyOthers();
+        if (runs === RUNS_MAX) throw tooManyOthers();
       }
     }
   }
@@ -106,16 +111,19 @@ export class CommandRunner {
     this.#wake();
     if (this.#pending.length === 0) return;
     this.#pending = [];
-    this.#overlay = new Overlay(this.#options.state.read);
+    this.#overlay.clear();
   }
 
   #contextOf(run: CommandRun): CommandContext<unknown> {
     const { state, author, caches } = this.#options;
-    run.begin(this.#generation, this.#position().seq);
-    const read: StateReader = { table: (name) => this.#overlay.table(name) };
+    const onRead = (): void => run.saw(this.#pending.at(-1)?.seq ?? 0);
+    const read: StateReader = { table: (name) => this.#overlay.table(name, onRead) };
     return {
       read,
-      op: (id) => state.op(id) ?? this.#pendingOp(id),
+      op: (id) => {
+        onRead();
+        return state.op(id) ?? this.#pendingOp(id);
+      },
       cached: (cache) => (this.#pending.length === 0 ? caches.get(cache) : cache.build(read)),
       presence: NO_PRESENCE,
       author,
@@ -139,16 +147,18 @@ export class CommandRunner {
   }
 
   async #submit(run: CommandRun, payload: object): Promise<Submitted> {
-    const op = this.#compose(payload);
-    run.submitted += 1;
     const generation = this.#generation;
+    if (run.generation !== generation) throw new Overtaken();
+    const op = this.#compose(payload);
     const sequenced = sequenceOp(this.#options.state.row.id, op);
     this.#pending.push(sequenced);
     const { tx, takeBack } = this.#overlay.write(op.seq);
     applyOp({ type: this.#options.state.type, op: sequenced, tx, takeBack });
     let outcome: StoreOutcome;
     try {
-      outcome = await this.#options.propose(op);
+      this.#lastOutcome = this.#propose(op);
+      run.submitted(op.seq, this.#lastOutcome);
+      outcome = await this.#lastOutcome;
     } catch (error) {
       if (generation === this.#generation) this.reset();
       throw error;
@@ -157,8 +167,19 @@ export class CommandRunner {
       if (generation === this.#generation) this.reset();
       throw new Overtaken();
     }
-    run.applied += 1;
+    run.applied({ seq: op.seq, generation: this.#generation });
     return { id: sequenced.id, hash: sequenced.hash };
+  }
+
+  /** Takes the last pending op. If it has to wait for the one before it, it fails with that one. */
+  #propose(op: StoreOp): Promise<StoreOutcome> {
+    const { propose } = this.#options;
+    if (op.after !== undefined || this.#pending.length === 1) return propose(op);
+    const generation = this.#generation;
+    return this.#lastOutcome!.then(({ kind }) => {
+      if (kind !== "applied" || generation !== this.#generation) throw new Overtaken();
+      return propose(op);
+    });
   }
 
   #compose(payload: object): StoreOp {
@@ -189,12 +210,14 @@ export class CommandRunner {
     if (schema > state.row.schema) this.#options.requireSchema(schema);
     const { seq, timestamp: last } = this.#position();
     clock.witness(last);
-    return { kind: "op", store: name, seq: seq + 1, author, timestamp: clock.tick(), schema, payload: bytes };
+    const after = this.#options.clusterVersion() < CHAINING_VERSION ? undefined : this.#pending.at(-1)?.id;
+    const timestamp = clock.tick();
+    return { kind: "op", store: name, seq: seq + 1, after, author, timestamp, schema, payload: bytes };
   }
 
   /** Checks rule 2. */
   async #holds(run: CommandRun): Promise<boolean> {
-    await this.#options.readBarrier();
+    if (!run.hasSubmitted) await this.#options.readBarrier();
     while (run.generation === this.#generation && (this.#pending[0]?.seq ?? Infinity) <= run.seenSeq) {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     }
@@ -203,19 +226,6 @@ export class CommandRunner {
 
   #wake(): void {
     for (const wake of this.#waiting.splice(0)) wake();
-  }
-}
-
-class CommandRun {
-  generation = 0;
-  /** The last op that the command could see. */
-  seenSeq = 0;
-  submitted = 0;
-  applied = 0;
-
-  begin(generation: number, seenSeq: number): void {
-    this.generation = generation;
-    this.seenSeq = seenSeq;
   }
 }
 

@@ -5,16 +5,18 @@ import type { OpRow } from "./store-rows.ts";
 import type { StoreOp } from "./store-request.ts";
 
 const DOMAIN = utf8("lattice cluster op\0");
+const CHAINED_DOMAIN = utf8("lattice cluster chained op\0");
 
 export interface SequencedOp extends OpRow {
   readonly seq: number;
 }
 
-/** `storeId` makes equal ops of different stores distinct. */
+/** `storeId` makes equal ops of different stores distinct, and `after` those that follow different ops. */
 export function sequenceOp(storeId: Uint8Array, op: StoreOp): SequencedOp {
-  const { seq, author, timestamp, schema, payload } = op;
+  const { seq, after, author, timestamp, schema, payload } = op;
   const position = [storeId, u64be(seq), author, u64be(timestamp), u64be(schema)];
-  const hash: Hash = sha256Parts(DOMAIN, ...position, payload);
+  const start = after === undefined ? [DOMAIN] : [CHAINED_DOMAIN, after];
+  const hash: Hash = sha256Parts(...start, ...position, payload);
   const id: IntentionId = makeId(timestamp, hash);
   return { id, hash, author, timestamp, schema, payload, seq };
 }

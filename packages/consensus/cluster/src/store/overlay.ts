@@ -1,6 +1,6 @@
 /**
  * The state of a store including its pending ops. Commands read it, so that they need not wait until earlier
- * ops are committed. It is discarded if one of these ops is not applied.
+ * ops are committed. It is cleared if one of these ops is not applied.
  *
  * Invariant: an entry is the last write to its key among the pending ops, and is removed with its op.
  */
@@ -26,8 +26,12 @@ export class Overlay implements StateReader {
     this.#base = base;
   }
 
-  table(name: string): StateTableReader {
-    return new OverlaidTable(this.#base.table(name), () => this.#entries(name));
+  /** `onRead` is called whenever the table is read. */
+  table(name: string, onRead?: () => void): StateTableReader {
+    return new OverlaidTable(this.#base.table(name), () => {
+      onRead?.();
+      return this.#entries(name);
+    });
   }
 
   /** Collects the writes of the op `seq`, which must be the last one so far. */
@@ -61,6 +65,12 @@ export class Overlay implements StateReader {
       for (const { entries, key } of keys) if (entries.get(key)?.seq === at) entries.delete(key);
       this.#keys.delete(at);
     }
+  }
+
+  /** Removes all writes, also from the tables that commands still hold. */
+  clear(): void {
+    this.#tables.clear();
+    this.#keys.clear();
   }
 
   #entries(name: string): Entries {

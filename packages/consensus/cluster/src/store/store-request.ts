@@ -1,10 +1,14 @@
 /**
  * Encodes the log requests for stores: to create one, or to append an op.
  *
- * An op names its position. If another op has taken it, the op is not applied, and its command runs again.
+ * An op names its position, and the op before it unless that was already applied. If another op has taken either
+ * position, the op is not applied, and its command runs again.
  */
-import { LatticeError, u64be, utf8, type Hlc, type PubKey } from "@lattice/model";
+import { LatticeError, u64be, utf8, type Hlc, type IntentionId, type PubKey } from "@lattice/model";
 import { PackReader, PackWriter } from "@lattice/raft";
+
+/** From this cluster version on, an op can name the op before it. */
+export const CHAINING_VERSION = 4;
 
 export interface CreateStore {
   readonly kind: "create";
@@ -23,6 +27,8 @@ export interface StoreOp {
   readonly store: string;
   /** The position of the op in its store, from 1 on. */
   readonly seq: number;
+  /** The op that must have the position before it. Needs `CHAINING_VERSION`. */
+  readonly after?: IntentionId | undefined;
   readonly author: PubKey;
   readonly timestamp: Hlc;
   readonly schema: number;
@@ -51,6 +57,7 @@ export function encodeStoreRequest(request: StoreRequest): Uint8Array {
     writer.bin(u64be(request.timestamp));
     writer.uint(request.schema);
     writer.bin(request.payload);
+    if (request.after !== undefined) writer.bin(request.after);
   }
   return writer.written;
 }
@@ -77,6 +84,7 @@ export function decodeStoreRequest(bytes: Uint8Array): StoreRequest {
         timestamp: Buffer.from(reader.bin()).readBigUInt64BE() as Hlc,
         schema: reader.uint(),
         payload: reader.bin(),
+        after: reader.isAtEnd ? undefined : (reader.bin() as IntentionId),
       };
     default:
       throw new LatticeError("corrupt", "an invalid request of a store");
@@ -90,6 +98,6 @@ function text(reader: PackReader): string {
 export type StoreOutcome =
   | { readonly kind: "created" }
   | { readonly kind: "applied" }
-  /** Another op took the position. The store has `seq` ops. */
+  /** Another op took the position, or the one before it. The store has `seq` ops. */
   | { readonly kind: "overtaken"; readonly seq: number }
   | { readonly kind: "no-such-store" };

@@ -171,7 +171,7 @@ test("a lease that nobody renews ends although no leader stays for as long as it
   const first = await members.leader();
   await until(
     async () =>
-      (await askMaintenance<etcdserverpb.StatusResponse>(first, "Status")).release?.clusterVersion === 3,
+      (await askMaintenance<etcdserverpb.StatusResponse>(first, "Status")).release?.clusterVersion === 4,
   );
   const { id } = await grant(first, 3);
   const leftSeconds = async () => (await askLease<TimeToLive>(first, "LeaseTimeToLive", { id })).ttl;

@@ -69,9 +69,9 @@ describe("the cluster version", () => {
   });
 
   it("waits for learners, and excludes one that is too old until it is updated", async () => {
-    await using members = await Members.start(1, { supportedVersion: 3, snapshotCount: 10, tailCount: 0 });
+    await using members = await Members.start(1, { supportedVersion: 4, snapshotCount: 10, tailCount: 0 });
     const [first] = members.all as [RunningSeat];
-    await untilVersion(members, 3);
+    await untilVersion(members, 4);
     for (let at = 0; at < 30; at++) await put(first, "key", String(at));
     const peerURLs = [`http://${await members.addressOf("m2")}`];
     await askCluster(first, "MemberAdd", { peerURLs, isLearner: true });
@@ -79,12 +79,12 @@ describe("the cluster version", () => {
     const old = await members.start("m2", { supportedVersion: 2, join });
     expect(await old.member.ended).toMatchObject({
       reason: "failed",
-      message: expect.stringMatching(/^the cluster runs version 3, but this Lattice supports only version 2/),
+      message: expect.stringMatching(/^the cluster runs version 4, but this Lattice supports only version 2/),
     });
     await members.stop("m2");
     const updated = await members.start("m2", { join });
     await until(async () => (await valueOf(updated, "key", { serializable: true })) === "29" || undefined);
-    await untilVersion(members, 3);
+    await untilVersion(members, 4);
   });
 
   it("does not rise while an alarm is active", async () => {
@@ -131,16 +131,16 @@ describe("a snapshot", () => {
   it("of an earlier version starts a cluster that rises by itself", async () => {
     await restore(await save(1));
     const seat = await members.start("m2", { initial: undefined });
-    await untilVersion(members, 3);
+    await untilVersion(members, 4);
     await members.leader();
     expect(await valueOf(seat, "key")).toBe("kept");
   });
 
   it("of a later version is refused and changes nothing", async () => {
-    const file = await save(4);
+    const file = await save(5);
     for (let tries = 0; tries < 2; tries++)
       await expect(restore(file)).rejects.toThrow(
-        "the snapshot needs cluster version 4, and this Lattice supports only version 3: update Lattice",
+        "the snapshot needs cluster version 5, and this Lattice supports only version 4: update Lattice",
       );
   });
 });

@@ -121,11 +121,11 @@ it("a snapshot for etcd keeps sessions, and the cluster version", async () => {
     members.get(name).client.ask(etcdserverpb.KV, "Put", { key: Buffer.from("once") }, session);
   await members.start("old");
   const { maintenance } = await clientOf("old");
-  await until(async () => (await maintenance.status({})).release?.clusterVersion === 3);
+  await until(async () => (await maintenance.status({})).release?.clusterVersion === 4);
   await put("old");
   await restore(Buffer.concat((await snapshotOf(members.get("old"))).map(({ blob }) => blob)));
   await expect(members.start("new", { initial: undefined, supportedVersion: 1 })).rejects.toThrow(
-    "version 3",
+    "version 4",
   );
   await (await startRestored()).kv.range(ALL_KEYS);
   expect((await put("new")).header?.revision).toBe(2n);

@@ -1,17 +1,24 @@
 /** The log of one store, in which a test decides when proposals are committed. */
 import { HybridClock, u64be, type PubKey } from "@lattice/model";
 import { MemoryStorage } from "@lattice/storage";
+import { LATEST_VERSION } from "../../src/machine/version-row.ts";
 import { applyStoreRequest, type StoreChange } from "../../src/store/apply-store-request.ts";
-import { Caches } from "@lattice/store";
+import { Caches, type CommandContext } from "@lattice/store";
 import { CommandRunner } from "../../src/store/command-runner.ts";
 import { STORE_TABLES } from "../../src/store/store-rows.ts";
-import type { StoreOp, StoreOutcome, StoreRequest } from "../../src/store/store-request.ts";
+import {
+  decodeStoreRequest,
+  encodeStoreRequest,
+  type StoreOp,
+  type StoreOutcome,
+  type StoreRequest,
+} from "../../src/store/store-request.ts";
 import { StoreState } from "../../src/store/store-state.ts";
 import { tally } from "./tally.ts";
 
 const AUTHOR = new Uint8Array(32) as PubKey;
 
-interface Proposed {
+export interface Proposed {
   readonly op: StoreOp;
   readonly resolve: (outcome: StoreOutcome) => void;
   readonly reject: (error: Error) => void;
@@ -26,8 +33,10 @@ export class FakeLog {
   barriers: (() => void)[] = [];
   holdsBarriers = false;
   fullCount = 0;
+  version = LATEST_VERSION;
   /** Another member that writes to the same store. */
   readonly other: FakeOther;
+  readonly #runners: CommandRunner[] = [];
 
   constructor() {
     this.apply({
@@ -40,7 +49,13 @@ export class FakeLog {
     });
     const tables = (name: string) => this.storage.table(name);
     this.state = new StoreState({ name: "s", type: tally, tables });
-    this.runner = new CommandRunner({
+    this.runner = this.addRunner(this.proposed);
+    this.other = new FakeOther(this);
+  }
+
+  /** A member that takes itself for the leader. All clocks show the same time. */
+  addRunner(proposed: Proposed[]): CommandRunner {
+    const runner = new CommandRunner({
       state: this.state,
       caches: new Caches({
         read: this.state.read,
@@ -49,25 +64,34 @@ export class FakeLog {
       }),
       author: AUTHOR,
       clock: new HybridClock({ now: () => 1_000, after: () => () => undefined }),
-      propose: (op) => new Promise((resolve, reject) => this.proposed.push({ op, resolve, reject })),
+      propose: (op) => new Promise((resolve, reject) => proposed.push({ op, resolve, reject })),
       readBarrier: () =>
         this.holdsBarriers ? new Promise((resolve) => this.barriers.push(resolve)) : Promise.resolve(),
+      clusterVersion: () => this.version,
       requireSchema: () => {},
       onFull: () => (this.fullCount += 1),
     });
-    this.other = new FakeOther(this);
+    this.#runners.push(runner);
+    return runner;
   }
 
-  run(name: string): Promise<object> {
+  run(name: string, runner = this.runner): Promise<object> {
     const method = tally.methods.get("setName")!;
     if (method.kind !== "command") throw new Error("it is a command");
-    return this.runner.run(method, { name });
+    return runner.run(method, { name });
+  }
+
+  runCommand(
+    run: (context: CommandContext<object>) => Promise<object>,
+    runner = this.runner,
+  ): Promise<object> {
+    return runner.run({ kind: "command", info: tally.service.methods[0]!, run }, {});
   }
 
   /** Commits and applies the oldest proposal. */
-  commit(): StoreOutcome {
-    const { op, resolve } = this.proposed.shift()!;
-    const outcome = this.apply(op);
+  commit(proposed = this.proposed): StoreOutcome {
+    const { op, resolve } = proposed.shift()!;
+    const outcome = this.apply(decodeStoreRequest(encodeStoreRequest(op)));
     resolve(outcome);
     return outcome;
   }
@@ -83,10 +107,10 @@ export class FakeLog {
     const changes: StoreChange[] = [];
     const types = new Map([[tally.type, tally]]);
     const outcome = this.storage.transaction((table) =>
-      applyStoreRequest({ table, types, changes, version: 2 }, request),
+      applyStoreRequest({ table, types, changes, version: this.version }, request),
     );
     this.changes.push(...changes);
-    for (const change of changes) this.runner.applied(change);
+    for (const change of changes) for (const runner of this.#runners) runner.applied(change);
     return outcome;
   }
 

@@ -47,6 +47,7 @@ export function openStoreHost(options: OpenStoreHostOptions): StoreHost {
     readBarrier: () => port.readBarrier(),
     atLeader: (store, method, message) => commandAtLeader(leaderCalls, { store, method, message }),
     isLeader: () => leadership.isOwn,
+    clusterVersion: () => machine.versions.inForce,
     requireSchema: (type, schema) => requireSchema({ type, schema }, otherMembers()),
     requireCreatable: (type) => requireCreatable(type, otherMembers()),
     onFull: options.onFull,
