@@ -25,7 +25,7 @@ export type { JoinStep } from "./features/joining/joining.ts";
 export type { ChildChoice, Closure } from "./features/lifecycle/lifecycle.ts";
 export type { CutPreview, StoreCut } from "./features/members/preview-cut.ts";
 export type { RoleOutcome, RoleRequest } from "./features/members/role-changes.ts";
-export { hasGoneAlone } from "./features/people/grants.ts";
+export { hasGoneAlone } from "./features/people/has-gone-alone.ts";
 export { isForDevice } from "./features/people/key-invites.ts";
 export { Node } from "./node.ts";
 export type { NodeOptions } from "./node-parts.ts";

@@ -20,7 +20,8 @@ import { ENROLMENT_STEPS_MAX, NODE_NAME_CHARS_MAX, WAIT_MS_MAX } from "../../lim
 import { redeem } from "../members/redemptions.ts";
 import { ownActor } from "../people/actor.ts";
 import { recoveryKeysWith, type Recovery } from "../people/boxes.ts";
-import { grantStep, hasGoneAlone, keysToReadmit, presentKeys } from "../people/grants.ts";
+import { grantStep, keysToReadmit, presentKeys } from "../people/grants.ts";
+import { hasGoneAlone } from "../people/has-gone-alone.ts";
 import { assertMayDateChain, chainEndOf, ingestChain } from "../people/key-chain.ts";
 import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";

@@ -1,28 +1,12 @@
 /** The key with which this node changes the members: its own, or the recovery key of its person. */
 import type { Store } from "@lattice/kernel";
 import { LatticeError, type Clock, type IntentionId, type PubKey, type Signer } from "@lattice/model";
-import { boxOf } from "./boxes.ts";
 import { assertMayDateChain, chainEndOf, ingestChain, signChain, type Step } from "./key-chain.ts";
-import { loadPhraseCode } from "./load-phrase-code.ts";
 
 export interface Actor {
   readonly key: PubKey;
   /** The steps are in the log when this returns. Resolves with their ids when they are on disk. */
   write(steps: readonly Step[]): Promise<IntentionId[]>;
-}
-
-/** Throws `permission-denied` if the phrase is not that of this node's person. */
-export async function actorOf(root: Store, phrase: string | undefined, clock: Clock): Promise<Actor> {
-  if (phrase === undefined) return ownActor(root);
-  const code = await loadPhraseCode();
-  const keys = code.keysOfPhrase(phrase);
-  const box = boxOf(root.system, root.author);
-  if (box === undefined)
-    throw new LatticeError("permission-denied", "this node's person has no recovery phrase in this store");
-  const signer = code.openBox(keys, box.sealed, root.genesisHash);
-  if (signer === undefined)
-    throw new LatticeError("permission-denied", "this is not the recovery phrase of this node's person");
-  return keyActor(root, signer, clock);
 }
 
 export function ownActor(root: Store): Actor {

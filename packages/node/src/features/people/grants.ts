@@ -1,7 +1,8 @@
 /** Gives a role to all keys of a person (people.md §5). */
 import { equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, leadingTerm, remainingRole, Role, type SystemState } from "@lattice/systemstore";
+import { KeyKind, leadingTerm, Role, type SystemState } from "@lattice/systemstore";
+import { hasGoneAlone } from "./has-gone-alone.ts";
 import { systemStep, type Step } from "./key-chain.ts";
 
 const NOTHING = new Uint8Array(0);
@@ -16,28 +17,12 @@ export function lastingKeys(system: SystemState, member: PubKey): PubKey[] {
   return system.keysOf(member).filter((key) => system.kindOf(key) !== KeyKind.INVITE);
 }
 
-/** The keys that have a higher role in the person with this first key, wherever they show. Without invites. */
-export function keysAbove(system: SystemState, person: PubKey, role: Role): PubKey[] {
-  const isAbove = (key: PubKey): boolean =>
-    system
-      .standingOf(key)!
-      .terms.some((term) => equalBytes(term.person ?? key, person) && remainingRole(term) > role);
-  return system.allKeys().filter((key) => isAbove(key) && system.kindOf(key) !== KeyKind.INVITE);
-}
-
 /** A device that has gone alone, and may be stolen or sold, returns only if it is named. */
 export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
   if (hasGoneAlone(system, member)) return [member];
   return lastingKeys(system, member).filter(
     (key) => system.isFormerMember(key) && !hasGoneAlone(system, key),
   );
-}
-
-/** Whether the key has left, or was removed without its person. */
-export function hasGoneAlone(system: SystemState, key: PubKey): boolean {
-  const change = system.isFormerMember(key) ? system.lastChangeOf(key) : undefined;
-  const op = change?.kind === "revocation" ? system.op(change.id)?.op?.op : undefined;
-  return op !== undefined && (op.oneofKind !== "revoke" || op.revoke.isOfDevice === true);
 }
 
 interface Granting extends Partial<Pick<weaver.Admit, "secretHash" | "name">> {
