@@ -55,6 +55,8 @@ export interface StoreRow {
   readonly confirmedRestore?: number | undefined;
   /** Set for a root store that this node is leaving or has left. */
   readonly leaving?: Leaving | undefined;
+  /** When this node gave up leaving a root store, because it had become the last owner. */
+  readonly stayedMs?: number | undefined;
   /** The words of a member that has refused this node as removed from a root store, until one accepts it again. */
   readonly removal?: string | undefined;
   /** The children that this node fetches; undefined for all. See `isWanted`. */
@@ -360,6 +362,7 @@ interface StoredRow {
   restore?: Restore | undefined;
   confirmedRestore?: number | undefined;
   leaving?: { nonce: string; isHandedOver?: boolean | undefined; leftMs?: number | undefined } | undefined;
+  stayedMs?: number | undefined;
   removal?: string | undefined;
   children?: string | undefined;
   fetch?: string | undefined;
@@ -380,6 +383,7 @@ function encodeStoreRow(row: StoreRow): Uint8Array {
     restore: row.restore,
     confirmedRestore: row.confirmedRestore,
     leaving: row.leaving && { ...row.leaving, nonce: toHex(row.leaving.nonce) },
+    stayedMs: row.stayedMs,
     removal: row.removal,
     children: row.children,
     fetch: row.fetch,
@@ -421,6 +425,7 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
     ...(stored.restore && { restore: stored.restore }),
     ...(typeof stored.confirmedRestore === "number" && { confirmedRestore: stored.confirmedRestore }),
     ...(stored.leaving && { leaving: { ...stored.leaving, nonce: fromHex(stored.leaving.nonce)! } }),
+    ...(typeof stored.stayedMs === "number" && { stayedMs: stored.stayedMs }),
     ...(typeof stored.removal === "string" && { removal: stored.removal }),
     ...(typeof stored.children === "string" && { children: stored.children }),
     ...((stored.fetch === "always" || stored.fetch === "on-demand") && { fetch: stored.fetch }),

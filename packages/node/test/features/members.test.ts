@@ -287,6 +287,45 @@ describe("leaving", () => {
     expect([roleOf(ben, ann), roleOf(ben, ben)]).toEqual([NONE, Role.OWNER]);
   });
 
+  it("is cancelled with a warning if the node becomes the last owner meanwhile", async () => {
+    let aheadMs = 0;
+    const clock: Clock = { now: () => Date.now() + aheadMs, after: (ms, run) => systemClock.after(ms, run) };
+    await using mesh = new Mesh({ clock });
+    const { ann, ben, cat } = await team(mesh);
+    await change(ann, ben, Role.OWNER);
+    await syncAll(ann);
+    await ben.close();
+    await ann.departures.leave(ann.open("notes"));
+    await Promise.all([ann.close(), cat.close()]);
+    const unaware = await mesh.node("ben");
+    await unaware.departures.leave(unaware.open("notes"));
+    await mesh.node("cat");
+    await eventually(() => unaware.departures.stateOf(unaware.open("notes")) === undefined);
+    await unaware.close();
+    const again = await mesh.node("ben");
+    const warnings = () => again.storeWarnings(again.open("child")).map((each) => say(each));
+    const text =
+      "this node has not left the store, because it is now the only owner: make another member an owner first, then leave again";
+    expect(warnings()).toEqual([text]);
+    expect(again.warnings().map((each) => say(each))).toEqual([expect.stringContaining(text)]);
+    aheadMs = 8 * 86_400_000;
+    expect(warnings()).not.toContain(text);
+    aheadMs = 0;
+    await change(again, cat, Role.OWNER);
+    expect(warnings()).not.toContain(text);
+  });
+
+  it("fails if the node learns during the call that it is the last owner", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, cat } = await team(mesh);
+    await change(ann, ben, Role.OWNER);
+    await syncAll(ann);
+    for (const other of [ann, cat]) mesh.network.cut(ben.self, other.self);
+    await ann.departures.leave(ann.open("notes"));
+    mesh.network.heal(ben.self, cat.self);
+    await expect(ben.departures.leave(ben.open("notes"))).rejects.toThrow("only owner");
+  });
+
   it("ends with a readmission, even if the node was removed before it could announce it", async () => {
     await using mesh = new Mesh();
     const { ann, ben, cat } = await team(mesh, Role.READER);

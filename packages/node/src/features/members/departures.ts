@@ -4,7 +4,7 @@
  *   member → leaving --(members hold all that it has)--> handed over, announced --(a member confirms)--> left --(30 days)--> deleted
  *
  * It announces only after the handover, because members close their sessions at once. If it turns out to have a role
- * after all, as the last owner or after a readmission, it is a member again.
+ * after all, as the last owner or after a readmission, it is a member again. A last owner is warned of that.
  */
 import {
   advice,
@@ -36,13 +36,13 @@ import { risksText, type Risk } from "../custody/risk.ts";
 import { isRelease01 } from "../../compat/old-releases.ts";
 import type { Leaving } from "../../stores/inventory.ts";
 import type { Lifecycle } from "../lifecycle/lifecycle.ts";
-import { LEAVE_WAIT_MS, LEFT_KEEP_MS } from "../../limits.ts";
+import { LEAVE_WAIT_MS, LEFT_KEEP_MS, STAY_WARNING_MS } from "../../limits.ts";
 import type { Membership } from "../../stores/membership.ts";
 import { syncWithPeer } from "../../sessions/peer-sync.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Stores } from "../../stores/stores.ts";
-import { assertNotLastOwner } from "./last-owner.ts";
+import { assertNotLastOwner, stayWarning } from "./last-owner.ts";
 import type { Finding, NodeFeature } from "../../feature.ts";
 import type { Logged } from "../../error-log.ts";
 
@@ -103,6 +103,8 @@ export class Departures implements NodeFeature {
       await syncAll([root, ...catalog.below(root)]);
       if (this.#leaving(root)?.leftMs === undefined && !over.aborted) await syncAll([root]);
     });
+    // The sync may have shown that the other owners have gone.
+    if (root.isOpen) assertNotLastOwner(root);
   }
 
   /** A reader's notice may be on its way. If the node became a writer meanwhile, nobody would take its writes any more. */
@@ -202,8 +204,12 @@ export class Departures implements NodeFeature {
   }
 
   warnings(store: Store): Reason[] {
+    const { catalog, clock } = this.#options;
     const state = this.stateOf(store);
-    return state === undefined || state.kind === "left" ? [] : [state.text];
+    if (state !== undefined) return state.kind === "left" ? [] : [state.text];
+    const { store: root, row } = catalog.rootOf(store) ?? {};
+    const hasStayed = row?.stayedMs !== undefined && clock.now() - row.stayedMs < STAY_WARNING_MS;
+    return hasStayed && root?.roster.isLastOwner(root.author) ? [stayWarning(root)] : [];
   }
 
   /** Undefined while this node is an ordinary member. */
@@ -277,8 +283,9 @@ export class Departures implements NodeFeature {
   }
 
   async #save(root: Store, leaving: Leaving | undefined): Promise<void> {
-    const { catalog, stores, receipts } = this.#options;
-    await stores.putRow(root, { ...catalog.entryOf(root)!.row, leaving });
+    const { catalog, stores, receipts, clock } = this.#options;
+    const stayedMs = root.roster.isLastOwner(root.author) ? clock.now() : undefined;
+    await stores.putRow(root, { ...catalog.entryOf(root)!.row, leaving, stayedMs });
     receipts.announce([root, ...catalog.below(root)]);
   }
 }

@@ -1,13 +1,19 @@
 import type { Store } from "@lattice/kernel";
-import { advice, LatticeError, reason } from "@lattice/model";
+import { advice, LatticeError, reason, type Reason } from "@lattice/model";
 
 /** Throws `failed-precondition` if the store would have no owner without this node, or without its person. */
 export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void {
-  const { system, roster, author } = root;
-  if (!roster.isLastOwner(author, { isPerson })) return;
-  const remedy =
-    system.memberKeys().length === system.devicesOf(author).length
-      ? advice("destroy", "destroy the store to end it")
-      : advice("name-owner", "make another member an owner first");
-  throw new LatticeError("failed-precondition", reason`this node is the only owner: ${remedy}`);
+  if (root.roster.isLastOwner(root.author, { isPerson }))
+    throw new LatticeError("failed-precondition", reason`this node is the only owner: ${remedy(root, "")}`);
+}
+
+/** For a node that has become the last owner while it was leaving. */
+export function stayWarning(root: Store): Reason {
+  return reason`this node has not left the store, because it is now the only owner: ${remedy(root, ", then leave again")}`;
+}
+
+function remedy({ system, author }: Store, nextStep: string): Reason {
+  return system.memberKeys().length === system.devicesOf(author).length
+    ? reason`${advice("destroy", "destroy the store to end it")}`
+    : reason`${advice("name-owner", "make another member an owner first")}${nextStep}`;
 }
