@@ -37,6 +37,8 @@ export type PeerFacts = Pick<
 > & {
   readonly problem?: Step | undefined;
   readonly person?: daemon.PeerPerson | undefined;
+  /** It is an owner, and no other device outranks it. */
+  readonly isFirst?: boolean | undefined;
 };
 
 type Step = WithReasons<Omit<daemon.WhyStep, "check" | "verdict">> &
@@ -71,7 +73,13 @@ export function reachableAddresses(addresses: readonly string[]): string[] {
 }
 
 export function checkStore(facts: StoreFacts): Concern[] {
-  return [...ofState(facts), ...ofForks(facts), ...ofOwners(facts), ...ofConnections(facts)];
+  return [
+    ...ofState(facts),
+    ...ofForks(facts),
+    ...ofOwners(facts),
+    ...ofFirstOwner(facts),
+    ...ofConnections(facts),
+  ];
 }
 
 function* ofState({ paused, floatingCount, voidCount, aheadMs }: StoreFacts): Iterable<Concern> {
@@ -140,6 +148,21 @@ function* ofOwners({ isRoot, peers }: StoreFacts): Iterable<Concern> {
         remedy: reason`on ${label}, ${addDevice}`,
       };
   }
+}
+
+/** A second device helps after a loss, but not after a theft. A member cannot get a phrase later, so it takes a new person. */
+function* ofFirstOwner({ isRoot, peers }: StoreFacts): Iterable<Concern> {
+  const first = isRoot ? peers.find(({ isFirst }) => isFirst) : undefined;
+  if (first?.person?.hasPhrase !== false) return;
+  const id = toHex(first.person.id);
+  if (peers.filter(({ person }) => person !== undefined && toHex(person.id) === id).length < 2) return;
+  yield {
+    kind: "oldest-device",
+    verdict: "note",
+    peer: first.peer,
+    text: `${labelOf(first)} is the oldest device of a first owner without a recovery phrase, so nobody can remove it if it is stolen`,
+    remedy: reason`a phrase cannot be added to a member: on a new node, ${advice("create-phrase", "create a phrase")} and join with a new invite; then, on ${labelOf(first)}, ${advice("hand-over", "hand the store over")} to that new person`,
+  };
 }
 
 /** Members are often offline, so that is only a note. A child store has the members of its root, which names them. */

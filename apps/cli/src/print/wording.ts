@@ -56,6 +56,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "change-role": 'use "peer role" to change its role',
   "name-owner": 'name another one first, with "peer role MEMBER owner"',
   "add-owner": 'run "peer role MEMBER owner"',
+  "hand-over": 'use "peer hand-over" to give the store',
   readmit: 'use "peer readmit"',
   "ask-readmission": 'ask an admin to run "peer readmit"',
   "readmit-to-sync": '"peer readmit" lets it back in',

@@ -1,6 +1,7 @@
 /** The commands for people and their devices, on real nodes in this process. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { toHex } from "@lattice/model";
 import { openRuntime, type Runtime } from "@lattice/runtime";
 import { putIdentity } from "@lattice/runtime/identity";
 import { expect, onTestFinished, test } from "vitest";
@@ -116,6 +117,26 @@ test("a phrase does not cover an older store, and the doctor names its owner", a
   expect(await refusal(node, `person create --save-phrase ${file}2`)).toContain("--force");
   expect(await refusal(node, "person create --phrase")).toContain("--force");
   await answer(node, "person create --phrase --force");
+});
+
+test("the doctor says that a first owner without a phrase cannot remove her oldest device", async () => {
+  const [laptop, phone, next] = await Promise.all([openNode("laptop"), openNode("phone"), openNode("next")]);
+  const doctor = async (node: Runtime): Promise<string> => (await lattice(node, "node doctor")).out;
+  await answer(laptop, "store create team");
+  await answer(phone, `join ${await answer(laptop, "device add")}`);
+  expect(await doctor(phone)).toMatch(
+    /store team +laptop is the oldest device of a first owner without a recovery phrase.*\n.*"person create".*"peer hand-over/,
+  );
+  await answer(laptop, "store wait all");
+  await expect.poll(async () => (await laptop.client.node.attention({})).inSync).toBe(true);
+  await answer(next, "person create ann --phrase");
+  await answer(next, `join ${await answer(laptop, "peer invite")}`);
+  await answer(laptop, "peer role ann owner");
+  expect(await doctor(laptop)).toContain("oldest device");
+  await answer(laptop, "peer hand-over ann --yes --wait ann");
+  for (const node of [laptop, next]) expect(await doctor(node)).not.toContain("oldest device");
+  const key = toHex(laptop.node.self).slice(0, 8);
+  expect(await answer(next, `device remove ${key} --yes --force`)).toContain("admin -> not a member");
 });
 
 test("a backup and the phrase are enough to recover", async () => {

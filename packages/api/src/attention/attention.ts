@@ -20,6 +20,8 @@ const HARMLESS = new Set([
   "no-effect",
   "fork",
   "one-owner",
+  "one-device",
+  "oldest-device",
   "member-offline",
   "files-elsewhere",
   "long-history",

@@ -1,7 +1,7 @@
 /** Checks one open store on this node. What follows from its log is read again only after a change. */
 import type { Store } from "@lattice/kernel";
 import { blockReason } from "@lattice/kernel/internal";
-import { bytesKey, equalBytes, hlcToMs, idTimestamp, say } from "@lattice/model";
+import { bytesKey, equalBytes, hlcToMs, idTimestamp, say, type PubKey } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import { checkStore, type Concern, type PeerFacts } from "@lattice/rpc/checks";
 import { roleName, type Member } from "@lattice/systemstore";
@@ -42,6 +42,7 @@ export class StoreChecks {
     const live = new Set(node.livePeers(store).map(bytesKey));
     // A member that is offline is a matter of the root.
     const online = new Set(isRoot ? [] : node.livePeers(node.rootOf(store)).map(bytesKey));
+    const first = isRoot ? firstOwnerOf(store, members) : undefined;
     const peers = members.map(({ key, name, role }): PeerFacts => {
       const self = equalBytes(key, node.self);
       const facts = {
@@ -50,6 +51,7 @@ export class StoreChecks {
         self,
         role: roleName(role),
         person: personOf(node, store, key),
+        isFirst: key === first,
         route: "",
         live: self || live.has(bytesKey(key)),
         forkCount: forks.get(bytesKey(key))?.length ?? 0,
@@ -90,4 +92,11 @@ export class StoreChecks {
     if (!facts.conflicts.some(({ kind }) => kind === "unchecked")) this.#known.set(store, facts);
     return facts;
   }
+}
+
+function firstOwnerOf({ roster }: Store, members: readonly Member[]): PubKey | undefined {
+  let first: PubKey | undefined;
+  for (const { key } of members)
+    if (roster.can(key, "own") && (first === undefined || roster.outranks(key, first))) first = key;
+  return first;
 }

@@ -58,6 +58,7 @@ export type AdviceKind =
   | "change-role"
   | "name-owner"
   | "add-owner"
+  | "hand-over"
   | "readmit"
   | "ask-readmission"
   | "readmit-to-sync"
