@@ -365,6 +365,27 @@ describe("a phrase", () => {
     await expect(recover(await device(mesh, "new"), ben, ann.phrase)).rejects.toThrow("no present member");
   });
 
+  it.each(["online", "offline"])(
+    "hands over a store that can be pruned while the heir is %s",
+    async (heir) => {
+      await using mesh = new Mesh();
+      const { ann, ben } = await team(mesh);
+      await ann.createStore({ name: "log", type: "", parent: ann.open("notes"), windowMs: 86_400_000 });
+      await put(ann.open("log"), "k", "v");
+      if (heir === "offline") await ben.close();
+      await ann.roles.handOver(ann.open("notes"), { member: ben.self, phrase: ann.phrase });
+      if (heir === "online") await eventually(() => ann.open("log").system.firstCuts().length > 0);
+      await ann.pruning.prune(ann.open("log"), { isErasure: true, force: true, signal });
+      const owner = heir === "online" ? ben : await mesh.node("desk");
+      await eventually(() =>
+        owner.entries().some(({ store }) => store?.isOpen && store.history.snapshot !== undefined),
+      );
+      await owner.sync(owner.open("log"));
+      expect(await get(owner.open("log"), "k")).toBe("v");
+      expect((await verifyStore(owner.open("log"))).problems).toEqual([]);
+    },
+  );
+
   it("lowers the role of its whole person", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh, Role.ADMIN);

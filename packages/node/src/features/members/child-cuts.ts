@@ -6,7 +6,14 @@ import { bytesKey, equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubK
 import { writeCut, type Store } from "@lattice/kernel";
 import { cutTipIds } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
-import { CUT_TIPS_MAX, isOfDevice, mayWrite, type SystemState } from "@lattice/systemstore";
+import {
+  CUT_TIPS_MAX,
+  isOfDevice,
+  mayAdminister,
+  mayWrite,
+  type Role,
+  type SystemState,
+} from "@lattice/systemstore";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { Receipts } from "../receipts/receipts.ts";
@@ -27,6 +34,8 @@ interface Revoked {
   readonly name: Uint8Array;
   readonly member: PubKey;
   readonly by: PubKey;
+  /** The role that the member keeps. */
+  readonly role: Role;
   readonly children: readonly Uint8Array[];
   readonly sinceMs: number | undefined;
   readonly seen: weaver.SeenWrites | undefined;
@@ -75,12 +84,17 @@ export class ChildCuts {
     }
   }
 
-  /** Whether a revocation has no cut in this child yet, so that the member's later writes still count there. */
+  /**
+   * Whether a revocation has no cut in this child yet, so that the member's later writes still count there. An owner that stays an
+   * admin loses no right in a child. After a hand-over, it may be the only holder, and cannot write its own cut.
+   */
   lacksCut(child: Store): boolean {
     const members = this.#options.membership.of(child);
     return (
       members.hasLevelOps() &&
-      this.#revokedIn(members).some(({ name }) => child.system.cutOf(name) === undefined)
+      this.#revokedIn(members).some(
+        ({ name, role }) => !mayAdminister(role) && child.system.cutOf(name) === undefined,
+      )
     );
   }
 
@@ -145,14 +159,14 @@ function readRevoked(members: SystemState): Revoked[] {
     for (const { id, name, by, cut } of terms.flatMap(({ revocations }) => revocations)) {
       const op = cut && members.op(id as IntentionId)?.op?.op;
       if (op?.oneofKind !== "revoke") continue;
-      const { children, seen, isOfDevice: isDevice } = op.revoke;
+      const { children, seen, role, isOfDevice: isDevice } = op.revoke;
       // Otherwise a reader could make admins write to every child, as often as it likes.
-      if (isDevice && !terms.some(({ role }) => mayWrite(role))) continue;
+      if (isDevice && !terms.some((term) => mayWrite(term.role))) continue;
       const writtenMs = hlcToMs(idTimestamp(id as IntentionId));
       // A person that removes a device may not be an admin, and a thief must not profit from the wait for one.
       const sinceMs =
         Math.min(Number(op.revoke.sinceMs), writtenMs) || (isDevice ? writtenMs + 1 : undefined);
-      found.set(bytesKey(name), { name, member, by: by as PubKey, children, sinceMs, seen });
+      found.set(bytesKey(name), { name, member, by: by as PubKey, role, children, sinceMs, seen });
     }
   }
   return [...found.values()];
