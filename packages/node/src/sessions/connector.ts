@@ -87,8 +87,10 @@ export class Connector {
 
   /** A peer whose last answer was a refusal with this code. */
   refusal(store: Store, code: string): { peer: PubKey; message: string } | undefined {
-    for (const { store: about, peer, session, failure } of this.#peerings.all()) {
-      if (about === store && session?.isLive !== true && failure?.kind === "refused" && failure.code === code)
+    for (const { store: about, peer, session, failure, grantCount } of this.#peerings.all()) {
+      if (about !== store || session?.isLive === true || failure?.kind !== "refused") continue;
+      // A refusal is out of date if this node has been admitted again since.
+      if (failure.code === code && grantCountOf(store) <= grantCount)
         return { peer, message: failure.message };
     }
     return undefined;
@@ -334,6 +336,7 @@ export class Connector {
     this.#peerings.setSession(peering, undefined);
     // A session that breaks at once counts as a failure, or two nodes would retry without a pause.
     if (session.isLive && this.#options.clock.now() - peering.startedMs >= STEADY_MS) peering.failures = 0;
+    if (end.kind === "refused") peering.grantCount = grantCountOf(peering.store);
     if (end.kind === "refused" && end.code !== REMOVED)
       void this.#options.features.emit("onRefused", session);
     this.#noteFailure(peering, end);
@@ -357,4 +360,8 @@ export class Connector {
     this.#running.add(work);
     void work.catch(this.#options.logged("run a session")).finally(() => this.#running.delete(work));
   }
+}
+
+function grantCountOf(store: Store): number {
+  return store.isOpen ? (store.system.standingOf(store.author)?.terms.length ?? 0) : 0;
 }

@@ -37,6 +37,8 @@ export interface Peering {
   /** Until then, sessions from this peer are rejected because it broke the protocol. */
   bannedUntilMs: number;
   failure: PeeringFailure | undefined;
+  /** How many grants this node had in the store when the peer last refused it. */
+  grantCount: number;
   /** Settles when this session, and earlier ones that are still closing, have ended. */
   run: Promise<unknown>;
   /** Called when an attempt has succeeded or failed. */
@@ -57,6 +59,7 @@ export function newPeering(store: Store, peer: PubKey): Peering {
     notBeforeMs: 0,
     bannedUntilMs: 0,
     failure: undefined,
+    grantCount: 0,
     run: Promise.resolve(),
     awaited: [],
   };

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { cutTips, syncStores, verifyStore, writeStepDown } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
-import { adviceIn, reasonOf, say, systemClock, toHex } from "@lattice/model";
+import { adviceIn, nextAbort, reasonOf, say, systemClock, toHex } from "@lattice/model";
 import { DEVICES_MAX, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { actorOf } from "../../src/features/people/actor-of.ts";
@@ -92,6 +92,22 @@ async function nextMs(): Promise<number> {
   const ms = systemClock.now() + 1;
   await eventually(() => systemClock.now() > ms);
   return ms;
+}
+
+/** Must be called before the nodes start. The result makes all later dials between two nodes hang. */
+function delayableDials({ network }: Mesh): (a: Node, b: Node) => void {
+  const delayed = new Set<string>();
+  const connect = network.transport.bind(network);
+  network.transport = (self) => {
+    const transport = connect(self);
+    const open = transport.open.bind(transport);
+    transport.open = async (peer, protocol, options) => {
+      if (delayed.has(toHex(self)) && delayed.has(toHex(peer))) await nextAbort(options!.signal!);
+      return await open(peer, protocol, options);
+    };
+    return transport;
+  };
+  return (a, b) => void delayed.add(toHex(a.self)).add(toHex(b.self));
 }
 
 describe("a device", () => {
@@ -335,6 +351,21 @@ describe("a phrase", () => {
       [true, true],
       [true, true],
     ]);
+  });
+
+  it("brings back a device that has left, without the warning of an earlier refusal", async () => {
+    await using mesh = new Mesh();
+    const delayDials = delayableDials(mesh);
+    const { ann, ben } = await team(mesh);
+    const phone = await addDevice(mesh, ann, "phone");
+    const root = phone.open("notes");
+    await phone.departures.leave(root);
+    await ann.sync(ann.open("notes"));
+    await phone.sync(root);
+    // Ben's answer is late, so his refusal is the last that the phone has heard from him.
+    delayDials(phone, ben);
+    await recover(phone, ann, ann.phrase);
+    expect([phone.departures.stateOf(root), phone.storeWarnings(root)]).toEqual([undefined, []]);
   });
 
   it("is in no file", async () => {
