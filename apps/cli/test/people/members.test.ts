@@ -139,6 +139,19 @@ test("the doctor says that a first owner without a phrase cannot remove her olde
   expect(await answer(next, `device remove ${key} --yes --force`)).toContain("admin -> not a member");
 });
 
+test("the activity list shows each device as removed only once", async () => {
+  const { laptop, ben } = await openTeam();
+  const removals = async () => (await answer(laptop, "store activity")).match(/(?<= removed ).*/g);
+  await answer(await openNode("pad"), `join ${await answer(ben, "device add")}`);
+  await answer(laptop, "store sync");
+  await answer(laptop, "device remove ben (pad) --yes --force");
+  await answer(laptop, "peer revoke ben --yes --force");
+  expect(await removals()).toEqual(["ben", "ben (pad)"]);
+  // This also cuts the admission of the pad, and with it the link to Ben.
+  await answer(laptop, "peer revoke ben --yes --force --since 1h");
+  expect(await removals()).toEqual(["ben", "ben", "pad"]);
+});
+
 test("a backup and the phrase are enough to recover", async () => {
   const tablet = await openNode("tablet");
   expect((await lattice(tablet, "person recover")).err).toContain('run "store import BACKUP" first');

@@ -2,6 +2,7 @@
 import { decodeOps, PoisonReason, type Store } from "@lattice/kernel";
 import { checkpointIn, decodePayload } from "@lattice/kernel/internal";
 import {
+  compareBytes,
   cutText,
   equalBytes,
   storeIdOf,
@@ -15,7 +16,15 @@ import {
 import type { Node } from "@lattice/node";
 import { binaryExcess, type weaver } from "@lattice/proto";
 import type { Effect } from "@lattice/store";
-import { isLevel, keyInviteId, KeyKind, roleName, VoidReason } from "@lattice/systemstore";
+import {
+  isLevel,
+  keyInviteId,
+  KeyKind,
+  Role,
+  roleName,
+  VoidReason,
+  type SystemState,
+} from "@lattice/systemstore";
 import { memberLabel } from "../members/find-member.ts";
 
 export interface Description {
@@ -38,7 +47,7 @@ export function describeWrite(node: Node, store: Store, intention: Intention): D
     case "genesis":
       return sentence("store", "created", "the store");
     case "system":
-      return describeSystemOp(op.system, { node, store, author: intention.author });
+      return describeSystemOp(op.system, { node, store, id: intention.id, author: intention.author });
     case "app":
       return isLevel(op.app.schema) ? undefined : describeAppOp(store, op.app);
     default:
@@ -101,7 +110,7 @@ function isEffect(value: unknown): value is Effect {
 
 function describeSystemOp(
   system: weaver.SystemOp,
-  { node, store, author }: { node: Node; store: Store; author: PubKey },
+  { node, store, id, author }: { node: Node; store: Store; id: IntentionId; author: PubKey },
 ): Description | undefined {
   const { op } = system;
   const checkpoint = checkpointIn(system);
@@ -136,9 +145,10 @@ function describeSystemOp(
         return op.revoke.tips.length === 0 && members.invite(keyInviteId(op.revoke.member))
           ? sentence("members", "withdrew", "an invite")
           : undefined;
-      return op.revoke.role > 0
-        ? sentence("members", "lowered", `${nameOf(op.revoke.member)} to ${roleName(op.revoke.role)}`)
-        : sentence("members", "removed", nameOf(op.revoke.member));
+      if (op.revoke.role > 0)
+        return sentence("members", "lowered", `${nameOf(op.revoke.member)} to ${roleName(op.revoke.role)}`);
+      if (op.revoke.isOfDevice === true) return sentence("members", "removed", nameOf(op.revoke.member));
+      return describeRemoval(members, op.revoke.member as PubKey, id);
     case "stepDown":
       if (members.kindOf(author) === KeyKind.INVITE) return undefined;
       if (!equalBytes(op.stepDown.member, author))
@@ -161,6 +171,41 @@ function describeSystemOp(
     case undefined:
       return undefined;
   }
+}
+
+/**
+ * The removal of a person revokes its former devices too. They get no line, except that the last one to go stands for a
+ * person that had no device left.
+ */
+function describeRemoval(members: SystemState, device: PubKey, id: IntentionId): Description | undefined {
+  const removed = (name: string) => sentence("members", "removed", memberLabel({ key: device, name }));
+  const { terms = [], revocations = [] } = members.standingOf(device) ?? {};
+  // A cut has taken its admission, so nothing links it to its person any more.
+  if (terms.length === 0 && revocations.length > 1 && wasRemovedBefore(members, device, id)) return undefined;
+  const endId = endOfRole(members, device, id);
+  if (compareBytes(endId, id) >= 0) return removed(members.memberName(device));
+  const hasStayedLonger = (key: PubKey): boolean =>
+    members.kindOf(key) === KeyKind.UNSPECIFIED && compareBytes(endOfRole(members, key, id), endId) > 0;
+  return members.keysOf(device).some(hasStayedLonger) ? undefined : removed(members.personName(device));
+}
+
+function wasRemovedBefore(members: SystemState, key: PubKey, id: IntentionId): boolean {
+  for (const each of members.ops()) {
+    const { op } = each.op;
+    if (op.oneofKind !== "revoke" || op.revoke.role > 0 || !equalBytes(op.revoke.member, key)) continue;
+    if (compareBytes(each.id, id) < 0 && !members.voidReason(each.id)) return true;
+  }
+  return false;
+}
+
+/** The id of the op with which a key had lost its last role before `id`; `id` if it still had one, and empty if it never had. */
+function endOfRole(members: SystemState, key: PubKey, id: IntentionId): Uint8Array {
+  const terms = members.standingOf(key)?.terms.filter((term) => compareBytes(term.id, id) < 0) ?? [];
+  const ends = terms.map(({ revocations }) => {
+    const ids = revocations.filter(({ role }) => role === Role.UNSPECIFIED).map((each) => each.id);
+    return [id, ...ids].sort(compareBytes)[0]!;
+  });
+  return ends.sort(compareBytes).at(-1) ?? new Uint8Array(0);
 }
 
 function storeText(node: Node, store: Store, genesisHash: Uint8Array): string {
