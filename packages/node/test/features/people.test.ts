@@ -417,6 +417,24 @@ describe("a phrase", () => {
     },
   );
 
+  it("removes a thief with a warning that its erasure no longer counts", async () => {
+    await using mesh = new Mesh();
+    const { ann } = await team(mesh);
+    const phone = await addDevice(mesh, ann, "phone");
+    await ann.createStore({ name: "log", type: "", parent: ann.open("notes"), windowMs: 86_400_000 });
+    await put(ann.open("log"), "k", "v");
+    const sinceMs = await nextMs();
+    await ann.pruning.prune(ann.open("log"), { isErasure: true, force: true, signal });
+    await phone.sync(phone.open("notes"));
+    const warningsOf = async (more: Partial<RoleRequest>) =>
+      (await removeDevice(phone, ann, { phrase: ann.phrase, ...more })).warnings?.map((each) => say(each));
+    const warning = expect.stringMatching(/^the cut includes an erasure of "log" by Ann \(laptop\), /);
+    expect(await warningsOf({ isDryRun: true })).toEqual([]);
+    expect(await warningsOf({ sinceMs, isDryRun: true })).toEqual([warning]);
+    expect(await warningsOf({ sinceMs })).toEqual([warning]);
+    expect(await warningsOf({ sinceMs, isDryRun: true })).toEqual([]);
+  });
+
   it("lowers the role of its whole person", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh, Role.ADMIN);

@@ -10,7 +10,15 @@ import {
   type Random,
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, NONCE_BYTES, revocationName, type Role, type SystemState } from "@lattice/systemstore";
+import {
+  KeyKind,
+  mayAdminister,
+  NONCE_BYTES,
+  revocationName,
+  roleOfSystemOp,
+  type Role,
+  type SystemState,
+} from "@lattice/systemstore";
 import { grantStep, lastingKeys } from "../people/grants.ts";
 import { systemStep, type Step } from "../people/key-chain.ts";
 import { closingsOf, closingStep, needsClosing } from "../people/key-invites.ts";
@@ -112,6 +120,18 @@ export class RevocationPlan {
       closings: this.closings(random),
       names: nonces.map((nonce) => revocationName(actor, nonce)),
     };
+  }
+
+  /** Whether this op counts as that of an admin now, and no longer after the revocations. */
+  cutsAdminOp(op: { readonly id: IntentionId; readonly author: PubKey }): boolean {
+    const root = this.#root;
+    const standing = root.system.standingOf(op.author);
+    if (standing === undefined || mayAdminister(this.#request.role)) return false;
+    const isWithin = (tips: readonly Uint8Array[]) => isWithinCut(root, op.id, tips as IntentionId[]);
+    return (
+      this.#isCut({ id: op.id, by: op.author }) &&
+      mayAdminister(roleOfSystemOp(standing, { id: op.id, isWithin }))
+    );
   }
 
   closings(random: Random): Step[] {

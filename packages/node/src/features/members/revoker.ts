@@ -20,6 +20,7 @@ import type { Connector } from "../../sessions/connector.ts";
 import type { Actor } from "../people/actor.ts";
 import type { MemberReadiness, Upgrades } from "../upgrade/upgrade.ts";
 import type { ChildCuts } from "./child-cuts.ts";
+import { cutErasures } from "./cut-erasures.ts";
 import { previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
 import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
 import { seenWrites } from "./seen-writes.ts";
@@ -37,6 +38,7 @@ export interface Revoked {
   readonly raisesFence: boolean;
   /** Members that the fence pauses, or may pause. They keep serving a removed member until they are updated. */
   readonly outdated: readonly MemberReadiness[];
+  readonly warnings: readonly Reason[];
 }
 
 type Request = Omit<RevocationRequest, "actor"> & {
@@ -96,7 +98,8 @@ export class Revoker {
   #preview(root: Store, request: Request): Revoked {
     const { upgrades } = this.#options;
     const { actor, targets, role } = request;
-    const dependents = new RevocationPlan(root, { ...request, actor: actor.key }).dependents();
+    const plan = new RevocationPlan(root, { ...request, actor: actor.key });
+    const dependents = plan.dependents();
     const fence = upgrades.fenceOf(root);
     const stays = (peer: PubKey): boolean =>
       role !== Role.UNSPECIFIED || !targets.some((key) => equalBytes(key, peer));
@@ -107,6 +110,7 @@ export class Revoker {
         .plan(root)
         .members.map(({ peer }) => ({ peer, readiness: upgrades.levelOf(peer, fence) }))
         .filter(({ peer, readiness }) => readiness !== "ready" && stays(peer)),
+      warnings: cutErasures(root, plan, this.#options),
     };
   }
 

@@ -35,7 +35,7 @@ export interface RoleRequest {
   readonly device?: { readonly keep: readonly PubKey[] } | undefined;
 }
 
-export interface RoleOutcome extends Omit<Revoked, "cut"> {
+export interface RoleOutcome extends Omit<Revoked, "cut" | "warnings"> {
   readonly from: Role;
   readonly to: Role;
   /** Only if a role is taken from another key. */
@@ -229,7 +229,7 @@ export class RoleChanges {
       warnings.push(
         `${system.memberName(key) || "the device"} has joined another person too: ask an admin to remove it`,
       );
-    return { from, to: Role.UNSPECIFIED, devices, warnings, ...revoked };
+    return { from, to: Role.UNSPECIFIED, devices, ...revoked, warnings: [...warnings, ...revoked.warnings] };
   }
 
   /** Returns the devices among the keys. */
