@@ -27,6 +27,12 @@ describe.skipIf(isReleasedMissing)("a store at level 3", () => {
     expect(await ann.answer("store", "upgrade", "--dry-run")).toMatch(
       /level +0 -> 3\nbrings [^]*(\nold\d +must update first.*){2}/,
     );
+    expect((await ann.run(["store", "upgrade"])).err).toMatch(/at level 3, old\d, old\d may not .*--level 1/);
+    expect((await ann.run(["store", "upgrade", "--level", "1"])).err).toContain("at level 1, old0 may not");
+    await ann.answer("store", "upgrade", "--level", "1", "--yes");
+    await ann.answer("put", "before", "1");
+    await ann.run(["store", "sync"]);
+    expect(await old[1]!.answer("get", "before")).toBe("1");
     await ann.answer("store", "upgrade", "--yes");
     await phone.answer("join", await ann.answer("device", "add"));
     await phone.answer("put", "kept", "1");

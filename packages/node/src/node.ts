@@ -40,7 +40,7 @@ import type { Pruning } from "./features/pruning/pruning.ts";
 import type { Returns } from "./features/recovery/returns.ts";
 import type { Entry } from "./stores/store-catalog.ts";
 import type { NewStore } from "./stores/store-factory.ts";
-import type { Upgrade } from "./features/upgrade/upgrade.ts";
+import type { Upgrade, UpgradeLimit } from "./features/upgrade/upgrade.ts";
 import type { UpkeepTask } from "./stores/upkeep.ts";
 import type { Diagnosis } from "./features/diagnosis/diagnosis.ts";
 import { NodeParts, type NodeOptions } from "./node-parts.ts";
@@ -349,16 +349,16 @@ export class Node implements AsyncDisposable {
   }
 
   /** Returns what an upgrade of the store would raise, and which members would have to update first. */
-  planUpgrade(store: Store): Upgrade {
-    return this.#parts.upgrades.plan(store);
+  planUpgrade(store: Store, limit?: UpgradeLimit): Upgrade {
+    return this.#parts.upgrades.plan(store, limit);
   }
 
   /**
    * Raises the schema and level of the store to what this software supports. This cannot be undone. Throws if
    * this node may not do it.
    */
-  upgrade(store: Store): Promise<Upgrade> {
-    return this.#parts.upgrades.apply(store);
+  upgrade(store: Store, limit?: UpgradeLimit): Promise<Upgrade> {
+    return this.#parts.upgrades.apply(store, limit);
   }
 
   async verify(store: Store, options: UpkeepOptions = {}): Promise<Verification & { peers: PeerVerdict[] }> {

@@ -152,6 +152,16 @@ test("the activity list shows each device as removed only once", async () => {
   expect(await removals()).toEqual(["ben", "ben", "pad"]);
 });
 
+test("an upgrade can stop at level 1", async () => {
+  const node = await openNode("laptop");
+  await answer(node, "store create old");
+  expect(await refusal(node, "store upgrade --level 2")).toContain("no level 2: choose 1 or 3");
+  expect((await lattice(node, "store upgrade --level one")).code).toBe(2);
+  expect(await answer(node, "store upgrade --level 1")).toMatch(/^level +0 -> 1$/m);
+  expect((await lattice(node, "store upgrade --level 1")).err).toContain("nothing to upgrade");
+  expect(await answer(node, "store upgrade")).toMatch(/^level +1 -> 3$/m);
+});
+
 test("a backup and the phrase are enough to recover", async () => {
   const tablet = await openNode("tablet");
   expect((await lattice(tablet, "person recover")).err).toContain('run "store import BACKUP" first');

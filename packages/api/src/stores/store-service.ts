@@ -125,7 +125,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
         lost: [...log.lost],
       };
     },
-    upgrade: async ({ store, dryRun }) => upgradeStore(node, node.open(store), dryRun),
+    upgrade: async (request) => upgradeStore(node, node.open(request.store), request),
     activity: (request, { signal }) => listActivity(node, request, signal),
     holders: (request, { signal }) => listHolders(node, request, signal),
     history: async (request, { signal }) => pageOfLog(node, request, { reverse: true, signal }),
@@ -207,6 +207,7 @@ function statusOf(
   const { system, gate } = store;
   const status = store.status();
   const window = toWindow(node, store);
+  const lacking = gate.find("missing-own-writes");
   return {
     store: toStore(node, entry),
     schema: system.schemaNow(),
@@ -226,7 +227,7 @@ function statusOf(
     stateDigest: store.state?.digest() ?? new Uint8Array(0),
     diskBytes: BigInt(node.diskBytes(store)),
     warnings: node.storeWarnings(store),
-    writesPaused: blockReason(gate.find("returning")),
+    writesPaused: blockReason(gate.find("returning") ?? (lacking?.cause === "rebuild" ? lacking : undefined)),
     lastBackupMs: BigInt(node.exporter.lastBackupMs(entry.row.id)),
     receipts,
     ...(window && { window }),

@@ -1,5 +1,6 @@
 /** Implements `StoreService.Upgrade`. */
 import type { Store } from "@lattice/kernel";
+import { LatticeError } from "@lattice/model";
 import type { MemberReadiness, Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
 import { PEOPLE_LEVEL, REVOCATION_LEVEL, type SystemState } from "@lattice/systemstore";
@@ -12,6 +13,8 @@ const READINESS: Readonly<Record<MemberReadiness["readiness"], daemon.MemberRead
   unknown: Readiness.UNSPECIFIED,
 };
 
+const LEVELS: readonly number[] = [REVOCATION_LEVEL, PEOPLE_LEVEL];
+
 const GAINS = [
   [REVOCATION_LEVEL, "members can be removed, and stores archived"],
   [PEOPLE_LEVEL, "a member can add and remove its own devices, without an admin"],
@@ -22,9 +25,17 @@ const GAINS = [
 export async function upgradeStore(
   node: Node,
   store: Store,
-  isDryRun: boolean,
+  { dryRun, level: levelMax }: Omit<daemon.UpgradeStoreRequest, "store">,
 ): Promise<daemon.UpgradeStoreReply> {
-  const { schema, level, members } = isDryRun ? node.planUpgrade(store) : await node.upgrade(store);
+  if (levelMax !== undefined && !LEVELS.includes(levelMax))
+    throw new LatticeError(
+      "invalid-argument",
+      `there is no level ${levelMax}: choose ${LEVELS.join(" or ")}`,
+    );
+  const limit = { levelMax };
+  const { schema, level, members } = dryRun
+    ? node.planUpgrade(store, limit)
+    : await node.upgrade(store, limit);
   const names = node.membersOf(store);
   return {
     schemaFrom: schema.from,

@@ -68,6 +68,17 @@ describe("an upgrade", () => {
     expect((await ann.upgrade(child!)).level).toEqual({ from: 0, to: 1 });
   });
 
+  it("stops at the level that is asked for, and never lowers one", async () => {
+    await using mesh = new Mesh();
+    const ann = await mesh.node("ann");
+    const store = await createRoot(ann);
+    const { store: child } = await ann.createStore({ name: "child", type: "", parent: store });
+    expect((await ann.upgrade(store, { levelMax: 1 })).level).toEqual({ from: 0, to: 1 });
+    expect([store, child].map((each) => each!.system.levelNow())).toEqual([1, 1]);
+    await ann.upgrade(store);
+    expect(ann.planUpgrade(store, { levelMax: 1 }).level).toEqual({ from: 3, to: 3 });
+  });
+
   it("requires an admin", async () => {
     await using mesh = new Mesh();
     const [ann, bob] = [await mesh.node("ann"), await mesh.node("bob")];

@@ -35,6 +35,11 @@ export interface Upgrade {
   readonly members: readonly MemberReadiness[];
 }
 
+export interface UpgradeLimit {
+  /** The level rises no higher, so that members with an older release can go on. */
+  readonly levelMax?: number | undefined;
+}
+
 export interface UpgradesOptions {
   readonly self: PubKey;
   readonly catalog: StoreCatalog;
@@ -58,13 +63,13 @@ export class Upgrades implements NodeFeature {
   }
 
   /** Returns what an upgrade would raise, and which members would have to update. Either step may be empty. */
-  plan(store: Store): Upgrade {
+  plan(store: Store, { levelMax = STORE_LEVEL }: UpgradeLimit = {}): Upgrade {
     const { self } = this.#options;
     const schema = stepTo(store.system.schemaNow(), store.type.schema);
     // Only a root has people, so a child would pause older members for nothing.
     const level = stepTo(
       store.system.levelNow(),
-      store.parent === undefined ? STORE_LEVEL : this.fenceOf(store),
+      Math.min(levelMax, store.parent === undefined ? STORE_LEVEL : this.fenceOf(store)),
     );
     const others = store.roster.members().filter(({ key }) => !equalBytes(key, self));
     const readiness = (peer: PubKey) => this.#readiness(store, peer, { schema: schema.to, level: level.to });
@@ -76,9 +81,9 @@ export class Upgrades implements NodeFeature {
    * raises the level of all stores below, which have the same members. Throws `permission-denied` or
    * `unsupported-schema`.
    */
-  async apply(store: Store): Promise<Upgrade> {
+  async apply(store: Store, limit?: UpgradeLimit): Promise<Upgrade> {
     this.#assertMayUpgrade(store);
-    const upgrade = this.plan(store);
+    const upgrade = this.plan(store, limit);
     const { schema, level } = upgrade;
     await store.raise({
       ...(schema.to > schema.from && { schema: schema.to }),

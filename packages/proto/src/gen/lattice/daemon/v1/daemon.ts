@@ -2091,6 +2091,12 @@ export interface UpgradeStoreRequest {
      * @generated from protobuf field: bool dry_run = 2
      */
     dryRun: boolean;
+    /**
+     * The level rises no higher than this: 1 or 3. Without it, to the highest that the node supports.
+     *
+     * @generated from protobuf field: optional uint32 level = 3
+     */
+    level?: number;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.UpgradeStoreReply
@@ -5395,7 +5401,8 @@ class UpgradeStoreRequest$Type extends MessageType<UpgradeStoreRequest> {
     constructor() {
         super("lattice.daemon.v1.UpgradeStoreRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 2, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 3, name: "level", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
 }
