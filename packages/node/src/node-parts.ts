@@ -54,7 +54,7 @@ import { errorLog, type Logged } from "./error-log.ts";
 import { Features, type NodeFeature } from "./feature.ts";
 import { filesFeature } from "./features/files/files-feature.ts";
 import { memberDuties } from "./features/members/member-duties.ts";
-import { rebuildHolds } from "./features/recovery/rebuild-holds.ts";
+import { RebuildHolds } from "./features/recovery/rebuild-holds.ts";
 import { partnersOf } from "./sessions/partners.ts";
 import { pushTrees } from "./sessions/push-trees.ts";
 import { sessionEvents } from "./sessions/session-events.ts";
@@ -178,6 +178,7 @@ export class NodeParts extends NodePorts {
   readonly lifecycle: Lifecycle = new Lifecycle(this);
   readonly rebuilds: Rebuilds = new Rebuilds(this);
   readonly pruning: Pruning = new Pruning({ ...(this as NodeParts), limits: this.options.pruningLimits });
+  readonly rebuildHolds: RebuildHolds = new RebuildHolds(this);
   readonly returns: Returns = new Returns(this);
   readonly restores: Restores = new Restores(this);
   readonly clockRepair: ClockRepair = new ClockRepair(this);
@@ -218,7 +219,7 @@ export class NodeParts extends NodePorts {
       this.peerStates,
       filesFeature(this),
       sessionEvents(this),
-      rebuildHolds(this),
+      this.rebuildHolds,
       this.pruning,
       this.importer,
       { onTick: () => this.stores.retryFailed() },

@@ -36,6 +36,8 @@ const AHEAD_MS_MAX = 5 * 60_000;
 const LOOK_EVERY_MS = 5_000;
 /** With churn, a join can be refused for good, for example by an archived store. */
 const REJOINS_MAX = 3;
+/** By then, a member that only the lost part of a log had named would have connected. */
+const ABANDONED_MS = 10 * ROUND_MS;
 
 export async function finale(world: World): Promise<number> {
   repair(world);
@@ -48,6 +50,7 @@ export async function finale(world: World): Promise<number> {
     if (world.violation !== undefined) throw world.violation;
     // Starts stopped nodes and reopens closed stores, as their owners would.
     await settle(world, Promise.all(world.honest.map((machine) => restart(world, machine))));
+    await settle(world, resumeAbandoned(world, from));
     await rejoin(world, rejoins);
     // Writes by clocks that were ahead are accepted only when their time has come.
     const aheadMs = mostAheadMs(world) - AHEAD_MS_MAX;
@@ -115,6 +118,21 @@ async function restart(world: World, machine: Machine): Promise<void> {
   if (machine.node !== undefined && !isWhole && mayBeBroken) await stopMachine(world, machine);
   if (!machine.isOn) await startMachine(world, machine);
   await mend(world, machine);
+}
+
+/** After a rebuild with losses, a node waits for a member. Its owner ends the wait if none is left that it knows. */
+async function resumeAbandoned(world: World, sinceMs: number): Promise<void> {
+  for (const machine of world.honest) {
+    for (const store of machine.stores()) {
+      const { node } = machine;
+      if (node === undefined || store.gate.find("missing-own-writes")?.cause !== "rebuild") continue;
+      const members = node.membersOf(store);
+      const isKnown = (other: Machine): boolean =>
+        other !== machine && members.highestRole(other.key) !== Role.UNSPECIFIED;
+      const hasWaited = world.nowMs - sinceMs > ABANDONED_MS;
+      if (hasWaited && !world.honest.some(isKnown)) await node.returns.resume(store);
+    }
+  }
 }
 
 /** A node that was still starting has missed the last `mend`. */

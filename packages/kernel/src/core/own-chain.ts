@@ -108,6 +108,11 @@ export class OwnChain {
     return this.floatingCount > 0 && this.#nowMs - this.#floatsMs < OWN_CHAIN_CLAIM_MS_MAX;
   }
 
+  /** Ends that wait, until more of this node's intentions float. */
+  giveUpParents(): void {
+    this.#floatsMs = -Infinity;
+  }
+
   get floatingCount(): number {
     return this.#options.floating.countOf(this.#options.self);
   }

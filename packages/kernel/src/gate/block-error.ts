@@ -54,7 +54,9 @@ export function blockReason(block: Block | undefined): Reason {
     case "leaving":
       return "this node is leaving the store, so it takes no new writes";
     case "missing-own-writes":
-      return "this node is missing some of its own recent writes, perhaps after a restored backup; it is fetching them: try again soon";
+      return block.cause === "rebuild"
+        ? reason`this node may have lost writes of its own with a damaged record: sync with a member, ${orFork()}`
+        : "this node is missing some of its own recent writes, perhaps after a restored backup; it is fetching them: try again soon";
     case "restored":
       return "this node may lack its own writes after a restore: let it sync";
     case "disk-full":
@@ -75,10 +77,14 @@ function describeArchived({ cause, byName, above }: BlockOf<"archived">): Reason
 }
 
 function adviseReturning({ waitsFor, holders }: BlockOf<"returning">): Reason {
-  const fork = reason`or ${advice("resume-writes", "resume writes")} to continue with a fork of its log`;
+  const fork = orFork();
   if (waitsFor === "holders") return reason`connect to ${listNames(holders)}, ${fork}`;
   if (waitsFor === "sync") return reason`wait for the sync, or ${advice("diagnose-sync", "diagnose it")}`;
   return reason`sync with a member that has the whole store, ${waitsFor === "members" ? "or join again with a link" : fork}`;
+}
+
+function orFork(): Reason {
+  return reason`or ${advice("resume-writes", "resume writes")} to continue with a fork of its log`;
 }
 
 /** Lists the first few names, and counts the rest. */

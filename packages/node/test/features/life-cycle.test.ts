@@ -31,8 +31,7 @@ async function shared(mesh: Mesh) {
 }
 
 describe("a store whose rebuild has lost the admissions of other members", () => {
-  it("syncs with the members that the node remembers, and rejects writes until it is complete", async () => {
-    await using mesh = new Mesh();
+  async function damaged(mesh: Mesh) {
     const alice = await mesh.node("alice");
     const hers = await createRoot(alice);
     for (let index = 0; index < 40; index++) await put(hers, `k${index}`, `value number ${index}.`);
@@ -51,7 +50,24 @@ describe("a store whose rebuild has lost the admissions of other members", () =>
     const { entry, log: rebuilt } = await again.rebuild(again.resolve(formatStoreId(hers.id)));
     expect(rebuilt.lost).not.toEqual([]);
     expect(await codeOf(put(entry.store!, "k", "v"))).toBe("unavailable");
+    return { again, bob, hers, his };
+  }
 
+  it("lets the user go on if no member is left", async () => {
+    await using mesh = new Mesh();
+    const { again, bob } = await damaged(mesh);
+    await bob.close();
+    await expect(put(again.open("notes"), "k", "v")).rejects.toThrow("sync with a member, or resume writes");
+    expect(await again.returns.resume(again.open("notes"))).toBe(1);
+    await put(again.open("notes"), "k", "v");
+    await again.close();
+    const restarted = await mesh.node("alice");
+    expect(restarted.resolve("notes").row.isRecovering).toBe(false);
+  });
+
+  it("syncs with the members that the node remembers, and rejects writes until it is complete", async () => {
+    await using mesh = new Mesh();
+    const { again, bob, hers, his } = await damaged(mesh);
     mesh.network.heal(again.self, bob.self);
     const store = again.open(formatStoreId(hers.id));
     await again.sync(store);

@@ -21,6 +21,7 @@ import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Adoption } from "../../stores/adoption.ts";
 import type { Stores } from "../../stores/stores.ts";
 import type { Finding, NodeFeature } from "../../feature.ts";
+import type { RebuildHolds } from "./rebuild-holds.ts";
 import type { Logged } from "../../error-log.ts";
 
 export interface ReturnsOptions {
@@ -31,6 +32,7 @@ export interface ReturnsOptions {
   readonly membership: Membership;
   readonly connector: Connector;
   readonly receipts: Receipts;
+  readonly rebuildHolds: RebuildHolds;
   readonly name: NodeName;
   readonly logged: Logged;
 }
@@ -118,9 +120,9 @@ export class Returns implements NodeFeature {
     await stores.followRoot(row);
   }
 
-  /** Ends the wait of a store and those below it. Returns how many were waiting. */
+  /** Ends the wait of a store and those below it, also the wait after a rebuild. Returns how many were waiting. */
   async resume(store: Store): Promise<number> {
-    const { catalog } = this.#options;
+    const { catalog, rebuildHolds } = this.#options;
     // Ending the wait would drop the peer through which this node returns, and it knows no other member yet.
     const hasContact = catalog.rootOf(store)?.row.inviter !== undefined;
     if (hasContact && this.#isWaiting(store) && !this.#knowsMembers(store))
@@ -128,8 +130,14 @@ export class Returns implements NodeFeature {
         "failed-precondition",
         "this node has not received the members yet: let it sync, or join again with a link",
       );
-    const waiting = [store, ...catalog.below(store)].filter((each) => this.#isWaiting(each));
-    for (const each of waiting) await this.#end(each);
+    const waiting = [store, ...catalog.below(store)].filter(
+      (each) => this.#isWaiting(each) || rebuildHolds.isHeld(each) || each.ownChain.waitsForParents,
+    );
+    for (const each of waiting) {
+      each.ownChain.giveUpParents();
+      await rebuildHolds.end(each);
+      if (this.#isWaiting(each)) await this.#end(each);
+    }
     return waiting.length;
   }
 

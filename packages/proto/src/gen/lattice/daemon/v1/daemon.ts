@@ -1814,7 +1814,7 @@ export interface StoreStatus {
      */
     warnings: string[];
     /**
-     * Why this node cannot write yet after a lost disk; empty if it does not wait.
+     * Why this node cannot write yet after a lost disk or a damaged record; empty if it does not wait.
      *
      * @generated from protobuf field: string writes_paused = 21
      */
