@@ -22,6 +22,8 @@ export function headLeft(
   log: readonly Intention[],
   isTrusted: (author: PubKey) => boolean,
   writesOf: WritesOf = keyWritesOf,
+  /** Whether a write is meant to leave some heads of a key. */
+  maySpare: (intention: Intention, key: string) => boolean = () => false,
 ): string {
   const pasts = pastsOf(log);
   const writesByKey = new Map<string, KeyWrite[]>();
@@ -32,7 +34,7 @@ export function headLeft(
       const write = { at, id, supersedes, isTrusted: isTrusted(intention.author) };
       const before = writesByKey.get(key) ?? [];
       writesByKey.set(key, [...before, write]);
-      if (!write.isTrusted) continue;
+      if (!write.isTrusted || maySpare(intention, key)) continue;
       const seen = before.filter((each) => (past >> BigInt(each.at)) & 1n);
       const left = seen.find(
         (each) => each.isTrusted && ![write, ...seen].some((by) => by.supersedes.has(each.id)),

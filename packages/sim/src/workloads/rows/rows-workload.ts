@@ -25,7 +25,15 @@ async function check(
     new Map(
       cellsOf(store, intention).map(({ name, supersedes }) => [name, new Set(supersedes.map(bytesKey))]),
     );
-  const fault = headLeft(log, isHonest, writesOf) || unseenReplaced(log, isHonest, writesOf);
+  // An undo takes back one value of a field, and leaves those that others wrote beside it. Only an undo deletes a mark.
+  const maySpare = (intention: Intention, key: string): boolean => {
+    const cells = cellsOf(store, intention);
+    const isUndo = cells.some(
+      ({ kind, row, value }) => kind === "existence" && row.startsWith("marks/") && !value,
+    );
+    return isUndo && cells.some(({ kind, name }) => kind === "field" && name === key);
+  };
+  const fault = headLeft(log, isHonest, writesOf, maySpare) || unseenReplaced(log, isHonest, writesOf);
   if (fault !== "") throw new Violation("superseding", fault);
 
   const found: string[] = [];
