@@ -276,6 +276,35 @@ describe("an intention whose author is not a member yet", () => {
     expect(made.floating.count).toBe(0);
   });
 
+  it("does not float if its admission is in the batch, however many admissions build on each other", () => {
+    const batch: Forged[] = [];
+    let by = owner;
+    for (let count = 0; count < 20; count++) {
+      const next = signerNamed(`admin ${count}`);
+      batch.push(world.admit(next, Role.ADMIN, first, by));
+      by = next;
+    }
+    const { report, projected } = world.replica().ingest(batch);
+    expect(report.witnessed).toHaveLength(20);
+    expect(counts(report.heldByReason)).toEqual({});
+    expect(projected).toHaveLength(1);
+  });
+
+  it("is held if the admission in the batch is by a writer, or lacks its signature", () => {
+    const byWriter = world.admit(bob, Role.WRITER, first, alice);
+    const ofBob = world.forge(bob, first);
+    const made = world.replica();
+    made.ingest([admitAlice, byWriter, ofBob]);
+    expect(made.log.has(ofBob.intention.id)).toBe(false);
+
+    const admission = world.admit(bob);
+    const voucher = world.forge(owner, admission.intention, { condition: [written[0]!.intention.id] });
+    const later = world.forge(bob, first);
+    const other = world.replica();
+    other.ingest([unsigned(admission), voucher, later]);
+    expect(other.log.head.wseq).toBe(1);
+  });
+
   it("is held, and its missing parents are not requested", () => {
     const made = world.replica();
     const { report } = made.ingest([written[2]!]);

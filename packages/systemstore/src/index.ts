@@ -23,6 +23,7 @@ export {
   verifyInviteProof,
 } from "./invite-proof.ts";
 export { KeyKind, signConsent, verifyConsent } from "./people/consent.ts";
+export { Newcomers } from "./people/newcomers.ts";
 export { decodeStoreLink, encodeStoreLink, type StoreLink } from "./store-link.ts";
 export * from "./limits.ts";
 export { describeVoid, VoidReason } from "./void-reasons.ts";

@@ -29,7 +29,7 @@ import {
 import { weaver } from "@lattice/proto";
 import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
-import { isLevel, mayBeWitnessed, type RoleSource, type SystemState } from "@lattice/systemstore";
+import { isLevel, mayBeWitnessed, Newcomers, type RoleSource, type SystemState } from "@lattice/systemstore";
 import { checkTail } from "../log/check-tail.ts";
 import { encodeMessage } from "../base/encode-message.ts";
 import { FloatingBuffer } from "../ingest/floating.ts";
@@ -358,6 +358,9 @@ export class Replica extends ReplicaOf02 {
       floating: this.floating,
       roles: this.roles,
       isInRoot: this.isRoot,
+      newcomers: this.isRoot
+        ? () => new Newcomers(this.log.at(1).intention, [...this.system.ops()])
+        : undefined,
       nowMs: this.#options.clock.now(),
       self: this.self,
       writers: new Map<string, boolean>(),

@@ -1,6 +1,6 @@
 /** What ingest is given, and what it judges by. */
 import type { Intention, PubKey, StoreId } from "@lattice/model";
-import type { RoleSource } from "@lattice/systemstore";
+import type { Newcomers, RoleSource } from "@lattice/systemstore";
 import type { FloatingBuffer } from "./floating.ts";
 
 /** An encoded intention from a peer, a file or an older log. It is not verified yet. */
@@ -14,6 +14,8 @@ export interface IngestContext {
   readonly floating: FloatingBuffer;
   readonly roles: RoleSource;
   readonly isInRoot?: boolean;
+  /** For a root store, so that one batch can bring an admission and what the new member has written. */
+  readonly newcomers?: (() => Newcomers) | undefined;
   /**
    * This node's key. Its own intentions are accepted even if they are dated ahead: others have accepted them,
    * so this node's clock was set back, and without them the node would reuse their sequence numbers. The same

@@ -8,7 +8,7 @@
  *   reject    its sequence number, its predecessor or a citation is wrong. It is dropped.
  *
  * Intentions are judged in the order of their ids, which puts parents before their children. Witnessing one can release
- * floating ones, so this repeats until none is released. Ops are not looked at here: an invalid op is witnessed like any
+ * floating ones, so this repeats until none is released. Ops are not judged here: an invalid op is witnessed like any
  * other, and the projection marks it as poison.
  *
  * Invariants
@@ -36,6 +36,7 @@ import {
 } from "@lattice/model";
 import { mayBeWitnessed } from "@lattice/systemstore";
 import { authorKey } from "../base/author-key.ts";
+import { Admitted } from "./admitted.ts";
 import type { Floating, Hold } from "./floating.ts";
 import { authenticate, COVERED_PREV, type Candidate } from "./authenticate.ts";
 import type { Offered, IngestContext } from "./ingest-context.ts";
@@ -217,6 +218,9 @@ function settle(writer: LogWriter, context: IngestContext, candidates: readonly 
   // A floating intention may have got its voucher before a switch, which can cover the link between them.
   const mayBeUnlinked = (writer.coverage?.count ?? 0) > 0 && accepted.values().some(({ floats }) => floats);
   if (!mayBeUnlinked && areVouchedFor(accepted)) return judged;
+  // A newcomer's intentions depend on its admission without citing it, which `markUnsigned` would miss.
+  if (context.newcomers !== undefined)
+    return settle(writer, { ...context, newcomers: undefined }, candidates);
   markUnsigned(writer, accepted);
   return judgeOnce(writer, context, candidates);
 }
@@ -280,9 +284,10 @@ function useSpareSignature(candidate: Candidate): boolean {
 
 function judgeOnce(writer: LogWriter, context: IngestContext, candidates: readonly Candidate[]): Judged {
   const judged: Judged = { accepted: new Map(), held: new Map(), heldIds: new Set(), rejected: new Map() };
+  const admitted = new Admitted(context.newcomers);
   for (const candidate of candidates) {
     const { key } = candidate;
-    const hold = holdOf(writer, context, candidate, judged.accepted);
+    const hold = holdOf(writer, context, candidate, { accepted: judged.accepted, admitted });
     if (hold !== undefined) {
       judged.held.set(candidate, hold);
       judged.heldIds.add(key);
@@ -290,8 +295,12 @@ function judgeOnce(writer: LogWriter, context: IngestContext, candidates: readon
     }
     const fault =
       chainFault(writer, candidate, judged.accepted) ?? numberFault(writer, candidate, judged.accepted);
-    if (fault !== undefined) judged.rejected.set(candidate, fault);
-    else judged.accepted.set(key, candidate);
+    if (fault !== undefined) {
+      judged.rejected.set(candidate, fault);
+      continue;
+    }
+    judged.accepted.set(key, candidate);
+    admitted.note(candidate.intention);
   }
   return judged;
 }
@@ -300,14 +309,15 @@ function holdOf(
   writer: LogWriter,
   context: IngestContext,
   candidate: Candidate,
-  accepted: ReadonlyMap<string, Candidate>,
+  { accepted, admitted }: { accepted: ReadonlyMap<string, Candidate>; admitted: Admitted },
 ): Hold | undefined {
   const { intention } = candidate;
   if (isFuture(intention, context.nowMs) && !wasHereBefore(context, intention)) {
     return { reason: "future", parents: [] };
   }
   // This comes first, so that a non-member cannot make this node fetch anything.
-  if (!isWriter(context, candidate)) return { reason: "not-a-member", parents: [] };
+  if (!isWriter(context, candidate) && !admitted.has(intention.author))
+    return { reason: "not-a-member", parents: [] };
   const followsAccepted = writer.coverage === undefined && accepted.has(candidate.prevKey);
   const cited = followsAccepted ? intention.condition : neededBy(writer, intention);
   const parents = cited.filter((id) => !accepted.has(bytesKey(id)) && !writer.table("index").has(id));

@@ -24,13 +24,21 @@ export class Affiliations {
   constructor(creator: { readonly id: IntentionId; readonly author: PubKey }, ops: readonly SystemOpAt[]) {
     this.#creator = creator;
     this.#grant(creator.author, Role.OWNER);
-    for (const at of ops) {
-      const { op } = at.op;
-      const role = this.#granted.get(bytesKey(at.author)) ?? Role.UNSPECIFIED;
-      if (isPeopleRaise(at.op) && mayAdminister(role)) this.#sinceId ??= at.id;
-      else if (op.oneofKind === "admit") this.#admit(at, op.admit, role);
-      else if (op.oneofKind === "redeem" && mayWrite(role)) this.#grant(op.redeem.member, Role.READER);
-    }
+    for (const at of ops) this.add(at);
+  }
+
+  /** Its id must be greater than those before. */
+  add(at: SystemOpAt): void {
+    const { op } = at.op;
+    const role = this.#roleOf(at.author);
+    if (isPeopleRaise(at.op) && mayAdminister(role)) this.#sinceId ??= at.id;
+    else if (op.oneofKind === "admit") this.#admit(at, op.admit, role);
+    else if (op.oneofKind === "redeem" && mayWrite(role)) this.#grant(op.redeem.member, Role.READER);
+  }
+
+  /** See `mayBeWitnessed`. */
+  isWitnessed(key: PubKey): boolean {
+    return this.#roleOf(key) >= (this.#sinceId === undefined ? Role.WRITER : Role.READER);
   }
 
   /** Undefined if the store has no people. */
@@ -65,6 +73,10 @@ export class Affiliations {
     this.#grant(member, admit.role);
     this.#pairs.add(bytesKey(member) + bytesKey(consent.person));
     this.#consents.set(bytesKey(id), consent);
+  }
+
+  #roleOf(key: Uint8Array): Role {
+    return this.#granted.get(bytesKey(key)) ?? Role.UNSPECIFIED;
   }
 
   #grant(member: Uint8Array, role: Role): void {
