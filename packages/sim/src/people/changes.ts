@@ -23,6 +23,7 @@ export interface Command {
 
 /** What the user's site knew before a command, and knows after it. */
 interface Done {
+  readonly site: Site;
   readonly actor: Key;
   readonly before: NaiveRoles;
   readonly after: NaiveRoles;
@@ -215,16 +216,23 @@ export function recoveryKeyOf(cast: Cast, user: Key): Key | undefined {
 /** The keys have no role left in the person, and nobody can use the invites that they know. */
 function checkRemoved(
   cast: Cast,
-  { actor, before, after, person, promise }: Done,
+  { site, actor, before, after, person, promise }: Done,
   gone: readonly Key[],
 ): void {
   promise(
     "keeps a role",
     gone.filter(({ id }) => after.presentOf(id).some((grant) => grant.person === person)),
   );
+  const held = cast.chronicle.heldBy(site.root);
+  // The site can tell which invite a key has used only if it has that use.
+  const hasUsed = (key: Key, id: string): boolean =>
+    key.by === id &&
+    held.some(
+      ({ author, op }) => author === id && op?.oneofKind === "admit" && bytesKey(op.admit.member) === key.id,
+    );
   const isKnown = ({ id }: Key): boolean => {
     const grants = before.grantsOf(id);
-    const isTheirs = gone.some((key) => key.by === id || grants[0]?.by === key.id);
+    const isTheirs = gone.some((key) => hasUsed(key, id) || grants[0]?.by === key.id);
     return (
       isTheirs && grants.every((grant) => grant.kind === KeyKind.INVITE && before.isSenior(actor.id, grant))
     );
@@ -278,9 +286,11 @@ async function run(
   const wasModelled = isModelled(cast, site);
   const personOf = ({ publicKey }: Key): string => bytesKey(site.root.system.personOf(publicKey));
   // A person takes a device only out of itself. A role that an attacker has given the device elsewhere stays, and is listed.
-  const isOwn =
-    what === "devices removed" &&
-    before.presentOf(target.id).some((grant) => grant.person === personOf(user));
+  const outranks = before
+    .presentOf(target.id)
+    .every((grant) => before.isSenior((recovery ?? user).id, grant));
+  const grants = outranks ? before.presentOf(target.id) : before.grantsOf(target.id);
+  const isOwn = what === "devices removed" && grants.some((grant) => grant.person === personOf(user));
   const person = personOf(isOwn ? user : target);
   const present = presentIn(cast, site, person);
   const refused = await refusal(call(services), REFUSALS);
@@ -297,7 +307,7 @@ async function run(
     if (broken.length > 0)
       throw new Violation(`${what}: ${text}`, `${namesOf(broken)}, after a command of ${user.name}`);
   };
-  return { actor: recovery ?? user, before, after: cast.rolesAt(site), person, present, promise };
+  return { site, actor: recovery ?? user, before, after: cast.rolesAt(site), person, present, promise };
 }
 
 function presentIn(cast: Cast, site: Site, person: string): Key[] {
