@@ -17,7 +17,7 @@ import type { sync, weaver } from "@lattice/proto";
 import { INVITE_WITHDRAWN, type JoinGrant } from "@lattice/sync";
 import { inviteId, verifyInviteProof, type InviteState, type SystemState } from "@lattice/systemstore";
 import { ENROLMENT_STEPS_MAX, NODE_NAME_CHARS_MAX, WAIT_MS_MAX } from "../../limits.ts";
-import { redeem } from "../members/redemptions.ts";
+import { redeem } from "../members/redeem.ts";
 import { ownActor } from "../people/actor.ts";
 import { recoveryKeysWith, type Recovery } from "../people/boxes.ts";
 import { grantStep, keysToReadmit, presentKeys } from "../people/grants.ts";

@@ -19,7 +19,7 @@ import type { Membership } from "../../stores/membership.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Upgrades } from "../upgrade/upgrade.ts";
-import { missedTips } from "./seen-writes.ts";
+import { missedTips } from "./missed-tips.ts";
 
 export interface ChildCutsOptions {
   readonly catalog: StoreCatalog;

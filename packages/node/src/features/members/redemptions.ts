@@ -1,27 +1,8 @@
-/** Lets any writer admit a newcomer as a reader, and an admin's node give it the role of its invite later (weaver.md §7). */
-import {
-  equalBytes,
-  hlcToMs,
-  idTimestamp,
-  LatticeError,
-  type Hash,
-  type IntentionId,
-  type PubKey,
-} from "@lattice/model";
+/** Lets an admin's node give the role of its invite to a newcomer that a writer has admitted as a reader (weaver.md §7). */
+import { equalBytes, hlcToMs, idTimestamp, type Hash, type IntentionId, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { sync, weaver } from "@lattice/proto";
+import type { weaver } from "@lattice/proto";
 import { Role } from "@lattice/systemstore";
-
-/** The caller has checked the proof, and that the invite is open. */
-export async function redeem(
-  root: Store,
-  proof: sync.InviteProof,
-  newcomer: { member: PubKey; name: string },
-): Promise<void> {
-  if (!root.roster.can(root.author, "write"))
-    throw new LatticeError("invite-invalid", "this member is a reader, and cannot admit you");
-  await root.submitSystem({ oneofKind: "redeem", redeem: { ...proof, ...newcomer } });
-}
 
 /** Gives newcomers the roles of their invites, if this node is an admin. Never rejects; a later call tries again. */
 export async function completeAdmissions(root: Store): Promise<void> {
