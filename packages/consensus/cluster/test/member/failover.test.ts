@@ -26,7 +26,7 @@ test("when a leader stops, another follows, no data is lost, and a watch continu
   const follower = await members.follower();
   using watching = new Watching(follower).create();
   await watching.untilCreated();
-  for (let at = 0; at < 50; at++) await put(leader, "k", String(at));
+  for (let at = 0; at < 50; at++) await putAtLast(leader, "k", String(at));
   await members.stop(leader.name);
   for (let at = 50; at < 100; at++) await putAtLast(follower, "k", String(at));
   await watching.untilEvents(100);
@@ -64,10 +64,6 @@ test("leadership is handed over on request, and when a leader is stopped", async
 test("leases have a minimum TTL, delete their keys, and report errors like etcd", async () => {
   await using members = await Members.start(3);
   const follower = await members.follower();
-  const { id, ttl } = await grant(follower, 1);
-  // The minimum is 1.5 election timeouts, rounded up to seconds.
-  expect(ttl).toBe(1n);
-  expect(await refusal(grant(follower, 5, id))).toBe("9 etcdserver: lease already exists");
   expect(await refusal(askLease(follower, "LeaseGrant", { ttl: 9_000_000_001n }))).toBe(
     "11 etcdserver: too large lease TTL",
   );
@@ -75,14 +71,23 @@ test("leases have a minimum TTL, delete their keys, and report errors like etcd"
     "5 etcdserver: requested lease not found",
   );
   expect(await askLease(follower, "LeaseTimeToLive", { id: 12n })).toMatchObject({ id: 12n, ttl: -1n });
-  await put(follower, "gone", "1", { lease: id });
   using watching = new Watching(follower).create();
   await watching.untilCreated();
-  expect(await watching.untilEvents(1)).toEqual(["gone="]);
+  // On a busy machine, such a short lease can end before its key is written.
+  await until(async () => {
+    const { id, ttl } = await grant(follower, 1);
+    // The minimum is 1.5 election timeouts, rounded up to seconds.
+    expect(ttl).toBe(1n);
+    return await put(follower, "gone", "1", { lease: id }).catch((error: unknown) => {
+      expect(String(error)).toContain("requested lease not found");
+    });
+  });
+  expect(await watching.untilEvents(2)).toEqual(["gone=1", "gone="]);
   const list = await askLease<etcdserverpb.LeaseLeasesResponse>(follower, "LeaseLeases", {});
   expect(list.leases).toEqual([]);
   const long = await grant(follower, 100, 5n);
   expect(long.id).toBe(5n);
+  expect(await refusal(grant(follower, 5, 5n))).toBe("9 etcdserver: lease already exists");
   await put(follower, "kept", "1", { lease: 5n });
   const left = await askLease<TimeToLive>(follower, "LeaseTimeToLive", { id: 5n, keys: true });
   expect(left).toMatchObject({ grantedTTL: 100n, keys: [Buffer.from("kept")] });
