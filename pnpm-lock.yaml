@@ -379,6 +379,9 @@ importers:
       '@lattice/net':
         specifier: workspace:*
         version: link:../packages/net
+      '@lattice/node':
+        specifier: workspace:*
+        version: link:../packages/node
       '@lattice/proto':
         specifier: workspace:*
         version: link:../packages/proto
@@ -403,6 +406,9 @@ importers:
       '@lattice/sync':
         specifier: workspace:*
         version: link:../packages/sync
+      '@lattice/systemstore':
+        specifier: workspace:*
+        version: link:../packages/systemstore
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../packages/testkit

@@ -1,5 +1,5 @@
 /** Measures a new device, and 100 people with three devices each beside 300 single members. */
-import { rmSync } from "node:fs";
+import assert from "node:assert/strict";
 import { join } from "node:path";
 import { methodsOfStore } from "@lattice/api";
 import { KvStoreClient } from "@lattice/kvstore";
@@ -7,10 +7,11 @@ import { utf8 } from "@lattice/model";
 import { openRuntime, type Runtime } from "@lattice/runtime";
 import { median, report, timed } from "../report.ts";
 import { withScratch } from "../scratch.ts";
+import { LargeTeam } from "./large-team.ts";
 import { WatchedDaemon } from "./watched-daemon.ts";
 
 const DEVICE_COUNT = Number(process.env["BENCH_DEVICE_COUNT"] ?? 300);
-const ROUNDS = 9;
+const ROUNDS = 5;
 const STORE = "team";
 const WRITER = 2;
 
@@ -37,12 +38,12 @@ export async function benchPeople(): Promise<void> {
   });
 }
 
-/** Every device joins as a real node. Only two keep their directories. With several devices, each person has a phrase. */
+/** Two of the devices are real nodes. */
 async function createTeam(
   directory: string,
   { devicesEach, deviceCount = DEVICE_COUNT }: { devicesEach: number; deviceCount?: number },
 ): Promise<void> {
-  const start = async (name: string, { isFirst }: { isFirst: boolean }): Promise<Runtime> => {
+  const start = async (name: string): Promise<Runtime> => {
     const runtime = await openRuntime({
       dataDirectory: join(directory, name),
       listen: [{ host: "127.0.0.1" }],
@@ -50,32 +51,19 @@ async function createTeam(
     });
     const { node } = runtime;
     await node.setName(name);
-    if (isFirst && devicesEach > 1)
+    if (devicesEach > 1)
       await node.people.create({ phrase: await node.people.newPhrase(), name: `${name}'s owner` });
     return runtime;
   };
-  await using host = await start("device-0", { isFirst: true });
+  await using host = await start("device-0");
+  await using guest = await start("device-1");
   const root = (await host.node.createStore({ name: STORE, type: "", parent: undefined })).store!;
-  let first = host;
-  for (let at = 1; at < deviceCount; at++) {
-    const isFirst = at % devicesEach === 0;
-    const invite = isFirst
-      ? await host.node.invite(root, { role: WRITER, expiresInMs: 0 })
-      : await first.node.people.addDevice(first.node.open(STORE));
-    const runtime = await start(`device-${at}`, { isFirst });
-    for await (const _step of runtime.node.join(invite.token));
-    await first.node.sync(first.node.open(STORE));
-    const done = isFirst ? first : runtime;
-    if (isFirst) first = runtime;
-    if (done === host) continue;
-    const { name } = done.node;
-    await done.close();
-    if (name !== "device-1") rmSync(join(directory, name), { recursive: true });
-  }
-  if (first !== host) await first.close();
+  await LargeTeam.fill(root, { deviceCount: deviceCount - 2, devicesEach });
+  const { token } = await host.node.invite(root, { role: WRITER, expiresInMs: 0 });
+  for await (const _step of guest.node.join(token));
+  assert.equal(root.system.memberKeys().length, deviceCount);
 }
 
-/** The guest is behind in the first round. */
 async function measureTeam(directory: string): Promise<Times> {
   await using guest = await WatchedDaemon.start(join(directory, "device-1"), { hasWatcher: false });
   const startMs = performance.now();

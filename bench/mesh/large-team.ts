@@ -1,0 +1,105 @@
+/** Fills a root store with the ops that many joins leave, in one batch. Hundreds of real nodes would take half an hour. */
+import type { Offered, Store } from "@lattice/kernel";
+import {
+  bytesKey,
+  decodeIntention,
+  hlcFromMs,
+  sha256,
+  signerFromSeed,
+  systemRandom as random,
+  type Intention,
+  type Signer,
+} from "@lattice/model";
+import {
+  admission,
+  enrolByInvite,
+  keysOfPhrase,
+  newPhrase,
+  signChain,
+  systemStep,
+  type Step,
+} from "@lattice/node/internal/people";
+import type { sync } from "@lattice/proto";
+import { inviteSigner, KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
+
+const NOTHING = new Uint8Array(0);
+const newSigner = (): Signer => signerFromSeed(random.bytes(32));
+
+export class LargeTeam {
+  readonly #root: Store;
+  readonly #admin = newSigner();
+  readonly #batch: Offered[] = [];
+  readonly #tips = new Map<string, Intention>();
+  #last: Intention;
+
+  private constructor(root: Store, last: Intention) {
+    this.#root = root;
+    this.#last = last;
+  }
+
+  /** The count includes the admin that invites the others. With several devices, each person has a phrase. */
+  static async fill(
+    root: Store,
+    { deviceCount, devicesEach }: { deviceCount: number; devicesEach: number },
+  ): Promise<void> {
+    const team = new LargeTeam(root, root.history.genesis.intention);
+    const admit = { member: team.#admin.publicKey, role: Role.ADMIN, secretHash: NOTHING, name: "admin" };
+    team.#last = root.log.get((await root.submitSystem({ oneofKind: "admit", admit })).id)!.intention;
+    for (let at = 1; at < deviceCount; at += devicesEach)
+      if (devicesEach === 1) team.#addMember(`member-${at}`);
+      else await team.#addPerson(`person-${at}`, Math.min(devicesEach, deviceCount - at));
+    await root.ingest(team.#batch);
+  }
+
+  #addMember(name: string): void {
+    const [signer, secretHash, role] = [newSigner(), sha256(random.bytes(32)), Role.WRITER];
+    this.#write(this.#admin, [
+      systemStep({ oneofKind: "invite", invite: { secretHash, role, expiresMs: 0n } }),
+      systemStep({ oneofKind: "admit", admit: { member: signer.publicKey, role, secretHash, name } }),
+    ]);
+  }
+
+  async #addPerson(personName: string, deviceCount: number): Promise<void> {
+    const phraseKey = keysOfPhrase(newPhrase(random)).publicKey;
+    let inviter = this.#admin;
+    let person: Uint8Array | undefined;
+    for (let at = 0; at < deviceCount; at++) {
+      const secret = random.bytes(32);
+      const invite = inviteSigner(secret);
+      person ??= invite.publicKey;
+      const seat = { genesisHash: this.#root.genesisHash, person, role: Role.WRITER };
+      this.#write(inviter, [admission(invite, seat, { kind: KeyKind.INVITE, expiresMs: 0n })]);
+      const signer = newSigner();
+      const offer = { ...seat, end: this.#endOf(invite), consent: NOTHING, sealed: NOTHING, after: NOTHING };
+      this.#add(
+        await enrolByInvite(secret, offer, { signer, random, name: `device-${at}`, personName, phraseKey }),
+      );
+      const tips = [this.#last.id];
+      const closing = {
+        member: invite.publicKey,
+        role: Role.UNSPECIFIED,
+        nonce: random.bytes(NONCE_BYTES),
+        tips,
+      };
+      const revoke = { ...closing, after: NOTHING, children: [], sinceMs: 0n };
+      this.#write(inviter, [systemStep({ oneofKind: "revoke", revoke }, tips)]);
+      if (at === 0) inviter = signer;
+    }
+  }
+
+  #write(signer: Signer, steps: readonly Step[]): void {
+    this.#add(signChain(signer, steps, { storeId: this.#root.id, end: this.#endOf(signer) }));
+  }
+
+  #endOf({ publicKey }: Signer): sync.ChainEnd {
+    const prev = this.#tips.get(bytesKey(publicKey)) ?? this.#root.history.genesis.intention;
+    const [now, next] = [hlcFromMs(Date.now()), this.#last.timestamp + 1n];
+    return { prev: prev.id, prevSeq: prev.seq, grants: [this.#last.id], timestamp: now > next ? now : next };
+  }
+
+  #add(chain: readonly Offered[]): void {
+    this.#batch.push(...chain);
+    this.#last = decodeIntention(chain.at(-1)!.body) as Intention;
+    this.#tips.set(bytesKey(this.#last.author), this.#last);
+  }
+}
