@@ -131,3 +131,24 @@ describe("an invite", () => {
     expect(root.system.isMember(hidden.publicKey)).toBe(true);
   });
 });
+
+it("a readmission names a device that its own person has removed meanwhile, and a second one lets it in", async () => {
+  await using mesh = new Mesh();
+  const { ann, root, write } = await theft(mesh);
+  const [laptop, phone] = [mesh.signer("ben's laptop"), mesh.signer("ben's phone")];
+  const seat = { genesisHash: root.genesisHash, person: laptop.publicKey, role: Role.WRITER };
+  await ownActor(root).write([admission(laptop, seat, { name: "laptop" })]);
+  await write(laptop, admission(phone, seat, { name: "phone" }));
+  await ann.roles.change(root, { member: laptop.publicKey, role: Role.UNSPECIFIED });
+  const nothing = { tips: [], after: new Uint8Array(0), children: [], sinceMs: 0n };
+  const nonce = systemRandom.bytes(NONCE_BYTES);
+  const revoke = { member: phone.publicKey, role: Role.UNSPECIFIED, nonce, ...nothing };
+  await write(laptop, systemStep({ oneofKind: "revoke", revoke }));
+
+  expect(await ann.roles.readmit(root, laptop.publicKey, undefined)).toMatchObject({
+    devices: [laptop.publicKey],
+    warnings: [expect.stringContaining("laptop (phone) stays out")],
+  });
+  expect((await ann.roles.readmit(root, phone.publicKey, undefined)).devices).toEqual([phone.publicKey]);
+  expect(root.system.isMember(phone.publicKey)).toBe(true);
+});

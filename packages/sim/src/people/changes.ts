@@ -153,9 +153,12 @@ export async function readmit(turn: Turn): Promise<void> {
     site.root.system.formerMembers().map(({ key }) => cast.key(key)),
   );
   if (target === undefined) return;
-  const done = await run(turn, { user, target }, "readmissions", ({ root, roles }) =>
-    roles.readmit(root, target.publicKey, undefined),
-  );
+  const done = await run(turn, { user, target }, "readmissions", async ({ root, roles }) => {
+    const { warnings } = await roles.readmit(root, target.publicKey, undefined);
+    // It follows the advice for a device that its own person has removed meanwhile.
+    if (warnings !== undefined && root.system.isFormerMember(target.publicKey))
+      await roles.readmit(root, target.publicKey, undefined);
+  });
   if (done === undefined) return;
   const { before, after, promise } = done;
   const isBack = ({ id }: Key): boolean =>

@@ -126,8 +126,22 @@ export class RoleChanges {
     const last = roleOfPerson(root, member) || roster.lastRoleOf(member);
     const to = role ?? (roster.can(root.author, "admin") ? roster.capped(last) : last);
     const actor = await actorOf(root, undefined, this.#options.clock);
-    const devices = await this.#grant(root, keysToReadmit(system, member), { actor, role: to });
-    return { from: Role.UNSPECIFIED, to, devices, ...NO_REVOCATION };
+    const granted = await this.#grant(root, keysToReadmit(system, member), { actor, role: to });
+    // A revocation by an older key of the person counts again as soon as that key is back.
+    const warnings = granted
+      .filter((key) => system.isFormerMember(key))
+      .map(
+        (key) =>
+          `${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, readmit it again`,
+      );
+    const devices = granted.filter((key) => !system.isFormerMember(key));
+    return {
+      from: Role.UNSPECIFIED,
+      to,
+      devices,
+      ...NO_REVOCATION,
+      ...(warnings.length > 0 && { warnings }),
+    };
   }
 
   /** Makes a person the only owner. All other owners become admins, so that it outranks them. */
