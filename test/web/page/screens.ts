@@ -8,10 +8,17 @@ import { Browser, describeInBrowser, expectSoon, type WatchedPage } from "../bro
 /** What the tests use of an element. They compile without the browser's types. */
 interface PageElement {
   readonly host?: PageElement;
+  readonly isConnected: boolean;
   readonly ownerDocument: { readonly activeElement: PageElement };
   matches(selector: string): boolean;
   getRootNode(): PageElement;
   compareDocumentPosition(other: PageElement): number;
+}
+
+interface Sighting {
+  readonly hasFocus: boolean;
+  readonly isBeforeFocus: boolean;
+  readonly isToggle: boolean;
 }
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -69,10 +76,7 @@ export class Screen {
   /** Presses a button, follows a link or toggles a checkbox. */
   async use(control: Locator): Promise<void> {
     if (this.isPhone) return control.tap();
-    await this.reach(control);
-    const isToggle = await control.evaluate((element: PageElement) =>
-      element.matches("[type=checkbox], [type=radio]"),
-    );
+    const { isToggle } = await this.#reach(control, "Tab");
     await this.page.keyboard.press(isToggle ? "Space" : "Enter");
   }
 
@@ -94,20 +98,22 @@ export class Screen {
 
   /** Moves the focus to a control, with keys only. */
   async reach(control: Locator, key = "Tab"): Promise<void> {
+    await this.#reach(control, key);
+  }
+
+  async #reach(control: Locator, key: string): Promise<Sighting> {
     await expectSoon(() => control.isEnabled()).toBe(true);
-    const place = (): Promise<string> =>
-      control.evaluate((element: PageElement) => {
-        if (element.matches(":focus-within")) return "here";
-        const root = element.getRootNode();
-        // The bit says that the control precedes the focus.
-        return element.ownerDocument.activeElement.compareDocumentPosition(root.host ?? element) & 2
-          ? "before"
-          : "after";
-      });
-    const step = key === "Tab" && (await place()) === "before" ? "Shift+Tab" : key;
-    for (let count = 0; (await place()) !== "here"; count++) {
-      expect(count, `presses of ${step} to reach ${String(control)}`).toBeLessThan(TAB_COUNT_MAX);
-      await this.page.keyboard.press(step);
+    let step: string | undefined;
+    // A search for the control costs more than a key press. So it is repeated only if the element has the focus or is gone.
+    for (let count = 0; ;) {
+      const element = await control.elementHandle();
+      let seen = await element.evaluate(sightingOf);
+      if (seen?.hasFocus === true) return seen;
+      for (; seen?.hasFocus === false; seen = await element.evaluate(sightingOf)) {
+        step ??= key === "Tab" && seen.isBeforeFocus ? "Shift+Tab" : key;
+        expect(count++, `presses of ${step} to reach ${String(control)}`).toBeLessThan(TAB_COUNT_MAX);
+        await this.page.keyboard.press(step);
+      }
     }
   }
 
@@ -123,6 +129,18 @@ export class Screen {
     }
     expect(this.watched.complaints).toEqual([]);
   }
+}
+
+/** Runs in the page. Returns nothing if the page has removed the element. */
+function sightingOf(element: PageElement): Sighting | undefined {
+  if (!element.isConnected) return undefined;
+  const focused = element.ownerDocument.activeElement;
+  return {
+    hasFocus: element.matches(":focus-within"),
+    // The bit says that the control precedes the focus.
+    isBeforeFocus: (focused.compareDocumentPosition(element.getRootNode().host ?? element) & 2) !== 0,
+    isToggle: element.matches("[type=checkbox], [type=radio]"),
+  };
 }
 
 const LAYOUT_PROBLEMS = `(() => {
