@@ -1,4 +1,6 @@
-import axe from "axe-core";
+import { readFileSync } from "node:fs";
+import type axe from "axe-core";
+import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import type { WatchedPage } from "./browser.ts";
 
@@ -8,13 +10,23 @@ interface Violation {
   readonly where: string;
 }
 
+const AXE = readFileSync(new URL(import.meta.resolve("axe-core/axe.min.js")), "utf8");
+
 /** Checks what the page currently shows, with all rules of axe or with one. */
 export async function expectAccessible({ page }: Pick<WatchedPage, "page">, rule?: string): Promise<void> {
-  if (await page.evaluate('typeof axe === "undefined"')) await page.evaluate(axe.source);
+  if (await page.evaluate('typeof axe === "undefined"')) await loadAxe(page);
   const options = JSON.stringify({ resultTypes: ["violations"], runOnly: rule && [rule] });
-  const { violations } = await page.evaluate<axe.AxeResults>(`axe.run(${options})`);
+  const violations = await page.evaluate<axe.Result[]>(`axe.run(${options}).then((all) => all.violations)`);
   const found: Violation[] = violations.flatMap(({ id, help, nodes }) =>
     nodes.map(({ html, failureSummary }) => ({ rule: id, help, where: `${html}\n${failureSummary}` })),
   );
   expect(found).toEqual([]);
+}
+
+/** Chromium keeps the compiled code of a script for the next page. `page.evaluate` would compile it each time. */
+async function loadAxe(page: Page): Promise<void> {
+  const session = await page.context().newCDPSession(page);
+  const { exceptionDetails } = await session.send("Runtime.evaluate", { expression: AXE });
+  await session.detach();
+  expect(exceptionDetails).toBeUndefined();
 }
