@@ -1,19 +1,13 @@
-/** Uses Debian's Chromium, or the one at `LATTICE_CHROMIUM`. Without it, tests are skipped. */
+/** Tests in Chromium. Without it, they are skipped. */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  chromium,
-  type BrowserContext,
-  type BrowserContextOptions,
-  type Locator,
-  type Page,
-} from "playwright-core";
+import type { BrowserContext, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect } from "vitest";
 import type { NodeProcess } from "../e2e/daemon.ts";
+import { CHROMIUM, launchChromium, type ChromiumOptions } from "./launch-chromium.ts";
 
-export const CHROMIUM = process.env["LATTICE_CHROMIUM"] ?? "/usr/bin/chromium";
 const isThere = existsSync(CHROMIUM);
 
 /** Long, because the machine may be busy. */
@@ -31,16 +25,6 @@ export function expectSoon<T>(read: () => T | Promise<T>) {
 /** Folder for the screenshots in the documentation. Default: none are taken. */
 const pictures = process.env["LATTICE_WEB_PICTURES"];
 
-export const ARGUMENTS = [
-  "--no-sandbox",
-  "--disable-gpu",
-  "--disable-quic",
-  "--no-first-run",
-  "--disable-background-networking",
-  "--disable-component-update",
-  "--disable-sync",
-];
-
 export function describeInBrowser(name: string, body: () => void): void {
   const title = isThere ? name : `${name} (skipped: there is no Chromium at ${CHROMIUM})`;
   describe.skipIf(!isThere)(title, () => {
@@ -53,14 +37,11 @@ export class Browser {
   #context: BrowserContext | undefined;
   readonly #directories: string[] = [];
 
-  constructor(options: BrowserContextOptions = {}) {
+  constructor(options: ChromiumOptions = {}) {
     beforeAll(async () => {
       const directory = mkdtempSync(join(tmpdir(), "lattice-chromium-"));
       this.#directories.push(directory);
-      this.#context = await chromium.launchPersistentContext(directory, {
-        executablePath: CHROMIUM,
-        headless: true,
-        args: ARGUMENTS,
+      this.#context = await launchChromium(directory, {
         viewport: { width: 1200, height: 760 },
         colorScheme: "light",
         ...options,

@@ -6,9 +6,9 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, extname, join } from "node:path";
 import { build } from "esbuild";
-import { chromium, type BrowserContext, type Page } from "playwright-core";
+import type { BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll } from "vitest";
-import { ARGUMENTS, CHROMIUM } from "./browser.ts";
+import { launchChromium } from "./launch-chromium.ts";
 
 /** Leads to this machine, but browsers treat it like `192.168.…`. */
 export const INSECURE_HOST = "insecure.test";
@@ -139,12 +139,9 @@ export class Profile {
 
   /** Starts the browser if it does not run. */
   async open(url: string, { isOffline = false } = {}): Promise<Page> {
-    this.#context ??= await chromium.launchPersistentContext(this.#directory, {
-      executablePath: CHROMIUM,
-      headless: true,
+    this.#context ??= await launchChromium(this.#directory, {
       offline: isOffline,
-      args: [
-        ...ARGUMENTS,
+      flags: [
         `--host-resolver-rules=MAP ${INSECURE_HOST} 127.0.0.1`,
         "--no-proxy-server",
         ...(this.#options.flags?.() ?? []),

@@ -43,7 +43,7 @@ export class Screen {
   /** Must be called in a `describe`. */
   constructor(isPhone: boolean, options: BrowserContextOptions = {}) {
     this.isPhone = isPhone;
-    this.browser = new Browser({ ...(isPhone && PHONE), ...options });
+    this.browser = new Browser({ isLean: true, ...(isPhone && PHONE), ...options });
   }
 
   get watched(): WatchedPage {
