@@ -358,9 +358,7 @@ export class Replica extends ReplicaOf02 {
       floating: this.floating,
       roles: this.roles,
       isInRoot: this.isRoot,
-      newcomers: this.isRoot
-        ? () => new Newcomers(this.log.at(1).intention, [...this.system.ops()])
-        : undefined,
+      newcomers: this.isRoot ? () => new Newcomers(this.log.at(1).intention, this.system.ops()) : undefined,
       nowMs: this.#options.clock.now(),
       self: this.self,
       writers: new Map<string, boolean>(),

@@ -11,19 +11,20 @@ import { Affiliations } from "./affiliations.ts";
 
 export class Newcomers {
   readonly #affiliations: Affiliations;
-  readonly #folded: readonly SystemOpAt[];
+  readonly #folded: SystemOpAt[] = [];
   #foldedCount = 0;
 
   /** `folded` are the ops that the store has, in the order of their ids. */
-  constructor(creator: Creator, folded: readonly SystemOpAt[]) {
+  constructor(creator: Creator, folded: Iterable<SystemOpAt>) {
     this.#affiliations = new Affiliations(creator, []);
-    this.#folded = folded;
+    for (const at of folded) if (isRelevant(at)) this.#folded.push(at);
   }
 
   /** New ops must come in the order of their ids. */
   add(at: SystemOpAt): void {
-    for (; this.#isNextBefore(at); this.#foldedCount++) this.#take(this.#folded[this.#foldedCount]!);
-    this.#take(at);
+    for (; this.#isNextBefore(at); this.#foldedCount++)
+      this.#affiliations.add(this.#folded[this.#foldedCount]!);
+    if (isRelevant(at)) this.#affiliations.add(at);
   }
 
   has(key: PubKey): boolean {
@@ -34,9 +35,9 @@ export class Newcomers {
     const next = this.#folded[this.#foldedCount];
     return next !== undefined && compareBytes(next.id, id) < 0;
   }
+}
 
-  /** Only the fold knows whether a redemption gets its member witnessed. */
-  #take(at: SystemOpAt): void {
-    if (at.op.op.oneofKind !== "redeem") this.#affiliations.add(at);
-  }
+/** Any writer can store large ops without effect. And only the fold knows whether a redemption gets its member witnessed. */
+function isRelevant({ op: { op } }: SystemOpAt): boolean {
+  return op.oneofKind === "admit" || op.oneofKind === "setSchema";
 }
