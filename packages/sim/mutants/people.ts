@@ -257,4 +257,18 @@ export const peopleMutants: readonly Mutant[] = [
     replace: "[]",
     about: "other owners stay above the heir",
   },
+  {
+    name: "planted-keys-stay",
+    file: REVOKER,
+    find: "planted.filter(isDue)",
+    replace: "[]",
+    about: "a back-dated raise brings in a key that a removed member has planted",
+  },
+  {
+    name: "own-recovery-key-hides",
+    file: PEOPLE,
+    find: "!equalBytes(known.grants[0]!.by, known.key)",
+    replace: "!known.standing.terms.some(({ by }) => equalBytes(by, known.key))",
+    about: "a stolen admin admits itself as a recovery key, and is listed nowhere",
+  },
 ];

@@ -263,9 +263,12 @@ async function reuse(attack: Attack): Promise<void> {
     ({ secret, publicKey }) => secret && root.system.admissionOf(publicKey) !== undefined,
   );
   const isUsed = ({ id }: Key): boolean => cast.keys.some(({ by }) => by === id);
+  // A token that attackers have made a device is listed, and its leak would be a new theft.
+  const mayLeak = (each: Key): boolean =>
+    isUsed(each) && random.chance(0.3) && root.system.kindOf(each.publicKey) === KeyKind.INVITE;
   const key = anyOf(
     random,
-    known.filter((each) => each.isHostile || (isUsed(each) && random.chance(0.3))),
+    known.filter((each) => each.isHostile || mayLeak(each)),
   );
   if (key === undefined) return;
   const what = isUsed(key) ? "uses an invite again" : "uses an invite that it knows";

@@ -48,9 +48,13 @@ export async function promote(turn: Turn, given?: Command): Promise<boolean> {
   const done = await change(turn, { user, target }, { what: "promotions", role });
   if (done === undefined) return false;
   const { before, after, present, person, promise } = done;
+  // Below level 3, a reader's step down floats until it is promoted.
+  const held = cast.chronicle.heldBy(done.site.root);
+  const hasDeclined = ({ id, isHostile }: Key): boolean =>
+    isHostile && held.some(({ author, op }) => author === id && op?.oneofKind === "stepDown");
   promise(
     "is left behind",
-    present.filter(({ id }) => after.roleOf(id) < role),
+    present.filter((key) => after.roleOf(key.id) < role && !hasDeclined(key)),
   );
   // Keys whose grants attackers have changed have no plain order.
   if (present.some(({ id, isHostile }) => isHostile || before.grantsOf(id).length > 1)) return true;
@@ -200,13 +204,22 @@ export async function handOver(turn: Turn): Promise<void> {
   if (done === undefined) return;
   const { after, present, promise } = done;
   const isOwner = ({ id }: Key): boolean => after.roleOf(id) === Role.OWNER;
+  // The former owners' invites are closed, which cuts a second use.
+  const isCut = ({ id, isHostile }: Key): boolean => isHostile && after.grantsOf(id).length === 0;
   promise(
     "is not an owner",
-    present.filter((key) => !isOwner(key)),
+    present.filter((key) => !isOwner(key) && !isCut(key)),
   );
+  const isInviteOfHeir = ({ id }: Key): boolean =>
+    after
+      .presentOf(id)
+      .every(
+        ({ role, kind, by }) =>
+          role < Role.OWNER || (kind === KeyKind.INVITE && present.some((key) => key.id === by)),
+      );
   promise(
     "is still an owner",
-    cast.keys.filter((key) => isOwner(key) && !present.includes(key)),
+    cast.keys.filter((key) => isOwner(key) && !present.includes(key) && !isInviteOfHeir(key)),
   );
 }
 

@@ -196,9 +196,9 @@ function termsIn({ key, standing }: KnownKey, person: Uint8Array): weaver.Term[]
   return standing.terms.filter((term) => equalBytes(term.person ?? key, person));
 }
 
-/** The key that signs a genesis is alone until it has admitted a device. */
-function isAdmittedRecoveryKey({ kind, isPresent, known, by }: Place): boolean {
-  return kind === KeyKind.RECOVERY && isPresent && !equalBytes(by, known.key);
+/** The key that signs a genesis is alone until it has admitted a device. No other key has its first grant from itself. */
+function isAdmittedRecoveryKey({ kind, isPresent, known }: Place): boolean {
+  return kind === KeyKind.RECOVERY && isPresent && !equalBytes(known.grants[0]!.by, known.key);
 }
 
 function isDevice({ kind }: Place): boolean {

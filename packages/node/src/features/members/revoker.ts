@@ -21,6 +21,7 @@ import type { Actor } from "../people/actor.ts";
 import type { MemberReadiness, Upgrades } from "../upgrade/upgrade.ts";
 import type { ChildCuts } from "./child-cuts.ts";
 import { cutErasures } from "./cut-erasures.ts";
+import { plantedKeys } from "./planted-keys.ts";
 import { previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
 import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
 import { seenWrites } from "./seen-writes.ts";
@@ -88,7 +89,9 @@ export class Revoker {
     for (;;) {
       const closings = planOf(done).closings(this.#options.random);
       if (closings.length > 0) await actor.write(closings);
-      const targets = findTargets().filter(isDue);
+      const planted = request.role === Role.UNSPECIFIED ? plantedKeys(root, done) : [];
+      const revived = findTargets().filter(isDue);
+      const targets = revived.length > 0 ? revived : planted.filter(isDue);
       if (targets.length === 0) return;
       await this.#write(root, planOf(targets), { ...request, targets });
       done.push(...targets);
