@@ -271,4 +271,11 @@ export const peopleMutants: readonly Mutant[] = [
     replace: "!known.standing.terms.some(({ by }) => equalBytes(by, known.key))",
     about: "a stolen admin admits itself as a recovery key, and is listed nowhere",
   },
+  {
+    name: "hand-over-leaves-invites",
+    file: CHANGES,
+    find: "await this.#closeOwnerInvites(root, actor);",
+    replace: "",
+    about: "the former first owner keeps a token for an owner",
+  },
 ];

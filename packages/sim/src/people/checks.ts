@@ -78,13 +78,8 @@ function checkPerson(cast: Cast, { name, root: { system } }: Site, key: Key): vo
   // An admin can make any key a person of its own.
   if (person !== key.person && person !== key.id && !mayPose)
     throw new Violation("person", `at ${name}, ${key.name} belongs to ${cast.key(person).name}`);
-  if (
-    key.secret !== undefined &&
-    !key.isHostile &&
-    person === key.person &&
-    person !== key.id &&
-    system.isMember(key.publicKey)
-  )
+  const isOnlyInvite = system.standingOf(key.publicKey)?.terms.every(({ kind }) => kind === KeyKind.INVITE);
+  if (key.secret !== undefined && !key.isHostile && isOnlyInvite === true && system.isMember(key.publicKey))
     throw new Violation("listed", `at ${name}, ${key.name} is listed as a member`);
   if (
     system.kindOf(key.publicKey) === KeyKind.RECOVERY &&

@@ -13,6 +13,7 @@ import { actorOf } from "../people/actor-of.ts";
 import type { Actor } from "../people/actor.ts";
 import { grantStep, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
 import { systemStep } from "../people/key-chain.ts";
+import { closingStep } from "../people/key-invites.ts";
 import { keysAbove } from "./keys-above.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import type { CutPreview } from "./preview-cut.ts";
@@ -165,7 +166,8 @@ export class RoleChanges {
       roster.can(key, "own") &&
       system.kindOf(key) !== KeyKind.INVITE &&
       ![actor.key, ...heirs].some((each) => equalBytes(each, key));
-    const lowering = { actor, targets: system.allKeys().filter(isRival), role: Role.ADMIN };
+    const findTargets = () => system.allKeys().filter(isRival);
+    const lowering = { actor, targets: findTargets(), findTargets, role: Role.ADMIN };
     const granting = { actor, role: Role.OWNER };
     const promoted = heirs.filter((key) => !roster.can(key, "own"));
     await this.#grant(root, promoted, { ...granting, isDryRun: true });
@@ -177,9 +179,24 @@ export class RoleChanges {
     if (isDryRun !== true) {
       await this.#grant(root, promoted, granting);
       await this.#revoker.revoke(root, lowering);
+      await this.#closeOwnerInvites(root, actor);
       await this.#stepDownAs(root, actor, Role.ADMIN);
     }
     return { ...revoked, from, to: Role.OWNER, devices, warnings };
+  }
+
+  /** A step down closes none, and the token would go on making owners. */
+  async #closeOwnerInvites(root: Store, actor: Actor): Promise<void> {
+    const { system, roster } = root;
+    const isDue = (key: PubKey): boolean =>
+      system.kindOf(key) === KeyKind.INVITE &&
+      roster.can(key, "own") &&
+      roster.grantsOf(key).some(({ by }) => equalBytes(by, actor.key));
+    const steps = system
+      .allKeys()
+      .filter(isDue)
+      .map((key) => closingStep(root, key, this.#options.random));
+    if (steps.length > 0) await actor.write(steps);
   }
 
   async #change(root: Store, request: Acting): Promise<RoleOutcome> {
