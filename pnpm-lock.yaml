@@ -1056,6 +1056,40 @@ importers:
         specifier: workspace:*
         version: link:../testkit
 
+  packages/keyring:
+    dependencies:
+      '@lattice/kernel':
+        specifier: workspace:*
+        version: link:../kernel
+      '@lattice/model':
+        specifier: workspace:*
+        version: link:../model
+      '@lattice/proto':
+        specifier: workspace:*
+        version: link:../proto
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
+      '@lattice/systemstore':
+        specifier: workspace:*
+        version: link:../systemstore
+      '@noble/ciphers':
+        specifier: 2.4.0
+        version: 2.4.0
+      '@noble/curves':
+        specifier: 2.4.0
+        version: 2.4.0
+      '@noble/hashes':
+        specifier: 2.4.0
+        version: 2.4.0
+    devDependencies:
+      '@lattice/kvstore':
+        specifier: workspace:*
+        version: link:../kvstore
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/kvstore:
     dependencies:
       '@lattice/model':
@@ -1184,6 +1218,9 @@ importers:
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../kernel
+      '@lattice/keyring':
+        specifier: workspace:*
+        version: link:../keyring
       '@lattice/model':
         specifier: workspace:*
         version: link:../model
@@ -1205,15 +1242,6 @@ importers:
       '@lattice/systemstore':
         specifier: workspace:*
         version: link:../systemstore
-      '@noble/ciphers':
-        specifier: 2.4.0
-        version: 2.4.0
-      '@noble/curves':
-        specifier: 2.4.0
-        version: 2.4.0
-      '@noble/hashes':
-        specifier: 2.4.0
-        version: 2.4.0
       '@scure/bip39':
         specifier: 2.4.0
         version: 2.4.0
@@ -1389,6 +1417,9 @@ importers:
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../kernel
+      '@lattice/keyring':
+        specifier: workspace:*
+        version: link:../keyring
       '@lattice/kvstore':
         specifier: workspace:*
         version: link:../kvstore

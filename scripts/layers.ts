@@ -64,6 +64,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "rows",
       "systemstore",
       "kernel",
+      "keyring",
       "sync",
       "net",
       "files",
@@ -106,13 +107,17 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   },
   { "raft-node": ["model", "raft", "raft-net"] },
   {
-    node: ["model", "proto", "storage", "store", "systemstore", "kernel", "sync", "net", "files"],
+    node: ["model", "proto", "storage", "store", "systemstore", "kernel", "keyring", "sync", "net", "files"],
     testkit: ["model", "storage", "store", "net", "raft", "etcd-proto"],
     "raft-log": ["model", "raft"],
     "raft-net": ["model", "raft"],
   },
   { files: ["model", "kernel", "net"] },
-  { sync: ["model", "proto", "kernel"], net: ["model"] },
+  {
+    sync: ["model", "proto", "kernel"],
+    net: ["model"],
+    keyring: ["model", "proto", "store", "systemstore", "kernel"],
+  },
   {
     kernel: ["model", "proto", "storage", "store", "systemstore"],
     mvcc: ["model", "storage", "etcd-proto"],

@@ -2,6 +2,8 @@
 export { RootRoles } from "./core/root-roles.ts";
 export { changesMembers, Roster } from "./core/roster.ts";
 export { assertAdmin } from "./driver/assert-admin.ts";
+export { lockedWrites, unlock } from "./driver/locked-writes.ts";
+export type { Cipher, KeySource, Origin } from "./base/cipher.ts";
 export { joinTypeName, splitTypeName } from "./base/window.ts";
 export { checkpointIn } from "./prune/checkpoint-in.ts";
 export { cutTipIds, isWithinCut, revocationOp } from "./driver/revoke.ts";
@@ -18,6 +20,6 @@ export { lostLog } from "./log/lost-log.ts";
 export type { ArchiveFinder } from "./past/archived-state.ts";
 export { Past } from "./past/past.ts";
 export { agreementOps } from "./state/agreement.ts";
-export { decodePayload } from "./state/payload.ts";
+export { decodePayload, openPayload } from "./state/payload.ts";
 export { MissingType } from "./state/missing-type.ts";
 export { decodeStoreLink, roleName } from "@lattice/systemstore";

@@ -1,5 +1,6 @@
 import "./need-node.ts";
 export { assert, InvariantError } from "./assert.ts";
+export { BoundedCache } from "./collections/bounded-cache.ts";
 export { Broadcast, type BroadcastOptions } from "./collections/broadcast.ts";
 export * from "./bytes.ts";
 export { checkOptions, kindOf } from "./check-options.ts";

@@ -14,4 +14,4 @@ export {
 } from "./features/people/enrolment.ts";
 export { chainEndOf, signChain, systemStep, type Step } from "./features/people/key-chain.ts";
 export { closingStep, dueInvites, inviteStep } from "./features/people/key-invites.ts";
-export { keysOfPhrase, newPhrase, openBox } from "./features/people/phrase/phrase.ts";
+export { keysOfPhrase, newPhrase, openBox, seedInBox } from "./features/people/phrase/phrase.ts";

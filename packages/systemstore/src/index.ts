@@ -17,6 +17,7 @@ export { hasSkippedOps } from "./compat/skipped-ops.ts";
 export {
   inviteId,
   inviteKey,
+  inviteSeed,
   inviteSigner,
   keyInviteId,
   proveInvite,

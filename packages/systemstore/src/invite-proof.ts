@@ -53,9 +53,13 @@ export function verifyInviteProof(key: Uint8Array, proof: Uint8Array, redemption
   );
 }
 
-/** The seed must differ from the hash of the secret, which all members know. */
 export function inviteSigner(secret: Uint8Array): Signer {
-  return signerFromSeed(sha256Parts(CONTEXT, secret));
+  return signerFromSeed(inviteSeed(secret));
+}
+
+/** It must differ from the hash of the secret, which all members know. */
+export function inviteSeed(secret: Uint8Array): Uint8Array {
+  return sha256Parts(CONTEXT, secret);
 }
 
 function provenBytes({ genesisHash, member }: Redemption): Uint8Array {

@@ -1,6 +1,6 @@
 /** Says in words what a write does. The store's type describes its own operations. */
 import { decodeOps, PoisonReason, type Store } from "@lattice/kernel";
-import { checkpointIn, decodePayload } from "@lattice/kernel/internal";
+import { checkpointIn, decodePayload, openPayload } from "@lattice/kernel/internal";
 import {
   compareBytes,
   cutText,
@@ -49,7 +49,9 @@ export function describeWrite(node: Node, store: Store, intention: Intention): D
     case "system":
       return describeSystemOp(op.system, { node, store, id: intention.id, author: intention.author });
     case "app":
-      return isLevel(op.app.schema) ? undefined : describeAppOp(store, op.app);
+      return isLevel(op.app.schema)
+        ? undefined
+        : describeAppOp(store, openPayload(store.type, op.app, intention));
     default:
       return undefined;
   }
@@ -87,8 +89,8 @@ export function isCut({ system, state }: Store, id: IntentionId): boolean {
   return system.voidReason(id) === VoidReason.cut || state?.poisonReason(id) === PoisonReason.cut;
 }
 
-function describeAppOp({ type }: Store, app: weaver.AppOp): Description {
-  if (type.describe === undefined || app.schema > type.schema) return UNKNOWN_CHANGE;
+function describeAppOp({ type }: Store, app: weaver.AppOp | undefined): Description {
+  if (type.describe === undefined || app === undefined || app.schema > type.schema) return UNKNOWN_CHANGE;
   if (binaryExcess(type.payload, app.payload) !== undefined) return UNKNOWN_CHANGE;
   const payload = decodePayload(type, app);
   try {

@@ -15,6 +15,7 @@ import {
   blockReason,
   checkpointIn,
   decodePayload,
+  openPayload,
   isMerge,
   type HistoryRecord,
 } from "@lattice/kernel/internal";
@@ -64,7 +65,7 @@ export function toIntentionInfo(
     storePrev: intention.storePrev,
     condition: [...intention.condition],
     kind: isMerge(intention, store.history) ? "merge" : (ops?.oneofKind ?? "undecodable"),
-    summary: summaryOf(store, ops),
+    summary: summaryOf(store, intention, ops),
     text: writeText(node, store, intention),
     witnessSeq: BigInt(witnessed?.ordinal ?? 0),
     witnessedMs: BigInt(witnessed?.wallMs ?? 0),
@@ -96,14 +97,16 @@ const SUMMARY_CHARS_MAX = 120;
 /** Maximum length of binary data in a summary. */
 const SUMMARY_BYTES_MAX = 8;
 
-function summaryOf(store: Store, ops: weaver.Ops["op"] | undefined): string {
+function summaryOf(store: Store, intention: Intention, ops: weaver.Ops["op"] | undefined): string {
   switch (ops?.oneofKind) {
     case "genesis":
       return ops.genesis.storeType;
     case "system":
       return systemSummary(store, ops.system);
     case "app":
-      return isLevel(ops.app.schema) ? "pause nodes with older software" : payloadSummary(store, ops.app);
+      return isLevel(ops.app.schema)
+        ? "pause nodes with older software"
+        : payloadSummary(store, openPayload(store.type, ops.app, intention));
     default:
       return "";
   }
@@ -156,7 +159,8 @@ function checkpointSummary(system: weaver.SystemOp): string | undefined {
   );
 }
 
-function payloadSummary({ type }: Store, app: weaver.AppOp): string {
+function payloadSummary({ type }: Store, app: weaver.AppOp | undefined): string {
+  if (app === undefined) return "encrypted";
   const excess = binaryExcess(type.payload, app.payload);
   if (excess !== undefined) return `an operation with ${excess}`;
   // The latest schema shows every field that the author has set.

@@ -4,6 +4,7 @@
  */
 import { LatticeError } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
+import { genesisName } from "./cipher.ts";
 
 const PRUNED = /^pruned:([1-9]\d{0,14}):(.+)$/;
 
@@ -23,7 +24,7 @@ export function splitTypeName(storeType: string): TypeName {
 
 /** Throws `invalid-argument` for an invalid window, and `failed-precondition` if the type cannot be pruned. */
 export function joinTypeName(type: StoreType, windowMs: number | undefined): string {
-  if (windowMs === undefined) return type.type;
+  if (windowMs === undefined) return genesisName(type);
   if (!Number.isInteger(windowMs) || windowMs < WINDOW_MS_MIN || windowMs > WINDOW_MS_MAX)
     throw new LatticeError("invalid-argument", "a window must be between one second and 100 years");
   if (type.tracksSeen === true && type.idsInState === undefined)
@@ -31,5 +32,5 @@ export function joinTypeName(type: StoreType, windowMs: number | undefined): str
       "failed-precondition",
       `${type.type} cannot have a window, because it has tracksSeen but not the hook idsInState`,
     );
-  return `pruned:${windowMs}:${type.type}`;
+  return `pruned:${windowMs}:${genesisName(type)}`;
 }

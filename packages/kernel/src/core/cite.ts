@@ -3,14 +3,16 @@ import { bytesKey, equalBytes, type IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import { CUT_TIPS_MAX, isLevel } from "@lattice/systemstore";
+import type { Origin } from "../base/cipher.ts";
 import type { Tip } from "../base/tips.ts";
 import type { WitnessLog } from "../log/log.ts";
-import { decodePayload } from "../state/payload.ts";
+import { decodePayload, openPayload } from "../state/payload.ts";
 
 /** Whether `apply` may ask what the author of this op had seen. */
-export function asksSeen(type: StoreType, { op }: weaver.Ops): boolean {
+export function asksSeen(type: StoreType, { op }: weaver.Ops, origin: Origin): boolean {
   if (type.tracksSeen !== true || op.oneofKind !== "app" || isLevel(op.app.schema)) return false;
-  const payload = type.asksSeen && decodePayload(type, op.app);
+  const plain = type.asksSeen && openPayload(type, op.app, origin);
+  const payload = plain && decodePayload(type, plain);
   return payload === undefined || type.asksSeen!(payload);
 }
 

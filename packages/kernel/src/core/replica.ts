@@ -28,11 +28,11 @@ import {
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import type { Storage } from "@lattice/storage";
-import type { StoreType } from "@lattice/store";
 import { isLevel, mayBeWitnessed, Newcomers, type RoleSource, type SystemState } from "@lattice/systemstore";
 import { checkTail } from "../log/check-tail.ts";
 import { encodeMessage } from "../base/encode-message.ts";
 import { FloatingBuffer } from "../ingest/floating.ts";
+import type { Origin, Sealable } from "../base/cipher.ts";
 import { parseGenesis } from "../base/genesis.ts";
 import { holdReason } from "../ingest/hold-reasons.ts";
 import type { IngestContext, Offered } from "../ingest/ingest-context.ts";
@@ -58,7 +58,7 @@ import { changesMembers, Roster } from "./roster.ts";
 export interface ReplicaOptions {
   readonly log: Storage;
   readonly state: Storage;
-  readonly type: StoreType;
+  readonly type: Sealable;
   readonly signer: Signer;
   /** Shared by related stores, so that new writes are dated after everything seen in any of them. */
   readonly hlc: HybridClock;
@@ -119,6 +119,7 @@ export class Replica extends ReplicaOf02 {
       self: this.self,
     });
     this.projection = new Projection({ ...options, storage: options.state, log: this.log });
+    if (this.isRoot) options.type.cipher?.follow(this);
     this.projection.adopt();
     options.hlc.witness(this.log.head.maxTimestamp);
     this.roster = new Roster(this.self, this.system, options.roles);
@@ -135,6 +136,16 @@ export class Replica extends ReplicaOf02 {
 
   get system(): SystemState {
     return this.projection.system;
+  }
+
+  /** See `KeySource`. */
+  get systemVersion(): number | undefined {
+    return this.#options.state.table("system-ops").version;
+  }
+
+  /** That of this node's writes. */
+  get origin(): Origin {
+    return { storeId: this.storeId, author: this.self };
   }
 
   /** Decides who may write here: the store's own members, or those of its root. */
@@ -192,7 +203,7 @@ export class Replica extends ReplicaOf02 {
         prev,
         cited.length === 0 ? others : [...others, ...cited].sort(compareBytes),
         bytes,
-        { listsSeen: this.log.coverage !== undefined && asksSeen(this.#options.type, ops) },
+        { listsSeen: this.log.coverage !== undefined && asksSeen(this.#options.type, ops, this.origin) },
       );
       return append(last, options.sign ? signIntention(this.#options.signer, last.hash) : undefined);
     });
@@ -209,7 +220,11 @@ export class Replica extends ReplicaOf02 {
     // The fence of a level has the form of a write, but belongs to the system.
     if (op.oneofKind === "app" && !isLevel(op.app.schema)) return "write";
     const isAboutKeys =
-      op.oneofKind === "system" && (changesMembers(op.system) || op.system.op.oneofKind === "setMemberName");
+      op.oneofKind === "system" &&
+      (changesMembers(op.system) ||
+        op.system.op.oneofKind === "setMemberName" ||
+        // Readers pass the keys of an encrypted store on.
+        (op.system.op.oneofKind === undefined && this.#options.type.cipher !== undefined));
     return isAboutKeys && this.system.hasPeople() && this.roster.can(this.self, "read")
       ? "device-write"
       : "system-write";

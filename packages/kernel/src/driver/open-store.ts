@@ -26,6 +26,7 @@ import {
 import type { Storage } from "@lattice/storage";
 import { isStoreType, type StoreType } from "@lattice/store";
 import type { RoleSource } from "@lattice/systemstore";
+import { genesisName } from "../base/cipher.ts";
 import { createGenesis, parseGenesis, verifyGenesis } from "../base/genesis.ts";
 import { splitTypeName } from "../base/window.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
@@ -164,8 +165,8 @@ function checkGenesis<Client>(log: Storage, { type, genesisHash, place }: OpenSt
   )
     throw notThere(place, "belongs to another store");
   const { type: storeType } = splitTypeName(parseGenesis(intention).storeType);
-  if (storeType === type.type) return;
-  throw new LatticeError("failed-precondition", `this is a ${storeType}, not a ${type.type}`);
+  if (storeType === genesisName(type)) return;
+  throw new LatticeError("failed-precondition", `this is a ${storeType}, not a ${genesisName(type)}`);
 }
 
 function readInstance(log: Storage): Uint8Array {

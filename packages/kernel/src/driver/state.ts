@@ -42,6 +42,7 @@ import { decodeOp } from "../state/payload.ts";
 import { PoisonReason } from "../state/poison-reasons.ts";
 import type { Projected } from "../state/projection.ts";
 import type { Replica } from "../core/replica.ts";
+import type { Cipher, Sealable } from "../base/cipher.ts";
 import { toMessage } from "../base/to-message.ts";
 import type { TableSum } from "../state/state-ledger.ts";
 import type { CatchUp } from "./catch-up.ts";
@@ -224,6 +225,9 @@ export class State<Client = unknown> {
     );
     if (waiting !== undefined) await waiting;
     assertMayCall(this.#replica, method);
+    // Nothing may come between a command's reads and its write, so a new key must be on disk before it starts.
+    const keying = method.kind === "command" ? this.#cipher?.whenReady() : undefined;
+    if (keying !== undefined) return await keying.then(() => this.call(name, request, options));
     const message = toMessage(method.info.I, request);
     const reply =
       method.kind === "command"
@@ -283,6 +287,11 @@ export class State<Client = unknown> {
     return concatBytes(content, u64be(at.wseq));
   }
 
+  get #cipher(): Cipher | undefined {
+    const type: Sealable = this.#options.type;
+    return type.cipher;
+  }
+
   #cached<Value>(cache: Cache<unknown, Value>): Value {
     const { restartCount, isRebuilding, app } = this.#replica.projection;
     if (isRebuilding) return cache.build(app);
@@ -303,6 +312,7 @@ export class State<Client = unknown> {
       const isHeld = await holder(file, options.signal);
       // The command reads the state next, and a rebuild may have begun.
       this.#options.assertOpen();
+      await this.#cipher?.whenReady();
       await this.#options.catchUp.whenReadable(withoutStale(options));
       return isHeld;
     };

@@ -294,6 +294,14 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
     await this.#commits.commit();
   }
 
+  /** Computes the store type's part of the state again, in the background. */
+  async reproject(): Promise<void> {
+    this.#guard(() =>
+      this.#noteOutcome({ report: emptyReport(), projected: [this.#replica.projection.replace([])] }),
+    );
+    await this.#commits.commit();
+  }
+
   /** Lets all other work that is ready run. */
   turn(): Promise<void> {
     return new Promise((resolve) => this.#options.clock.after(0, resolve));

@@ -1,17 +1,18 @@
 /** Turns the ops of this node into durable intentions. Each call resolves when its write is on disk. Driver. */
 import { hlcFromMs, type Clock, type HybridClock, type IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import type { StoreType, Submitted } from "@lattice/store";
+import type { Submitted } from "@lattice/store";
+import type { Sealable } from "../base/cipher.ts";
 import { RAISE_AHEAD_MS } from "../base/limits.ts";
 import type { Replica } from "../core/replica.ts";
 import { agreementOps, assertMayUseSchema, type Agreement } from "../state/agreement.ts";
-import { encodePayload } from "../state/payload.ts";
+import { encodePayload, sealPayload } from "../state/payload.ts";
 import type { GroupCommit } from "./group-commit.ts";
 
 interface WriterOptions {
   readonly replica: Replica;
   readonly commits: GroupCommit;
-  readonly type: StoreType;
+  readonly type: Sealable;
   readonly hlc: HybridClock;
   readonly clock: Clock;
   readonly guard: <T>(body: () => T) => T;
@@ -35,6 +36,7 @@ export class Writer {
   async submit(payload: object, onWritten?: WriteOptions["onWritten"]): Promise<Submitted> {
     const { type, replica } = this.#options;
     const schema = type.schemaOf?.(payload) ?? type.schema;
+    const app = sealPayload(type, encodePayload(type, payload, schema), replica.origin);
     let raising: Promise<void> | undefined;
     if (schema > replica.system.schemaNow()) {
       // Leaving stops this write but not the raise, which must not be written alone.
@@ -42,7 +44,6 @@ export class Writer {
       assertMayUseSchema(replica, type.type, schema);
       raising = this.raise({ schema });
     }
-    const app = encodePayload(type, payload, schema);
     const submitting = this.write({ op: { oneofKind: "app", app } }, { onWritten });
     if (raising === undefined) return await submitting;
     // One flush writes both, so they are durable together or not at all.

@@ -8,6 +8,7 @@ export const PoisonReason = {
   schemaAboveAgreed: "schema above the agreed one",
   refused: "refused",
   cut: "cut",
+  locked: "locked",
 } as const;
 
 /** Includes the message of the store type's `Refusal`. */
@@ -18,6 +19,7 @@ export function refusedBecause(words: string): string {
 const DESCRIPTIONS = new Map<string, string>([
   [PoisonReason.undecodable, "it cannot be decoded"],
   [PoisonReason.cut, "its author's role was revoked"],
+  [PoisonReason.locked, "this node lacks its key"],
   [PoisonReason.secondGenesis, "a store has only one genesis"],
   [PoisonReason.schemaAboveAgreed, "it needs a newer schema than the store had agreed on"],
 ]);

@@ -8,7 +8,7 @@
 import { ID_BYTES, LatticeError, utf8, type IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Table } from "@lattice/storage";
-import { Refusal, type AppliedOp, type AuthorRole, type Seeing, type StoreType } from "@lattice/store";
+import { Refusal, type AppliedOp, type AuthorRole, type Seeing } from "@lattice/store";
 import { isLevel, mayWrite, roleName, type Role } from "@lattice/systemstore";
 import { AppTx } from "./app-tx.ts";
 import { citedSeeing } from "./cited-seeing.ts";
@@ -20,12 +20,13 @@ import type { PendingSums } from "./pending-sums.ts";
 import { PoisonReason, refusedBecause } from "./poison-reasons.ts";
 import type { Witnessed } from "../log/records.ts";
 import { SeenIndex } from "./seen-index.ts";
+import type { Sealable } from "../base/cipher.ts";
 import { CUT_SUM, POISON_TABLE, SEEN_TABLE } from "../base/tables.ts";
 
 export interface WriteApplierOptions {
   readonly table: (name: string) => Table;
   readonly sums: PendingSums;
-  readonly type: StoreType;
+  readonly type: Sealable;
   readonly log: WitnessLog;
 }
 
@@ -33,6 +34,7 @@ const DECODER = new TextDecoder();
 /** Reasons for poison that hold whatever role the author has. */
 const FINAL: ReadonlySet<string | undefined> = new Set([
   PoisonReason.undecodable,
+  PoisonReason.locked,
   PoisonReason.schemaAboveAgreed,
 ]);
 
@@ -51,7 +53,10 @@ export class WriteApplier {
     const { type } = this.#options;
     const isCut = !mayWrite(role);
     const decoded = decodeOp(type, intention, app, isCut ? undefined : (roleName(role) as AuthorRole));
-    if (decoded === undefined) return this.poison(intention.id, PoisonReason.undecodable);
+    if (decoded === undefined) {
+      const isLocked = type.cipher?.isLocked(app.payload) === true;
+      return this.poison(intention.id, isLocked ? PoisonReason.locked : PoisonReason.undecodable);
+    }
     const op = type.tracksSeen === true ? { ...decoded, ...this.#seeingAt(record) } : decoded;
     const tx = this.#begin();
     try {

@@ -24,7 +24,8 @@ import { weaver } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import { citationsEnd } from "../log/citations.ts";
 import { decodeOps } from "../state/decode-ops.ts";
-import { decodePayload, encodePayload } from "../state/payload.ts";
+import type { Sealable } from "../base/cipher.ts";
+import { decodePayload, encodePayload, openPayload } from "../state/payload.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
 
 export interface RedaterOptions {
@@ -76,15 +77,17 @@ export class Redater {
   }
 
   #opsOf(intention: Intention): Uint8Array {
-    const { type } = this.#options;
+    const type: Sealable = this.#options.type;
     const op = decodeOps(intention)?.op;
     if (type.replaceIds === undefined || op?.oneofKind !== "app") return intention.ops;
     try {
+      const plain = openPayload(type, op.app, intention);
       // Decodes with the latest schema, as other copies of this log do that run an earlier release.
-      const before = decodePayload(type, { ...op.app, schema: type.schema });
+      const before = plain && decodePayload(type, { ...plain, schema: type.schema });
       if (before === undefined) return intention.ops;
       const payload = type.replaceIds(before, (id) => this.#newIdOf(id as IntentionId));
-      const app = { ...op.app, ...encodePayload(type, payload, op.app.schema) };
+      const bytes = encodePayload(type, payload, op.app.schema).payload;
+      const app = { ...op.app, payload: type.cipher?.reseal(op.app.payload, bytes, intention) ?? bytes };
       // The citations stay: an unsent write can only be the previous one of the next, which needs none.
       const citations = intention.ops.subarray(0, citationsEnd(intention.ops));
       return concatBytes(citations, weaver.Ops.toBinary({ op: { oneofKind: "app", app } }));

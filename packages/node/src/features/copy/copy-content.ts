@@ -1,7 +1,7 @@
 /** Writes the content of one store into an empty one of the same type, in steps that let the node answer meanwhile. */
 import { bytesKey, equalBytes, type Intention, type IntentionId } from "@lattice/model";
 import { decodeOps, StepBudget, type Store } from "@lattice/kernel";
-import { stateOf, decodePayload } from "@lattice/kernel/internal";
+import { stateOf, decodePayload, openPayload } from "@lattice/kernel/internal";
 
 export interface StateCopyOptions {
   /** Whether to read the whole state into memory first, so that later writes do not matter. */
@@ -69,6 +69,7 @@ function payloadOf({ state, system, type }: Store, intention: Intention): object
   const op = decodeOps(intention)?.op;
   if (op?.oneofKind !== "app" || op.app.schema > type.schema) return undefined;
   const isVoid = system.voidReason(id) !== undefined || state?.poisonReason(id) !== undefined;
+  const plain = isVoid ? undefined : openPayload(type, op.app, intention);
   // A field that this schema ignores must not get a meaning in the copy.
-  return isVoid ? undefined : decodePayload(type, op.app, "drop");
+  return plain && decodePayload(type, plain, "drop");
 }

@@ -1,6 +1,7 @@
 /**
  * Recovery phrases, and the boxes that they open (people.md §4). An error repeats no word that was typed.
  */
+import { deriveKeyPair, open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import {
   concatBytes,
   LatticeError,
@@ -15,7 +16,6 @@ import {
 } from "@lattice/model";
 import { entropyToMnemonic, mnemonicToEntropy, validateMnemonic } from "@scure/bip39";
 import { wordlist } from "@scure/bip39/wordlists/english.js";
-import { deriveKeyPair, open, seal, type KeyPair } from "./hpke.ts";
 
 const ENTROPY_BYTES = 16;
 const WORD_COUNT = 12;
@@ -66,8 +66,13 @@ export function newRecoveryKey(
 
 /** Undefined if the box belongs to another phrase or store. */
 export function openBox(keys: KeyPair, sealed: Uint8Array, genesisHash: Hash): Signer | undefined {
+  const seed = seedInBox(keys, sealed, genesisHash);
+  return seed && signerFromSeed(seed);
+}
+
+export function seedInBox(keys: KeyPair, sealed: Uint8Array, genesisHash: Hash): Uint8Array | undefined {
   const seed = open(keys, sealed, { info: concatBytes(BOX_CONTEXT, genesisHash) });
-  return seed?.length === SEED_BYTES ? signerFromSeed(seed) : undefined;
+  return seed?.length === SEED_BYTES ? seed : undefined;
 }
 
 /** Prefers a word that gives the phrase a right checksum. */

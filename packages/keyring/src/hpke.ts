@@ -1,14 +1,11 @@
 /** One message in HPKE's base mode (RFC 9180), with X25519, HKDF-SHA256 and ChaCha20-Poly1305. */
 import { concatBytes, utf8 } from "@lattice/model";
-import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
-import { x25519 } from "@noble/curves/ed25519.js";
 import { expand, extract } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
+import { decrypt, encrypt, x25519 } from "#primitives";
+import type { Aead, KeyPair } from "./primitives/primitives.ts";
 
-export interface KeyPair {
-  readonly secretKey: Uint8Array;
-  readonly publicKey: Uint8Array;
-}
+export type { KeyPair };
 
 /** Both sides must give the same. */
 interface Binding {
@@ -24,8 +21,7 @@ const KEM = labeled(concatBytes(utf8("KEM"), Uint8Array.of(0, 0x20)));
 const SUITE = labeled(concatBytes(utf8("HPKE"), Uint8Array.of(0, 0x20, 0, 1, 0, 3)));
 
 export function deriveKeyPair(material: Uint8Array): KeyPair {
-  const secretKey = KEM.expand(KEM.extract(NOTHING, "dkp_prk", material), "sk", NOTHING)(KEY_BYTES);
-  return { secretKey, publicKey: x25519.getPublicKey(secretKey) };
+  return x25519(KEM.expand(KEM.extract(NOTHING, "dkp_prk", material), "sk", NOTHING)(KEY_BYTES));
 }
 
 /** Returns the encapsulated key, followed by the ciphertext. `entropy` must be 32 random bytes. */
@@ -34,41 +30,36 @@ export function seal(
   message: Uint8Array,
   { entropy, ...binding }: Binding & { readonly entropy: Uint8Array },
 ): Uint8Array {
-  const { secretKey, publicKey } = deriveKeyPair(entropy);
-  const shared = x25519.getSharedSecret(secretKey, recipient);
-  return concatBytes(
-    publicKey,
-    cipherOf(shared, concatBytes(publicKey, recipient), binding).encrypt(message),
-  );
+  const { agree, publicKey } = deriveKeyPair(entropy);
+  const aead = aeadOf(agree(recipient), concatBytes(publicKey, recipient), binding);
+  return concatBytes(publicKey, encrypt(aead, message));
 }
 
 /** Undefined if the message is for another key or binding, or was changed. */
 export function open(
-  { secretKey, publicKey }: KeyPair,
+  { agree, publicKey }: KeyPair,
   sealed: Uint8Array,
   binding: Binding,
 ): Uint8Array | undefined {
   const sender = sealed.subarray(0, KEY_BYTES);
   try {
-    const shared = x25519.getSharedSecret(secretKey, sender);
-    return cipherOf(shared, concatBytes(sender, publicKey), binding).decrypt(sealed.subarray(KEY_BYTES));
+    return decrypt(
+      aeadOf(agree(sender), concatBytes(sender, publicKey), binding),
+      sealed.subarray(KEY_BYTES),
+    );
   } catch {
-    // Both libraries throw for invalid input.
+    // The key of the sender is invalid.
     return undefined;
   }
 }
 
-function cipherOf(
-  shared: Uint8Array,
-  keys: Uint8Array,
-  { info, aad }: Binding,
-): ReturnType<typeof chacha20poly1305> {
+function aeadOf(shared: Uint8Array, keys: Uint8Array, { info, aad }: Binding): Aead {
   const agreed = KEM.expand(KEM.extract(NOTHING, "eae_prk", shared), "shared_secret", keys)(KEY_BYTES);
   const hashes = [SUITE.extract(NOTHING, "psk_id_hash", NOTHING), SUITE.extract(NOTHING, "info_hash", info)];
   const context = concatBytes(Uint8Array.of(0), ...hashes);
   const secret = SUITE.extract(agreed, "secret", NOTHING);
   const key = SUITE.expand(secret, "key", context)(KEY_BYTES);
-  return chacha20poly1305(key, SUITE.expand(secret, "base_nonce", context)(NONCE_BYTES), aad);
+  return { key, nonce: SUITE.expand(secret, "base_nonce", context)(NONCE_BYTES), aad };
 }
 
 interface Labeled {

@@ -1,0 +1,39 @@
+/** Who must get a new key, and no one else (encryption.md §2). Core. */
+import { bytesKey, compareBytes, sha256All, type IntentionId, type PubKey } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
+import { KeyKind, Role, type SystemState } from "@lattice/systemstore";
+import { INVITES_MAX } from "./limits.ts";
+
+/** The recipients depend on nothing else. So nodes with the same basis expect the same wraps. */
+const ABOUT_MEMBERS: ReadonlySet<weaver.SystemOp["op"]["oneofKind"]> = new Set([
+  "admit",
+  "revoke",
+  "stepDown",
+  "invite",
+  "redeem",
+  "setSchema",
+] as const);
+
+export function isAboutMembers({ op }: weaver.SystemOp): boolean {
+  return ABOUT_MEMBERS.has(op.oneofKind);
+}
+
+/** `ids` are those of all ops about members, with or without effect, in order. */
+export function basisOf(ids: readonly IntentionId[]): Uint8Array {
+  return sha256All(ids);
+}
+
+/** The present devices, recovery keys and invites, sorted. An expired invite stays until it is closed, because clocks differ. */
+export function recipientsOf(system: SystemState): PubKey[] {
+  const invites = system
+    .allKeys()
+    .filter((key) => system.kindOf(key) === KeyKind.INVITE && system.roleNow(key) !== Role.UNSPECIFIED)
+    .sort((a, b) => compareBytes(system.admissionOf(a)!, system.admissionOf(b)!));
+  const byPerson = Map.groupBy(invites, (key) => bytesKey(system.personOf(key)));
+  const all = [
+    ...system.memberKeys(),
+    ...system.recoveryKeys(),
+    ...byPerson.values().flatMap((keys) => keys.slice(0, INVITES_MAX)),
+  ];
+  return [...new Map(all.map((key) => [bytesKey(key), key])).values()].sort(compareBytes);
+}

@@ -1,0 +1,6 @@
+export { basisOf, isAboutMembers, recipientsOf } from "./audience.ts";
+export { HeldKeys } from "./held-keys.ts";
+export { keyIn, toSystemOp } from "./key-op.ts";
+export { RootCipher } from "./root-cipher.ts";
+export { keyIdIn, StoreKey } from "./store-key.ts";
+export { recipientOf, wrap, type Recipient } from "./wraps.ts";

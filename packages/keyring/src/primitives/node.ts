@@ -1,0 +1,58 @@
+/** `#primitives` in Node. browser.ts has the same exports. */
+import { Buffer } from "node:buffer";
+import {
+  createCipheriv,
+  createDecipheriv,
+  createPrivateKey,
+  createPublicKey,
+  diffieHellman,
+} from "node:crypto";
+import { concatBytes } from "@lattice/model";
+import { TAG_BYTES, type Aead, type KeyPair } from "./primitives.ts";
+
+const CIPHER = "chacha20-poly1305";
+const OPTIONS = { authTagLength: TAG_BYTES };
+const CURVE = { kty: "OKP", crv: "X25519" };
+/** PKCS #8 for an X25519 key, up to its 32 bytes (RFC 8410). A JWK would need the public key. */
+const SECRET_PREFIX = Buffer.from("302e020100300506032b656e04220420", "hex");
+
+export function x25519(secretKey: Uint8Array): KeyPair {
+  const privateKey = createPrivateKey({
+    key: Buffer.concat([SECRET_PREFIX, secretKey]),
+    format: "der",
+    type: "pkcs8",
+  });
+  return {
+    publicKey: new Uint8Array(Buffer.from(privateKey.export({ format: "jwk" }).x!, "base64url")),
+    agree(other) {
+      const publicKey = createPublicKey({
+        key: { ...CURVE, x: Buffer.from(other).toString("base64url") },
+        format: "jwk",
+      });
+      return new Uint8Array(diffieHellman({ privateKey, publicKey }));
+    },
+  };
+}
+
+/** Returns the ciphertext, followed by its tag. */
+export function encrypt({ key, nonce, aad }: Aead, plain: Uint8Array): Uint8Array {
+  const cipher = createCipheriv(CIPHER, key, nonce, OPTIONS);
+  if (aad !== undefined) cipher.setAAD(aad, { plaintextLength: plain.length });
+  return concatBytes(cipher.update(plain), cipher.final(), cipher.getAuthTag());
+}
+
+/** Undefined if the bytes are for another key, or were changed. */
+export function decrypt({ key, nonce, aad }: Aead, sealed: Uint8Array): Uint8Array | undefined {
+  const length = sealed.length - TAG_BYTES;
+  if (length < 0) return undefined;
+  const cipher = createDecipheriv(CIPHER, key, nonce, OPTIONS);
+  if (aad !== undefined) cipher.setAAD(aad, { plaintextLength: length });
+  cipher.setAuthTag(sealed.subarray(length));
+  const plain = cipher.update(sealed.subarray(0, length));
+  try {
+    cipher.final();
+  } catch {
+    return undefined;
+  }
+  return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
+}

@@ -1,0 +1,58 @@
+/** Generates `vectors/keys.json`. */
+import { recipientOf, StoreKey, toSystemOp, wrap, basisOf } from "../../packages/keyring/src/index.ts";
+import {
+  compareBytes,
+  concatBytes,
+  hlcFromMs,
+  makeId,
+  sha256,
+  storeIdOf,
+  utf8,
+  type Random,
+} from "../../packages/model/src/index.ts";
+import { weaver } from "../../packages/proto/src/index.ts";
+import { toJson, type Json } from "./notation.ts";
+
+const named = (name: string) => sha256(utf8(name));
+const fixed = (name: string): Random => ({ bytes: (count) => named(name).slice(0, count) });
+
+export function keys(): Json {
+  const root = named("genesis");
+  const [key, ...older] = ["key", "older 1", "older 2"].map((name) => new StoreKey(named(name), root)) as [
+    StoreKey,
+    ...StoreKey[],
+  ];
+  const recipients = ["ann", "ben"]
+    .map((name) => ({ seed: named(name), ...recipientOf(named(name)) }))
+    .sort((a, b) => compareBytes(a.identity, b.identity))
+    .map(({ seed, identity, pair }) => ({
+      seed,
+      identity,
+      x25519: pair.publicKey,
+      wrap: wrap(key, identity),
+    }));
+  const memberOps = [1, 2].map((ms) => makeId(hlcFromMs(ms), named(`op ${ms}`)));
+  const fields = {
+    id: key.id,
+    basis: basisOf(memberOps),
+    wraps: concatBytes(...recipients.map((each) => each.wrap)),
+    older: key.enclose(older, fixed("nonce of older")),
+  };
+  const origin = { storeId: storeIdOf(named("child")), author: recipients[0]!.identity };
+  const payloads = ["", "a payload"].map((text) => {
+    const [plain, corrected] = [utf8(text), utf8(`${text}, corrected`)];
+    const sealed = key.seal(plain, origin, fixed(`nonce of ${text}`));
+    return { ...origin, plain, sealed, corrected, resealed: key.reseal(sealed, corrected, origin) };
+  });
+  const systemOp = weaver.SystemOp.toBinary(toSystemOp(fields));
+  return toJson({
+    root,
+    key: key.bytes,
+    olderKeys: older.map(({ bytes }) => bytes),
+    recipients,
+    memberOps,
+    fields,
+    systemOp,
+    payloads,
+  });
+}
