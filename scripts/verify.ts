@@ -81,6 +81,7 @@ const simulations: readonly (readonly Step[])[] = [
     { name: "simulation of Raft", run: () => verifySimulation(["raft"], searchSeconds / 3) },
     { name: "simulation of clusters", run: () => verifySimulation(["cluster"], searchSeconds / 3) },
   ],
+  [{ name: "simulation of keys", run: () => verifySimulation(["keys"], searchSeconds / 6) }],
 ];
 
 const steps = values.quick ? checks : [...checks, [tests], ...simulations];

@@ -19,6 +19,7 @@ import {
   SEEDS_MAX,
   type Mutant,
 } from "./mutant.ts";
+import { keysMutants } from "./keys.ts";
 import { lifeMutants } from "./life.ts";
 import { mutants } from "./mutants.ts";
 import { peopleMutants } from "./people.ts";
@@ -50,6 +51,7 @@ const PRUNE: Kind = {
   seedsMax: PRUNE_SEEDS_MAX,
 };
 const PEOPLE: Kind = { entry: "people", mutants: peopleMutants, soundSeeds: 20, seedsMax: PEOPLE_SEEDS_MAX };
+const KEYS: Kind = { entry: "keys", mutants: keysMutants, soundSeeds: 20, seedsMax: PEOPLE_SEEDS_MAX };
 /** It always plays all scenes. */
 const SCENES: Kind = { entry: "scenes", mutants: sceneMutants, soundSeeds: 1, seedsMax: 1 };
 const RAFT: Kind = { entry: "raft", mutants: raftMutants, soundSeeds: 50, seedsMax: RAFT_SEEDS_MAX };
@@ -66,17 +68,18 @@ const KINDS: Readonly<Record<string, Kind>> = {
   prune: PRUNE,
   scenes: SCENES,
   people: PEOPLE,
+  keys: KEYS,
   raft: RAFT,
   cluster: CLUSTER,
 };
 
-const HELP = `Usage: pnpm mutants [churn | rows | life | prune | scenes | people | raft | cluster] [NAME ...] [options]
+const HELP = `Usage: pnpm mutants [churn | rows | life | prune | scenes | people | keys | raft | cluster] [NAME ...] [options]
 
 Puts one deliberate bug (a mutant) at a time into the product and checks that the simulator finds it.
 Without names it tries all mutants of replicated stores, of membership (churn), of rows (rows), of custody (life),
-of pruning in the kernel (prune) and in a node (scenes), of devices (people), of Raft (raft) or of cluster servers (cluster).
+of pruning in the kernel (prune) and in a node (scenes), of devices (people), of encrypted stores (keys), of Raft (raft) or of cluster servers (cluster).
 
-  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn and rows ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, prune ${PRUNE_SEEDS_MAX}, people ${PEOPLE_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
+  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn and rows ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, prune ${PRUNE_SEEDS_MAX}, people and keys ${PEOPLE_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
   --jobs N    mutants to try at a time (default: 1)
   --verbose   also print the message of the broken rule`;
 

@@ -8,6 +8,7 @@ import { churnMutants } from "../mutants/churn.ts";
 import { clusterMutants } from "../mutants/cluster.ts";
 import { lifeMutants } from "../mutants/life.ts";
 import { mutants as meshMutants } from "../mutants/mutants.ts";
+import { keysMutants } from "../mutants/keys.ts";
 import { peopleMutants } from "../mutants/people.ts";
 import { pruneMutants } from "../mutants/prune.ts";
 import { raftMutants } from "../mutants/raft.ts";
@@ -22,6 +23,7 @@ const mutants = [
   ...pruneMutants,
   ...sceneMutants,
   ...peopleMutants,
+  ...keysMutants,
   ...raftMutants,
   ...clusterMutants,
 ];

@@ -3,15 +3,16 @@ import { readArguments } from "./arguments.ts";
 import { simLife } from "./life.ts";
 import { simMesh } from "./mesh.ts";
 import { clusterSimulation } from "./cluster.ts";
+import { keysSimulation } from "./keys.ts";
 import { peopleSimulation } from "./people.ts";
 import { pruneSimulation } from "./prune.ts";
 import { raftSimulation } from "./raft.ts";
 import { runSimulation } from "./simulation.ts";
 
-const HELP = `Usage: pnpm sim [life | prune | people | raft | cluster] [options]
+const HELP = `Usage: pnpm sim [life | prune | people | keys | raft | cluster] [options]
 
 Searches simulated networks for bugs: replicated stores by default, a team's life through the API (life),
-checkpoints and erasures (prune), devices and thieves (people), Raft members (raft), or whole cluster servers (cluster).
+checkpoints and erasures (prune), devices and thieves (people), encrypted stores (keys), Raft members (raft), or whole cluster servers (cluster).
 
   --seeds N       try N seeds (default: 100)
   --start S       first seed: a number or a commit hash (default: 1)
@@ -47,6 +48,8 @@ function simulated([kind, ...rest]: readonly string[]): Promise<boolean> {
       return simLife(rest);
     case "prune":
       return runSimulation(pruneSimulation, readArguments(rest));
+    case "keys":
+      return runSimulation(keysSimulation, readArguments(rest));
     case "people":
       return runSimulation(peopleSimulation, readArguments(rest));
     case "raft":

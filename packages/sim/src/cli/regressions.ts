@@ -13,7 +13,7 @@ export class Regressions<P> {
   readonly #file: URL;
 
   constructor(
-    name: `${"" | "churn-" | "raft-" | "cluster-" | "life-" | "prune-" | "people-" | "rows-"}regressions.json`,
+    name: `${"" | "churn-" | "raft-" | "cluster-" | "life-" | "prune-" | "people-" | "keys-" | "rows-"}regressions.json`,
   ) {
     this.name = `packages/sim/${name}`;
     this.#file = new URL(`../../${name}`, import.meta.url);

@@ -10,6 +10,7 @@ export interface SeedAnswer {
 
 export type WorkerName =
   | "worker"
+  | "keys-worker"
   | "raft-worker"
   | "cluster-worker"
   | "life-worker"

@@ -2,7 +2,7 @@
 import { bytesKey, type PubKey, type Signer } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import type { Prng } from "../prng.ts";
-import { signerOf } from "../prune/crew.ts";
+import { seedOfName, signerOf } from "../prune/crew.ts";
 import { EventQueue, settled } from "../scheduler.ts";
 import { ClockError, SimClock } from "../sim-clock.ts";
 import { Trace } from "../trace.ts";
@@ -21,6 +21,7 @@ export interface Key {
   readonly publicKey: PubKey;
   /** Sealed for a recovery key. */
   readonly signer: () => Signer;
+  readonly seed: () => Uint8Array;
   readonly kind: KeyKind;
   /** The id of the first key of the person that it was made for. */
   readonly person: string;
@@ -76,7 +77,15 @@ export class Cast {
     const { publicKey } = signer;
     const id = bytesKey(publicKey);
     const plain = { kind: KeyKind.UNSPECIFIED, person: id, by: "", site: 0, isHostile: false };
-    const key = { name, id, publicKey, signer: () => signer, ...plain, ...fields };
+    const key = {
+      name,
+      id,
+      publicKey,
+      signer: () => signer,
+      seed: () => seedOfName(name),
+      ...plain,
+      ...fields,
+    };
     this.keys.push(key);
     return key;
   }

@@ -46,8 +46,12 @@ export class Chronicle {
   }
 
   /** In the order in which they were signed. */
+  all(): Write[] {
+    return [...this.#writes.values()];
+  }
+
   madeFor({ id }: Store): Write[] {
-    return [...this.#writes.values()].filter(({ intention }) => equalBytes(intention.storeId, id));
+    return this.all().filter(({ intention }) => equalBytes(intention.storeId, id));
   }
 
   /** Without the genesis, in the order of their ids. */

@@ -24,7 +24,11 @@ export async function teamOf(team: number): Promise<Cast> {
 }
 
 /** Spreads the team's devices over the sites of a plan. */
-export async function copyTeam({ cast, random }: Turn, team: Cast, { siteCount }: PeoplePlan): Promise<void> {
+export async function copyTeam(
+  { cast, random }: Turn,
+  team: Cast,
+  { siteCount }: Pick<PeoplePlan, "siteCount">,
+): Promise<void> {
   cast.geneses = team.geneses;
   cast.serial = team.serial;
   cast.chronicle = new Chronicle(team.chronicle);

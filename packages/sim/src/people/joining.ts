@@ -15,6 +15,7 @@ import {
   newPhrase,
   openBox,
   ownActor,
+  seedInBox,
   systemStep,
   type Newcomer,
 } from "@lattice/node/internal/people";
@@ -22,6 +23,7 @@ import { sync, type weaver } from "@lattice/proto";
 import {
   DEVICE_INVITE_MS,
   INVITE_DEFAULT_MS,
+  inviteSeed,
   inviteSigner,
   keyInviteId,
   KeyKind,
@@ -208,9 +210,10 @@ export function addRecoveryKey(cast: Cast, name: string, admit: weaver.Admit, by
     if (!opened.has(id)) opened.set(id, openBox(keys, admit.box!.sealed, genesisHash)!);
     return opened.get(id)!;
   };
+  const seed = (): Uint8Array => seedInBox(keys, admit.box!.sealed, genesisHash)!;
   const sealed = { publicKey: admit.member, sign: (message) => signer().sign(message) } as Signer;
   const person = bytesKey(admit.consent!.person);
-  return cast.add({ name, signer: sealed }, { kind: KeyKind.RECOVERY, person, by, phrase });
+  return cast.add({ name, signer: sealed }, { kind: KeyKind.RECOVERY, person, by, phrase, seed });
 }
 
 export function adminsOf(cast: Cast, role = Role.ADMIN): Key[] {
@@ -220,7 +223,10 @@ export function adminsOf(cast: Cast, role = Role.ADMIN): Key[] {
 export function newInvite(cast: Cast, fields: Partial<Key>): Key {
   const name = `invite${++cast.serial}`;
   const secret = sha256(utf8(name));
-  return cast.add({ name, signer: inviteSigner(secret) }, { kind: KeyKind.INVITE, secret, ...fields });
+  return cast.add(
+    { name, signer: inviteSigner(secret) },
+    { kind: KeyKind.INVITE, secret, seed: () => inviteSeed(secret), ...fields },
+  );
 }
 
 /** Without a role, it is for a device. */

@@ -64,15 +64,15 @@ const OLD_STORE = { raise: 6, raiseEarly: 2, addKey: 6 };
 /** It takes as long as several plans. */
 const FLOOD_CHANCE = 0.01;
 /** Plans share their first members, because making recovery keys takes as long as a whole plan. */
-const TEAM_COUNT = 48;
+export const TEAM_COUNT = 48;
 /** So many of the teams begin below level 3. */
-const OLD_TEAM_COUNT = 8;
+export const OLD_TEAM_COUNT = 8;
 const WEEK_MS = 7 * 86_400_000;
 
-export interface Deed {
+export interface Deed<Kind = DeedKind> {
   /** Only orders the deeds. Each starts when the one before has ended. */
   readonly atMs: number;
-  readonly kind: DeedKind;
+  readonly kind: Kind;
   /** Seeds all choices of the deed. */
   readonly pick: number;
   readonly pauseMs: number;

@@ -56,7 +56,23 @@ const DEEDS: Readonly<Record<Exclude<DeedKind, AttackKind>, (turn: Turn) => unkn
   defect,
 };
 
-export async function simulatePeople(plan: PeoplePlan, { keepsTimeline = false } = {}): Promise<LifeOutcome> {
+export function simulatePeople(
+  plan: PeoplePlan,
+  options: { keepsTimeline?: boolean } = {},
+): Promise<LifeOutcome> {
+  return withTeam(plan, options, async (turn) => {
+    const { cast } = turn;
+    for (const deed of plan.actions) await cast.finish(perform(cast, deed));
+    await cast.finish(finale(turn));
+  });
+}
+
+/** Runs `play` with a copy of the plan's first members, and reports the first rule that is broken. */
+export async function withTeam(
+  plan: Omit<PeoplePlan, "actions">,
+  { keepsTimeline = false }: { keepsTimeline?: boolean },
+  play: (turn: Turn) => Promise<void>,
+): Promise<LifeOutcome> {
   const forgetVerdicts = cacheSignatureVerdicts();
   const random = new Prng(BigInt(`0x${plan.seed}`));
   const cast = new Cast(random.fork("disks"), { keepsTimeline });
@@ -71,8 +87,7 @@ export async function simulatePeople(plan: PeoplePlan, { keepsTimeline = false }
   process.on("unhandledRejection", fail);
   try {
     await cast.finish(copyTeam({ cast, random }, await teamOf(plan.team), plan));
-    for (const deed of plan.actions) await cast.finish(perform(cast, deed));
-    await cast.finish(finale({ cast, random }));
+    await play({ cast, random });
   } catch (error) {
     fail(error);
   } finally {
@@ -86,7 +101,7 @@ export async function simulatePeople(plan: PeoplePlan, { keepsTimeline = false }
   return { traceHash: trace.digest(), stepCount: queue.stepCount, violation, counts, timeline };
 }
 
-async function perform(cast: Cast, { kind, pick, pauseMs }: Deed): Promise<void> {
+export async function perform(cast: Cast, { kind, pick, pauseMs }: Deed): Promise<void> {
   const turn = { cast, random: new Prng(BigInt(pick)) };
   const before = cast.sites.map(({ root }) => root.log.head.wseq);
   await (isAttack(kind) ? attack(turn, kind) : DEEDS[kind](turn));

@@ -112,8 +112,12 @@ const signers = new Map<string, Signer>();
 
 /** The same in all seeds, because making a key takes as long as many writes. */
 export function signerOf(name: string): Signer {
-  if (!signers.has(name)) signers.set(name, signerFromSeed(sha256(utf8(name))));
+  if (!signers.has(name)) signers.set(name, signerFromSeed(seedOfName(name)));
   return signers.get(name)!;
+}
+
+export function seedOfName(name: string): Uint8Array {
+  return sha256(utf8(name));
 }
 
 /** Resolves with the error if it has one of these codes. */
