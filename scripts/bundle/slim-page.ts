@@ -49,7 +49,7 @@ const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
     "inPastOf|list|search|inIdOrder|export|stepBack|hasPosition",
   "packages/kernel/src/driver/group-commit.ts": "gather",
   "packages/kernel/src/driver/store.ts": "reproject",
-  "packages/kernel/src/state/projection.ts": "indexSums",
+  "packages/kernel/src/state/projection.ts": "indexSums|systemVersion",
   "packages/kernel/src/core/own-chain.ts": "giveUpParents",
   "packages/kernel/src/core/roster.ts": "lastRoleOf",
   "packages/kernel/src/log/log.ts": "findByPrefix|searchByPrefix",

@@ -52,7 +52,12 @@ it("a key has its id, its basis and the older keys", () => {
 });
 
 it.each(vector.recipients)("a wrap opens with the seed of $identity", ({ seed, identity, wrap }) => {
-  expect(wrap.slice(0, 16)).toBe(identity.slice(0, 16));
+  expect(wrap.slice(0, 16)).toBe(
+    createHash("sha256")
+      .update(bytes(vector.fields.id + identity))
+      .digest("hex")
+      .slice(0, 16),
+  );
   const info = bytes(label("lattice/wrap/1") + vector.root + vector.fields.id + identity);
   expect(hexOf(open(recipientOf(bytes(seed)).pair, bytes(wrap.slice(16)), { info })!)).toBe(vector.key);
 });
@@ -63,9 +68,7 @@ it.each(vector.payloads)(
     const key = derive("payload", storeId + author);
     expect([sealed.slice(0, 64), decrypt(key, sealed.slice(64))]).toEqual([vector.fields.id, plain]);
     expect(decrypt(key, resealed.slice(64))).toBe(corrected);
-    const mac = createHmac("sha256", bytes(derive("nonce", storeId + author))).update(
-      bytes(sealed.slice(64, 88) + corrected),
-    );
+    const mac = createHmac("sha256", bytes(derive("nonce", storeId + author))).update(bytes(corrected));
     expect(resealed.slice(64, 88)).toBe(mac.digest("hex").slice(0, 24));
   },
 );

@@ -1,7 +1,7 @@
 /** Who must get a new key, and no one else (encryption.md §2). Core. */
 import { bytesKey, compareBytes, sha256All, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, Role, type SystemState } from "@lattice/systemstore";
+import { keyInviteId, KeyKind, Role, type SystemState } from "@lattice/systemstore";
 import { INVITES_MAX } from "./limits.ts";
 
 /** The recipients depend on nothing else. So nodes with the same basis expect the same wraps. */
@@ -10,6 +10,7 @@ const ABOUT_MEMBERS: ReadonlySet<weaver.SystemOp["op"]["oneofKind"]> = new Set([
   "revoke",
   "stepDown",
   "invite",
+  "uninvite",
   "redeem",
   "setSchema",
 ] as const);
@@ -23,11 +24,11 @@ export function basisOf(ids: readonly IntentionId[]): Uint8Array {
   return sha256All(ids);
 }
 
-/** The present devices, recovery keys and invites, sorted. An expired invite stays until it is closed, because clocks differ. */
+/** The present devices, recovery keys and open invites, sorted. */
 export function recipientsOf(system: SystemState): PubKey[] {
   const invites = system
     .allKeys()
-    .filter((key) => system.kindOf(key) === KeyKind.INVITE && system.roleNow(key) !== Role.UNSPECIFIED)
+    .filter((key) => system.kindOf(key) === KeyKind.INVITE && isOpen(system, key))
     .sort((a, b) => compareBytes(system.admissionOf(a)!, system.admissionOf(b)!));
   const byPerson = Map.groupBy(invites, (key) => bytesKey(system.personOf(key)));
   const all = [
@@ -36,4 +37,9 @@ export function recipientsOf(system: SystemState): PubKey[] {
     ...byPerson.values().flatMap((keys) => keys.slice(0, INVITES_MAX)),
   ];
   return [...new Map(all.map((key) => [bytesKey(key), key])).values()].sort(compareBytes);
+}
+
+/** An inviter that has left still knows the token. An expired invite stays until it is closed, because clocks differ. */
+function isOpen(system: SystemState, key: PubKey): boolean {
+  return system.roleNow(key) !== Role.UNSPECIFIED && system.invite(keyInviteId(key))?.revoked === false;
 }

@@ -4,50 +4,59 @@
  * It takes keys from any op, even one of a removed member, whose earlier writes still count. It never forgets one.
  */
 import { bytesKey, type Hash } from "@lattice/model";
-import type { keys } from "@lattice/proto";
+import type { Offer } from "./offer.ts";
 import type { StoreKey } from "./store-key.ts";
 import { unwrap, type Recipient } from "./wraps.ts";
 
 export class HeldKeys {
   readonly #root: Hash;
+  readonly #recipients: Recipient[];
   readonly #keys = new Map<string, StoreKey>();
   /** By the id of a key that is not held: its ops. */
-  readonly #shut = new Map<string, keys.Key[]>();
-  readonly #enclosed = new WeakMap<keys.Key, readonly StoreKey[]>();
+  readonly #shut = new Map<string, Offer[]>();
+  /** By the id of a key: the ids of those that its ops enclose. */
+  readonly #enclosed = new Map<string, Set<string>>();
 
-  constructor(root: Hash) {
+  constructor(root: Hash, recipients: readonly Recipient[]) {
     this.#root = root;
+    this.#recipients = [...recipients];
+  }
+
+  /** Starts again with the same identities. */
+  emptied(): HeldKeys {
+    return new HeldKeys(this.#root, this.#recipients);
   }
 
   get(id: Uint8Array): StoreKey | undefined {
     return this.#keys.get(bytesKey(id));
   }
 
-  /** In the order in which they were opened. */
   all(): StoreKey[] {
     return [...this.#keys.values()];
   }
 
-  /** The keys that an op encloses; none unless its own key is held. */
-  enclosedBy(op: keys.Key): readonly StoreKey[] {
-    return this.#enclosed.get(op) ?? [];
-  }
-
-  /** Call it once for each op. */
-  add(op: keys.Key, recipient: Recipient): void {
-    const name = bytesKey(op.id);
-    this.#shut.set(name, [...(this.#shut.get(name) ?? []), op]);
-    const key = this.#keys.get(name) ?? unwrap(op, recipient, this.#root);
-    if (key !== undefined) this.hold(key);
-  }
-
-  /** Tries another identity on the ops so far. */
-  openWith(recipient: Recipient): void {
-    // Newer keys enclose older ones, which then need no unwrapping.
-    for (const op of [...this.#shut.values()].flat().reverse()) {
-      const key = this.get(op.id) === undefined ? unwrap(op, recipient, this.#root) : undefined;
-      if (key !== undefined) this.hold(key);
+  /** Adds the `bytesKey` of the id, and that of each key that it encloses, directly or not. */
+  reach(id: Uint8Array, reached: Set<string>): void {
+    const names = [bytesKey(id)];
+    for (const name of names) {
+      if (reached.has(name)) continue;
+      reached.add(name);
+      for (const older of this.#enclosed.get(name) ?? []) names.push(older);
     }
+  }
+
+  add(offer: Offer): void {
+    const name = bytesKey(offer.keyId);
+    if (!this.#shut.has(name)) this.#shut.set(name, []);
+    this.#shut.get(name)!.push(offer);
+    const key = this.#keys.get(name);
+    if (key !== undefined) this.hold(key);
+    else for (const recipient of this.#recipients) this.#tryToOpen(offer, recipient);
+  }
+
+  openWith(recipient: Recipient): void {
+    this.#recipients.push(recipient);
+    for (const offer of [...this.#shut.values()].flat()) this.#tryToOpen(offer, recipient);
   }
 
   hold(first: StoreKey): void {
@@ -55,12 +64,19 @@ export class HeldKeys {
     for (const key of found) {
       const name = bytesKey(key.id);
       if (!this.#keys.has(name)) this.#keys.set(name, key);
-      for (const op of this.#shut.get(name) ?? []) {
-        const older = key.enclosedIn(op.older);
-        this.#enclosed.set(op, older);
-        found.push(...older);
+      for (const offer of this.#shut.get(name) ?? []) {
+        if (!this.#enclosed.has(name)) this.#enclosed.set(name, new Set());
+        for (const older of key.enclosedIn(offer.read().older)) {
+          this.#enclosed.get(name)!.add(bytesKey(older.id));
+          found.push(older);
+        }
       }
       this.#shut.delete(name);
     }
+  }
+
+  #tryToOpen(offer: Offer, recipient: Recipient): void {
+    const key = this.get(offer.keyId) === undefined ? unwrap(offer.read(), recipient, this.#root) : undefined;
+    if (key !== undefined) this.hold(key);
   }
 }

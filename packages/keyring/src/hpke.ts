@@ -2,7 +2,9 @@
 import { concatBytes, utf8 } from "@lattice/model";
 import { expand, extract } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { decrypt, encrypt, x25519 } from "#primitives";
+import { x25519 } from "#primitives";
+// Its messages are small, and not every build of node:crypto has this cipher.
+import { decrypt, encrypt } from "./primitives/noble.ts";
 import type { Aead, KeyPair } from "./primitives/primitives.ts";
 
 export type { KeyPair };

@@ -7,6 +7,7 @@
  *  1. A good key was wrapped for the recipients that this device sees now, by one of them, and for nobody else.
  *  2. Unless a key is due, the good keys lead to all keys that this device holds. So members that have the same log, and no key due,
  *     hold the same keys.
+ *  3. It passes on only what the present log gives it. A log that has lost a key may have lost the removal before it too.
  */
 import {
   bytesKey,
@@ -17,18 +18,14 @@ import {
   type Random,
 } from "@lattice/model";
 import type { KeySource } from "@lattice/kernel/internal";
-import type { keys, weaver } from "@lattice/proto";
+import type { weaver } from "@lattice/proto";
 import { basisOf, isAboutMembers, recipientsOf } from "./audience.ts";
 import { HeldKeys } from "./held-keys.ts";
-import { keyIn, toSystemOp } from "./key-op.ts";
+import { toSystemOp } from "./key-op.ts";
 import { KEY_BYTES, OLDER_COUNT_MAX } from "./limits.ts";
+import { offerIn, type Offer } from "./offer.ts";
 import { StoreKey } from "./store-key.ts";
 import { wrap, WRAP_BYTES, type Recipient } from "./wraps.ts";
-
-interface Offer {
-  readonly author: PubKey;
-  readonly op: keys.Key;
-}
 
 /** What is known for one basis. */
 interface Epoch {
@@ -45,11 +42,13 @@ interface Epoch {
 export class Keyring {
   readonly #self: Recipient;
   readonly #wrap: typeof wrap;
-  /** By the id of each op that might have been a key. */
-  readonly #known = new Map<string, Offer | undefined>();
   #source: KeySource;
-  readonly #held: HeldKeys;
-  /** Those in the log, newest first. */
+  #held: HeldKeys;
+  /** Keys whose ops the log has lost. The state of a child may depend on them until the ops are back. */
+  readonly #lost = new Map<string, StoreKey>();
+  /** By the id of each op of an unknown kind. */
+  #known: ReadonlyMap<string, Offer | undefined> = new Map();
+  /** Newest first. */
   #offers: readonly Offer[] = [];
   #epoch: Epoch | undefined;
   #version: number | undefined;
@@ -60,7 +59,11 @@ export class Keyring {
     this.#source = source;
     this.#self = self;
     this.#wrap = options.wrap ?? wrap;
-    this.#held = new HeldKeys(source.genesisHash);
+    this.#held = new HeldKeys(source.genesisHash, [self]);
+  }
+
+  get source(): KeySource {
+    return this.#source;
   }
 
   /** Goes on with another copy of the same root, such as a rebuilt one. */
@@ -78,7 +81,7 @@ export class Keyring {
     const key = this.#held.get(id);
     if (key !== undefined) return key;
     this.#read();
-    return this.#held.get(id);
+    return this.#held.get(id) ?? this.#lost.get(bytesKey(id));
   }
 
   all(): StoreKey[] {
@@ -86,18 +89,24 @@ export class Keyring {
     return this.#held.all();
   }
 
-  /** Takes the keys of an invite or a recovery key. They last only if the device then writes the key that is due. */
+  /** Takes the keys of an invite or a recovery key. They outlast a restart only if the device writes the key that is then due. */
   openWith(other: Recipient): void {
     this.#read();
     this.#held.openWith(other);
   }
 
-  /** Undefined if no key is good. */
-  writingKey(): StoreKey | undefined {
+  hasGoodKey(): boolean {
     this.#read();
-    const offer = this.#writingKey ? undefined : this.#offers.find((each) => this.#isGood(each));
-    if (offer !== undefined) this.#writingKey = this.#held.get(offer.op.id);
-    return this.#writingKey;
+    return this.#offers.some((offer) => this.#isGood(offer));
+  }
+
+  /** A good key that is on disk. Otherwise a crash could keep a write to a child, and lose its key. */
+  writingKey(): StoreKey | undefined {
+    if (this.#source.isBehind()) return undefined;
+    this.#read();
+    if (this.#writingKey !== undefined) return this.#writingKey;
+    const offer = this.#offers.find((each) => this.#isGood(each) && this.#source.isOnDisk(each.opId));
+    return (this.#writingKey = offer && this.#held.get(offer.keyId));
   }
 
   /** Whether this device holds a key that some member may lack. */
@@ -118,48 +127,35 @@ export class Keyring {
 
   /** The keys that no good key leads to, without those that the others lead to. */
   #unshared(): StoreKey[] {
-    const byId = Map.groupBy(this.#offers, ({ op }) => bytesKey(op.id));
     const reached = new Set<string>();
-    const reach = (first: Uint8Array): void => {
-      const ids = [first];
-      for (const id of ids) {
-        const name = bytesKey(id);
-        if (reached.has(name)) continue;
-        reached.add(name);
-        for (const { op } of byId.get(name) ?? [])
-          ids.push(...this.#held.enclosedBy(op).map((key) => key.id));
-      }
-    };
-    const isNew = ({ id }: { readonly id: Uint8Array }): boolean => !reached.has(bytesKey(id));
-    for (const offer of this.#offers) if (isNew(offer.op) && this.#isGood(offer)) reach(offer.op.id);
-    const newestFirst = [
-      ...this.#offers.flatMap(({ op }) => this.#held.get(op.id) ?? []),
-      ...this.#held.all(),
-    ];
+    const unreached = (): Iterable<Offer> =>
+      this.#offers.values().filter(({ keyId }) => !reached.has(bytesKey(keyId)));
+    for (const offer of unreached()) if (this.#isGood(offer)) this.#held.reach(offer.keyId, reached);
     const unshared: StoreKey[] = [];
-    for (const key of newestFirst) {
-      if (isNew(key)) unshared.push(key);
-      reach(key.id);
+    for (const { keyId } of unreached()) {
+      const key = this.#held.get(keyId);
+      if (key !== undefined) unshared.push(key);
+      this.#held.reach(keyId, reached);
     }
     return unshared;
   }
 
   #isGood(offer: Offer): boolean {
     const { basis, exact, own, cheats } = this.#epoch!;
-    const { author, op } = offer;
+    const { author, keyId } = offer;
     if (exact.has(offer)) return true;
-    if (!equalBytes(op.basis, basis)) return false;
+    if (!equalBytes(offer.basis, basis)) return false;
     // A thief may cheat with this device's identity, and its own keys must still be good.
-    if (cheats.has(bytesKey(author)) && !own.has(bytesKey(op.id))) return false;
-    const key = this.#held.get(op.id);
+    if (cheats.has(bytesKey(author)) && !own.has(bytesKey(keyId))) return false;
+    const key = this.#held.get(keyId);
     if (key === undefined || !this.#source.system.isMember(author)) return false;
-    if (this.#hasExactWraps(op, key)) exact.add(offer);
+    if (this.#areExact(offer.read().wraps, key)) exact.add(offer);
     else cheats.add(bytesKey(author));
     return exact.has(offer);
   }
 
-  #hasExactWraps({ id, wraps }: keys.Key, key: StoreKey): boolean {
-    const own = this.#epoch!.own.get(bytesKey(id));
+  #areExact(wraps: Uint8Array, key: StoreKey): boolean {
+    const own = this.#epoch!.own.get(bytesKey(key.id));
     if (own !== undefined) return equalBytes(wraps, own);
     const recipients = this.#recipients();
     const isRight = (identity: PubKey, at: number): boolean =>
@@ -171,34 +167,30 @@ export class Keyring {
     return (this.#epoch!.recipients ??= recipientsOf(this.#source.system));
   }
 
-  /** Catches up with the root. */
+  /** Catches up with the root. If that throws, the next call starts over. */
   #read(): Epoch {
-    const { system, systemVersion } = this.#source;
-    if (systemVersion !== undefined && systemVersion === this.#version) return this.#epoch!;
+    const version = this.#source.version();
+    if (version !== undefined && version === this.#version) return this.#epoch!;
     const ids: IntentionId[] = [];
-    const offers: Offer[] = [];
-    const fresh: Offer[] = [];
-    for (const { id, author, op } of system.ops()) {
-      if (isAboutMembers(op)) ids.push(id);
-      if (op.op.oneofKind !== undefined) continue;
-      const name = bytesKey(id);
-      if (!this.#known.has(name)) {
-        const key = keyIn(op);
-        const offer = key && { author: author.slice() as PubKey, op: key };
-        this.#known.set(name, offer);
-        if (offer !== undefined) fresh.push(offer);
-      }
-      const offer = this.#known.get(name);
-      if (offer !== undefined) offers.push(offer);
+    const known = new Map<string, Offer | undefined>();
+    for (const at of this.#source.system.ops()) {
+      if (isAboutMembers(at.op)) ids.push(at.id);
+      if (at.op.op.oneofKind !== undefined) continue;
+      const name = bytesKey(at.id);
+      known.set(name, this.#known.has(name) ? this.#known.get(name) : offerIn(at, this.#find));
     }
+    const hasLost = this.#known.keys().some((name) => !known.has(name));
+    if (hasLost) for (const key of this.#held.all()) this.#lost.set(bytesKey(key.id), key);
+    if (hasLost) [this.#held, this.#known] = [this.#held.emptied(), new Map()];
+    const offers = [...known.values()].filter((offer) => offer !== undefined).reverse();
     // The newest key mostly encloses all others, which then need no unwrapping.
-    for (const { op } of fresh.reverse()) this.#held.add(op, this.#self);
-    this.#offers = offers.reverse();
-    this.#writingKey = undefined;
-    this.#version = systemVersion;
+    for (const offer of offers) if (!this.#known.has(bytesKey(offer.opId))) this.#held.add(offer);
+    [this.#known, this.#offers, this.#writingKey, this.#version] = [known, offers, undefined, version];
     const basis = basisOf(ids);
     if (this.#epoch === undefined || !equalBytes(basis, this.#epoch.basis))
       this.#epoch = { basis, exact: new WeakSet(), own: new Map(), cheats: new Set() };
     return this.#epoch;
   }
+
+  readonly #find = (id: IntentionId): weaver.SystemOp => this.#source.system.op(id)!.op!;
 }

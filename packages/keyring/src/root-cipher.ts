@@ -1,10 +1,7 @@
-/**
- * Encrypts the payloads of a root store and all stores below it, and writes the keys that this needs (encryption.md §3, §4). Driver.
- *
- * Invariant: a key is on disk before anything is sealed with it. Otherwise a crash could keep a write in a child, and lose its key.
- */
+/** Encrypts the payloads of a root store and all stores below it, and writes the keys that this needs (encryption.md §3, §4). Driver. */
 import { LatticeError, type Random } from "@lattice/model";
-import type { Cipher, KeySource, Origin } from "@lattice/kernel/internal";
+import type { Store } from "@lattice/kernel";
+import { keySourceOf, type Cipher, type Origin } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import { Keyring } from "./keyring.ts";
@@ -14,7 +11,7 @@ import type { Recipient, wrap } from "./wraps.ts";
 export interface RootCipherOptions {
   readonly self: Recipient;
   readonly random: Random;
-  /** Writes an op to the root, and resolves when it is on disk. */
+  /** Adds an op to the root's log at once, and resolves when it is on disk. */
   readonly write: (op: weaver.SystemOp) => Promise<unknown>;
   /** See `Keyring`. */
   readonly wrap?: typeof wrap;
@@ -23,7 +20,6 @@ export interface RootCipherOptions {
 export class RootCipher implements Cipher {
   readonly #options: RootCipherOptions;
   #keyring: Keyring | undefined;
-  #writing: Promise<void> | undefined;
 
   constructor(options: RootCipherOptions) {
     this.#options = options;
@@ -41,32 +37,32 @@ export class RootCipher implements Cipher {
     return sealable;
   }
 
-  follow(root: KeySource): void {
-    this.#keyring ??= new Keyring(root, this.#options.self, this.#options);
-    this.#keyring.follow(root);
+  follow(root: Store): void {
+    const source = keySourceOf(root);
+    this.#keyring ??= new Keyring(source, this.#options.self, this.#options);
+    this.#keyring.follow(source);
   }
 
   whenReady(): Promise<void> | undefined {
-    return this.#writing ?? (this.keyring.writingKey() === undefined ? this.#writeKey() : undefined);
+    const { keyring } = this;
+    if (keyring.writingKey() !== undefined) return undefined;
+    return keyring.source.isBehind() || keyring.hasGoodKey() ? keyring.source.settle() : this.#writeKey();
   }
 
   /** Writes the keys that are due. Returns how many. */
   async passKeysOn(): Promise<number> {
-    let count = 0;
-    for (; ; count++) {
-      while (this.#writing !== undefined) await this.#writing;
-      if (!this.keyring.isKeyDue()) return count;
+    const { keyring } = this;
+    for (let count = 0; ; count++) {
+      while (keyring.source.isBehind()) await keyring.source.settle();
+      if (!keyring.isKeyDue()) return count;
       await this.#writeKey();
     }
   }
 
   seal(plain: Uint8Array, origin: Origin): Uint8Array {
-    const key = this.#writing === undefined ? this.keyring.writingKey() : undefined;
+    const key = this.keyring.writingKey();
     if (key === undefined)
-      throw new LatticeError(
-        "unavailable",
-        "nothing written: the members of the store have just changed: try again",
-      );
+      throw new LatticeError("unavailable", "the members of the store have just changed: try again");
     return key.seal(plain, origin, this.#options.random);
   }
 
@@ -87,14 +83,11 @@ export class RootCipher implements Cipher {
     return id && this.keyring.get(id);
   }
 
-  #writeKey(): Promise<void> {
+  /** The log has the key when this returns, so those who ask next wait for the same one. */
+  async #writeKey(): Promise<void> {
     const { write, random } = this.#options;
     if (!this.keyring.isMember)
-      throw new LatticeError(
-        "permission-denied",
-        "this node is not a member of the store, so it gets no keys: ask an admin",
-      );
-    const writing = write(this.keyring.makeKey(random)).then(() => undefined);
-    return (this.#writing = writing.finally(() => (this.#writing = undefined)));
+      throw new LatticeError("permission-denied", "this node is not a member of the store: ask an admin");
+    await write(this.keyring.makeKey(random));
   }
 }

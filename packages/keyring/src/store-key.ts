@@ -51,9 +51,10 @@ export class StoreKey {
     return this.#seal(plain, origin, random.bytes(NONCE_BYTES));
   }
 
-  /** Copies of one log correct the time of a write alike, so this nonce follows from the old one and the new content. */
+  /** Copies of one log must get the same bytes, in however many steps they correct a time. So this nonce follows from the content. */
   reseal(sealed: Uint8Array, plain: Uint8Array, origin: Origin): Uint8Array {
-    const mac = hmacSha256(this.derive("nonce", bytesOf(origin)), concatBytes(nonceIn(sealed), plain));
+    if (equalBytes(this.open(sealed, origin)!, plain)) return sealed;
+    const mac = hmacSha256(this.derive("nonce", bytesOf(origin)), plain);
     return this.#seal(plain, origin, mac.subarray(0, NONCE_BYTES));
   }
 

@@ -8,6 +8,7 @@ import {
   bytesKey,
   concatBytes,
   equalBytes,
+  sha256Parts,
   signerFromSeed,
   utf8,
   type Hash,
@@ -28,7 +29,6 @@ export interface Recipient {
 }
 
 const CONTEXT = utf8("lattice/wrap/1");
-/** Nobody can find another identity that begins with the same 8 bytes as a given one. */
 const HINT_BYTES = 8;
 export const WRAP_BYTES: number = HINT_BYTES + KEY_BYTES + KEY_BYTES + TAG_BYTES;
 const CONVERTED_CACHED_MAX = 4_096;
@@ -42,27 +42,33 @@ export function wrap(key: StoreKey, identity: PubKey): Uint8Array {
   const info = infoOf(key.root, key.id, identity);
   const to = converted.getOrCompute(bytesKey(identity), () => ed25519.utils.toMontgomery(identity));
   return concatBytes(
-    identity.subarray(0, HINT_BYTES),
+    hintOf(key.id, identity),
     seal(to, key.bytes, { info, entropy: key.derive("wrap", info) }),
   );
 }
 
-/** Undefined unless the op has a wrap for this recipient. The key need not have the id that the op claims. */
+/** Undefined unless the op has a wrap for this recipient, with the key that its id promises. */
 export function unwrap(
   { id, wraps }: keys.Key,
   { identity, pair }: Recipient,
   root: Hash,
 ): StoreKey | undefined {
-  const hint = identity.subarray(0, HINT_BYTES);
+  const hint = hintOf(id, identity);
   for (let at = 0; at + WRAP_BYTES <= wraps.length; at += WRAP_BYTES) {
     if (!equalBytes(wraps.subarray(at, at + HINT_BYTES), hint)) continue;
     const bytes = open(pair, wraps.subarray(at + HINT_BYTES, at + WRAP_BYTES), {
       info: infoOf(root, id, identity),
     });
+    const key = bytes && new StoreKey(bytes, root);
     // Only the first is tried, or one op could cost thousands of attempts.
-    return bytes && new StoreKey(bytes, root);
+    return key !== undefined && equalBytes(key.id, id) ? key : undefined;
   }
   return undefined;
+}
+
+/** An admin can admit an identity that begins like another, so the start of an identity would not do. */
+function hintOf(id: Uint8Array, identity: PubKey): Uint8Array {
+  return sha256Parts(id, identity).subarray(0, HINT_BYTES);
 }
 
 function infoOf(root: Hash, id: Uint8Array, identity: PubKey): Uint8Array {

@@ -1,7 +1,7 @@
 import { decodeOps, verifyStore } from "@lattice/kernel";
 import { lockedWrites, MissingType } from "@lattice/kernel/internal";
 import { kvstore } from "@lattice/kvstore";
-import { hlcFromMs, systemClock, systemRandom, utf8 } from "@lattice/model";
+import { hlcFromMs, isIdentityKey, sha256, storeIdOf, systemClock, systemRandom, utf8 } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
 import { basisOf, keyIn, StoreKey, toSystemOp, wrap } from "../src/index.ts";
@@ -73,18 +73,74 @@ it("gives neither of two members a key after they were removed at the same time"
   await expect(cat.put("k", "v")).rejects.toThrow("no longer a member");
 });
 
-it("writes nothing to a child before its key is on the root's disk, and makes one key for all that wait", async () => {
+it("writes nothing to a child before its key is on the root's disk, whoever has made it", async () => {
   const ann = await Device.found("ann");
+  const ben = await ann.admit("ben");
   const child = await ann.openChild();
-  const disk = Promise.withResolvers<void>();
-  ann.disk = disk.promise;
-  const puts = ["a", "b"].map((key) => child.methods.put({ key: utf8(key), value: utf8("v") }));
-  await ann.root.reconsider();
-  await child.reconsider();
-  expect([keyCount(ann), child.log.head.wseq]).toEqual([1, 1]);
-  disk.resolve();
-  await Promise.all(puts);
-  expect([keyCount(ann), child.log.head.wseq]).toEqual([1, 3]);
+  await ben.put("k", "v");
+  const { durable } = ann.root.beginIngest(ben.all().slice(1));
+  expect(ann.cipher.keyring.hasGoodKey()).toBe(true);
+  expect(() => ann.cipher.seal(utf8("v"), { storeId: child.id, author: child.author })).toThrow("try again");
+  await Promise.all([durable, child.methods.put({ key: utf8("k"), value: utf8("v") })]);
+  expect(keyCount(ann)).toBe(1);
+});
+
+it("makes one key for all writes that wait, also for those without a command", async () => {
+  const ann = await Device.found("ann");
+  const writes = [{ key: utf8("c"), value: utf8("3"), supersedes: [] }];
+  await Promise.all([ann.root.submit({ writes }), ann.put("a", "1"), ann.put("b", "2")]);
+  expect([keyCount(ann), await ann.get("c")]).toEqual([1, "3"]);
+});
+
+it("does not pass a key on to a removed member after the log has lost the removal", async () => {
+  const ann = await Device.found("ann");
+  const [ben, cat] = [await ann.admit("ben"), await ann.admit("cat")];
+  await ben.pull(ann);
+  const backup = await new Device("ben").open(ann.all()[0]);
+  await backup.pull(ben);
+  await ann.remove(cat);
+  await ann.put("k", "secret");
+  await ben.pull(ann);
+  const [{ id }] = ben.cipher.keyring.all() as [StoreKey];
+  ben.cipher.follow(backup.root);
+  await backup.root.submitNote(ben.cipher.keyring.makeKey(systemRandom));
+  await cat.pull(backup);
+  expect(cat.cipher.keyring.all()).toHaveLength(1);
+  expect(cat.cipher.keyring.get(id)).toBeUndefined();
+  expect(ben.cipher.keyring.get(id)).toBeDefined();
+});
+
+it("reaches a member whose identity begins like another", async () => {
+  const ann = await Device.found("ann");
+  const alike = Array.from({ length: 64 }, (_, at) => ann.signer.publicKey.slice().fill(0, 8).with(31, at));
+  const admit = {
+    member: alike.find(isIdentityKey)!,
+    role: Role.READER,
+    secretHash: new Uint8Array(0),
+    name: "",
+  };
+  await ann.root.submitSystem({ oneofKind: "admit", admit });
+  await ann.root.submitNote(ann.cipher.keyring.makeKey(systemRandom));
+  expect([ann.root.system.memberKeys().length, ann.cipher.keyring.hasGoodKey()]).toEqual([2, true]);
+});
+
+it("gives a stream another position once a locked write has an effect", async () => {
+  const ann = await Device.found("ann");
+  await ann.put("k", "v");
+  const ben = await ann.admit("ben");
+  const before = ben.root.replica.projection.cuts();
+  await ann.cipher.passKeysOn();
+  await ben.pull(ann);
+  expect(ben.root.replica.projection.cuts()).not.toEqual(before);
+});
+
+it("gives a corrected payload the same bytes, in one step or in two, and keeps one that has not changed", () => {
+  const key = new StoreKey(systemRandom.bytes(32), sha256(utf8("root")));
+  const origin = { storeId: storeIdOf(key.root), author: new Device("ann").signer.publicKey };
+  const sealed = key.seal(utf8("a"), origin, systemRandom);
+  expect(key.reseal(sealed, utf8("a"), origin)).toEqual(sealed);
+  const between = key.reseal(sealed, utf8("b"), origin);
+  expect(key.reseal(between, utf8("c"), origin)).toEqual(key.reseal(sealed, utf8("c"), origin));
 });
 
 it("encrypts a write again, with another nonce, when its time is corrected", async () => {

@@ -1,7 +1,7 @@
 import { fuzzRuns } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import * as inPage from "../src/primitives/browser.ts";
+import * as inPage from "../src/primitives/noble.ts";
 import * as inNode from "../src/primitives/node.ts";
 
 const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });

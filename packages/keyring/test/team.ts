@@ -43,8 +43,6 @@ export async function open<Client>(
 export class Device {
   readonly seed: Uint8Array;
   readonly signer;
-  /** A key is on disk only when this has resolved. */
-  disk: Promise<unknown> = Promise.resolve();
   clock: Clock = systemClock;
   cipher!: RootCipher;
   root!: Store<KvStoreClient>;
@@ -61,7 +59,7 @@ export class Device {
   }
 
   async open(genesis?: Offered): Promise<this> {
-    const write = (op: weaver.SystemOp) => Promise.all([this.root.submitNote(op), this.disk]);
+    const write = (op: weaver.SystemOp) => this.root.submitNote(op);
     this.cipher = new RootCipher({ self: recipientOf(this.seed), random, write });
     const { signer, clock } = this;
     this.root = await open({

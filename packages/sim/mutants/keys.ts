@@ -32,15 +32,15 @@ export const keysMutants: readonly Mutant[] = [
   },
   {
     name: "id-as-claimed",
-    file: HELD,
-    find: "if (key !== undefined) this.hold(key);\n  }\n\n  /** Tries",
-    replace: "if (key !== undefined) this.hold(Object.assign(key, { id: op.id }));\n  }\n\n  /** Tries",
+    file: "packages/keyring/src/wraps.ts",
+    find: "key !== undefined && equalBytes(key.id, id) ? key : undefined",
+    replace: "key && Object.assign(key, { id })",
     about: "a key gets the id that its op claims",
   },
   {
     name: "encloses-nothing",
     file: HELD,
-    find: "found.push(...older);",
+    find: "found.push(older);",
     replace: "",
     about: "a key does not lead to older ones",
   },
@@ -61,9 +61,16 @@ export const keysMutants: readonly Mutant[] = [
   {
     name: "closed-invites-get-keys",
     file: AUDIENCE,
-    find: " && system.roleNow(key) !== Role.UNSPECIFIED",
+    find: " && isOpen(system, key)",
     replace: "",
     about: "a used token opens every later key",
+  },
+  {
+    name: "invite-outlasts-inviter",
+    file: AUDIENCE,
+    find: " && system.invite(keyInviteId(key))?.revoked === false",
+    replace: "",
+    about: "a member that has left reads on with a token that it has made",
   },
   {
     name: "basis-without-removals",
@@ -75,7 +82,7 @@ export const keysMutants: readonly Mutant[] = [
   {
     name: "basis-unchecked",
     file: KEYRING,
-    find: "if (!equalBytes(op.basis, basis)) return false;",
+    find: "if (!equalBytes(offer.basis, basis)) return false;",
     replace: "",
     about: "a key is good whenever its wraps fit the members",
   },
@@ -124,15 +131,15 @@ export const keysMutants: readonly Mutant[] = [
   {
     name: "keys-of-members-only",
     file: KEYRING,
-    find: "for (const { op } of fresh.reverse())",
-    replace: "for (const { op } of fresh.reverse().filter(({ author }) => system.isMember(author)))",
+    find: "for (const offer of offers)",
+    replace: "for (const offer of offers.filter(({ author }) => this.#source.system.isMember(author)))",
     about: "the keys of removed members are ignored",
   },
   {
     name: "writes-without-waiting",
     file: CIPHER,
-    find: "this.keyring.writingKey() === undefined ? this.#writeKey() : undefined",
-    replace: "undefined",
+    find: "keyring.source.settle() : this.#writeKey()",
+    replace: "keyring.source.settle() : undefined",
     about: "a write makes no key when none is good",
   },
   {

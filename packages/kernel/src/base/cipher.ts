@@ -1,24 +1,15 @@
 /** What the kernel needs to encrypt the payloads of a store (encryption.md). It holds no keys itself. */
-import type { Hash, Intention } from "@lattice/model";
+import type { Intention } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
-import type { SystemState } from "@lattice/systemstore";
 
 /** A payload opens only in the store and under the author that it was sealed for. */
 export type Origin = Pick<Intention, "storeId" | "author">;
 
-/** The root store, whose system ops carry the keys. */
-export interface KeySource {
-  readonly genesisHash: Hash;
-  readonly system: SystemState;
-  /** Changes whenever its system ops do. Undefined if the storage cannot tell. */
-  readonly systemVersion: number | undefined;
-}
-
 /** One serves a root and all stores below it. */
 export interface Cipher {
-  /** Called when a root opens, before any payload is read. */
-  follow(root: KeySource): void;
-  /** Undefined if `seal` can be called now. Otherwise it makes a key, and the caller must ask again afterwards. */
+  /** Called with the `Store` of a root when it opens, before any payload is read. */
+  follow(root: object): void;
+  /** Undefined if `seal` can be called now. Otherwise it gets a key, and the caller must ask again afterwards. */
   whenReady(): Promise<void> | undefined;
   /** Throws `unavailable` if there is no key to write with. */
   seal(plain: Uint8Array, origin: Origin): Uint8Array;

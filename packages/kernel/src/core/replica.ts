@@ -119,7 +119,6 @@ export class Replica extends ReplicaOf02 {
       self: this.self,
     });
     this.projection = new Projection({ ...options, storage: options.state, log: this.log });
-    if (this.isRoot) options.type.cipher?.follow(this);
     this.projection.adopt();
     options.hlc.witness(this.log.head.maxTimestamp);
     this.roster = new Roster(this.self, this.system, options.roles);
@@ -136,11 +135,6 @@ export class Replica extends ReplicaOf02 {
 
   get system(): SystemState {
     return this.projection.system;
-  }
-
-  /** See `KeySource`. */
-  get systemVersion(): number | undefined {
-    return this.#options.state.table("system-ops").version;
   }
 
   /** That of this node's writes. */

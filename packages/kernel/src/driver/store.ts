@@ -29,6 +29,7 @@ import { History } from "../history/history.ts";
 import { GroupCommit } from "./group-commit.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
 import { emptyReport, type IngestReport } from "../ingest/ingest-report.ts";
+import type { Sealable } from "../base/cipher.ts";
 import { CHANGES_PENDING_MAX } from "../base/limits.ts";
 import type { WitnessLog } from "../log/log.ts";
 import { Pacer } from "../base/pacer.ts";
@@ -44,7 +45,7 @@ import { statusOf, type StoreStatus } from "./status.ts";
 import { Writer, type WriteOptions } from "./writer.ts";
 
 export interface StoreOptions<Client> extends ReplicaOptions {
-  readonly type: StoreType<Client>;
+  readonly type: StoreType<Client> & Sealable;
   /** 8 bytes that identify this copy of the log, so that its stream positions are not valid in another copy. */
   readonly instance: Uint8Array;
   readonly place?: StorePlace;
@@ -131,6 +132,7 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
     this.ownChain = replica.ownChain;
     this.methods = state.methods;
     this.presence = presence;
+    if (replica.isRoot) options.type.cipher?.follow(this);
   }
 
   get id(): StoreId {
@@ -238,7 +240,9 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
    * members have not agreed on the schema that it needs, because some of them could not read it.
    */
   submit(payload: object): Promise<Submitted> {
-    return this.#writer.submit(payload);
+    return (
+      this.#options.type.cipher?.whenReady()?.then(() => this.submit(payload)) ?? this.#writer.submit(payload)
+    );
   }
 
   /**

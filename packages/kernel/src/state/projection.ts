@@ -42,6 +42,7 @@ import { AppliedStandings } from "./applied-standings.ts";
 import { AuditedStorage, type RowAudit } from "./audited-storage.ts";
 import { Corrections, forgetApp } from "./corrections.ts";
 import type { Cursor } from "./cursor.ts";
+import type { Sealable } from "../base/cipher.ts";
 import { PROJECT_COUNT_MAX, STEP_BYTES, STEP_ROW_BYTES } from "../base/limits.ts";
 import { Lineage } from "../log/lineage.ts";
 import type { WitnessLog } from "../log/log.ts";
@@ -98,7 +99,7 @@ export class Projection {
   readonly #lastWseq: number;
   readonly #oldRows: RowRemover;
   readonly #log: WitnessLog;
-  readonly #type: StoreType;
+  readonly #type: Sealable;
   readonly #context: FoldContext;
   readonly #standings: AppliedStandings;
   readonly #corrections: Corrections;
@@ -209,6 +210,11 @@ export class Projection {
     return (
       this.#log.snapshot !== undefined && this.cursor.wseq === 1 && isLoading(this.#storage.table(META_TABLE))
     );
+  }
+
+  /** See `Table.version`. */
+  systemVersion(): number | undefined {
+    return this.#storage.table("system-ops").version;
   }
 
   get isSystemBehind(): boolean {
@@ -430,9 +436,10 @@ export class Projection {
     return row === undefined ? undefined : new TextDecoder().decode(row);
   }
 
-  /** Changes whenever the set of cut writes does. Undefined while it is empty. */
+  /** Changes whenever the set of cut or locked writes does. Undefined while it is empty. */
   cuts(): Uint8Array | undefined {
-    return this.cutCount() === 0 ? undefined : this.#ledger.sumOf(CUT_SUM).sum();
+    const sum = this.#ledger.sumOf(this.#type.cipher === undefined ? CUT_SUM : POISON_TABLE);
+    return sum.count === 0 ? undefined : sum.sum();
   }
 
   /** The writes of the store type that are cut. */

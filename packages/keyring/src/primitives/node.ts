@@ -1,4 +1,4 @@
-/** `#primitives` in Node. browser.ts has the same exports. */
+/** `#primitives` in Node. noble.ts has the same exports. */
 import { Buffer } from "node:buffer";
 import {
   createCipheriv,

@@ -1,6 +1,6 @@
 /** The rules of simulate-keys.ts that hold during a plan. */
 import { decodeOps } from "@lattice/kernel";
-import { HeldKeys, keyIdIn, keyIn } from "@lattice/keyring";
+import { HeldKeys, keyIdIn, offerIn } from "@lattice/keyring";
 import { equalBytes } from "@lattice/model";
 import type { Key } from "../people/cast.ts";
 import type { Write } from "../people/chronicle.ts";
@@ -49,11 +49,12 @@ export function checkNewcomer(circle: Circle, { key, site, cipher }: Holder, by:
 /** They have every op, the identities that they hold, the keeper's, and the memory of stolen devices. */
 function keysOfAttackers(circle: Circle): HeldKeys {
   const { cast } = circle;
-  const held = new HeldKeys(circle.root);
-  for (const { intention } of cast.chronicle.all()) {
+  const held = new HeldKeys(circle.root, [KEEPER]);
+  for (const { intention } of cast.chronicle.all().reverse()) {
     const ops = decodeOps(intention)?.op;
-    const op = ops?.oneofKind === "system" ? keyIn(ops.system) : undefined;
-    if (op !== undefined) held.add(op, KEEPER);
+    const offer =
+      ops?.oneofKind === "system" ? offerIn({ ...intention, op: ops.system }, () => ops.system) : undefined;
+    if (offer !== undefined) held.add(offer);
   }
   for (const { key } of circle.hostileKeys) held.hold(key);
   for (const { key, cipher } of circle.holders())

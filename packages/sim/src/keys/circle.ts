@@ -10,7 +10,7 @@ import {
 } from "@lattice/keyring";
 import { kvstore } from "@lattice/kvstore";
 import { bytesKey, HybridClock, sha256, type Hash, type IntentionId, type PubKey } from "@lattice/model";
-import { Role } from "@lattice/systemstore";
+import { keyInviteId, KeyKind, Role } from "@lattice/systemstore";
 import type { Cast, Key, Turn } from "../people/cast.ts";
 import { Chronicle, type Write } from "../people/chronicle.ts";
 import type { Site } from "../people/site.ts";
@@ -92,8 +92,13 @@ export class Circle {
     return open.length < VAULTS_MAX ? users : open;
   }
 
-  presentAt({ root }: Site): Key[] {
-    return this.cast.keys.filter(({ publicKey }) => root.system.roleNow(publicKey) !== Role.UNSPECIFIED);
+  /** An invite has no right to keys once its inviter has gone. */
+  presentAt({ root: { system } }: Site): Key[] {
+    const isWithdrawn = (key: PubKey): boolean =>
+      system.kindOf(key) === KeyKind.INVITE && system.invite(keyInviteId(key))?.revoked !== false;
+    return this.cast.keys.filter(
+      ({ publicKey }) => system.roleNow(publicKey) !== Role.UNSPECIFIED && !isWithdrawn(publicKey),
+    );
   }
 
   memberOpsAt({ root }: Site): Set<string> {

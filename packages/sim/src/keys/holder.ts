@@ -22,6 +22,7 @@ export class Holder {
   readonly #options: HolderOptions;
   #disk: SimDisk | undefined;
   #cipher: RootCipher;
+  #root: Store | undefined;
   #vault: Store<KvStoreClient> | undefined;
   /** What the vault last saw of the root. */
   #followed = "";
@@ -39,7 +40,9 @@ export class Holder {
 
   /** A device changes its site at the end of a plan, and a site its root after a rebuild. */
   get cipher(): RootCipher {
-    this.#cipher.follow(this.site.root.replica);
+    const { root } = this.site;
+    if (root !== this.#root) this.#cipher.follow(root);
+    this.#root = root;
     return this.#cipher;
   }
 
@@ -63,7 +66,7 @@ export class Holder {
   /** It forgets all that is not in a log. */
   async restart(): Promise<void> {
     await this.#vault?.close();
-    [this.#vault, this.#cipher, this.#followed] = [undefined, this.#newCipher(), ""];
+    [this.#vault, this.#root, this.#cipher, this.#followed] = [undefined, undefined, this.#newCipher(), ""];
   }
 
   #newCipher(): RootCipher {

@@ -3,6 +3,7 @@ import { verifyStore } from "@lattice/kernel";
 import { lockedWrites } from "@lattice/kernel/internal";
 import { bytesKey, equalBytes, utf8 } from "@lattice/model";
 import { Violation } from "../violation.ts";
+import { payloadOf } from "./checks.ts";
 import type { Circle } from "./circle.ts";
 import { put, take, type KeyTurn } from "./deeds.ts";
 import type { Holder } from "./holder.ts";
@@ -54,10 +55,13 @@ async function checkVaults({ circle, random }: KeyTurn): Promise<void> {
     const state = vault.state!;
     digest ??= state.digest();
     if (!equalBytes(digest, state.digest())) throw new Violation("state", `${name} has another state`);
-    const locked = new Set(Array.from(lockedWrites(vault), ({ id }) => bytesKey(id)));
-    if (own.some(({ write }) => locked.has(write.id)))
-      throw new Violation("locked", `${name} cannot read a write of a member`);
-    if (locked.size > 0) circle.cast.trace.count("vaults that end with locked writes");
+    for (const { write, value } of own) {
+      const plain = holder.cipher.open(payloadOf(write), write.intention) ?? [];
+      const counts = (state.poisonReason(write.intention.id) ?? "cut") === "cut";
+      if (!counts || !Buffer.from(plain).includes(Buffer.from(value)))
+        throw new Violation("locked", `${name} cannot read a write of a member`);
+    }
+    if ([...lockedWrites(vault)].length > 0) circle.cast.trace.count("vaults that end with locked writes");
     if (
       circle.forgeries.some(
         ({ intention: { id } }) => vault.log.has(id) && state.poisonReason(id) === undefined,

@@ -55,6 +55,8 @@ const SCENES: readonly (readonly Kind[])[] = [
   ["put", "addPerson", "put", "defect", "removePerson", "put"],
   // A removed member supplies the next key.
   ["defect", "sync", "removePerson", "sync", "exactKey", "put"],
+  // An inviter leaves, and keeps its token.
+  ["defect", "addPuppet", "stepDown", "stepDown", "sync", "put"],
   // A write arrives before its key.
   ["put", "put", "privateKey", "deliver", "deliver", "sync", "passOn"],
   // Only the keeper is online for a newcomer.

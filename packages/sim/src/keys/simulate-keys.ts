@@ -7,7 +7,7 @@
  *  2. Attackers cannot open a write of a device whose site has removed them all.
  *  3. A newcomer holds every key that was passed on while its invite or its recovery key had a role.
  *  4. In the end, devices stop writing keys, and hold the same ones.
- *  5. They have the same state, and no write of a present device is locked.
+ *  5. They have the same state, and can read each write of a present device.
  *  6. A plain, copied or changed payload has no effect, nor has one under an invented key.
  *  7. No key, name or value is in any log.
  */
