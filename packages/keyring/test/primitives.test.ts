@@ -17,7 +17,7 @@ it("nodes and pages encrypt alike, and open each other's bytes", () => {
     expect(inPage.encrypt(aead, plain)).toEqual(sealed);
     expect([inNode.decrypt(aead, sealed), inPage.decrypt(aead, sealed)]).toEqual([plain, plain]);
   });
-  fc.assert(property, { numRuns: fuzzRuns(50) });
+  fc.assert(property, fuzzRuns(50));
 });
 
 it("nodes and pages agree on the same secret", () => {
@@ -26,7 +26,7 @@ it("nodes and pages agree on the same secret", () => {
     expect(node.publicKey).toEqual(inPage.x25519(a).publicKey);
     expect(node.agree(page.publicKey)).toEqual(page.agree(node.publicKey));
   });
-  fc.assert(property, { numRuns: fuzzRuns(10) });
+  fc.assert(property, fuzzRuns(10));
 });
 
 describe.each(Object.entries({ inNode, inPage }))("%s", (_, { encrypt, decrypt, x25519 }) => {

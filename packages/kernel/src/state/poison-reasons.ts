@@ -16,15 +16,20 @@ export function refusedBecause(words: string): string {
   return `${PoisonReason.refused}: ${words}`;
 }
 
-const DESCRIPTIONS = new Map<string, string>([
-  [PoisonReason.undecodable, "it cannot be decoded"],
-  [PoisonReason.cut, "its author's role was revoked"],
-  [PoisonReason.locked, "this node lacks its key"],
-  [PoisonReason.secondGenesis, "a store has only one genesis"],
-  [PoisonReason.schemaAboveAgreed, "it needs a newer schema than the store had agreed on"],
-]);
-
 /** Returns a text for people; `reason` is the stored one. */
 export function describePoison(reason: string): string {
-  return DESCRIPTIONS.get(reason) ?? reason;
+  switch (reason) {
+    case PoisonReason.undecodable:
+      return "it cannot be decoded";
+    case PoisonReason.cut:
+      return "its author's role was revoked";
+    case PoisonReason.locked:
+      return "this node lacks its key";
+    case PoisonReason.secondGenesis:
+      return "a store has only one genesis";
+    case PoisonReason.schemaAboveAgreed:
+      return "it needs a newer schema than the store had agreed on";
+    default:
+      return reason;
+  }
 }
