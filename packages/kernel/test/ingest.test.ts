@@ -849,11 +849,13 @@ describe("a batch that a node sends", () => {
     expect(picture(other)).toEqual(picture(made));
   });
 
-  it("ends after an admission if many writes follow, so that they need not float", () => {
+  it("goes on after an admission, and the writes that follow do not float", () => {
     const made = replica();
     made.ingest(chain(alice, first, 100));
     const batches = [...toBatches(made.log, made.log.records({ from: 2 }))];
-    expect(batches.map(({ items }) => items.length)).toEqual([2, 100]);
+    expect(batches.map(({ items }) => items.length)).toEqual([102]);
+    const { report } = world.replica().ingest(batches[0]!.items);
+    expect([report.witnessed.length, counts(report.heldByReason)]).toEqual([102, {}]);
   });
 
   it("has groups that do not grow when other nodes forward them", () => {

@@ -58,9 +58,6 @@ export const UNSIGNED_BYTES_MAX = 256 << 10;
 /** Batches that this node sends are smaller than the protocol allows, because a receiver applies each without a pause. */
 export const SENT_COUNT_MAX = 512;
 export const SENT_BYTES_MAX = 256 << 10;
-/** Writes that come in the same batch as their author's admission float first, which costs several times as much. */
-export const AFTER_ADMISSION_COUNT_MAX = 64;
-export const AFTER_ADMISSION_BYTES_MAX = 32 << 10;
 /** The largest signed group accepted in a received batch. Release 0.1 makes groups of this size. */
 export const GROUP_COUNT_MAX = 1024;
 export const GROUP_BYTES_MAX = 2 << 20;

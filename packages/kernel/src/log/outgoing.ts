@@ -9,21 +9,10 @@
  *  2. A batch is within its limits or is a single group. Groups are bounded when they are written and when
  *     they are received.
  */
-import { weaver } from "@lattice/proto";
 import type { Offered } from "../ingest/ingest-context.ts";
-import {
-  AFTER_ADMISSION_BYTES_MAX,
-  AFTER_ADMISSION_COUNT_MAX,
-  SENT_BYTES_MAX,
-  SENT_COUNT_MAX,
-} from "../base/limits.ts";
+import { SENT_BYTES_MAX, SENT_COUNT_MAX } from "../base/limits.ts";
 import type { WitnessLog } from "./log.ts";
 import { vouches, type Witnessed } from "./records.ts";
-
-/** The first byte of a system op, which may be an admission. */
-const [SYSTEM_OP_TAG] = weaver.Ops.toBinary({
-  op: { oneofKind: "system", system: weaver.SystemOp.create() },
-});
 
 /** Intentions that are sent together. */
 export interface Batch {
@@ -43,21 +32,16 @@ export function* toBatches(
   let items: Offered[] = [];
   let bytes = 0;
   let lastWseq = 0;
-  let admits = false;
   for (const { group, fromWseq, toWseq } of wholeGroups(log, records)) {
     const groupBytes = group.reduce((sum, { intention }) => sum + intention.body.length, 0);
-    const countMax = admits ? AFTER_ADMISSION_COUNT_MAX : SENT_COUNT_MAX;
-    const bytesMax = admits ? AFTER_ADMISSION_BYTES_MAX : SENT_BYTES_MAX;
-    const isFull = items.length + group.length > countMax || bytes + groupBytes > bytesMax;
+    const isFull = items.length + group.length > SENT_COUNT_MAX || bytes + groupBytes > SENT_BYTES_MAX;
     if (isFull && items.length > 0) {
       yield { items, lastWseq: Math.max(lastWseq, fromWseq - 1) };
       items = [];
       bytes = 0;
-      admits = false;
     }
     for (const { intention, signature } of group) items.push({ body: intention.body, signature });
     bytes += groupBytes;
-    admits ||= group.some(({ intention }) => intention.ops[0] === SYSTEM_OP_TAG);
     lastWseq = toWseq;
   }
   if (items.length > 0) yield { items, lastWseq };
