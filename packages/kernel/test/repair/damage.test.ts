@@ -82,7 +82,11 @@ function temporary(): string {
 async function written(): Promise<{ directory: string; want: Record<string, unknown> }> {
   const directory = temporary();
   const store = await open(directory);
-  await store.ingest([...history.slice(0, 20), floating]);
+  // Alice's first writes wait for her admission, so each keeps its own signature.
+  const start = history.slice(0, 20);
+  const isHers = ({ intention }: Forged): boolean => intention.author === alice.publicKey;
+  await store.ingest([...start.filter(isHers), floating]);
+  await store.ingest(start.filter((item) => !isHers(item)));
   // Two chains, each proved only by the signature of its tip.
   const rest = history.slice(20);
   const tips = new Set(rest.map(({ intention }) => toHex(intention.storePrev)));
