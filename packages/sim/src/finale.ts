@@ -130,7 +130,9 @@ async function resumeAbandoned(world: World, sinceMs: number): Promise<void> {
       const isKnown = (other: Machine): boolean =>
         other !== machine && members.highestRole(other.key) !== Role.UNSPECIFIED;
       const hasWaited = world.nowMs - sinceMs > ABANDONED_MS;
-      if (hasWaited && !world.honest.some(isKnown)) await node.returns.resume(store);
+      if (!hasWaited || world.honest.some(isKnown)) continue;
+      world.authors.mayFork(machine.key);
+      await node.returns.resume(store);
     }
   }
 }
