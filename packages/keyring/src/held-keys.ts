@@ -10,7 +10,7 @@ import { unwrap, type Recipient } from "./wraps.ts";
 
 export class HeldKeys {
   readonly #root: Hash;
-  readonly #recipients: Recipient[];
+  readonly #recipients: readonly Recipient[];
   readonly #keys = new Map<string, StoreKey>();
   /** By the id of a key that is not held: its ops. */
   readonly #shut = new Map<string, Offer[]>();
@@ -19,7 +19,7 @@ export class HeldKeys {
 
   constructor(root: Hash, recipients: readonly Recipient[]) {
     this.#root = root;
-    this.#recipients = [...recipients];
+    this.#recipients = recipients;
   }
 
   /** Starts again with the same identities. */
@@ -54,8 +54,8 @@ export class HeldKeys {
     else for (const recipient of this.#recipients) this.#tryToOpen(offer, recipient);
   }
 
+  /** It is not kept, or a stolen device would go on reading with the recovery key of its person. */
   openWith(recipient: Recipient): void {
-    this.#recipients.push(recipient);
     for (const offer of [...this.#shut.values()].flat()) this.#tryToOpen(offer, recipient);
   }
 
