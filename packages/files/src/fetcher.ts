@@ -62,16 +62,17 @@ export class Fetcher {
     const first = Math.floor(start / CHUNK_BYTES);
     const chunks = (await this.#chunksOf(file, options)).slice(first, Math.ceil(end / CHUNK_BYTES));
     let at = first * CHUNK_BYTES;
-    for await (const bytes of this.#obtainAll(file, chunks, options)) {
+    for await (const blob of this.#obtainAll(file, chunks, options)) {
+      const bytes = this.#options.host.cipher?.open(blob) ?? blob;
       yield bytes.subarray(Math.max(0, start - at), end - at);
       at += bytes.length;
     }
   }
 
-  /** Yields the list of a file, then its chunks. */
+  /** Yields the list of a file, then its chunks, as they are stored. */
   async *blobsOf(file: FileRef, options: FetchOptions): AsyncIterable<Uint8Array> {
     yield (await this.#obtain(listOf(file), options)).bytes;
-    yield* this.read(file, options);
+    yield* this.#obtainAll(file, await this.#chunksOf(file, options), options);
   }
 
   /** Resolves when the whole file is here and durable. */
@@ -100,7 +101,8 @@ export class Fetcher {
   }
 
   async #chunksOf(file: FileRef, options: FetchOptions): Promise<readonly BlobRef[]> {
-    return decodeList((await this.#obtain(listOf(file), options)).bytes, file.size);
+    const { bytes } = await this.#obtain(listOf(file), options);
+    return decodeList(bytes, file.size, this.#options.blobs.extraBytes);
   }
 
   async *#obtainAll(

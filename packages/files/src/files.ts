@@ -1,5 +1,6 @@
 /** The files of all stores of a node. Service. */
 import type { Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
 import {
   equalBytes,
   LatticeError,
@@ -10,6 +11,7 @@ import {
   type StoreId,
 } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
+import { chunkCipherOf } from "./chunk-cipher.ts";
 import type { BlobStorage } from "./disk/blob-storage.ts";
 import { storeClosed } from "./disk/blobs.ts";
 import { isUnavailable } from "./fetcher.ts";
@@ -43,6 +45,7 @@ export interface FilesHost {
   readonly membership: {
     peersOf(store: Store): PubKey[];
     mayRead(store: Store, peer: PubKey): boolean;
+    isKeeper?(store: Store, peer: PubKey): boolean;
   };
   readonly connector: {
     sessions(store: Store): readonly { readonly peer: PubKey }[];
@@ -62,11 +65,18 @@ export type Files = Pick<NodeFiles, keyof NodeFiles>;
 export class NodeFiles {
   readonly #host: FilesHost;
   readonly #storageOf: (id: StoreId) => BlobStorage;
+  readonly #adapt: ((store: Store) => Partial<StoreHost>) | undefined;
   /** Undefined if opening has failed. */
   readonly #stores = new Map<Store, Promise<StoreFiles> | undefined>();
   readonly #servedCounts = new Map<string, number>();
 
-  constructor(host: FilesHost, storageOf: (id: StoreId) => BlobStorage) {
+  /** With `adapt`, a keeper decides itself which files a store needs. */
+  constructor(
+    host: FilesHost,
+    storageOf: (id: StoreId) => BlobStorage,
+    adapt?: (store: Store) => Partial<StoreHost>,
+  ) {
+    this.#adapt = adapt;
     this.#host = host;
     this.#storageOf = storageOf;
     host.transport.handle(FILES_PROTOCOL, (channel) => void this.#serve(channel));
@@ -175,6 +185,14 @@ export class NodeFiles {
         return Promise.all(membership.peersOf(store).map((peer) => connector.attempt(store, peer, signal)));
       },
       dial: (peer, signal) => reach.dialler.open(peer, FILES_PROTOCOL, { signal }),
+      cipher: chunkCipherOf(store),
+      keepers: () =>
+        cipherOf(store) && store.isOpen && store.roster.can(store.author, "write")
+          ? connector
+              .sessions(store)
+              .flatMap(({ peer }) => (membership.isKeeper?.(store, peer) ? [peer] : []))
+          : [],
+      ...this.#adapt?.(store),
     };
   }
 

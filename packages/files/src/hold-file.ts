@@ -11,6 +11,6 @@ export async function holdFile(
   signal: AbortSignal = new AbortController().signal,
 ): Promise<void> {
   const hashes: Uint8Array[] = [];
-  for await (const chunk of files.fetcher.read(file, { signal })) hashes.push(await files.addBlob(chunk));
-  await files.addFile(file.size, hashes);
+  for await (const blob of files.fetcher.blobsOf(file, { signal })) hashes.push(await files.addBlob(blob));
+  await files.addFile(file.size, hashes.slice(1));
 }

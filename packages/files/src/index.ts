@@ -3,4 +3,6 @@ export type { BlobStorage } from "./disk/blob-storage.ts";
 export { isUnavailable } from "./fetcher.ts";
 export { NodeFiles, type Files, type FilesHost } from "./files.ts";
 export type { FilesStatus, FileStatus, StoreFiles } from "./store-files.ts";
-export type { FetchMode, Reference } from "./store-host.ts";
+export { keyOf as fileKeyOf } from "./disk/chunk-list.ts";
+export { FILES_PROTOCOL } from "./wire/protocol.ts";
+export type { FetchMode, Reference, StoreHost } from "./store-host.ts";

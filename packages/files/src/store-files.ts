@@ -8,6 +8,7 @@
  *   Prefetcher   fetches in the background the files that this node should have
  *   Copies       asks members which files they hold
  *   Replicator   asks members to fetch a file, so that it has enough copies
+ *   Depositor    asks keepers to fetch all files that are here
  *   Dropper      frees a file that the state refers to, once another member attests it
  *   Collector    frees the chunks that the state no longer refers to
  *   Audit        checks the chunks on disk
@@ -33,6 +34,7 @@ import { Blobs, storeClosed } from "./disk/blobs.ts";
 import { chunkCountOf, decodeList, encodeList, keyOf } from "./disk/chunk-list.ts";
 import { Collector } from "./collector.ts";
 import { Copies } from "./copies.ts";
+import { Depositor } from "./depositor.ts";
 import { Dropper, type Dropped } from "./dropper.ts";
 import { Fetcher } from "./fetcher.ts";
 import { Prefetcher } from "./prefetcher.ts";
@@ -78,6 +80,7 @@ export class StoreFiles {
   readonly #peers: Peers;
   readonly #prefetcher: Prefetcher;
   readonly #collector: Collector;
+  readonly #depositor: Depositor;
   readonly #settling: Timer;
   readonly #closing = new AbortController();
   #settled: unknown;
@@ -86,7 +89,10 @@ export class StoreFiles {
   private constructor(host: StoreHost, storage: BlobStorage, sizes: Map<string, number>, notes: Notes) {
     this.#host = host;
     this.#notes = notes;
-    this.#blobs = new Blobs(storage, sizes, () => this.#prefetcher.retry());
+    this.#blobs = new Blobs(storage, sizes, {
+      onLost: () => this.#prefetcher.retry(),
+      extraBytes: host.cipher?.extraBytes ?? 0,
+    });
     this.#peers = new Peers(host);
     const parts = {
       host,
@@ -105,11 +111,13 @@ export class StoreFiles {
       onComplete: (file, sources) => {
         notes.held.add(keyOf(file));
         this.noteWrite();
+        this.#depositor.wake();
         void copies.survey([file], [...sources]);
       },
     }));
     const prefetcher = (this.#prefetcher = new Prefetcher({ ...parts, fetcher }));
     this.replicator = new Replicator({ ...parts, copies });
+    this.#depositor = new Depositor({ ...parts, copies });
     this.audit = new Audit({ ...parts, copies, fetcher });
     this.responder = new Responder({ ...parts, prefetcher, onNoted: () => this.noteWrite() });
     this.#dropper = new Dropper({
@@ -142,13 +150,16 @@ export class StoreFiles {
     return [...this.#host.references().values()];
   }
 
-  /** Stores a chunk, or a chunk list from a backup. */
+  /** Stores a part of a new file's content. */
+  async addChunk(bytes: Uint8Array): Promise<Hash> {
+    const { cipher } = this.#host;
+    checkChunkSize(bytes, CHUNK_BYTES);
+    return await this.addBlob(cipher === undefined ? bytes : await cipher.seal(bytes));
+  }
+
+  /** Takes a chunk or a chunk list as it is stored, such as in a backup. */
   async addBlob(bytes: Uint8Array): Promise<Hash> {
-    if (bytes.length === 0 || bytes.length > CHUNK_BYTES)
-      throw new LatticeError(
-        "invalid-argument",
-        `a chunk has 1 to ${CHUNK_BYTES} bytes, not ${bytes.length}`,
-      );
+    checkChunkSize(bytes, CHUNK_BYTES + this.#blobs.extraBytes);
     const hash = sha256(bytes);
     this.#collector.noteUpload(toHex(hash));
     await this.#blobs.put(toHex(hash), bytes).catch((error: unknown) => {
@@ -166,9 +177,9 @@ export class StoreFiles {
       throw new LatticeError("invalid-argument", text);
     }
     const list = encodeList(size, hashes);
-    for (const [index, chunk] of decodeList(list, size).entries()) {
+    for (const [index, chunk] of decodeList(list, size, this.#blobs.extraBytes).entries()) {
       if (!this.#blobs.has(chunk)) {
-        const text = `chunk ${index} of the file is missing, or does not have ${chunk.bytes} bytes: put the file again`;
+        const text = `chunk ${index} of the file is missing, or does not have ${chunk.bytes - this.#blobs.extraBytes} bytes: put the file again`;
         throw new LatticeError("failed-precondition", text);
       }
       this.#collector.noteUpload(chunk.name);
@@ -268,7 +279,7 @@ export class StoreFiles {
   /** To be called when the fetch mode has changed, or with a member that has connected. */
   wake(member?: PubKey): void {
     this.#prefetcher.retry();
-    if (member !== undefined) void this.copies.recheck(member);
+    if (member !== undefined) void this.copies.recheck(member).then(() => this.#depositor.wake());
   }
 
   /** To be called when a member turns out not to have the store. */
@@ -309,6 +320,12 @@ export class StoreFiles {
     this.#settled = references;
     this.#prefetcher.wake();
     await this.#noteHeld();
+    this.#depositor.wake();
     await this.#collector.sweep();
   }
+}
+
+function checkChunkSize({ length }: Uint8Array, bytesMax: number): void {
+  if (length === 0 || length > bytesMax)
+    throw new LatticeError("invalid-argument", `a chunk has 1 to ${bytesMax} bytes, not ${length}`);
 }

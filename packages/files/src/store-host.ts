@@ -10,6 +10,14 @@ export interface Reference {
   readonly names: readonly Uint8Array[];
 }
 
+export interface ChunkCipher {
+  /** How much longer a sealed chunk is. */
+  readonly extraBytes: number;
+  seal(chunk: Uint8Array): Promise<Uint8Array>;
+  /** Throws if the chunk does not open. */
+  open(sealed: Uint8Array): Uint8Array;
+}
+
 /** What the files of one store need from the store and its node. */
 export interface StoreHost {
   readonly genesisHash: Hash;
@@ -29,6 +37,12 @@ export interface StoreHost {
   storeHolders(): readonly PubKey[];
   /** The members, except those that certainly have no content of the store. */
   possibleHolders(): readonly PubKey[];
+  /** Set if the store is encrypted. */
+  readonly cipher?: ChunkCipher | undefined;
+  /** The keepers that are connected, if this node may ask them to keep files. */
+  keepers?(): readonly PubKey[];
+  /** Set on a keeper, which cannot read what the state refers to. Adds a file to the references, or returns false. */
+  take?(peer: PubKey, file: FileRef): boolean;
   /** Called when a holder of a file was added or removed. */
   readonly onHolders?: () => void;
   connected(): readonly PubKey[];

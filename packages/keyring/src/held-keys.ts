@@ -10,16 +10,16 @@ import { unwrap, type Recipient } from "./wraps.ts";
 
 export class HeldKeys {
   readonly #root: Hash;
-  readonly #recipients: readonly Recipient[];
+  readonly #recipients: Set<Recipient>;
   readonly #keys = new Map<string, StoreKey>();
   /** By the id of a key that is not held: its ops. */
   readonly #shut = new Map<string, Offer[]>();
   /** By the id of a key: the ids of those that its ops enclose. */
   readonly #enclosed = new Map<string, Set<string>>();
 
-  constructor(root: Hash, recipients: readonly Recipient[]) {
+  constructor(root: Hash, recipients: Set<Recipient> | readonly Recipient[]) {
     this.#root = root;
-    this.#recipients = recipients;
+    this.#recipients = recipients instanceof Set ? recipients : new Set(recipients);
   }
 
   /** Starts again with the same identities. */
@@ -52,6 +52,13 @@ export class HeldKeys {
     const key = this.#keys.get(name);
     if (key !== undefined) this.hold(key);
     else for (const recipient of this.#recipients) this.#tryToOpen(offer, recipient);
+  }
+
+  /** Later ops are also tried with this identity, until the returned function is called. */
+  borrow(recipient: Recipient): () => void {
+    this.#recipients.add(recipient);
+    this.openWith(recipient);
+    return () => void this.#recipients.delete(recipient);
   }
 
   /** It is not kept, or a stolen device would go on reading with the recovery key of its person. */

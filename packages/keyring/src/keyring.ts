@@ -19,6 +19,7 @@ import {
 } from "@lattice/model";
 import type { KeySource } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
+import { Role } from "@lattice/systemstore";
 import { basisOf, isAboutMembers, recipientsOf } from "./audience.ts";
 import { HeldKeys } from "./held-keys.ts";
 import { toSystemOp } from "./key-op.ts";
@@ -93,6 +94,27 @@ export class Keyring {
   openWith(other: Recipient): void {
     this.#read();
     this.#held.openWith(other);
+  }
+
+  /** Like `openWith`, also for the ops that arrive until the returned function is called. */
+  borrow(other: Recipient): () => void {
+    this.#read();
+    const giveBack = this.#held.borrow(other);
+    return () => {
+      try {
+        this.#read();
+      } finally {
+        giveBack();
+      }
+    };
+  }
+
+  /** The key that the creator has made. Later members cannot date one before it, so all agree on it. */
+  firstKey(): StoreKey | undefined {
+    this.#read();
+    const { system } = this.#source;
+    const first = this.#offers.findLast(({ author, opId }) => system.roleAt(author, opId) > Role.UNSPECIFIED);
+    return first && this.#held.get(first.keyId);
   }
 
   hasGoodKey(): boolean {

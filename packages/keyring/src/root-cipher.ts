@@ -1,10 +1,13 @@
-/** Encrypts the payloads of a root store and all stores below it, and writes the keys that this needs (encryption.md §3, §4). Driver. */
-import { LatticeError, type Random } from "@lattice/model";
+/** Encrypts a root store and all stores below it, and writes the keys that this needs (encryption.md §3 to §5). Driver. */
+import { LatticeError, toHex, utf8, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { keySourceOf, type Cipher, type Origin } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
-import type { StoreType } from "@lattice/store";
+import type { Presence, StoreType } from "@lattice/store";
+import { hiddenPresence } from "./hidden-presence.ts";
 import { Keyring } from "./keyring.ts";
+import { NAMES_CACHED_MAX } from "./limits.ts";
+import { hasName, hideNames, openName } from "./names.ts";
 import { keyIdIn, type StoreKey } from "./store-key.ts";
 import type { Recipient, wrap } from "./wraps.ts";
 
@@ -13,12 +16,16 @@ export interface RootCipherOptions {
   readonly random: Random;
   /** Adds an op to the root's log at once, and resolves when it is on disk. */
   readonly write: (op: weaver.SystemOp) => Promise<unknown>;
+  /** Whether a key may be written although no user has asked for a write. Default: always. */
+  readonly mayWriteUnasked?: () => boolean;
   /** See `Keyring`. */
   readonly wrap?: typeof wrap;
 }
 
 export class RootCipher implements Cipher {
   readonly #options: RootCipherOptions;
+  readonly #types = new WeakMap<StoreType, StoreType<any>>();
+  readonly #names = new Map<string, string>();
   #keyring: Keyring | undefined;
 
   constructor(options: RootCipherOptions) {
@@ -33,7 +40,8 @@ export class RootCipher implements Cipher {
 
   /** Returns the type with which to create or open an encrypted store. */
   typeOf<Client>(plain: StoreType<Client>): StoreType<Client> {
-    const sealable = { ...plain, cipher: this };
+    const sealable = this.#types.get(plain) ?? { ...plain, cipher: this };
+    this.#types.set(plain, sealable);
     return sealable;
   }
 
@@ -66,6 +74,11 @@ export class RootCipher implements Cipher {
     return key.seal(plain, origin, this.#options.random);
   }
 
+  async sealWhenReady(plain: Uint8Array, origin: Origin): Promise<Uint8Array> {
+    for (let waiting = this.whenReady(); waiting !== undefined; waiting = this.whenReady()) await waiting;
+    return this.seal(plain, origin);
+  }
+
   reseal(sealed: Uint8Array, plain: Uint8Array, origin: Origin): Uint8Array {
     return this.#keyOf(sealed)!.reseal(sealed, plain, origin);
   }
@@ -76,6 +89,30 @@ export class RootCipher implements Cipher {
 
   isLocked(sealed: Uint8Array): boolean {
     return keyIdIn(sealed) !== undefined && this.#keyOf(sealed) === undefined;
+  }
+
+  hideNames(op: weaver.SystemOp["op"]): weaver.SystemOp["op"] | Promise<void> {
+    return (hasName(op) ? this.whenReady() : undefined) ?? hideNames(op, this);
+  }
+
+  openName(name: string): string {
+    const opened = this.#names.get(name) ?? openName(name, this);
+    // A name that does not open is tried again, because its key may come.
+    if (opened === undefined) return "";
+    if (this.#names.size >= NAMES_CACHED_MAX) this.#names.clear();
+    this.#names.set(name, opened);
+    return opened;
+  }
+
+  hidePresence(board: Presence, origin: Parameters<Cipher["hidePresence"]>[1]): Presence {
+    return hiddenPresence(board, { ...origin, cipher: this, mayWriteKey: this.#options.mayWriteUnasked });
+  }
+
+  /** Returns a text that all members derive alike from a name, and that lets nobody else confirm a guess of it. */
+  disguise(name: string): string {
+    const key = this.keyring.firstKey();
+    if (key !== undefined) return toHex(key.derive("child", utf8(name)));
+    throw new LatticeError("unavailable", "this node lacks the keys of the store: sync with a member");
   }
 
   #keyOf(sealed: Uint8Array): StoreKey | undefined {

@@ -16,7 +16,7 @@ import { decrypt, encrypt } from "#primitives";
 import { KEY_BYTES, NONCE_BYTES, OLDER_COUNT_MAX } from "./limits.ts";
 import { TAG_BYTES } from "./primitives/primitives.ts";
 
-type Purpose = "id" | "payload" | "nonce" | "older" | "wrap";
+type Purpose = "id" | "payload" | "nonce" | "older" | "wrap" | "child" | NonNullable<Origin["purpose"]>;
 
 const NOTHING = new Uint8Array(0);
 const HEAD_BYTES = KEY_BYTES + NONCE_BYTES;
@@ -89,8 +89,8 @@ export class StoreKey {
 
   /** With one for each author and store, nobody can pass a payload off as its own, or move it. */
   #payloadKey(origin: Origin): Uint8Array {
-    const context = bytesOf(origin);
-    return this.#subkeys.getOrCompute(bytesKey(context), () => this.derive("payload", context));
+    const [context, { purpose = "payload" }] = [bytesOf(origin), origin];
+    return this.#subkeys.getOrCompute(purpose + bytesKey(context), () => this.derive(purpose, context));
   }
 }
 
@@ -103,6 +103,6 @@ function nonceIn(sealed: Uint8Array): Uint8Array {
   return sealed.subarray(KEY_BYTES, HEAD_BYTES);
 }
 
-function bytesOf({ storeId, author }: Origin): Uint8Array {
+function bytesOf({ storeId, author = NOTHING }: Origin): Uint8Array {
   return concatBytes(storeId, author);
 }

@@ -6,6 +6,7 @@ export { ELEMENT_COUNT_MAX } from "./limits.ts";
 export * as weaver from "./gen/lattice/weaver/v1/weaver.ts";
 export * as checkpoint from "./gen/lattice/weaver/v1/checkpoint.ts";
 export * as keys from "./gen/lattice/weaver/v1/key.ts";
+export * as keepers from "./gen/lattice/weaver/v1/keeper.ts";
 export * as sync from "./gen/lattice/sync/v1/sync.ts";
 export * as daemon from "./gen/lattice/daemon/v1/daemon.ts";
 export * as health from "./gen/grpc/health/v1/health.ts";

@@ -22,6 +22,10 @@ export interface SessionExtension {
   readonly isIndependent?: boolean;
   /** Whether it has taken this session out of the spanning tree, so that new intentions travel through others. */
   readonly isLazy?: boolean;
+  /** Whether the peer would drop batches now, so that none is sent. A later comparison finds what it has missed. */
+  readonly holdsBack?: boolean;
+  /** Called before a batch is taken in, and may delay that. False drops the batch. */
+  screen?(batch: sync.Batch): boolean | Promise<boolean>;
   /** The peer's hello has arrived. An extension with a flag must not send before this. */
   open?(): void;
   /** Both sides have caught up with each other's frontier. */

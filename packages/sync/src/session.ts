@@ -281,7 +281,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     try {
       for (let next = await this.#outbox.next(); next !== undefined; next = await this.#outbox.next()) {
         const frame = typeof next === "function" ? next() : next;
-        if (frame === undefined || (frame.oneofKind === "batch" && !this.mayRead())) {
+        if (frame === undefined || (frame.oneofKind === "batch" && !this.#maySendBatch())) {
           // Sending would let other work run.
           await this.store.turn();
           continue;
@@ -295,6 +295,10 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
       const { code, message } = LatticeError.from(error);
       this.#finish(code === "closed" ? { kind: "closed" } : { kind: "closed", message });
     }
+  }
+
+  #maySendBatch(): boolean {
+    return this.mayRead() && !this.#active.some(({ holdsBack }) => holdsBack);
   }
 
   /** Sets the time just before the frame is sent, since it may have waited. */
@@ -328,6 +332,8 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
       case "frontier":
         return this.#opening.receiveFrontier(frame.frontier);
       case "batch":
+        for (const extension of this.#active)
+          if (extension.screen && (!(await extension.screen(frame.batch)) || this.isClosed)) return;
         return this.#intake.receive(frame.batch);
       case "drained":
         return this.#opening.receiveDrained();

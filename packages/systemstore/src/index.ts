@@ -27,6 +27,7 @@ export { KeyKind, signConsent, verifyConsent } from "./people/consent.ts";
 export { Newcomers } from "./people/newcomers.ts";
 export { decodeStoreLink, encodeStoreLink, type StoreLink } from "./store-link.ts";
 export * from "./limits.ts";
+export { tokenBody, tokenMessage, tokenText } from "./token-text.ts";
 export { describeVoid, VoidReason } from "./void-reasons.ts";
 export { revocationName, signNotice, verifyNotice } from "./revocation.ts";
 export {

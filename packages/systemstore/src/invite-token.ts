@@ -13,6 +13,8 @@ import { roleName, type Role } from "./roles.ts";
 import { tokenBody, tokenMessage, tokenText } from "./token-text.ts";
 
 const HEAD = "lattice1";
+/** Software without encryption refuses it, and so never sends a name in plain text. */
+const ENCRYPTED_HEAD = "lattice2";
 
 /** The content of a token. */
 export interface InviteToken {
@@ -28,6 +30,7 @@ export interface InviteToken {
   readonly membersAdmit?: boolean;
   /** Whether the invite is a key with which the newcomer admits itself (people.md §3). */
   readonly isKey?: boolean;
+  readonly isEncrypted?: boolean;
 }
 
 export interface InviteHelper {
@@ -66,12 +69,13 @@ function encodeToken(token: InviteToken, addresses: string[], helpers: readonly 
     ...(token.membersAdmit === true && { membersAdmit: true }),
     ...(token.isKey === true && { isKey: true }),
   });
-  return tokenText(HEAD, message);
+  return tokenText(token.isEncrypted === true ? ENCRYPTED_HEAD : HEAD, message);
 }
 
 /** Throws `invite-invalid` if the token is incomplete or damaged. */
 export function decodeInviteToken(text: string): InviteToken {
-  const body = tokenBody(HEAD, text);
+  const encrypted = tokenBody(ENCRYPTED_HEAD, text);
+  const body = encrypted ?? tokenBody(HEAD, text);
   if (body === undefined) {
     throw new LatticeError("invite-invalid", `this is not an invite: invites start with "${HEAD}"`);
   }
@@ -81,7 +85,7 @@ export function decodeInviteToken(text: string): InviteToken {
   );
   const message = tokenMessage(sync.InviteToken, body);
   if (message === undefined) throw damaged;
-  return checkFields(message, damaged);
+  return { ...checkFields(message, damaged), ...(encrypted !== undefined && { isEncrypted: true }) };
 }
 
 function checkFields(token: sync.InviteToken, damaged: LatticeError): InviteToken {

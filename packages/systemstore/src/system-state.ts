@@ -76,9 +76,17 @@ export class SystemState implements RoleSource {
     firstCuts?: readonly FirstCut[];
   };
 
+  /** Turns a name from an op into the one to show. In an encrypted store, that can change while the table does not. */
+  readonly openName: (name: string) => string;
+
   /** `version` must change whenever the table does. */
-  constructor(read: StateReader, version: () => unknown = () => undefined) {
+  constructor(
+    read: StateReader,
+    version: () => unknown = () => undefined,
+    openName: (name: string) => string = (name) => name,
+  ) {
     this.#read = read;
+    this.openName = openName;
     this.#cache = versioned(version, () => ({ members: new Map() }));
   }
 
@@ -210,7 +218,7 @@ export class SystemState implements RoleSource {
   }
 
   deviceName(key: PubKey): string {
-    return this.#member(key)?.name ?? "";
+    return this.openName(this.#member(key)?.name ?? "");
   }
 
   /** In a child store, the cut of a revocation; undefined if no admin has written one. */
@@ -256,16 +264,18 @@ export class SystemState implements RoleSource {
   children(): Child[] {
     return this.#rows(CHILD, weaver.ChildRow).map(({ suffix, row }) => ({
       ...row,
+      alias: this.openName(row.alias),
       genesisHash: suffix as Hash,
     }));
   }
 
   child(genesisHash: Hash): weaver.ChildRow | undefined {
-    return this.#row(concatBytes(CHILD, genesisHash), weaver.ChildRow);
+    const row = this.#row(concatBytes(CHILD, genesisHash), weaver.ChildRow);
+    return row && { ...row, alias: this.openName(row.alias) };
   }
 
   name(): string {
-    return this.#text(NAME_KEY) ?? "";
+    return this.openName(this.#text(NAME_KEY) ?? "");
   }
 
   /** The schema of the store type that the members have agreed on. */
@@ -312,6 +322,7 @@ export class SystemState implements RoleSource {
       new People({
         keys: this.allKeys().map((key) => this.#member(key)!),
         nameOf: (person) => this.#text(concatBytes(PERSON_NAME, person)),
+        openName: this.openName,
       });
     return cache.people || undefined;
   }

@@ -18,8 +18,16 @@ export class Blobs {
   readonly #lists = new Map<string, readonly BlobRef[]>();
   #isClosed = false;
 
+  /** See `ChunkCipher`. */
+  readonly extraBytes: number;
+
   /** `onLost` is called when a blob turns out to be damaged. */
-  constructor(storage: BlobStorage, sizes: Map<string, number>, onLost: () => void) {
+  constructor(
+    storage: BlobStorage,
+    sizes: Map<string, number>,
+    { onLost, extraBytes }: { onLost: () => void; extraBytes: number },
+  ) {
+    this.extraBytes = extraBytes;
     this.#storage = storage;
     this.#sizes = sizes;
     this.#onLost = onLost;
@@ -65,7 +73,7 @@ export class Blobs {
     if (known !== undefined) return known;
     const bytes = await this.get(list.name);
     try {
-      const chunks = bytes && decodeList(bytes, file.size);
+      const chunks = bytes && decodeList(bytes, file.size, this.extraBytes);
       if (chunks !== undefined) this.#lists.set(keyOf(file), chunks);
       return chunks;
     } catch {
@@ -76,7 +84,7 @@ export class Blobs {
   /** How much of a file is here; undefined if not even its list is. It does not read the chunks. */
   async heldBytes(file: FileRef): Promise<number | undefined> {
     const chunks = await this.chunksOf(file);
-    return chunks?.reduce((sum, chunk) => sum + (this.has(chunk) ? chunk.bytes : 0), 0);
+    return chunks?.reduce((sum, chunk) => sum + (this.has(chunk) ? chunk.bytes - this.extraBytes : 0), 0);
   }
 
   async isComplete(file: FileRef): Promise<boolean> {

@@ -44,8 +44,8 @@ export function encodeList(size: bigint, hashes: readonly Uint8Array[]): Uint8Ar
   return concatBytes(CONTEXT, u64be(size), ...hashes);
 }
 
-/** Returns the chunks in order. Throws `corrupt` if this is not the list of a file of that size. */
-export function decodeList(list: Uint8Array, size: bigint): BlobRef[] {
+/** Returns the chunks in order. Throws `corrupt` if this is not the list of a file of that size. See `ChunkCipher` for `extraBytes`. */
+export function decodeList(list: Uint8Array, size: bigint, extraBytes = 0): BlobRef[] {
   const count = chunkCountOf(size);
   const isList =
     list.length === HEAD_BYTES + count * HASH_BYTES &&
@@ -53,7 +53,7 @@ export function decodeList(list: Uint8Array, size: bigint): BlobRef[] {
   if (!isList) throw invalidFile();
   return Array.from({ length: count }, (_, index) => ({
     name: toHex(list.subarray(HEAD_BYTES + index * HASH_BYTES, HEAD_BYTES + (index + 1) * HASH_BYTES)),
-    bytes: Math.min(CHUNK_BYTES, Number(size) - index * CHUNK_BYTES),
+    bytes: Math.min(CHUNK_BYTES, Number(size) - index * CHUNK_BYTES) + extraBytes,
   }));
 }
 

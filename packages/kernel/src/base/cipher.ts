@@ -1,9 +1,18 @@
-/** What the kernel needs to encrypt the payloads of a store (encryption.md). It holds no keys itself. */
-import type { Intention } from "@lattice/model";
-import type { StoreType } from "@lattice/store";
+/** What the kernel needs to encrypt a store (encryption.md). It holds no keys itself. */
+import type { weaver } from "@lattice/proto";
+import type { Presence, StoreType } from "@lattice/store";
 
-/** A payload opens only in the store and under the author that it was sealed for. */
-export type Origin = Pick<Intention, "storeId" | "author">;
+/** Encryption makes a payload, a chunk or a part of a snapshot this much longer. */
+export const SEALED_EXTRA_BYTES = 60;
+export const ENCRYPTED_PREFIX = "encrypted:";
+
+/** Sealed bytes open only with the origin that they were sealed for. An intention is that of its payload. */
+export interface Origin {
+  readonly storeId: Uint8Array;
+  readonly author?: Uint8Array;
+  /** Default: a payload. */
+  readonly purpose?: "name" | "presence" | "file" | "snapshot";
+}
 
 /** One serves a root and all stores below it. */
 export interface Cipher {
@@ -13,12 +22,20 @@ export interface Cipher {
   whenReady(): Promise<void> | undefined;
   /** Throws `unavailable` if there is no key to write with. */
   seal(plain: Uint8Array, origin: Origin): Uint8Array;
+  /** Like `seal`, for a caller that can wait for a key. */
+  sealWhenReady(plain: Uint8Array, origin: Origin): Promise<Uint8Array>;
   /** Replaces the content of a payload that opens. The same arguments give the same bytes. */
   reseal(sealed: Uint8Array, plain: Uint8Array, origin: Origin): Uint8Array;
   /** Undefined if the payload is locked, or fails under its key. */
   open(sealed: Uint8Array, origin: Origin): Uint8Array | undefined;
   /** Whether this node lacks its key. */
   isLocked(sealed: Uint8Array): boolean;
+  /** Returns the op without a readable name. If that needs a key first, returns what `whenReady` does. */
+  hideNames(op: weaver.SystemOp["op"]): weaver.SystemOp["op"] | Promise<void>;
+  /** Empty if this node lacks its key. */
+  openName(name: string): string;
+  /** Returns a view of a board that holds only encrypted values. */
+  hidePresence(board: Presence, origin: Required<Pick<Origin, "storeId" | "author">>): Presence;
 }
 
 /** With a cipher, the type is that of an encrypted store. */
@@ -28,5 +45,10 @@ export interface Sealable extends StoreType {
 
 /** The name in a genesis. Software without ciphers takes it for an unknown type, and so never writes plain text. */
 export function genesisName({ type, cipher }: Sealable): string {
-  return cipher === undefined ? type : `encrypted:${type}`;
+  return cipher === undefined ? type : ENCRYPTED_PREFIX + type;
+}
+
+/** Undefined unless the store is encrypted. */
+export function cipherOf({ type }: { readonly type: Sealable }): Cipher | undefined {
+  return type.cipher;
 }

@@ -28,6 +28,8 @@ export const SEEN_TABLE = "seen";
 export const SYSTEM_OPS_TABLE = "system-ops";
 /** Not a table: the parts of a snapshot that say what it covers. */
 export const SPANS_PART = "spans";
+/** Not a table: the parts of an encrypted store's snapshot that tell keepers which files are in use. */
+export const FILES_PART = "files";
 /** Not a table: the sum over the hashes of those writes in `poison` that are cut. */
 export const CUT_SUM = "cut";
 
@@ -40,6 +42,11 @@ export function appTable(name: string): string {
 
 /** A new string would be hashed again for each lookup of its table. */
 const appTables = new Map<string, string>();
+
+/** Whether an encrypted store has these parts of its snapshots encrypted. Keepers read the others. */
+export function isSecretPart(table: string): boolean {
+  return table === SEEN_TABLE || table.startsWith(appTable(""));
+}
 
 export function assertDeclared({ type, tables, indexes }: StoreType, name: string): void {
   // The text is not put together for every read.

@@ -6,7 +6,7 @@ import { LatticeError } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { genesisName } from "./cipher.ts";
 
-const PRUNED = /^pruned:([1-9]\d{0,14}):(.+)$/;
+const PREFIXED = /^(?:pruned:([1-9]\d{0,14}):)?(encrypted:)?(.+)$/;
 
 const WINDOW_MS_MIN = 1_000;
 const WINDOW_MS_MAX = 100 * 365 * 86_400_000;
@@ -15,11 +15,12 @@ export interface TypeName {
   readonly type: string;
   /** Undefined if the store keeps its whole history. */
   readonly windowMs: number | undefined;
+  readonly isEncrypted: boolean;
 }
 
 export function splitTypeName(storeType: string): TypeName {
-  const [, window, type = storeType] = PRUNED.exec(storeType) ?? [];
-  return { type, windowMs: window === undefined ? undefined : Number(window) };
+  const [, window, encrypted, type = storeType] = PREFIXED.exec(storeType) ?? [];
+  return { type, windowMs: window === undefined ? undefined : Number(window), isEncrypted: !!encrypted };
 }
 
 /** Throws `invalid-argument` for an invalid window, and `failed-precondition` if the type cannot be pruned. */

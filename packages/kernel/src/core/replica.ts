@@ -138,7 +138,7 @@ export class Replica extends ReplicaOf02 {
   }
 
   /** That of this node's writes. */
-  get origin(): Origin {
+  get origin(): Pick<Intention, "storeId" | "author"> {
     return { storeId: this.storeId, author: this.self };
   }
 

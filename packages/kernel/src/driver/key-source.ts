@@ -1,6 +1,6 @@
-/** What a keyring reads of a root store, whose system ops carry the keys. */
+/** What is read of an encrypted root store, whose system ops carry the keys and name the keepers. */
 import type { Hash, IntentionId } from "@lattice/model";
-import type { SystemState } from "@lattice/systemstore";
+import { mayAdminister, roleOfSystemOp, type SystemOpAt, type SystemState } from "@lattice/systemstore";
 import type { Store } from "./store.ts";
 
 export interface KeySource {
@@ -13,6 +13,12 @@ export interface KeySource {
   isOnDisk(id: IntentionId): boolean;
   /** Resolves when all ops so far are folded and on disk. */
   settle(): Promise<void>;
+}
+
+/** Whether the author of a system op in a root was an admin, and no revocation has cut the op. */
+export function isByAdmin({ system, replica }: Store, { id, author }: SystemOpAt): boolean {
+  const standing = system.standingOf(author);
+  return !!standing && mayAdminister(roleOfSystemOp(standing, replica.projection.lineage.positionOf(id)));
 }
 
 export function keySourceOf(root: Store): KeySource {

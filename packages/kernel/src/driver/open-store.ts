@@ -26,7 +26,7 @@ import {
 import type { Storage } from "@lattice/storage";
 import { isStoreType, type StoreType } from "@lattice/store";
 import type { RoleSource } from "@lattice/systemstore";
-import { genesisName } from "../base/cipher.ts";
+import { ENCRYPTED_PREFIX, genesisName } from "../base/cipher.ts";
 import { createGenesis, parseGenesis, verifyGenesis } from "../base/genesis.ts";
 import { splitTypeName } from "../base/window.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
@@ -164,7 +164,8 @@ function checkGenesis<Client>(log: Storage, { type, genesisHash, place }: OpenSt
     !equalBytes(intention.hash, idBytes("genesisHash", genesisHash, HASH_BYTES))
   )
     throw notThere(place, "belongs to another store");
-  const { type: storeType } = splitTypeName(parseGenesis(intention).storeType);
+  const found = splitTypeName(parseGenesis(intention).storeType);
+  const storeType = (found.isEncrypted ? ENCRYPTED_PREFIX : "") + found.type;
   if (storeType === genesisName(type)) return;
   throw new LatticeError("failed-precondition", `this is a ${storeType}, not a ${genesisName(type)}`);
 }

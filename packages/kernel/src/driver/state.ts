@@ -141,10 +141,10 @@ export class State<Client = unknown> {
     this.methods = this.#bind();
   }
 
-  /** Whether the state shows every write: it is not being rebuilt, and does not wait for newer software. */
+  /** Whether the state shows every write: it is not being rebuilt, and waits neither for newer software nor for a key. */
   get isComplete(): boolean {
     const { isRebuilding, missingSchema } = this.#replica.projection;
-    return !isRebuilding && missingSchema === undefined;
+    return !isRebuilding && missingSchema === undefined && !this.#replica.gate.find("locked");
   }
 
   /** Whether some writes have not even been searched for system ops. */

@@ -118,7 +118,14 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
       isMember: (key) => replica.roster.can(key, "read"),
     });
     const assertOpen = (): void => this.#assertOpen();
-    const state: State<Client> = new State({ ...parts, changes, presence, writer, catchUp, assertOpen });
+    const state: State<Client> = new State({
+      ...parts,
+      changes,
+      presence: options.type.cipher?.hidePresence(presence, replica.origin) ?? presence,
+      writer,
+      catchUp,
+      assertOpen,
+    });
     this.#options = options;
     this.#replica = replica;
     this.#announcer = announcer;
@@ -258,7 +265,9 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
     op: weaver.SystemOp["op"],
     { cites }: Pick<WriteOptions, "cites"> = {},
   ): Promise<Submitted> {
-    const system = { schema: 1, op };
+    const hidden = this.#options.type.cipher?.hideNames(op) ?? op;
+    if (hidden instanceof Promise) return hidden.then(() => this.submitSystem(op, { cites }));
+    const system = { schema: 1, op: hidden };
     return this.#writer.write({ op: { oneofKind: "system", system } }, { cites });
   }
 

@@ -21,6 +21,7 @@ const CODES: Record<Block["kind"], ErrorCode> = {
   "missing-own-writes": "unavailable",
   restored: "unavailable",
   "disk-full": "disk-full",
+  locked: "unavailable",
 };
 
 const NAMES_MAX = 3;
@@ -59,6 +60,8 @@ export function blockReason(block: Block | undefined): Reason {
         : "this node is missing some of its own recent writes, perhaps after a restored backup; it is fetching them: try again soon";
     case "restored":
       return "this node may lack its own writes after a restore: let it sync";
+    case "locked":
+      return `this node lacks the key for writes of ${listNames(block.authors)}: it comes when a member that has it is online`;
     case "disk-full":
       return block.system === undefined
         ? "the disk is full: free some space to write again"

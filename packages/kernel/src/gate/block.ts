@@ -11,6 +11,7 @@ export type Block = (
   | MissingOwnWrites
   | Restored
   | DiskFull
+  | Locked
 ) & {
   /** Only from programs that set a text in the fields that `Replica` had in 0.2. */
   readonly message?: string;
@@ -78,6 +79,13 @@ interface MissingOwnWrites {
 /** The store may come from a backup, and nothing shows yet that this node's own chain is complete. */
 interface Restored {
   readonly kind: "restored";
+}
+
+/** This node lacks the keys of some writes in an encrypted store, so the state does not show them. */
+interface Locked {
+  readonly kind: "locked";
+  /** The names of the present members that have made them. */
+  readonly authors: readonly string[];
 }
 
 /** The last flush failed. */

@@ -2,7 +2,7 @@
  * Decides whether a store may be used now. Core.
  *
  * Each kind of block has one source: a function that returns the block while it applies. The kernel sets the sources for what
- * a store knows itself, and a node adds `archived`, `returning`, `restored` and `leaving`. The gate keeps no state, so it cannot be out of
+ * a store knows itself, and a node adds `archived`, `returning`, `restored`, `leaving` and `locked`. The gate keeps no state, so it cannot be out of
  * date, and it asks only the sources that matter for an action. No block stops sync.
  */
 import type { Block, BlockOf } from "./block.ts";

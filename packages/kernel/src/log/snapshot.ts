@@ -36,6 +36,9 @@ export interface CheckpointRef {
   readonly snapshot: Hash;
 }
 
+/** Undefined if the part fails under its key. */
+export type OpenPart = (sealed: Uint8Array) => Uint8Array | undefined;
+
 type Tables = Pick<Storage, "table">;
 
 /** Every method throws `corrupt` if a part is damaged or invalid. */
@@ -69,15 +72,16 @@ export class Snapshot {
     throw corrupt("snapshot", u64be(index), "the part does not have its hash");
   }
 
-  rowsAt(index: number): Row[] {
-    const { keys, values } = this.#decode(checkpoint.SnapshotRows, index);
+  /** `open` is needed for the secret parts of an encrypted store. */
+  rowsAt(index: number, open?: OpenPart): Row[] {
+    const { keys, values } = this.#decode(checkpoint.SnapshotRows, index, open);
     if (keys.length !== values.length) throw corrupt("snapshot", u64be(index), "a key has no value");
     return keys.map((key, at) => [key, values[at]!]);
   }
 
-  *rowsOf(table: string): Iterable<Row> {
+  *rowsOf(table: string, open?: OpenPart): Iterable<Row> {
     for (const [at, entry] of this.manifest.parts.entries())
-      if (entry.table === table) yield* this.rowsAt(at + 1);
+      if (entry.table === table) yield* this.rowsAt(at + 1, open);
   }
 
   hasSystemOp(id: IntentionId): boolean {
@@ -85,10 +89,10 @@ export class Snapshot {
     return this.#systemOps.has(bytesKey(id));
   }
 
-  #decode<T extends object>(type: IMessageType<T>, index: number): T {
-    const part = this.part(index);
+  #decode<T extends object>(type: IMessageType<T>, index: number, open?: OpenPart): T {
+    const part = open === undefined ? this.part(index) : open(this.part(index));
     try {
-      return type.fromBinary(part);
+      return type.fromBinary(part!);
     } catch {
       throw corrupt("snapshot", u64be(index), "the part is malformed");
     }

@@ -15,6 +15,7 @@ import { WitnessLog } from "../log/log.ts";
 import type { Snapshot } from "../log/snapshot.ts";
 import { MissingType } from "../state/missing-type.ts";
 import { Projection } from "../state/projection.ts";
+import { partOpener } from "../state/snapshot-loader.ts";
 import { inSteps } from "./in-steps.ts";
 
 export type AuditVerdict = "same" | "different" | "unknown";
@@ -40,7 +41,7 @@ export async function auditSnapshot(
       await storage.flush();
     }
     if (projection.missingSchema !== undefined) return "unknown";
-    if (await hasRows(snapshot, { read: projection.app, type, pacer })) return "same";
+    if (await hasRows(snapshot, { read: projection.app, store, pacer })) return "same";
     return hasNewCut(store, log.snapshot) ? "unknown" : "different";
   } finally {
     await draft?.discard();
@@ -76,10 +77,10 @@ function restricted(type: StoreType, isWanted: (id: IntentionId) => boolean): St
 /** The snapshot must have each row of the state that is not obsolete, and no other than the state's. Both are sorted. */
 async function hasRows(
   snapshot: Snapshot,
-  { read, type, pacer }: { read: StateReader; type: StoreType; pacer: Pacer },
+  { read, store: { type, id }, pacer }: { read: StateReader; store: Store; pacer: Pacer },
 ): Promise<boolean> {
   for (const table of type.tables) {
-    const rows = snapshot.rowsOf(appTable(table))[Symbol.iterator]();
+    const rows = snapshot.rowsOf(appTable(table), partOpener(type, id))[Symbol.iterator]();
     let next = rows.next();
     for (const row of inSteps(read.table(table))) {
       if (row === undefined) await pacer.pause();

@@ -7,6 +7,8 @@
 import { equalBytes } from "@lattice/model";
 import { StepBudget } from "../base/step-budget.ts";
 import type { Store } from "../driver/store.ts";
+import { blockError } from "../gate/block-error.ts";
+import { PoisonReason } from "../state/poison-reasons.ts";
 
 export interface CoveredEnd {
   /** The last position that the checkpoint covers; 1 if it covers nothing new. */
@@ -16,7 +18,8 @@ export interface CoveredEnd {
 }
 
 /**
- * Stops before the first write that has arrived after `untilMs`, or that a cut which has arrived since then has judged. With
+ * Stops before the first write that has arrived after `untilMs`, that a cut which has arrived since then has judged, or whose key may
+ * still come. With
  * `bytesMax`, it also stops when it has found that much. An erasure has an infinite `untilMs`.
  */
 export async function coveredEnd(
@@ -30,6 +33,8 @@ export async function coveredEnd(
   const { log, replica } = store;
   const pacer = store.pacer(signal);
   const lastWseq = store.durableWseq;
+  const hasLocked = store.gate.find("locked") !== undefined;
+  if (untilMs === Infinity && hasLocked) throw blockError(store.gate.find("locked")!);
   if (untilMs === Infinity) return { lastWseq, bytes: Infinity };
   const disputed = store.system.firstCuts().filter(({ id }) => (log.get(id)?.wallMs ?? 0) > untilMs);
   let [wseq, bytes] = [1, 0];
@@ -42,7 +47,11 @@ export async function coveredEnd(
     const isDisputed =
       disputed.some(({ member }) => member === undefined || equalBytes(member, intention.author)) &&
       replica.projection.poisonReason(intention.id) !== undefined;
-    if (wallMs > untilMs || isDisputed) break;
+    const isLocked =
+      hasLocked &&
+      replica.projection.poisonReason(intention.id) === PoisonReason.locked &&
+      store.roster.can(intention.author, "read");
+    if (wallMs > untilMs || isDisputed || isLocked) break;
     bytes += intention.body.length;
     budget.spendOnRow(intention.body.length);
   }

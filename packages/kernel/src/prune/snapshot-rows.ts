@@ -3,12 +3,12 @@
  *
  * It takes long, so it also yields undefined wherever other work may run. It keeps no range scan open meanwhile.
  */
-import { bytesKey, concatBytes, type IntentionId, type PubKey } from "@lattice/model";
+import { bytesKey, concatBytes, encodeFileRef, type IntentionId, type PubKey } from "@lattice/model";
 import type { Row, Storage } from "@lattice/storage";
 import type { StateReader, StoreType } from "@lattice/store";
 import { authorKey } from "../base/author-key.ts";
 import { StepBudget } from "../base/step-budget.ts";
-import { appTable, SEEN_TABLE, SPANS_PART, SYSTEM_OPS_TABLE } from "../base/tables.ts";
+import { appTable, FILES_PART, SEEN_TABLE, SPANS_PART, SYSTEM_OPS_TABLE } from "../base/tables.ts";
 import type { Tip } from "../base/tips.ts";
 import { encodeSpan } from "../log/coverage.ts";
 import type { WitnessLog } from "../log/log.ts";
@@ -30,6 +30,8 @@ export interface SnapshotContent {
   readonly state: Pick<Storage, "table">;
   readonly type: StoreType;
   readonly spansMax: number;
+  /** For an encrypted store, the encoded references to the files in its present state. */
+  readonly files?: readonly Uint8Array[] | undefined;
 }
 
 export function* snapshotRows(content: SnapshotContent): Steps<SnapshotRow> {
@@ -39,6 +41,7 @@ export function* snapshotRows(content: SnapshotContent): Steps<SnapshotRow> {
   for (const row of inSteps(state.table(SYSTEM_OPS_TABLE)))
     yield row && isCovered(row[0]) ? [SYSTEM_OPS_TABLE, ...row] : undefined;
   const read: StateReader = { table: (name) => state.table(appTable(name)) };
+  if (content.files !== undefined) yield* fileRows(content, readInSteps(read));
   if (type.tracksSeen === true) yield* seenRows(content, readInSteps(read));
   for (const table of type.tables) {
     for (const row of inSteps(state.table(appTable(table)))) {
@@ -47,6 +50,17 @@ export function* snapshotRows(content: SnapshotContent): Steps<SnapshotRow> {
         yield [appTable(table), ...row];
     }
   }
+}
+
+function* fileRows({ files, type }: SnapshotContent, read: StateReader): Steps<SnapshotRow> {
+  const listed = new Map(files!.map((file) => [bytesKey(file), file]));
+  let count = 0;
+  for (const file of type.files?.inState(read) ?? []) {
+    if (++count % STEP_COUNT === 0) yield;
+    listed.set(bytesKey(encodeFileRef(file)), encodeFileRef(file));
+  }
+  // The order of the state would tell keepers that of the keys.
+  for (const name of [...listed.keys()].sort()) yield [FILES_PART, listed.get(name)!, new Uint8Array(0)];
 }
 
 function* spanRows(content: SnapshotContent): Steps<SnapshotRow> {

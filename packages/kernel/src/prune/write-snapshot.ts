@@ -3,7 +3,7 @@
  *
  * The open state also has the writes of the window. So this projects a second one, from the old snapshot and the covered writes.
  */
-import { equalBytes, LatticeError, sha256, type Hash } from "@lattice/model";
+import { encodeFileRef, equalBytes, LatticeError, sha256, type Hash } from "@lattice/model";
 import { checkpoint } from "@lattice/proto";
 import { MemoryStorage, type Storage } from "@lattice/storage";
 import { encodeMessage } from "../base/encode-message.ts";
@@ -11,7 +11,8 @@ import { PART_BYTES, SPANS_MAX } from "../base/limits.ts";
 import type { Archives } from "../base/place.ts";
 import { WitnessLog } from "../log/log.ts";
 import { StepBudget } from "../base/step-budget.ts";
-import { stateTables } from "../base/tables.ts";
+import { cipherOf } from "../base/cipher.ts";
+import { isSecretPart, stateTables } from "../base/tables.ts";
 import type { Store } from "../driver/store.ts";
 import { Projection } from "../state/projection.ts";
 import { snapshotRows, type SnapshotRow } from "./snapshot-rows.ts";
@@ -43,8 +44,9 @@ export async function writeSnapshot(store: Store, options: WriteSnapshotOptions)
   try {
     const state = draft?.storage ?? new MemoryStorage({ tables: stateTables(type) });
     const schema = await project(store, { state, lastWseq, endWseq, pause });
-    const parts = new Parts(put);
-    for (const row of snapshotRows({ log, lastWseq, state, type, spansMax })) {
+    const parts = new Parts(put, store);
+    const files = cipherOf(store) && presentFiles(store);
+    for (const row of snapshotRows({ log, lastWseq, state, type, spansMax, files })) {
       if (row === undefined) await pause();
       else if (!parts.add(row)) await parts.beginWith(row);
     }
@@ -86,9 +88,14 @@ async function project(
   return Math.min(type.schema, covered.system.schemaNow());
 }
 
+function presentFiles({ type, replica }: Store): Uint8Array[] {
+  return Array.from(type.files?.inState(replica.projection.app) ?? [], encodeFileRef);
+}
+
 /** Cuts rows into parts, each of one table. */
 class Parts {
   readonly #put: WriteSnapshotOptions["put"];
+  readonly #store: Store | undefined;
   readonly #entries: checkpoint.ManifestEntry[] = [];
   #open: checkpoint.SnapshotRows & { table: string; bytes: number } = {
     table: "",
@@ -97,8 +104,9 @@ class Parts {
     values: [],
   };
 
-  constructor(put: WriteSnapshotOptions["put"]) {
+  constructor(put: WriteSnapshotOptions["put"], store?: Store) {
     this.#put = put;
+    this.#store = store;
   }
 
   /** Returns false if the row belongs in a new part. */
@@ -127,7 +135,11 @@ class Parts {
   async #end(): Promise<void> {
     const { table, keys, values } = this.#open;
     this.#open = { table: "", bytes: 0, keys: [], values: [] };
-    const part = encodeMessage(checkpoint.SnapshotRows, { keys, values });
+    const rows = encodeMessage(checkpoint.SnapshotRows, { keys, values });
+    const cipher = this.#store && isSecretPart(table) ? cipherOf(this.#store) : undefined;
+    const part = cipher
+      ? await cipher.sealWhenReady(rows, { storeId: this.#store!.id, purpose: "snapshot" })
+      : rows;
     await this.#put(this.#entries.push({ table, hash: sha256(part), size: part.length }), part);
   }
 }

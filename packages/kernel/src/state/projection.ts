@@ -23,7 +23,7 @@
  *  6. Each write counts with its author's role at that point of its chain. If that changes, the write is undone and applied
  *     again, or the store type's part is rebuilt.
  */
-import { say, equalBytes, LatticeError, type Hash, type IntentionId } from "@lattice/model";
+import { say, equalBytes, LatticeError, storeIdOf, type Hash, type IntentionId } from "@lattice/model";
 import type { Row, Storage, Table } from "@lattice/storage";
 import { allTables, type StateReader, type StoreType } from "@lattice/store";
 import {
@@ -125,7 +125,11 @@ export class Projection {
     if (options.log.snapshot !== undefined) assertReadable(options.log.snapshot, options.type);
     this.lineage = new Lineage(options.log);
     this.#context = { roles: options.roles, ancestry: this.lineage };
-    this.system = new SystemState(this.#storage, () => this.#storage.table("system").version);
+    this.system = new SystemState(
+      this.#storage,
+      () => this.#storage.table("system").version,
+      (name) => this.#type.cipher?.openName(name) ?? name,
+    );
     this.#standings = new AppliedStandings({
       log: options.log,
       lineage: this.lineage,
@@ -347,7 +351,8 @@ export class Projection {
     if (!this.#isLoading) return false;
     const sums = this.#ledger.pendingSums();
     this.#transaction((table) => {
-      loadNextPart(this.#log.snapshot!, { table, sums, type: this.#type });
+      const storeId = storeIdOf(this.#log.at(1).intention.hash);
+      loadNextPart(this.#log.snapshot!, { table, sums, type: this.#type, storeId });
       this.#ledger.indexes.markOutdated(table(META_TABLE));
       sums.write(table(META_TABLE));
     });

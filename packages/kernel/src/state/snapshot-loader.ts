@@ -8,7 +8,8 @@ import { LatticeError, readSeqBe, u64be, utf8 } from "@lattice/model";
 import type { Table, TableReader } from "@lattice/storage";
 import type { StateTx, StoreType } from "@lattice/store";
 import { appTable, META_TABLE, SEEN_TABLE, SYSTEM_OPS_TABLE } from "../base/tables.ts";
-import type { Snapshot } from "../log/snapshot.ts";
+import type { Sealable } from "../base/cipher.ts";
+import type { OpenPart, Snapshot } from "../log/snapshot.ts";
 import { AppTx } from "./app-tx.ts";
 import { DigestTable } from "./digest-table.ts";
 import { MissingType } from "./missing-type.ts";
@@ -46,10 +47,26 @@ export function loadSystemOps(snapshot: Snapshot, system: StateTx): void {
   for (const [id, row] of snapshot.rowsOf(SYSTEM_OPS_TABLE)) ops.put(id, row);
 }
 
-export function loadNextPart(
-  snapshot: Snapshot,
-  { table, sums, type }: { table: (name: string) => Table; sums: PendingSums; type: StoreType },
-): void {
+/** Undefined for a plain store. The function throws `unavailable` if this node lacks the key. */
+export function partOpener({ cipher }: Sealable, storeId: Uint8Array): OpenPart | undefined {
+  return (
+    cipher &&
+    ((part) => {
+      if (!cipher.isLocked(part)) return cipher.open(part, { storeId, purpose: "snapshot" });
+      throw new LatticeError("unavailable", "this node lacks the key of the snapshot: sync the root store");
+    })
+  );
+}
+
+interface LoadOptions {
+  readonly table: (name: string) => Table;
+  readonly sums: PendingSums;
+  readonly type: StoreType;
+  readonly storeId: Uint8Array;
+}
+
+export function loadNextPart(snapshot: Snapshot, { table, sums, type, storeId }: LoadOptions): void {
+  const open = partOpener(type, storeId);
   const meta = table(META_TABLE);
   const index = readSeqBe(meta.get(NEXT_KEY)!);
   if (index >= snapshot.partCount) return void meta.delete(NEXT_KEY);
@@ -57,17 +74,17 @@ export function loadNextPart(
   const { layout, parts } = snapshot.manifest;
   const name = parts[index - 1]!.table;
   if (name === SEEN_TABLE && type.tracksSeen === true)
-    for (const [id, row] of snapshot.rowsAt(index)) table(SEEN_TABLE).put(id, row);
+    for (const [id, row] of snapshot.rowsAt(index, open)) table(SEEN_TABLE).put(id, row);
   if (!name.startsWith(appTable("")) || type instanceof MissingType) return;
   const own = name.slice(appTable("").length);
   if (layout < (type.layout ?? 1)) {
     const tx = new AppTx(table, sums, type);
-    for (const [key, value] of snapshot.rowsAt(index))
+    for (const [key, value] of snapshot.rowsAt(index, open))
       type.convertRow!(tx, { table: own, key, value }, layout);
     return;
   }
   if (!type.tables.includes(own))
     throw new LatticeError("corrupt", `the snapshot has a table "${own}", which ${type.type} does not know`);
   const target = new DigestTable(table(name), sums.of(name));
-  for (const [key, value] of snapshot.rowsAt(index)) target.put(key, value);
+  for (const [key, value] of snapshot.rowsAt(index, open)) target.put(key, value);
 }

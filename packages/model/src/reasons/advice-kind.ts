@@ -70,6 +70,11 @@ export type AdviceKind =
   | "remove-device"
   | "create-phrase"
   | "give-phrase"
+  | "recover"
+  // Encryption.
+  | "copy-encrypted"
+  | "add-keeper"
+  | "list-keepers"
   // Connections.
   | "show-node"
   | "show-its-node"

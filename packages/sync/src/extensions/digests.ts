@@ -26,7 +26,7 @@ export function digests(session: SharedPort): SessionExtension {
   requests.set(session, unanswered);
   return {
     receive: {
-      digestRequest: () => session.send({ oneofKind: "digest", digest: digestOf(store) }),
+      digestRequest: () => session.send({ oneofKind: "digest", digest: digestOf(session) }),
       digest: ({ fingerprint, stateDigest, partial: isPartial, returning: isReturning }) => {
         const sameSet =
           session.apart === undefined && equalBytes(fingerprint, store.history.local.summary().fingerprint);
@@ -50,12 +50,14 @@ export function peerDigest(session: SharedPort): Promise<PeerDigest> {
   return request.promise;
 }
 
-function digestOf(store: SharedStore): sync.Digest {
+function digestOf({ store, peer }: SharedPort): sync.Digest {
+  // With a digest, a keeper could confirm guessed values.
+  const state = store.roster.wasAdmitted(peer) ? store.state : undefined;
   return {
     fingerprint: store.history.local.summary().fingerprint,
     // A peer refuses a digest of another length, even a partial one.
-    stateDigest: store.state?.digest() ?? new Uint8Array(HASH_BYTES),
-    partial: store.state?.isComplete !== true,
+    stateDigest: state?.digest() ?? new Uint8Array(HASH_BYTES),
+    partial: state?.isComplete !== true,
     ...(store.gate.find("returning") && { returning: true }),
   };
 }

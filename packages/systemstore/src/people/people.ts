@@ -16,6 +16,7 @@ interface PeopleSource {
   readonly keys: readonly KnownKey[];
   /** The name that a person has given itself. */
   nameOf(person: PubKey): string | undefined;
+  openName(name: string): string;
 }
 
 interface Place {
@@ -119,7 +120,7 @@ export class People {
       name = this.#source.nameOf(person) ?? this.#group(key).find(isDevice)?.known.name ?? "";
       this.#names.set(bytesKey(person), name);
     }
-    return name;
+    return this.#source.openName(name);
   }
 
   /** Such as "Ben (phone)", or only "Ben" if he has never had another device. */
@@ -130,8 +131,9 @@ export class People {
     const name = this.personName(key);
     if (kind !== KeyKind.UNSPECIFIED) return name && `${name} (${ROLE_WORDS[kind]})`;
     const isOnly = !this.#group(key).some((each) => each !== place && isDevice(each));
-    if (name === "" || name === known.name) return known.name;
-    return isOnly ? name : `${name} (${known.name || toHex(key).slice(0, 8)})`;
+    const device = this.#source.openName(known.name);
+    if (name === "" || name === device) return device;
+    return isOnly ? name : `${name} (${device || toHex(key).slice(0, 8)})`;
   }
 
   /** The first grant of the oldest key of its person that has admitted it, or its own. A thief can copy a consent, and date it back. */

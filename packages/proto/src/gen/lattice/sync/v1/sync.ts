@@ -151,6 +151,12 @@ export interface Frame {
          */
         snapshotPart: SnapshotPart;
     } | {
+        oneofKind: "quota";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.Quota quota = 24
+         */
+        quota: Quota;
+    } | {
         oneofKind: undefined;
     };
 }
@@ -240,6 +246,35 @@ export interface Hello {
      * @generated from protobuf field: optional bytes checkpoint = 14
      */
     checkpoint?: Uint8Array;
+    /**
+     * The session is between a keeper and a member, and the keeper sends Quota.
+     *
+     * @generated from protobuf field: optional bool quota = 15
+     */
+    quota?: boolean;
+}
+/**
+ * A keeper sends this when a session opens, and when it starts or stops taking writes.
+ *
+ * @generated from protobuf message lattice.sync.v1.Quota
+ */
+export interface Quota {
+    /**
+     * Of all teams of the account.
+     *
+     * @generated from protobuf field: uint64 used_bytes = 1 [jstype = JS_NUMBER]
+     */
+    usedBytes: number;
+    /**
+     * @generated from protobuf field: uint64 quota_bytes = 2 [jstype = JS_NUMBER]
+     */
+    quotaBytes: number;
+    /**
+     * It drops the batches of this session.
+     *
+     * @generated from protobuf field: bool is_refusing = 3
+     */
+    isRefusing: boolean;
 }
 /**
  * Asks for one part of the snapshot of the checkpoint in the other side's hello.
@@ -1024,7 +1059,7 @@ export interface JoinAccepted {
     enrol?: Enrol;
 }
 /**
- * The content of an invite, `lattice1…`.
+ * The content of an invite: `lattice1…`, or `lattice2…` for an encrypted store.
  *
  * @generated from protobuf message lattice.sync.v1.InviteToken
  */
@@ -1124,7 +1159,8 @@ class Frame$Type extends MessageType<Frame> {
             { no: 20, name: "leave", kind: "message", oneof: "frame", T: () => Leave },
             { no: 21, name: "presence", kind: "message", oneof: "frame", T: () => Presence },
             { no: 22, name: "snapshot_request", kind: "message", oneof: "frame", T: () => SnapshotRequest },
-            { no: 23, name: "snapshot_part", kind: "message", oneof: "frame", T: () => SnapshotPart }
+            { no: 23, name: "snapshot_part", kind: "message", oneof: "frame", T: () => SnapshotPart },
+            { no: 24, name: "quota", kind: "message", oneof: "frame", T: () => Quota }
         ]);
     }
     create(value?: PartialMessage<Frame>): Frame {
@@ -1271,6 +1307,12 @@ class Frame$Type extends MessageType<Frame> {
                         snapshotPart: SnapshotPart.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).snapshotPart)
                     };
                     break;
+                case /* lattice.sync.v1.Quota quota */ 24:
+                    message.frame = {
+                        oneofKind: "quota",
+                        quota: Quota.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).quota)
+                    };
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1349,6 +1391,9 @@ class Frame$Type extends MessageType<Frame> {
         /* lattice.sync.v1.SnapshotPart snapshot_part = 23; */
         if (message.frame.oneofKind === "snapshotPart")
             SnapshotPart.internalBinaryWrite(message.frame.snapshotPart, writer.tag(23, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.Quota quota = 24; */
+        if (message.frame.oneofKind === "quota")
+            Quota.internalBinaryWrite(message.frame.quota, writer.tag(24, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1376,7 +1421,8 @@ class Hello$Type extends MessageType<Hello> {
             { no: 11, name: "software", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
             { no: 12, name: "appeal", kind: "message", T: () => Batch },
             { no: 13, name: "presence", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 14, name: "checkpoint", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+            { no: 14, name: "checkpoint", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 15, name: "quota", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Hello>): Hello {
@@ -1438,6 +1484,9 @@ class Hello$Type extends MessageType<Hello> {
                 case /* optional bytes checkpoint */ 14:
                     message.checkpoint = reader.bytes();
                     break;
+                case /* optional bool quota */ 15:
+                    message.quota = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1492,6 +1541,9 @@ class Hello$Type extends MessageType<Hello> {
         /* optional bytes checkpoint = 14; */
         if (message.checkpoint !== undefined)
             writer.tag(14, WireType.LengthDelimited).bytes(message.checkpoint);
+        /* optional bool quota = 15; */
+        if (message.quota !== undefined)
+            writer.tag(15, WireType.Varint).bool(message.quota);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1502,6 +1554,69 @@ class Hello$Type extends MessageType<Hello> {
  * @generated MessageType for protobuf message lattice.sync.v1.Hello
  */
 export const Hello = /* @__PURE__ */ new Hello$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Quota$Type extends MessageType<Quota> {
+    constructor() {
+        super("lattice.sync.v1.Quota", [
+            { no: 1, name: "used_bytes", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 2, name: "quota_bytes", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 3, name: "is_refusing", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Quota>): Quota {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.usedBytes = 0;
+        message.quotaBytes = 0;
+        message.isRefusing = false;
+        if (value !== undefined)
+            reflectionMergePartial<Quota>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Quota): Quota {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* uint64 used_bytes = 1 [jstype = JS_NUMBER] */ 1:
+                    message.usedBytes = reader.uint64().toNumber();
+                    break;
+                case /* uint64 quota_bytes = 2 [jstype = JS_NUMBER] */ 2:
+                    message.quotaBytes = reader.uint64().toNumber();
+                    break;
+                case /* bool is_refusing */ 3:
+                    message.isRefusing = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Quota, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* uint64 used_bytes = 1 [jstype = JS_NUMBER]; */
+        if (message.usedBytes !== 0)
+            writer.tag(1, WireType.Varint).uint64(message.usedBytes);
+        /* uint64 quota_bytes = 2 [jstype = JS_NUMBER]; */
+        if (message.quotaBytes !== 0)
+            writer.tag(2, WireType.Varint).uint64(message.quotaBytes);
+        /* bool is_refusing = 3; */
+        if (message.isRefusing !== false)
+            writer.tag(3, WireType.Varint).bool(message.isRefusing);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.Quota
+ */
+export const Quota = /* @__PURE__ */ new Quota$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class SnapshotRequest$Type extends MessageType<SnapshotRequest> {
     constructor() {

@@ -92,7 +92,7 @@ export interface Manifest {
  */
 export interface ManifestEntry {
     /**
-     * "spans", "system-ops", "seen", or "app/" and a table of the store type.
+     * "spans", "system-ops", "seen", "files", or "app/" and a table of the store type.
      *
      * @generated from protobuf field: string table = 1
      */

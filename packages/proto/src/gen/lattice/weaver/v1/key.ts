@@ -42,7 +42,7 @@ export interface Key {
      */
     basis: Uint8Array;
     /**
-     * 88 bytes for each recipient: the first 8 bytes of its identity, and the key as an HPKE message.
+     * 88 bytes for each recipient: 8 bytes by which it finds its wrap, and the key as an HPKE message.
      *
      * @generated from protobuf field: bytes wraps = 3
      */

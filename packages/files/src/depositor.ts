@@ -1,0 +1,49 @@
+/** Gives each connected keeper the files that are here. A keeper cannot see which files a store refers to, so it must be asked. */
+import type { Copies } from "./copies.ts";
+import { POLL_MS, RETRY_MS_MAX } from "./limits.ts";
+import type { StoreHost } from "./store-host.ts";
+import { Timer } from "./timers.ts";
+
+interface DepositorOptions {
+  readonly host: StoreHost;
+  readonly copies: Copies;
+  readonly closing: AbortSignal;
+}
+
+export class Depositor {
+  readonly #options: DepositorOptions;
+  readonly #timer: Timer;
+  #pauseMs = POLL_MS;
+
+  constructor(options: DepositorOptions) {
+    this.#options = options;
+    // An error means that the store has closed or failed, which it reports itself.
+    this.#timer = new Timer(options.host.clock, () => void this.#deposit().catch(() => undefined));
+    options.closing.addEventListener("abort", () => this.#timer.stop());
+  }
+
+  /** To be called when there may be new files or keepers. */
+  wake(): void {
+    const { host, closing } = this.#options;
+    if (closing.aborted || !host.keepers?.().length) return;
+    this.#pauseMs = POLL_MS;
+    this.#timer.restart(0);
+  }
+
+  /** Asks again, ever more rarely, until each keeper says that it has them all. */
+  async #deposit(): Promise<void> {
+    const { host, copies, closing } = this.#options;
+    const here = await copies.here();
+    const asking = host.keepers!().map(async (keeper) => {
+      const only = [keeper];
+      const lacked = here.filter((file) => copies.holdersOf(file, only).length === 0);
+      return (
+        lacked.length === 0 ||
+        (await copies.ask(keeper, lacked, { keep: true })).held.length === lacked.length
+      );
+    });
+    if (!(await Promise.all(asking)).includes(false) || closing.aborted) return;
+    this.#timer.start(this.#pauseMs);
+    this.#pauseMs = Math.min(RETRY_MS_MAX, 1.5 * this.#pauseMs);
+  }
+}
