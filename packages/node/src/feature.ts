@@ -57,6 +57,8 @@ interface Handlers {
   onMembersChanged(store: Store): Work;
   /** Comes later, for that store and each one below it, when all of them reflect the change. This may write. */
   onSystemChanged(store: Store): Work;
+  /** This node has written an invite. Its token is made after the handlers. */
+  onInvited(root: Store): Work;
   /** This node has admitted a newcomer, which gets its answer after the handlers. */
   onAdmitted(root: Store, newcomer: { peer: PubKey; level: number }): Work;
   /** A member turns out not to have a store. */

@@ -22,6 +22,8 @@ export {
   type NewInvite,
 } from "./features/joining/invites.ts";
 export type { JoinStep } from "./features/joining/joining.ts";
+export type { KeeperChoice } from "./features/keepers/ask-keeper.ts";
+export type { KeeperStatus } from "./features/keepers/keeper-status.ts";
 export type { ChildChoice, Closure } from "./features/lifecycle/lifecycle.ts";
 export type { CutPreview, StoreCut } from "./features/members/preview-cut.ts";
 export type { RoleOutcome, RoleRequest } from "./features/members/role-changes.ts";

@@ -123,3 +123,23 @@ export const ENROLMENT_STEPS_MAX = 4;
 export const SEEN_CHILDREN_MAX = 512;
 /** How long after its expiry the use of an invite may still be on its way. */
 export const INVITE_CLOSING_WAIT_MS = 7 * 24 * 60 * 60_000;
+
+/** A member leaves a due key to others for at least this long. The more of them are online, the longer it may wait. */
+export const KEY_DELAY_MS = 1_000;
+export const KEY_DELAY_PER_SESSION_MS = 200;
+
+/** How long a child store waits for the key of a write that has arrived, and for how many keys it does so in one session. */
+export const KEY_WAIT_MS = 5_000;
+export const SCREENED_KEYS_MAX = 4_096;
+
+/** The first and the longest pause between two rebuilds for keys that have come late. */
+export const UNLOCK_PAUSE_MS_MIN = 250;
+export const UNLOCK_PAUSE_MS_MAX = 60_000;
+
+export const KEEPERS_MAX = 4;
+
+/** How long a call waits for a keeper that it can do without. */
+export const KEEPER_WAIT_MS = 5_000;
+
+/** The port of a keeper whose address names none. */
+export const KEEPER_PORT = 7420;

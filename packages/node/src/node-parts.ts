@@ -35,6 +35,8 @@ import { People } from "./features/people/people.ts";
 import { Membership } from "./stores/membership.ts";
 import { compareWithPeer } from "./sessions/peer-sync.ts";
 import { PeerStates } from "./features/diagnosis/peer-states.ts";
+import { EncryptionLoader } from "./features/encryption/encryption-loader.ts";
+import type { Keeping } from "./keeping.ts";
 import { Reach } from "./reach/reach.ts";
 import { Holdings } from "./features/receipts/holdings.ts";
 import { Receipts } from "./features/receipts/receipts.ts";
@@ -73,6 +75,8 @@ export interface NodeOptions {
   /** The storage of the inventory. The node closes it. */
   readonly inventory: Storage;
   readonly signer: Signer;
+  /** That of `signer`. Without it, the node cannot open encrypted stores. */
+  readonly seed?: Uint8Array | undefined;
   readonly transport: Transport;
   /** The first one is the default. */
   readonly types: readonly StoreType[];
@@ -91,8 +95,9 @@ export interface NodeOptions {
   /** Gets the errors of work that nobody waits for. */
   readonly log?: Log | undefined;
   readonly pruningLimits?: PruningLimits | undefined;
-  /** Puts one more feature at the end of the list, for a test or an experiment. */
-  readonly lastFeature?: ((parts: NodeParts) => NodeFeature) | undefined;
+  readonly keeping?: Keeping | undefined;
+  /** Puts more features at the end of the list, for a keeper, a test or an experiment. */
+  readonly lastFeature?: ((parts: NodeParts) => NodeFeature | NodeFeature[]) | undefined;
 }
 
 /** What a node gets from outside. This is a base class because fields are set before a constructor runs. */
@@ -106,6 +111,8 @@ class NodePorts {
   readonly placeOf: NodeOptions["placeOf"];
   readonly types: NodeOptions["types"];
   readonly receiptsSaveMs: number | undefined;
+  readonly seed: Uint8Array | undefined;
+  readonly keeping: Keeping | undefined;
   readonly logged: Logged;
 
   constructor(options: NodeOptions) {
@@ -118,6 +125,8 @@ class NodePorts {
     this.placeOf = options.placeOf;
     this.types = options.types;
     this.receiptsSaveMs = options.receiptsSaveMs;
+    this.seed = options.seed;
+    this.keeping = options.keeping;
     this.logged = errorLog(options.log);
   }
 }
@@ -125,6 +134,8 @@ class NodePorts {
 export class NodeParts extends NodePorts {
   readonly features: Features = new Features(this);
   readonly events: NodeEvents = new NodeEvents(() => this.clock.now());
+
+  readonly encryption: EncryptionLoader = new EncryptionLoader(this);
 
   // Stores.
   readonly inventory: Inventory = new Inventory(this.options.inventory, this.logged);
@@ -151,7 +162,7 @@ export class NodeParts extends NodePorts {
     features: this.features,
     logged: this.logged,
     seenMs: (peer) => this.lastSeen.ms(peer),
-    isPage: (peer) => this.reach.book.isPage(peer),
+    isPage: (peer) => this.keeping !== undefined || this.reach.book.isPage(peer),
     dial: (peer, how) => this.reach.dialler.open(peer, SYNC_PROTOCOL, how),
   });
   readonly reach: Reach = new Reach({
@@ -225,7 +236,7 @@ export class NodeParts extends NodePorts {
       { onTick: () => this.stores.retryFailed() },
       this.adoption,
       this.listings,
-      options.lastFeature?.(this) ?? {},
+      ...[options.lastFeature?.(this) ?? []].flat(),
     );
   }
 

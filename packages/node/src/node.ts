@@ -31,6 +31,7 @@ import { joinStore, type JoinChoices, type JoinParts, type JoinStep } from "./fe
 import type { Lifecycle } from "./features/lifecycle/lifecycle.ts";
 import type { Departures } from "./features/members/departures.ts";
 import type { RoleChanges } from "./features/members/role-changes.ts";
+import type { Keepers } from "./features/keepers/keepers.ts";
 import type { People } from "./features/people/people.ts";
 import type { NameClashes } from "./stores/name-clashes.ts";
 import { checkName } from "./node-name.ts";
@@ -266,6 +267,21 @@ export class Node implements AsyncDisposable {
   /** Copies the present state of a store and of all stores below it into a new store. See `copyStore`. */
   copyStore(from: Store, request: CopyRequest): Promise<Copy> {
     return copyStore(from, request, this.#parts);
+  }
+
+  /** Adds, lists and removes the keepers of encrypted stores. */
+  async keepers(): Promise<Keepers> {
+    return (await this.#parts.encryption.load()).keepers;
+  }
+
+  /** The keepers of a store's root. They have no role, but get sessions and count as holders. */
+  keepersOf(store: Store): readonly PubKey[] {
+    return this.#parts.membership.keepersOf(store);
+  }
+
+  /** The name of a member or a keeper, or the start of its key. */
+  labelOf(store: Store, peer: PubKey): string {
+    return this.#parts.membership.labelOf(store, peer);
   }
 
   invite(store: Store, invite: NewInvite): Promise<MadeInvite> {

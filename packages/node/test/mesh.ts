@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { loadIdentity, type Store, type StorePlace } from "@lattice/kernel";
+import { loadIdentity, loadIdentitySeed, type Store, type StorePlace } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import { LatticeError, systemClock, systemRandom, utf8, type Clock, type Signer } from "@lattice/model";
 import { MemoryNetwork } from "@lattice/testkit/internal";
@@ -51,6 +51,7 @@ export class Mesh implements AsyncDisposable {
       placeOf: (id) => watchedPlace(placeOf(id), watch),
       inventory: watch(openLmdbStorage({ path, tables: [...INVENTORY_TABLES], durability: "journal" })),
       signer,
+      seed: loadIdentitySeed(join(directory, "identity.key")),
       transport: this.network.transport(signer.publicKey),
       types: options.types ?? [kvstore],
       clock: options.clock ?? this.#clock,

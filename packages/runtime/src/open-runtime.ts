@@ -45,6 +45,7 @@ import { portWarnings } from "./network/port-warnings.ts";
 import { gatherStoreTypes, type GatheredTypes } from "./remembered-modules.ts";
 import { shippedStoreTypes } from "./store-types.ts";
 import { traceSyncs } from "./telemetry/trace-syncs.ts";
+import { OpenedParts } from "./opened-parts.ts";
 import { VERSION } from "./version.ts";
 
 export interface Runtime extends AsyncDisposable {
@@ -163,25 +164,6 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
   }
 }
 
-/** Closes what was opened, once and in reverse order. */
-class OpenedParts {
-  readonly #closers: (() => unknown)[] = [];
-  #closed: Promise<void> | undefined;
-
-  add(closer: () => unknown): void {
-    this.#closers.push(closer);
-  }
-
-  close(): Promise<void> {
-    this.#closed ??= this.#close();
-    return this.#closed;
-  }
-
-  async #close(): Promise<void> {
-    for (const closer of this.#closers.toReversed()) await closer();
-  }
-}
-
 const IN_USE_HINT = reason`stop it, or ${advice("use-running-node", "connect to its socket")}`;
 
 /** Returns the built-in types first. */
@@ -227,6 +209,7 @@ function startNode(
     placeOf: placesIn(options.dataDirectory, systemRandom, { onFlush, onRepair }),
     inventory: options.inventory,
     signer: signerFromSeed(options.seed),
+    seed: options.seed,
     transport: options.transport,
     types: options.types,
     clock: systemClock,

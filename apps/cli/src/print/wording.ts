@@ -67,6 +67,10 @@ export const COMMAND_WORDING: Required<Wording> = {
   "remove-device": (name) => `run "device remove ${quoteWord(name)}"`,
   "create-phrase": 'run "person create"',
   "give-phrase": 'add "--phrase"',
+  recover: 'run "recover" with a link and the phrase of a member',
+  "copy-encrypted": 'run "store copy NAME --encrypt"',
+  "add-keeper": 'run "keeper add"',
+  "list-keepers": '"keeper list"',
 
   "show-node": '"node status"',
   "show-its-node": 'its "node status"',

@@ -1,10 +1,13 @@
 /** Implements the methods of `StoreService` for export files. The node never opens a file itself. */
+import { cipherOf } from "@lattice/kernel/internal";
 import { equalBytes, LatticeError } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import { daemon, type StoreServiceClient } from "@lattice/proto";
 import { ExportWriter, type Handlers } from "@lattice/rpc";
 import { gatherFiles } from "./exported-files.ts";
 import { toStore } from "../stores/store-message.ts";
+
+const SOMETHING = "some data that the exporting node did not have";
 
 type BackupHandlers = Pick<
   Handlers<StoreServiceClient>,
@@ -73,7 +76,9 @@ async function* fileParts(
   const writer = new ExportWriter();
   const totalCount = header.stores.reduce((sum, each) => sum + each.intentionCount, 0n);
   let intentionCount = 0n;
-  yield { data: writer.header(header), totalCount, warnings, missing };
+  // These texts name stores and keys.
+  const written = cipherOf(parts[0]!.store) && missing.length > 0 ? [SOMETHING] : missing;
+  yield { data: writer.header({ ...header, missing: written }), totalCount, warnings, missing };
   for await (const batch of batches) {
     intentionCount += BigInt(batch.bodies.length);
     yield { data: writer.batch(batch), intentionCount, totalCount };

@@ -13,7 +13,7 @@ export async function putChunk(
   { store, data }: daemon.PutChunkRequest,
 ): Promise<daemon.PutChunkReply> {
   return await node.acrossSwitches(node.open(store), async (opened) => ({
-    hash: await (await node.filesToWrite(opened)).addBlob(data),
+    hash: await (await node.filesToWrite(opened)).addChunk(data),
   }));
 }
 

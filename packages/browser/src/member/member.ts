@@ -47,6 +47,7 @@ export async function startMember({ blocks, openTransport, ...options }: MemberO
     placeOf: (id) => disk.placeOf(id),
     inventory: disk.openInventory(),
     signer: signerFromSeed(lease.seed),
+    seed: lease.seed,
     transport,
     types,
     clock: systemClock,

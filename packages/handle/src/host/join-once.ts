@@ -66,7 +66,8 @@ export async function* joinOnce(
 /** An earlier attempt may have been interrupted, and a device that was removed can be invited again. */
 function isMember(node: Node, { store, row }: Entry): boolean {
   if (store === undefined) return true;
-  const isStranded = row.isReturning === true && store.system.memberCount() === 1;
+  const isStranded =
+    row.isReturning === true && store.system.memberCount() + node.keepersOf(store).length === 1;
   const isListed = store.system.members().some(({ key }) => equalBytes(key, node.self));
   return isListed && !isStranded && !row.removal && !node.departures.isOutside(store);
 }

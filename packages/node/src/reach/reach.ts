@@ -60,6 +60,8 @@ export interface ReachOptions {
   readonly rootStores: RootStores;
   readonly connector: Connector;
   readonly relayQuotaBytes?: number | undefined;
+  /** A keeper relays, although it needs no other means to get through routers. */
+  readonly keeping?: unknown;
 }
 
 export class Reach implements NodeFeature {
@@ -75,6 +77,7 @@ export class Reach implements NodeFeature {
 
   constructor(options: ReachOptions) {
     const { transport, connector, relayQuotaBytes: quotaBytes = RELAY_QUOTA_BYTES } = options;
+    const mayRelay = (transport.traversal ?? options.keeping) !== undefined;
     this.#options = options;
     this.book = new AddressBook({ ...options, onNews: (peer) => this.#tryAgain(peer) });
     this.own = new OwnAddresses(options);
@@ -82,7 +85,7 @@ export class Reach implements NodeFeature {
       ...options,
       book: this.book,
       own: this.own,
-      relays: quotaBytes > 0 && transport.traversal !== undefined,
+      relays: quotaBytes > 0 && mayRelay,
       onOnline: (peer, { isFirstRelay }) => connector.redial(peer, { hasNewRoute: isFirstRelay }),
     });
     const parts = { ...options, book: this.book, directory: this.directory };
@@ -93,6 +96,7 @@ export class Reach implements NodeFeature {
     this.directPaths = new DirectPaths({ ...options, self: transport.self, dialler: this.dialler, puncher });
     this.relay = new Relay({ ...options, quotaBytes });
     this.#nearby = traversal && this.#nearbySearch();
+    if (mayRelay) transport.handle(RELAY_PROTOCOL, (channel) => void this.relay.serve(channel));
     if (traversal && puncher) this.#serve(traversal, puncher);
   }
 
@@ -217,7 +221,6 @@ export class Reach implements NodeFeature {
       (serve: (channel: Channel) => unknown) =>
       (channel: Channel): void =>
         void (shareStore(rootStores, channel.peer) ? serve(channel) : channel.abort());
-    transport.handle(RELAY_PROTOCOL, (channel) => void this.relay.serve(channel));
     transport.handle(
       TUNNEL_PROTOCOL,
       forMembers((channel) =>

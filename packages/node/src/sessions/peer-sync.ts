@@ -63,6 +63,8 @@ export async function compareWithPeer(store: Store, peer: PubKey, ports: Ports):
   try {
     const { sameSet, stateDigest, isPartial } = await askDigest(session, ports.clock);
     if (!sameSet) return { peer, verdict: "other-set" };
+    // A keeper has no state.
+    if (!store.roster.wasAdmitted(peer)) return { peer, verdict: "same" };
     if (isPartial || !store.state?.isComplete) return { peer, verdict: "partial" };
     return { peer, verdict: equalBytes(stateDigest, store.state.digest()) ? "same" : "different" };
   } catch {

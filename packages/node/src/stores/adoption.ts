@@ -12,7 +12,8 @@ import type { Offered, Store } from "@lattice/kernel";
 import type { Logged } from "../error-log.ts";
 import type { NodeFeature } from "../feature.ts";
 import { isWanted } from "./child-pattern.ts";
-import type { Inventory } from "./inventory.ts";
+import type { Keeping } from "../keeping.ts";
+import { typeOfRow, type Inventory } from "./inventory.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
 import { parseOffered, type Stores } from "./stores.ts";
 
@@ -20,6 +21,7 @@ interface AdoptionOptions {
   readonly catalog: StoreCatalog;
   readonly inventory: Inventory;
   readonly stores: Stores;
+  readonly keeping?: Keeping | undefined;
   readonly logged: Logged;
 }
 
@@ -34,12 +36,12 @@ export class Adoption implements NodeFeature {
 
   /** Creates the children that a parent lists and this node lacks, unless they are destroyed or not wanted here. */
   async adoptChildren(parent: Store): Promise<void> {
-    const { catalog, logged } = this.#options;
+    const { catalog, keeping, logged } = this.#options;
     for (const { genesisHash, genesisBody, genesisSignature, alias } of parent.system.children()) {
       const above = catalog.entryOf(parent);
       if (above?.store !== parent) return;
       if (catalog.byGenesis(genesisHash) !== undefined || !isWanted(above.row.children, alias)) continue;
-      if (catalog.isDestroyed(genesisHash, above.row)) continue;
+      if (catalog.isDestroyed(genesisHash, above.row) || keeping?.mayAdopt() === false) continue;
       const genesis = { body: genesisBody, signature: genesisSignature };
       const entry = await this.adopt(parent, genesis).catch((error: unknown) => {
         const { retry, code } = LatticeError.from(error);
@@ -64,6 +66,9 @@ export class Adoption implements NodeFeature {
     if (!equalBytes(ops.parent, parent.genesisHash))
       throw new LatticeError("invalid-argument", "the store is a child of another one");
     const { row } = catalog.entryOf(parent)!;
+    // Otherwise an admin could make members send plain text to a keeper.
+    if (typeOfRow(ops.storeType).isEncrypted !== row.isEncrypted)
+      throw new LatticeError("invalid-argument", "a child must be encrypted if and only if its root is");
     const wasHere =
       (row.returnedMs !== undefined && createdMs(parent, genesis) < row.returnedMs) ||
       inventory.wasDeleted(storeIdOf(hash));

@@ -20,7 +20,7 @@ import {
 } from "@lattice/model";
 import type { Offered, Redating } from "@lattice/kernel";
 import { decodeBounded, sync } from "@lattice/proto";
-import { splitTypeName } from "@lattice/kernel/internal";
+import { ENCRYPTED_PREFIX, splitTypeName } from "@lattice/kernel/internal";
 import type { Storage } from "@lattice/storage";
 import type { PeerSoftware } from "@lattice/sync";
 import { errorLog, type Logged } from "../error-log.ts";
@@ -35,6 +35,7 @@ export interface StoreRow {
   readonly id: StoreId;
   readonly genesisHash: Hash;
   readonly type: string;
+  readonly isEncrypted?: boolean | undefined;
   /** Genesis hash of the parent; undefined for a root store. */
   readonly parentHash: Hash | undefined;
   /** The peer through which this node has joined. It is trusted until the members have arrived. */
@@ -372,7 +373,8 @@ interface StoredRow {
 function encodeStoreRow(row: StoreRow): Uint8Array {
   const stored: StoredRow = {
     genesis: toHex(row.genesisHash),
-    type: row.type,
+    // Release 0.2 must take it for an unknown type.
+    type: (row.isEncrypted === true ? ENCRYPTED_PREFIX : "") + row.type,
     parent: row.parentHash && toHex(row.parentHash),
     inviter: row.inviter && toHex(row.inviter),
     members: row.members.map(toHex),
@@ -414,7 +416,7 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
     id,
     genesisHash: fromHex(genesis) as Hash,
     // Release 0.2 does not know windows, and keeps the whole name from the genesis.
-    type: splitTypeName(type).type,
+    ...typeOfRow(type),
     parentHash: parent === undefined ? undefined : (fromHex(parent) as Hash),
     inviter: inviter === undefined ? undefined : (fromHex(inviter) as PubKey),
     members: members.map((member) => fromHex(member) as PubKey),
@@ -434,6 +436,12 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
       signature: pending.signature === undefined ? undefined : fromHex(pending.signature),
     },
   };
+}
+
+/** Takes the name of a type as a genesis has it. */
+export function typeOfRow(name: string): Pick<StoreRow, "type" | "isEncrypted"> {
+  const { type, isEncrypted } = splitTypeName(name);
+  return { type, ...(isEncrypted && { isEncrypted }) };
 }
 
 function isStoredRow(value: unknown): value is StoredRow {

@@ -4,19 +4,30 @@
  */
 import { bytesKey, type Clock, equalBytes, type PubKey, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { KeyKind, type SystemState } from "@lattice/systemstore";
+import { Role, type Member, KeyKind, type SystemState } from "@lattice/systemstore";
+import type { EncryptionLoader } from "../features/encryption/encryption-loader.ts";
 import { REVOCATION_WAIT_MS } from "../limits.ts";
 import type { StoreRow } from "./inventory.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
 import type { Stores } from "./stores.ts";
 
+interface MembershipOptions {
+  readonly self: PubKey;
+  readonly clock: Clock;
+  readonly catalog: StoreCatalog;
+  readonly stores: Stores;
+  readonly encryption?: EncryptionLoader;
+}
+
 export class Membership {
+  readonly #encryption: EncryptionLoader | undefined;
   readonly #self: PubKey;
   readonly #clock: Clock;
   readonly #catalog: StoreCatalog;
   readonly #stores: Stores;
 
-  constructor(options: { self: PubKey; clock: Clock; catalog: StoreCatalog; stores: Stores }) {
+  constructor(options: MembershipOptions) {
+    this.#encryption = options.encryption;
     this.#self = options.self;
     this.#clock = options.clock;
     this.#catalog = options.catalog;
@@ -28,14 +39,38 @@ export class Membership {
     return this.#catalog.rootOf(store)?.store?.system ?? store.system;
   }
 
-  /** Returns all members except this node. Adds peers that know the members if the store itself does not. */
+  /** They have no role, but get sessions and count as holders. */
+  keepersOf(store: Store): readonly PubKey[] {
+    return this.#encryption?.loaded?.keepers.identitiesOf(store) ?? [];
+  }
+
+  isKeeper(store: Store, peer: PubKey): boolean {
+    return this.keepersOf(store).some((keeper) => equalBytes(keeper, peer));
+  }
+
+  /** Whether a copy on this peer counts. */
+  isHolder(store: Store, peer: PubKey): boolean {
+    return store.roster.can(peer, "read") || this.isKeeper(store, peer);
+  }
+
+  /** The members, and then the keepers. */
+  holdersOf(store: Store): Member[] {
+    const describe = (key: PubKey): Member => ({
+      key,
+      role: Role.UNSPECIFIED,
+      name: this.labelOf(store, key),
+    });
+    return [...store.roster.members(), ...this.keepersOf(store).map(describe)];
+  }
+
+  /** Returns all members except this node, and the keepers. Adds peers that know the members if the store itself does not. */
   peersOf(store: Store): PubKey[] {
     const system = this.of(store);
     const root = this.#catalog.rootOf(store)?.row;
     const isNew =
       root?.inviter !== undefined && (root.isReturning === true || !store.roster.wasAdmitted(this.#self));
     const remembered = [...(isNew ? [root.inviter] : []), ...rememberedIn(root)];
-    const peers = this.#others(system);
+    const peers = [...this.#others(system), ...this.keepersOf(store)];
     for (const peer of remembered)
       if (!system.isFormerMember(peer) && !peers.some((known) => equalBytes(known, peer))) peers.push(peer);
     return peers;
@@ -46,6 +81,7 @@ export class Membership {
     if (store.roster.can(peer, "read"))
       return this.#getsSessions(store, peer) && !this.#isBeingRevoked(store, peer);
     if (store.roster.wasAdmitted(peer)) return false;
+    if (this.isKeeper(store, peer)) return true;
     return rememberedIn(this.#catalog.rootOf(store)?.row).some((member) => equalBytes(member, peer));
   }
 
@@ -86,8 +122,9 @@ export class Membership {
     const row = this.#catalog.entryOf(store)?.row;
     if (row === undefined || row.parentHash !== undefined || row.isRecovering) return;
     const known = new Set(row.members.map(bytesKey));
-    const learned = this.#others(store.system).filter((key) => !known.has(bytesKey(key)));
-    const kept = row.members.filter((key) => !store.system.isFormerMember(key));
+    const present = [...this.#others(store.system), ...this.keepersOf(store)];
+    const learned = present.filter((key) => !known.has(bytesKey(key)));
+    const kept = row.members.filter((key) => !store.system.isFormerMember(key) && !this.#hasLeft(store, key));
     if (learned.length === 0 && kept.length === row.members.length) return;
     await this.#stores.putRow(store, { ...row, members: [...kept, ...learned] });
   }
@@ -107,7 +144,12 @@ export class Membership {
 
   /** A member's name, or the start of its key. */
   labelOf(store: Store, member: PubKey): string {
-    return this.of(store).memberName(member) || toHex(member).slice(0, 8);
+    const prefix = this.isKeeper(store, member) ? "keeper " : "";
+    return this.of(store).memberName(member) || prefix + toHex(member).slice(0, 8);
+  }
+
+  #hasLeft(root: Store, keeper: PubKey): boolean {
+    return this.#encryption?.loaded?.keepers.isRemoved(root, keeper) === true;
   }
 
   #others(system: SystemState): PubKey[] {

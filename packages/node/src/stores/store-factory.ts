@@ -1,5 +1,6 @@
 /** Creates new stores: root stores, and children of other stores. */
-import { assertAdmin } from "@lattice/kernel/internal";
+import type { EncryptionLoader } from "../features/encryption/encryption-loader.ts";
+import { assertAdmin, cipherOf } from "@lattice/kernel/internal";
 import {
   decodeIntention,
   FUTURE_MS_MAX,
@@ -12,6 +13,7 @@ import {
   type Clock,
   type Hash,
   type Intention,
+  type IntentionId,
   type Random,
   type Signer,
   type StoreId,
@@ -46,6 +48,7 @@ export interface StoreFactoryOptions {
   readonly upgrades: Upgrades;
   readonly name: NodeName;
   readonly people: { readonly newcomer: Newcomer };
+  readonly encryption: EncryptionLoader;
   readonly clockRepair: ClockRepair;
   readonly clockWarnings: ClockWarnings;
 }
@@ -57,6 +60,8 @@ export interface NewStore {
   readonly parent: Store | undefined;
   /** How long a child keeps its writes before a checkpoint may replace them. Default: for ever. */
   readonly windowMs?: number | undefined;
+  /** For a root. A child is encrypted if its root is. Default: false. */
+  readonly isEncrypted?: boolean | undefined;
 }
 
 export type CreateStore = (wanted: NewStore) => Promise<Entry>;
@@ -86,10 +91,11 @@ export class StoreFactory {
     checkStoreName(name);
     parent.gate.assert("use");
     await clockRepair.notice();
+    const encryption = cipherOf(parent) && this.#options.encryption.loaded!;
     const child = {
       parent: parent.history.genesis.intention,
-      name,
-      type: stores.type(typeName),
+      name: encryption?.disguise(parent, name) ?? name,
+      type: encryption?.typeOf(stores.type(typeName)) ?? stores.type(typeName),
       generation: 0,
       windowMs,
     };
@@ -100,9 +106,9 @@ export class StoreFactory {
     if (!isListed()) {
       assertAdmin(parent, "create a child store");
       const childAdd = { genesisBody: genesis.body, genesisSignature: genesis.signature!, alias: name };
-      await parent.submitSystem({ oneofKind: "childAdd", childAdd });
+      const submitted = await parent.submitSystem({ oneofKind: "childAdd", childAdd });
       // If another call was first, this op has no effect, which is fine.
-      if (!isListed()) assertAccepted(parent);
+      if (!isListed()) assertAccepted(parent, submitted);
     }
     // Unlike a new store, this one may have earlier writes of this node.
     const entry = await adoption.adopt(parent, genesis);
@@ -124,9 +130,11 @@ export class StoreFactory {
     return built;
   }
 
-  async #create({ name, type: typeName, parent, windowMs }: NewStore, mark?: MarkDraft): Promise<Entry> {
+  async #create(given: NewStore, mark?: MarkDraft): Promise<Entry> {
+    const { name, type: typeName, parent, windowMs } = given;
     const { signer, random, stores, upgrades, clockRepair, catalog, listings } = this.#options;
-    const type = stores.type(typeName);
+    const encryption = isEncrypted(given) ? await this.#options.encryption.load() : undefined;
+    const type = encryption?.typeOf(stores.type(typeName)) ?? stores.type(typeName);
     parent?.gate.assert("use");
     await clockRepair.notice();
     if (parent !== undefined) assertAdmin(parent, "create a child store");
@@ -135,7 +143,11 @@ export class StoreFactory {
     const { phraseKey, ...founder } = this.#options.people.newcomer;
     const founding =
       parent === undefined && phraseKey
-        ? await foundWithPhrase(wanted, { ...founder, phraseKey })
+        ? await foundWithPhrase(wanted, {
+            ...founder,
+            phraseKey,
+            ...(encryption && { name: "", personName: "" }),
+          })
         : undefined;
     const genesis = founding?.genesis ?? createGenesis({ ...wanted, signer });
     const id = storeIdOf((decodeIntention(genesis.body) as Intention).hash);
@@ -148,8 +160,7 @@ export class StoreFactory {
       const { body, signature } = genesis;
       const childAdd = { genesisBody: body, genesisSignature: signature!, alias: name };
       // The parent comes first: other nodes would never find a child that it does not list.
-      await parent.submitSystem({ oneofKind: "childAdd", childAdd });
-      assertAccepted(parent);
+      assertAccepted(parent, await parent.submitSystem({ oneofKind: "childAdd", childAdd }));
     }
     const entry = await stores.begin(genesis, { inviter: undefined }).catch((error: unknown) => {
       // The parent lists the child already, so a retry would create a second one.
@@ -162,6 +173,7 @@ export class StoreFactory {
           );
     });
     if (founding !== undefined) await founding.admit(entry.store!);
+    if (parent === undefined && encryption !== undefined) await encryption.found(entry.store!);
     if (parent === undefined && name !== "") {
       await entry.store!.submitSystem({ oneofKind: "setName", setName: { name } });
     }
@@ -200,9 +212,17 @@ function isDestroyed(root: Store | undefined, child: Hash): boolean {
   );
 }
 
-/** Throws if the last op was rejected. Nodes write system ops before they judge them, so that all judge alike. */
-function assertAccepted(store: Store): void {
-  const reason = store.system.voidReason(store.history.local.ownTip().id);
-  if (reason !== undefined && reason !== "")
-    throw new LatticeError("permission-denied", describeVoid(reason));
+function isEncrypted({ parent, isEncrypted: isWanted = false }: NewStore): boolean {
+  if (parent === undefined) return isWanted;
+  if (!isWanted || cipherOf(parent) !== undefined) return cipherOf(parent) !== undefined;
+  throw new LatticeError(
+    "invalid-argument",
+    "a child is encrypted only if its root is: create an encrypted root",
+  );
+}
+
+/** Throws if the op was rejected. Nodes write system ops before they judge them, so that all judge alike. */
+function assertAccepted({ system }: Store, { id }: { readonly id: IntentionId }): void {
+  const reason = system.voidReason(id) ?? "";
+  if (reason !== "") throw new LatticeError("permission-denied", describeVoid(reason));
 }

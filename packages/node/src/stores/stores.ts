@@ -29,9 +29,11 @@ import {
 import type { weaver } from "@lattice/proto";
 import { openStoreAt, parseGenesis, type Offered, type Store, type StorePlace } from "@lattice/kernel";
 import type { StoreType } from "@lattice/store";
-import { lostLog, RootRoles, splitTypeName } from "@lattice/kernel/internal";
+import { lostLog, RootRoles } from "@lattice/kernel/internal";
 import type { NodeEventKind, NodeEvents } from "../events.ts";
-import type { Inventory, StoreRow } from "./inventory.ts";
+import { typeOfRow, type Inventory, type StoreRow } from "./inventory.ts";
+import type { EncryptionLoader } from "../features/encryption/encryption-loader.ts";
+import type { Keeping } from "../keeping.ts";
 import { rememberNames } from "./remember-names.ts";
 import type { RootClocks } from "../features/clocks/root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
@@ -50,6 +52,8 @@ export interface StoresOptions {
   readonly random: Random;
   /** The first one is the default. */
   readonly types: readonly StoreType[];
+  readonly encryption: EncryptionLoader;
+  readonly keeping: Keeping | undefined;
   readonly repairs: Repairs;
   readonly events: NodeEvents;
   readonly features: Features;
@@ -80,7 +84,8 @@ export class Stores {
 
   /** Returns a store type; the default for an empty name. Throws `invalid-argument` if the type is unknown. */
   type(name: string): StoreType {
-    const type = name === "" ? this.#options.types[0] : this.#typeByName.get(name);
+    const { types, keeping } = this.#options;
+    const type = keeping?.typeOf(name) ?? (name === "" ? types[0] : this.#typeByName.get(name));
     if (type !== undefined) return type;
     const known = [...this.#typeByName.keys()].join(", ");
     throw new LatticeError(
@@ -205,16 +210,16 @@ export class Stores {
     const { genesis, ops, hash, origin } = options;
     const id = storeIdOf(hash);
     const key = bytesKey(id);
-    const { type } = splitTypeName(ops.storeType);
+    const named = typeOfRow(ops.storeType);
     const row: StoreRow = {
       id,
       genesisHash: hash,
-      type,
+      ...named,
       parentHash: ops.parent.length === 0 ? undefined : (ops.parent as Hash),
       ...origin,
       members: [],
       isRecovering: false,
-      genesis: this.#typeByName.has(type) ? undefined : genesis,
+      genesis: this.#options.keeping || this.#typeByName.has(named.type) ? undefined : genesis,
     };
     await this.open(row, genesis);
     const entry = this.#catalog.get(row.id)!;
@@ -244,7 +249,7 @@ export class Stores {
     const { placeOf, signer, clock, random, features, logged } = this.#options;
     let opened: Store | undefined;
     try {
-      const type = this.type(row.type);
+      const type = row.isEncrypted ? await this.#encryptedType(row) : this.type(row.type);
       const roles = this.rolesFor(row);
       // A store that begins here has no writes to judge.
       const mustWait = (): boolean => genesis === row.genesis && this.#holdBack(row);
@@ -288,6 +293,13 @@ export class Stores {
       if (error.retry || hasRemedy) this.#toReopen.set(key, row);
     }
     rememberNames(row.id, this.#options);
+  }
+
+  async #encryptedType(row: StoreRow): Promise<StoreType> {
+    const { keeping, encryption } = this.#options;
+    const plain = this.type(row.type);
+    const root = this.#catalog.rootAbove(row)?.row ?? row;
+    return keeping ? plain : (await encryption.load()).typeOf(plain, root.genesisHash);
   }
 
   async reopen(row: StoreRow, genesis?: Offered): Promise<void> {

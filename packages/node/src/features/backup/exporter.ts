@@ -22,7 +22,7 @@ import {
 } from "@lattice/model";
 import type { Files, Reference, StoreFiles } from "@lattice/files";
 import type { Store, Tip } from "@lattice/kernel";
-import type { ExportContent } from "@lattice/kernel/internal";
+import { cipherOf, type ExportContent } from "@lattice/kernel/internal";
 import type { daemon } from "@lattice/proto";
 import { toTip } from "./exported-tips.ts";
 import { familyOf, type Family, type OpenPart } from "../custody/family.ts";
@@ -206,7 +206,7 @@ export class Exporter {
     return {
       genesis: intention.body,
       genesisSignature: signature,
-      name: catalog.nameOf(catalog.entryOf(store)!),
+      name: cipherOf(store) ? "" : catalog.nameOf(catalog.entryOf(store)!),
       tips: tips.map(toExportedTip),
       base: window?.base.map(({ id }) => id) ?? [...base],
       intentionCount: BigInt(count),

@@ -27,7 +27,7 @@ import {
 } from "@lattice/model";
 import type { Files } from "@lattice/files";
 import { parseGenesis, verifyGenesis, type Offered, type Store } from "@lattice/kernel";
-import { splitTypeName } from "@lattice/kernel/internal";
+import { cipherOf, splitTypeName } from "@lattice/kernel/internal";
 import type { daemon, weaver } from "@lattice/proto";
 import { isAddressBook } from "@lattice/sync";
 import { mayBeWitnessed } from "@lattice/systemstore";
@@ -236,6 +236,10 @@ export class Importer implements NodeFeature {
 
   #warningsAfter({ exporter }: daemon.ExportHeader, store: Store): Reason[] {
     const { membership, connector } = this.#options;
+    if (cipherOf(store) && !store.roster.wasAdmitted(store.author))
+      return [
+        reason`the store is encrypted, and this node is no member: to read it, ${advice("recover", "recover with a member's phrase")}, or ${advice("import-identity", "import the identity of a member")} on an empty data directory`,
+      ];
     if (!store.roster.can(store.author, "read"))
       return [
         reason`this node is not a member, so it can only read the store: join with an invite, or ${advice("copy-store", "make a copy of your own")}`,

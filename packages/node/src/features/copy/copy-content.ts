@@ -1,13 +1,20 @@
 /** Writes the content of one store into an empty one of the same type, in steps that let the node answer meanwhile. */
 import { bytesKey, equalBytes, type Intention, type IntentionId } from "@lattice/model";
 import { decodeOps, StepBudget, type Store } from "@lattice/kernel";
-import { stateOf, decodePayload, openPayload } from "@lattice/kernel/internal";
+import { cipherOf, stateOf, decodePayload, openPayload } from "@lattice/kernel/internal";
 
-export interface StateCopyOptions {
+/** Changes a payload on its way into the copy. */
+export type Rewrite = (payload: object) => object;
+
+interface CopyOptions {
+  readonly signal: AbortSignal | undefined;
+  readonly rewrite: Rewrite | undefined;
+}
+
+export interface StateCopyOptions extends CopyOptions {
   /** Whether to read the whole state into memory first, so that later writes do not matter. */
   readonly readsAtOnce: boolean;
   readonly warn: (text: string) => void;
-  readonly signal: AbortSignal | undefined;
 }
 
 /** The original has changed between two steps, so the copy would mix two states. */
@@ -15,8 +22,9 @@ export class StateChanged extends Error {}
 
 /** Requires a type with `recreate`. Throws `StateChanged`, unless it reads at once. */
 export async function copyState(from: Store, to: Store, options: StateCopyOptions): Promise<void> {
-  const { readsAtOnce, warn, signal } = options;
+  const { readsAtOnce, warn, signal, rewrite } = options;
   if (from.type.beforeRecreate !== undefined) await from.type.beforeRecreate();
+  await whenKeyed(to);
   const state = stateOf(from);
   const payloads = from.type.recreate!(state.tables, warn) as Iterable<object>;
   const [{ version }, digest] = [from.history.local.summary(), state.digest()];
@@ -30,12 +38,13 @@ export async function copyState(from: Store, to: Store, options: StateCopyOption
   let budget = new StepBudget();
   try {
     for (const payload of readsAtOnce ? [...payloads] : payloads) {
-      writing.push(to.submit(payload));
+      writing.push(to.submit(rewrite?.(payload) ?? payload));
       // `submit` has already added the write to the log, unless it has failed.
       budget.spendOnRow(written.get(written.ownTip().id)!.intention.body.length);
       if (!budget.isSpent) continue;
       await Promise.all(writing.splice(0));
       await pacer.pause();
+      await whenKeyed(to);
       if (!readsAtOnce && !isUnchanged()) throw new StateChanged();
       budget = new StepBudget();
     }
@@ -45,15 +54,17 @@ export async function copyState(from: Store, to: Store, options: StateCopyOption
 }
 
 /** Copies in the order of ids, because that order decides which of several competing writes wins. */
-export async function copyHistory(from: Store, to: Store, signal: AbortSignal | undefined): Promise<void> {
+export async function copyHistory(from: Store, to: Store, { signal, rewrite }: CopyOptions): Promise<void> {
   const newIds = new Map<string, IntentionId>();
   const newIdOf = (id: Uint8Array) => newIds.get(bytesKey(id)) ?? id;
   const pacer = from.pacer(signal);
   for (const step of from.history.local.inIdOrder()) {
     const writing: Promise<unknown>[] = [];
+    await whenKeyed(to);
     for (const intention of step) {
-      const payload = payloadOf(from, intention);
-      if (payload === undefined) continue;
+      const original = payloadOf(from, intention);
+      if (original === undefined) continue;
+      const payload = rewrite?.(original) ?? original;
       writing.push(to.submit(from.type.replaceIds?.(payload, newIdOf) ?? payload));
       // `submit` has already added the write to the log, and resolves when it is on disk.
       newIds.set(bytesKey(intention.id), to.history.local.ownTip().id);
@@ -61,6 +72,11 @@ export async function copyHistory(from: Store, to: Store, signal: AbortSignal | 
     await Promise.all(writing);
     await pacer.pause();
   }
+}
+
+/** Without a key, `submit` would not add its write to the log at once. */
+async function whenKeyed(store: Store): Promise<void> {
+  for (let keying; (keying = cipherOf(store)?.whenReady());) await keying;
 }
 
 /** Returns undefined if the op is not of the store's type or has no effect. */

@@ -1,6 +1,12 @@
 /** Gives a copy of a store the content of its files, and finds those that no member online has. */
 import { isUnavailable, type FileStatus, type StoreFiles } from "@lattice/files";
-import { toHex, type FileRef } from "@lattice/model";
+import { bytesKey, HASH_BYTES, LatticeError, toHex, type FileRef } from "@lattice/model";
+import type { Rewrite } from "./copy-content.ts";
+
+interface Pair {
+  readonly source: StoreFiles;
+  readonly target: StoreFiles;
+}
 
 interface Fetching {
   readonly signal: AbortSignal;
@@ -13,12 +19,36 @@ export async function fetchFiles(source: StoreFiles, signal: AbortSignal): Promi
   return await namesOfLost(absent, signal, (file, how) => source.fetcher.fetch(file, how));
 }
 
+/**
+ * For a copy that has other keys, or none. The files then get other hashes, so they come before the writes. Returns the function that
+ * puts the new hashes into a payload.
+ */
+export async function recodeFiles({ source, target }: Pair, signal: AbortSignal): Promise<Rewrite> {
+  const newHashes = new Map<string, Uint8Array>();
+  await namesOfLost((await source.status()).files, signal, async (file, how) => {
+    const hashes: Uint8Array[] = [];
+    for await (const chunk of source.fetcher.read(file, how)) hashes.push(await target.addChunk(chunk));
+    newHashes.set(bytesKey(file.hash), (await target.addFile(file.size, hashes)).hash);
+  });
+  const rewrite = (value: unknown): unknown => {
+    if (value instanceof Uint8Array)
+      return (value.length === HASH_BYTES && newHashes.get(bytesKey(value))) || value;
+    if (typeof value !== "object" || value === null) return value;
+    if (Array.isArray(value)) return value.map(rewrite);
+    return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, rewrite(each)]));
+  };
+  return (payload) => (newHashes.size === 0 ? payload : (rewrite(payload) as object));
+}
+
 /** Returns the names of the files that the copy refers to and has not got. */
 export async function copyFiles(
-  { source, target }: { readonly source: StoreFiles; readonly target: StoreFiles },
+  { source, target }: Pair,
   signal: AbortSignal,
+  { isRecoded }: { readonly isRecoded: boolean },
 ): Promise<string[]> {
-  const lost = await namesOfLost((await target.status()).files, signal, async (file, how) => {
+  const absent = (await target.status()).files.filter(({ isHere }) => !isHere);
+  const lost = await namesOfLost(absent, signal, async (file, how) => {
+    if (isRecoded) throw new LatticeError("unavailable", "the file was not there when the copy began");
     for await (const blob of source.fetcher.blobsOf(file, how)) await target.addBlob(blob);
   });
   await target.flush();

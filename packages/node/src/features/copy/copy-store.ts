@@ -7,7 +7,7 @@
 import { advice, counted, LatticeError, reason, type Reason } from "@lattice/model";
 import type { Files } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
-import { blockError } from "@lattice/kernel/internal";
+import { blockError, cipherOf } from "@lattice/kernel/internal";
 import { childrenOf, type ChildStore } from "../../stores/child-stores.ts";
 import type { Lifecycle } from "../lifecycle/lifecycle.ts";
 import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
@@ -16,8 +16,8 @@ import type { Features } from "../../feature.ts";
 import type { Repairs } from "../../stores/repairs.ts";
 import { checkWindow, type CreateStore, type StoreFactory } from "../../stores/store-factory.ts";
 import { checkStoreName } from "../../stores/store-name.ts";
-import { copyHistory, copyState, StateChanged } from "./copy-content.ts";
-import { copyFiles, fetchFiles } from "./copy-files.ts";
+import { copyHistory, copyState, StateChanged, type Rewrite } from "./copy-content.ts";
+import { copyFiles, fetchFiles, recodeFiles } from "./copy-files.ts";
 import { CopyReport } from "./copy-report.ts";
 
 export interface CopyRequest {
@@ -26,6 +26,8 @@ export interface CopyRequest {
   readonly parent?: Store | undefined;
   /** The window of a copy with a parent. Default: that of the original. The copies of its children keep theirs. */
   readonly windowMs?: number | undefined;
+  /** For a copy that is a root store. A copy of an encrypted store is encrypted anyway. */
+  readonly isEncrypted?: boolean | undefined;
   /** Whether to copy even if stores, writes or files are missing. The warnings then name them. Default: false. */
   readonly acceptIncomplete?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -156,8 +158,13 @@ class Copier {
     return closure?.kind === "cut" && closure.origin.row === child.row;
   }
 
-  #surveyWrites(entry: Entry, { type, history }: Store): void {
+  #surveyWrites(entry: Entry, { type, history, gate }: Store): void {
     const path = this.#options.catalog.pathOf(entry);
+    if (gate.find("locked"))
+      this.#report.lack({
+        what: `the writes in "${path}" whose key this node lacks`,
+        remedy: advice("sync", "sync the store"),
+      });
     if (entry.row.isRecovering || entry.row.isReturning === true)
       this.#report.lack({
         what: `the writes in "${path}" that this node has lost and not got back yet`,
@@ -184,24 +191,26 @@ class Copier {
     const { store: from, name, path, windowMs, children } = original;
     const { files, features } = this.#options;
     this.#signal.throwIfAborted();
-    const entry = await create({ name, type: from.type.type, parent, windowMs });
+    const isEncrypted = this.#options.isEncrypted === true || (parent === undefined && !!cipherOf(from));
+    const entry = await create({ name, type: from.type.type, parent, windowMs, isEncrypted });
     const to = entry.store!;
+    if (cipherOf(from) && !cipherOf(to))
+      this.#report.note(`the copy of "${path}" is not encrypted, like its parent`);
     if (this.#options.parent !== undefined) await features.emit("onCreated", to);
-    await this.#copyContent(original, to);
-    if (files !== undefined && from.type.files !== undefined) {
-      const [source, target] = [await files.of(from), await files.of(to)];
-      this.#report.lackFiles(path, await copyFiles({ source, target }, this.#signal));
-    }
+    const both = from.type.files && files && { source: await files.of(from), target: await files.of(to) };
+    const isRecoded = both !== undefined && (cipherOf(from) ?? cipherOf(to)) !== undefined;
+    await this.#copyContent(original, to, isRecoded ? await recodeFiles(both, this.#signal) : undefined);
+    if (both !== undefined) this.#report.lackFiles(path, await copyFiles(both, this.#signal, { isRecoded }));
     for (const child of children) await this.#copyTree(child, to, create);
     return entry;
   }
 
-  async #copyContent({ store: from, path }: Original, to: Store): Promise<void> {
+  async #copyContent({ store: from, path }: Original, to: Store, rewrite?: Rewrite): Promise<void> {
     const { readsAtOnce, signal } = this.#options;
     const warn = (text: string): void => this.#report.note(`"${path}": ${text}`);
     assertCopyable(from);
-    if (from.type.recreate === undefined) await copyHistory(from, to, signal);
-    else await copyState(from, to, { readsAtOnce, warn, signal });
+    if (from.type.recreate === undefined) await copyHistory(from, to, { signal, rewrite });
+    else await copyState(from, to, { readsAtOnce, warn, signal, rewrite });
     const rejectedCount = to.status().poisonCount;
     if (rejectedCount > 0)
       this.#report.lack({

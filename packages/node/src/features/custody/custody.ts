@@ -23,6 +23,7 @@ import {
 import type { Member } from "@lattice/systemstore";
 import type { Copy, Holdings, StoreHoldings } from "../receipts/holdings.ts";
 import { childrenOf } from "../../stores/child-stores.ts";
+import type { Membership } from "../../stores/membership.ts";
 import type { Repairs } from "../../stores/repairs.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import { CopyWait, type Waited, type WaitOptions } from "./copy-wait.ts";
@@ -32,6 +33,7 @@ import type { HolderChanges, HolderListener } from "./holder-changes.ts";
 export interface CustodyOptions {
   readonly clock: Clock;
   readonly catalog: StoreCatalog;
+  readonly membership: Membership;
   readonly repairs: Repairs;
   readonly holdings: Holdings;
   readonly holderChanges: HolderChanges;
@@ -136,7 +138,7 @@ export class Custody {
     const withFile = file && (await this.#contentHolders(store, file));
     holdings.poll(store);
     const holders = new Set(holdings.holdersOf(store, write).map(bytesKey));
-    const { have = [], lack = [] } = Object.groupBy(store.roster.members(), ({ key }) =>
+    const { have = [], lack = [] } = Object.groupBy(this.#options.membership.holdersOf(store), ({ key }) =>
       holders.has(bytesKey(key)) && withFile?.has(bytesKey(key)) !== false ? "have" : "lack",
     );
     return { have, lack };

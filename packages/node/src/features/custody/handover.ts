@@ -209,7 +209,7 @@ export class Handover {
   #sessions(store: Store): SyncSession[] {
     return this.#options.connector
       .sessions(store)
-      .filter(({ peer, isClosed }) => !isClosed && store.roster.can(peer, "read"));
+      .filter(({ peer, isClosed }) => !isClosed && this.#options.membership.isHolder(store, peer));
   }
 }
 

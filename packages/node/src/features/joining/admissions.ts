@@ -66,14 +66,19 @@ export class Admissions implements NodeFeature {
   }
 
   invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
-    const { transport, reach } = this.#options;
+    const { transport, reach, membership, features } = this.#options;
     return createInvite(store, invite, {
       ...this.#options,
       contacts: async ({ membersAdmit }) => {
+        await features.emit("onInvited", store);
         const helpers = this.#contacts(store)
           // Nobody can dial a page, and it would take the place of a node.
           .filter(({ peer }) => !reach.book.isPage(peer))
-          .map((contact) => ({ ...contact, admits: store.roster.canGrant(contact.peer, invite.role) }))
+          .map((contact) => ({
+            ...contact,
+            admits:
+              membership.isKeeper(store, contact.peer) || store.roster.canGrant(contact.peer, invite.role),
+          }))
           .filter(
             ({ admits, peer }, at) =>
               admits || at < INVITE_RELAYS_MAX || (membersAdmit && store.roster.can(peer, "write")),
@@ -95,7 +100,7 @@ export class Admissions implements NodeFeature {
     });
   }
 
-  /** The members that are easiest to reach, then those that were seen last. */
+  /** The keepers, the members that are easiest to reach, then those that were seen last. */
   #contacts(store: Store): Named[] {
     const {
       membership,
@@ -107,10 +112,16 @@ export class Admissions implements NodeFeature {
       .peersOf(store)
       .map((peer) => ({
         peer,
+        isKeeper: membership.isKeeper(store, peer),
         isPublic: book.contact(peer).proven.some((address) => scopeOf(address) === "public"),
         seenMs: lastSeen.heardMs(peer),
       }))
-      .sort((a, b) => Number(b.isPublic) - Number(a.isPublic) || b.seenMs - a.seenMs)
+      .sort(
+        (a, b) =>
+          Number(b.isKeeper) - Number(a.isKeeper) ||
+          Number(b.isPublic) - Number(a.isPublic) ||
+          b.seenMs - a.seenMs,
+      )
       .map(({ peer }) => {
         const all = [...book.candidates(peer), ...book.addresses(peer)].sort(
           (a, b) => nearness(a) - nearness(b),

@@ -18,7 +18,7 @@ import {
 } from "@lattice/model";
 import { scopeOf, SCOPES, type Scope } from "@lattice/net";
 import type { Store } from "@lattice/kernel";
-import { assertAdmin } from "@lattice/kernel/internal";
+import { cipherOf, assertAdmin } from "@lattice/kernel/internal";
 import {
   decodeInviteToken,
   decodeStoreLink,
@@ -94,6 +94,7 @@ export async function createInvite(
     ...contacts,
     membersAdmit,
     isKey,
+    isEncrypted: cipherOf(store) !== undefined,
     secret,
     role: invite.role,
     expiresMs,

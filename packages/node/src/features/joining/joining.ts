@@ -7,6 +7,7 @@
  * earlier writes; see `Returns`. So does each store that is here but damaged, which the join restores.
  */
 import { parseGenesis, type Store, verifyGenesis } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
   durationText,
@@ -43,7 +44,10 @@ import type { Rebuilds } from "../recovery/rebuilds.ts";
 import type { Returns } from "../recovery/returns.ts";
 import type { RootClocks } from "../clocks/root-clocks.ts";
 import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
-import type { Stores } from "../../stores/stores.ts";
+import { typeOfRow } from "../../stores/inventory.ts";
+import { parseOffered, type Stores } from "../../stores/stores.ts";
+import type { EncryptionLoader } from "../encryption/encryption-loader.ts";
+import type { Newcomer } from "../people/enrolment.ts";
 
 /** A stage of joining a store, with the number of intentions received so far. */
 export interface JoinStep {
@@ -76,9 +80,14 @@ export interface JoinParts {
   readonly rebuilds: Rebuilds;
   readonly returns: Returns;
   readonly people: People;
+  readonly encryption: EncryptionLoader;
 }
 
-interface JoinOptions extends JoinParts {
+interface JoinOptions extends GivenOptions {
+  readonly newcomer: Newcomer;
+}
+
+interface GivenOptions extends JoinParts {
   readonly nodeName: string;
   readonly sparesInvite: boolean | undefined;
   readonly phrase: string | undefined;
@@ -91,9 +100,10 @@ interface Consent extends Pick<JoinGrant, "genesis" | "wasMember" | "inviterAhea
 }
 
 /** See `Node.join`. */
-export async function* joinStore(text: string, options: JoinOptions): AsyncIterable<JoinStep> {
-  const { self, clock, catalog, clocks, connector, signal, phrase } = options;
+export async function* joinStore(text: string, given: GivenOptions): AsyncIterable<JoinStep> {
+  const { self, clock, catalog, clocks, connector, signal, phrase } = given;
   const token = decodeStoreLink(text) ?? assertCanRedeem(text, { self, nowMs: clock.now() });
+  const options = { ...given, newcomer: newcomerFor(token, given) };
   if ("secret" in token && phrase !== undefined)
     throw new LatticeError(
       "invalid-argument",
@@ -109,14 +119,18 @@ export async function* joinStore(text: string, options: JoinOptions): AsyncItera
   const store = await begin(consent, options);
   const entry = catalog.entryOf(store)!;
   if (inviterAheadMs !== undefined) clocks.checkOf(store)?.note(contact, inviterAheadMs);
-  if ("secret" in token || phrase !== undefined) yield { stage: "admitted", entry, intentionCount: 1 };
-  connector.retryNow(store);
-  const work = syncWithPeer(store, contact, { clock, connector, signal });
+  const arrive = expectKeys(store, options, "secret" in token ? token.secret : undefined);
   const now = () => ({
     entry: catalog.entryOf(store) ?? entry,
     intentionCount: store.history.local.summary().count,
   });
-  yield* firstSync(work, { clock, now });
+  try {
+    if ("secret" in token || phrase !== undefined) yield { stage: "admitted", entry, intentionCount: 1 };
+    connector.retryNow(store);
+    yield* firstSync(syncWithPeer(store, contact, { clock, connector, signal }), { clock, now });
+  } finally {
+    await arrive?.();
+  }
   const isReturn =
     entry.row.isReturning === true || catalog.subtree(entry).some(({ isDamaged }) => isDamaged);
   const caveats = isReturn ? await finishReturn(store, contact, options) : [];
@@ -130,8 +144,23 @@ export async function* joinStore(text: string, options: JoinOptions): AsyncItera
   yield { stage: "done", ...now(), ...(warnings.length > 0 && { warnings }) };
 }
 
+/** A keeper must not see names, so a newcomer to an encrypted store names itself when it has the keys. */
+function newcomerFor(token: InviteToken | StoreLink, { people, nodeName: name }: GivenOptions): Newcomer {
+  const { isEncrypted } = "secret" in token ? token : typeOfRow(parseOffered(token.genesis).ops.storeType);
+  return { ...people.newcomer, name, ...(isEncrypted && { name: "", personName: "" }) };
+}
+
+/** See `Encryption.expect`. Undefined for a plain store. */
+function expectKeys(
+  root: Store,
+  { encryption, nodeName: name, phrase }: GivenOptions,
+  secret?: Uint8Array,
+): (() => Promise<void>) | undefined {
+  return cipherOf(root) && encryption.loaded!.expect(root, { name, secret, phrase });
+}
+
 function byInvite(token: InviteToken, options: JoinOptions): Promise<Consent> {
-  const credentials = ofInvite(token, { ...options.people.newcomer, name: options.nodeName });
+  const credentials = ofInvite(token, options.newcomer);
   return askMembers({ ...token, inviteId: inviteId(token) }, credentials, options);
 }
 
@@ -141,10 +170,7 @@ async function byPhrase(
   options: JoinOptions,
 ): Promise<Consent> {
   const { genesisHash } = link;
-  const credentials = await ofPhrase(phrase, genesisHash, {
-    ...options.people.newcomer,
-    name: options.nodeName,
-  });
+  const credentials = await ofPhrase(phrase, genesisHash, options.newcomer);
   const [first, ...others] = otherMembers(link, options.self);
   const helpers = others.map((member) => ({ ...member, admits: true }));
   return await askMembers(
@@ -160,11 +186,12 @@ async function byCopy(
   error: unknown,
   options: JoinOptions,
 ): Promise<JoinStep> {
-  const { catalog, people, phrase, clock, nodeName: name } = options;
+  const { catalog, people, phrase, clock, newcomer } = options;
   const entry = catalog.byGenesis(genesisHash);
   const isAlone = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
   if (phrase === undefined || entry?.store === undefined || !isAlone) throw error;
-  if (!(await recoverFromCopy(entry.store, phrase, { ...people.newcomer, name, clock }))) throw error;
+  if (!(await recoverFromCopy(entry.store, phrase, { ...newcomer, clock }))) throw error;
+  await expectKeys(entry.store, options)?.();
   await people.adopt(entry.store, phrase);
   const warning = reason`no member was reachable, so only this copy knows this node: if one comes back, ${advice("make-link", "make a link")} there, and recover again with it`;
   return {
@@ -183,6 +210,7 @@ async function askMembers(
   const { dialler, own, book } = options.reach;
   const { channel, grant } = await askAdmins(token, {
     ...options,
+    nodeName: options.newcomer.name,
     credentials,
     dialler,
     addresses: own.list(),

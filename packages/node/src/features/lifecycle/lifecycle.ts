@@ -16,6 +16,7 @@ import type { LifecycleStatus } from "../../stores/child-stores.ts";
 import type { StoreRow } from "../../stores/inventory.ts";
 import { oneOf } from "../joining/invites.ts";
 import { cutCreation, type CutCreation } from "../members/cut-creation.ts";
+import type { Membership } from "../../stores/membership.ts";
 import type { Holdings } from "../receipts/holdings.ts";
 import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Adoption } from "../../stores/adoption.ts";
@@ -45,6 +46,7 @@ export interface LifecycleOptions {
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
   readonly adoption: Adoption;
+  readonly membership: Membership;
   readonly holdings: Holdings;
   readonly handover: Handover;
   readonly departures: { isOutside(root: Store): boolean };
@@ -169,7 +171,7 @@ export class Lifecycle implements NodeFeature {
     if (store !== root) return;
     const isDestroyed = root.system.statusOf(row.genesisHash)?.status === STATUS.destroyed;
     const isUnannounced = isDestroyed
-      ? root.system.memberKeys().length > 1 && this.#options.holdings.hasUnsentWrites(root)
+      ? this.#options.membership.holdersOf(root).length > 1 && this.#options.holdings.hasUnsentWrites(root)
       : row.leaving !== undefined && row.leaving.leftMs === undefined;
     if (!isUnannounced) return;
     const news = isDestroyed

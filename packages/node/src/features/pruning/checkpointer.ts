@@ -111,14 +111,16 @@ export class Checkpointer {
   async isDue(store: Store): Promise<boolean> {
     const { clock, known, switches, catalog, limits } = this.#options;
     const [own, root, author] = [known.own(store), catalog.rootOf(store)?.store, this.of(store)];
-    if (root === undefined || author === undefined || !equalBytes(author, store.author)) return false;
-    if (catalog.isDraft(store.id)) return false;
-    if (!store.roster.can(author, "admin") || own?.counts === false) return false;
+    if (root === undefined || author === undefined || catalog.isDraft(store.id)) return false;
+    const takesOver = !equalBytes(author, store.author);
+    if (takesOver && !this.#isWithKeeper(store)) return false;
+    if (!store.roster.can(store.author, "admin") || own?.counts === false) return false;
     if ([root, store].some(({ gate }) => gate.check("automatic-write") ?? gate.check("read"))) return false;
     const isOvertaken = (other: Checkpoint): boolean =>
-      switches.isWanted(store, other) && (other.isErasure || !equalBytes(other.author, author));
+      switches.isWanted(store, other) && (other.isErasure || !equalBytes(other.author, store.author));
     if (known.of(store)?.all().some(isOvertaken) !== false) return false;
-    const untilMs = clock.now() - store.history.windowMs!;
+    // The checkpointer may be a page whose browser has deleted its data. Another admin waits one more window.
+    const untilMs = clock.now() - (takesOver ? 2 : 1) * store.history.windowMs!;
     if (own !== undefined && hlcToMs(idTimestamp(own.id)) > untilMs) return false;
     const bytesMax = Math.max(
       store.history.snapshot?.bytes ?? 0,
@@ -164,6 +166,11 @@ export class Checkpointer {
         return { name: checkpointName(store.author, checkpoint), snapshot };
       };
     await switches.run(store, source, signal);
+  }
+
+  #isWithKeeper(store: Store): boolean {
+    const { connector, membership } = this.#options;
+    return membership.keepersOf(store).some((keeper) => connector.session(store, keeper)?.isLive === true);
   }
 
   async #snapshot(

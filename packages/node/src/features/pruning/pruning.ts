@@ -25,7 +25,7 @@ import { membersApart, otherProblems, syncProblems, type FindingSources } from "
 import { audit } from "./snapshot-audit.ts";
 import { extendWithSnapshots } from "./snapshot-extensions.ts";
 import { Switches, type SwitchesOptions } from "./switches.ts";
-import { Turns } from "./turns.ts";
+import { Turns } from "../../turns.ts";
 
 type Own = "known" | "turns" | "switches" | "archives";
 export type PruningOptions = Omit<SwitchesOptions & ArchiveKeeperOptions & CheckpointerOptions, Own> & {

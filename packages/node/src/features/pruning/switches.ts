@@ -24,6 +24,7 @@ import {
 } from "@lattice/kernel/internal/pruning";
 import type { SessionPort } from "@lattice/sync";
 import { REFUSED_SWITCH_MS, SWITCH_RETRY_MS, SYNC_WAIT_MS } from "../../limits.ts";
+import type { Keeping } from "../../keeping.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Repairs } from "../../stores/repairs.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
@@ -31,7 +32,7 @@ import type { Upkeep } from "../../stores/upkeep.ts";
 import type { Rebuilds } from "../recovery/rebuilds.ts";
 import type { KnownCheckpoints } from "./known-checkpoints.ts";
 import { snapshotsOf } from "./snapshot-extensions.ts";
-import type { Turns } from "./turns.ts";
+import type { Turns } from "../../turns.ts";
 
 export interface SwitchesOptions {
   readonly self: PubKey;
@@ -43,6 +44,7 @@ export interface SwitchesOptions {
   readonly upkeep: Upkeep;
   readonly known: KnownCheckpoints;
   readonly turns: Turns;
+  readonly keeping?: Keeping | undefined;
 }
 
 /** Why this node has not switched to a better checkpoint. */
@@ -147,8 +149,14 @@ export class Switches {
         extension.fetch(index).then(resolve, reject);
         return promise;
       });
+    let roomBytes = this.#options.keeping?.snapshotBytesMax(store) ?? Infinity;
+    const take = async (index: number, signal: AbortSignal): Promise<Uint8Array> => {
+      const part = await get(index, signal);
+      if ((roomBytes -= part.length) >= 0) return part;
+      throw new LatticeError("resource-exhausted", "the snapshot does not fit into the quota");
+    };
     try {
-      await this.run(store, (signal) => copiedSnapshot(checkpoint, (index) => get(index, signal)));
+      await this.run(store, (signal) => copiedSnapshot(checkpoint, (index) => take(index, signal)));
     } catch (error) {
       const { code, details } = LatticeError.from(error);
       if (session.isClosed && code === "unavailable") return;

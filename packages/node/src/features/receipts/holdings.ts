@@ -63,7 +63,7 @@ export interface MemberHolding extends Member, Copy {
 
 /** The replication status of one store. */
 export interface StoreHoldings {
-  /** All members except this node. */
+  /** All members except this node, and the keepers. */
   readonly members: readonly MemberHolding[];
   /** The number of entrusted writes that no other member has confirmed. */
   readonly unconfirmedCount: number;
@@ -288,16 +288,16 @@ export class Holdings {
     return receipt === undefined || receipts.signedMs(receipt) <= lastSeen.heardMs(member);
   }
 
-  /** The present members among `Receipts.heardFrom`. */
+  /** The present members and keepers among `Receipts.heardFrom`. */
   #heardFrom(store: Store): PubKey[] {
     const keys = [...this.#options.receipts.heardFrom(store)]
       .sort()
       .map((key) => bytesFromKey(key) as PubKey);
-    return keys.filter((key) => store.roster.can(key, "read"));
+    return keys.filter((key) => this.#options.membership.isHolder(store, key));
   }
 
   #others(store: Store): Member[] {
-    return store.roster.members().filter(({ key }) => !equalBytes(key, store.author));
+    return this.#options.membership.holdersOf(store).filter(({ key }) => !equalBytes(key, store.author));
   }
 }
 

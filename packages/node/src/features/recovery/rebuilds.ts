@@ -99,6 +99,8 @@ export class Rebuilds {
   async #rebuild(id: StoreId, options: UpkeepOptions, build: typeof rebuildStore): Promise<RebuiltLog> {
     const { placeOf, random, clock, catalog, stores, repairs } = this.#options;
     const { row, store } = catalog.get(id)!;
+    // The keys of an encrypted root are in its own state, so that is projected when it opens.
+    const ofChild = row.parentHash && store?.type;
     let endSwitch: (() => void) | undefined;
     const close = async (open: Store): Promise<void> => {
       endSwitch = repairs.beginSwitch(id);
@@ -110,7 +112,7 @@ export class Rebuilds {
       return await build(placeOf(id), random, {
         ...options,
         clock,
-        type: stores.types.find(({ type }) => type === row.type),
+        type: row.isEncrypted ? ofChild : stores.types.find(({ type }) => type === row.type),
         roles: stores.rolesFor(row),
         live: store && { store, close: () => close(store) },
         beforeReplace: (lost) => this.#noteLoss(id, lost),

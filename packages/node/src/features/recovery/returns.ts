@@ -201,8 +201,12 @@ export class Returns implements NodeFeature {
   }
 
   #knowsMembers(store: Store): boolean {
-    const members = this.#options.membership.of(store);
-    return members.memberCount() > 1 && members.admissionOf(store.author) !== undefined;
+    const { membership } = this.#options;
+    const members = membership.of(store);
+    return (
+      members.memberCount() + membership.keepersOf(store).length > 1 &&
+      members.admissionOf(store.author) !== undefined
+    );
   }
 
   #isWaiting(store: Store): boolean {

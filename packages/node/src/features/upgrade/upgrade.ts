@@ -4,7 +4,7 @@
  */
 import { reason, advice, equalBytes, LatticeError, type PubKey } from "@lattice/model";
 import { assertMayUseSchema, STORE_LEVEL, type Store } from "@lattice/kernel";
-import { blockError, assertAdmin } from "@lattice/kernel/internal";
+import { cipherOf, blockError, assertAdmin } from "@lattice/kernel/internal";
 import { PEOPLE_LEVEL, REVOCATION_LEVEL } from "@lattice/systemstore";
 import type { Inventory } from "../../stores/inventory.ts";
 import type { Membership } from "../../stores/membership.ts";
@@ -105,15 +105,17 @@ export class Upgrades implements NodeFeature {
     try {
       const schema = store.type.files?.schema ?? 1;
       if (store.system.schemaNow() >= schema || !store.roster.can(self, "admin")) return;
+      // Its members may meet only a keeper, and all software with encryption has files in its built-in types.
+      const isKnown = cipherOf(store) !== undefined && store.type.type.startsWith("core:");
       // A store with one member needs nothing here, because its first file raises the schema.
-      if (membership.of(store).memberCount() < 2 || store.gate.check("use")) return;
+      if ((!isKnown && membership.of(store).memberCount() < 2) || store.gate.check("use")) return;
       const root = catalog.rootOf(store)?.store;
       const isAgreed = root?.type === store.type && root.system.schemaNow() >= schema;
       const isReady = (peer: PubKey): boolean =>
         (newcomer !== undefined && equalBytes(peer, newcomer) && store.type.type.startsWith("core:")) ||
         this.#readiness(store, peer, { schema, level: 0 }) === "ready";
       // `raise` would date it ahead, and this node's next writes would win against later ones of others.
-      if (isAgreed || membership.peersOf(store).every(isReady))
+      if (isKnown || isAgreed || membership.peersOf(store).every(isReady))
         await store.submitSystem({ oneofKind: "setSchema", setSchema: { schema } });
     } catch {
       // The store cannot be written now. The next sync or upload tries again.
@@ -188,6 +190,7 @@ export class Upgrades implements NodeFeature {
     peer: PubKey,
     needed: { schema: number; level: number },
   ): MemberReadiness["readiness"] {
+    if (this.#options.membership.isKeeper(store, peer)) return "ready";
     const software = this.#options.inventory.software(peer);
     if (software === undefined) return "unknown";
     if (software.level < needed.level) return "waiting";

@@ -1,0 +1,130 @@
+/**
+ * The encrypted stores of a node (encryption.md). Service.
+ *
+ * Each root has one cipher, which its children share. The kernel calls it for whatever it writes and reads. The rest is here:
+ *
+ *   KeyDuties   passes keys on, and names this node
+ *   Locks       reports writes whose key is missing, and gives them their effect when it comes
+ *   keyScreen   lets the keys of a peer arrive before the writes that need them
+ *   Keepers     adds and removes keepers
+ */
+import type { Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
+import { recipientOf, RootCipher, type Recipient } from "@lattice/keyring";
+import { bytesKey, LatticeError, type Hash } from "@lattice/model";
+import type { StoreType } from "@lattice/store";
+import { inviteSeed, PEOPLE_LEVEL } from "@lattice/systemstore";
+import type { NodeFeature } from "../../feature.ts";
+import { Keepers, type KeepersOptions } from "../keepers/keepers.ts";
+import { boxOf } from "../people/boxes.ts";
+import { loadPhraseCode } from "../people/load-phrase-code.ts";
+import { KeyDuties, mayWriteUnasked, type KeyDutiesOptions } from "./key-duties.ts";
+import { keyScreen } from "./key-screen.ts";
+import { Locks, type LocksOptions } from "./locks.ts";
+
+export interface EncryptionOptions extends KeyDutiesOptions, LocksOptions, KeepersOptions {
+  readonly seed: Uint8Array | undefined;
+}
+
+/** How a newcomer has got in. */
+export interface Arrival {
+  /** The name that this node takes, unless it has one there. */
+  readonly name: string;
+  /** That of an invite. */
+  readonly secret?: Uint8Array | undefined;
+  readonly phrase?: string | undefined;
+}
+
+export class Encryption {
+  readonly #options: EncryptionOptions;
+  readonly #self: Recipient;
+  /** By the genesis hash of the root. A cipher outlasts a rebuild of its root, because the children go on. */
+  readonly #ciphers = new Map<string, RootCipher>();
+  readonly #duties: KeyDuties;
+  readonly #locks: Locks;
+
+  readonly keepers: Keepers;
+  readonly features: readonly NodeFeature[];
+
+  constructor(options: EncryptionOptions) {
+    if (options.seed === undefined)
+      throw new LatticeError(
+        "failed-precondition",
+        "this node cannot use encrypted stores: give it its seed",
+      );
+    this.#options = options;
+    this.#self = recipientOf(options.seed);
+    this.#duties = new KeyDuties(options);
+    this.#locks = new Locks(options);
+    this.keepers = new Keepers(options);
+    this.features = [
+      this.#duties,
+      this.#locks,
+      this.keepers,
+      { extend: (session) => keyScreen(session, options), detach: (store) => this.#forget(store) },
+      // A newcomer may meet only a keeper, which must then have a key for the invite.
+      { onInvited: (root) => this.#duties.passOn(root).then(() => this.keepers.tell(root)) },
+    ];
+  }
+
+  /** The type with which to open a store in or below this root. Without a root, it is good only for a genesis. */
+  typeOf(plain: StoreType, root?: Hash): StoreType {
+    const cipher = (root && this.#ciphers.get(bytesKey(root))) ?? this.#newCipher(root);
+    if (root !== undefined) this.#ciphers.set(bytesKey(root), cipher);
+    return cipher.typeOf(plain);
+  }
+
+  /** See `RootCipher.disguise`. */
+  disguise(store: Store, name: string): string {
+    return (cipherOf(store) as RootCipher).disguise(name);
+  }
+
+  /** Gives a new root its level and its first key. */
+  async found(root: Store): Promise<void> {
+    if (root.system.levelNow() < PEOPLE_LEVEL) await root.raise({ level: PEOPLE_LEVEL });
+    await cipherOf(root)!.whenReady();
+  }
+
+  /**
+   * To be called before the first sync of a root, so that the keys of the invite open its writes as they come. The result must be
+   * called when that has ended, also after an error. It takes the keys for good, and never rejects.
+   */
+  expect(root: Store, { name, secret, phrase }: Arrival): () => Promise<void> {
+    const { keyring } = cipherOf(root) as RootCipher;
+    const giveBack = secret && keyring.borrow(recipientOf(inviteSeed(secret)));
+    const resume = this.#duties.pause(root);
+    const arrive = async (): Promise<void> => {
+      giveBack?.();
+      if (phrase !== undefined) await openWithPhrase(root, phrase);
+      const unlocking = [root, ...this.#options.catalog.below(root)].map((each) => this.#locks.unlock(each));
+      await Promise.all([...unlocking, this.#duties.passOn(root).then(() => this.#duties.name(root, name))]);
+    };
+    // The duties repeat what has failed.
+    return () => arrive().catch(this.#options.logged("take the keys of a store")).finally(resume);
+  }
+
+  #newCipher(root: Hash | undefined): RootCipher {
+    const { catalog, random } = this.#options;
+    const open = (): Store => catalog.openRootAbove(catalog.byGenesis(root!)!.row);
+    return new RootCipher({
+      self: this.#self,
+      random,
+      write: (op) => open().submitNote(op),
+      mayWriteUnasked: () => {
+        const store = catalog.byGenesis(root!)?.store;
+        return store !== undefined && mayWriteUnasked(store);
+      },
+    });
+  }
+
+  #forget(store: Store): void {
+    if (this.#options.catalog.entryOf(store)?.isDeleting) this.#ciphers.delete(bytesKey(store.genesisHash));
+  }
+}
+
+async function openWithPhrase(root: Store, phrase: string): Promise<void> {
+  const code = await loadPhraseCode();
+  const box = boxOf(root.system, root.author);
+  const seed = box && code.seedInBox(code.keysOfPhrase(phrase), box.sealed, root.genesisHash);
+  if (seed !== undefined) (cipherOf(root) as RootCipher).keyring.openWith(recipientOf(seed));
+}

@@ -1,0 +1,102 @@
+/** Finds the keeper that an admin has chosen, and asks it to take a root store (keepers.md). */
+import type { Store } from "@lattice/kernel";
+import { isErrorCode, LatticeError, reason, withTimeout, type Clock } from "@lattice/model";
+import { attemptsText, parseAnnounced, UnreachableError, type Channel, type Transport } from "@lattice/net";
+import { keepers, sync } from "@lattice/proto";
+import { DIAL_WAIT_MS, KEEPER_PORT } from "../../limits.ts";
+import { sourceOf } from "../../reach/address-book.ts";
+import type { Reach } from "../../reach/reach.ts";
+import { readFirst } from "../../reach/requests.ts";
+import type { NamedKeeper } from "./keeper-list.ts";
+import { decodeKeeperToken, type KeeperToken } from "./keeper-token.ts";
+
+export const KEEP_PROTOCOL = "/lattice/keep/1";
+
+/** At least one of the two is needed. */
+export interface KeeperChoice {
+  /** `HOST[:PORT]`, a multiaddr, a `wss://` URL, or a token. Default: the addresses in `token`. */
+  readonly address?: string | undefined;
+  /** From the operator. Without it, this node must be on the keeper's allow list. */
+  readonly token?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface Ports {
+  readonly clock: Clock;
+  readonly transport: Transport;
+  readonly reach: Reach;
+}
+
+const NOTHING = new Uint8Array(0);
+
+/** Throws `invalid-argument` for a choice that cannot work, so that a caller can find that out before it creates a store. */
+export function parseKeeperChoice({
+  address = "",
+  token = "",
+}: KeeperChoice): Partial<KeeperToken> & NamedAddresses {
+  const [ofAddress, ofToken] = [decodeKeeperToken(address), decodeKeeperToken(token)];
+  if (ofToken === undefined && (token !== "" || address === ""))
+    throw new LatticeError(
+      "invalid-argument",
+      'give the token of a keeper, which starts with "latticekeeper1"',
+    );
+  const typed = ofAddress !== undefined || address === "" ? [] : parseAnnounced(address.trim(), KEEPER_PORT);
+  const given = ofToken ?? ofAddress;
+  return { ...given, addresses: [...typed, ...(given?.addresses ?? [])] };
+}
+
+interface NamedAddresses {
+  readonly addresses: string[];
+}
+
+/** Resolves with the addresses to publish. Throws the keeper's reason if it refuses. */
+export async function askKeeper(root: Store, choice: KeeperChoice, ports: Ports): Promise<NamedKeeper> {
+  const { grant = NOTHING, signature = NOTHING, addresses, ...given } = parseKeeperChoice(choice);
+  const identity = given.identity ?? (await identify(addresses, choice, ports));
+  const channel = await dial({ identity, addresses }, choice, ports);
+  try {
+    const { intention, signature: genesisSignature } = root.history.genesis;
+    const request = { genesisBody: intention.body, genesisSignature, grant, signature };
+    await channel.send(keepers.KeepRequest.toBinary(request));
+    const { reply } = (await readFirst(channel, sync.Reply, ports.clock)).first;
+    if (reply.oneofKind !== "accepted") throw refusal(reply.oneofKind && reply.refused);
+    const all = [...new Set([...addresses, ...reply.accepted.split(" ")])].filter((each) => each !== "");
+    ports.reach.book.learn(identity, all, sourceOf(channel));
+    return { identity, addresses: all };
+  } finally {
+    channel.abort();
+  }
+}
+
+async function identify(
+  addresses: readonly string[],
+  { signal }: KeeperChoice,
+  { transport: { traversal } }: Ports,
+): Promise<NamedKeeper["identity"]> {
+  if (traversal !== undefined) return (await traversal.identify(addresses, signal).catch(unreachable)).peer;
+  throw new LatticeError("invalid-argument", "this device needs the keeper's token, not only its address");
+}
+
+function dial(
+  { identity, addresses }: NamedKeeper,
+  { signal }: KeeperChoice,
+  ports: Ports,
+): Promise<Channel> {
+  const keeper = { peer: identity, addresses, nameScope: "machine" } as const;
+  return withTimeout({ clock: ports.clock, timeoutMs: DIAL_WAIT_MS, signal }, (over) =>
+    ports.reach.dialler.openInvited(keeper, KEEP_PROTOCOL, { relays: [], signal: over }),
+  ).catch((error: unknown) => (signal?.aborted === true ? Promise.reject(error) : unreachable(error)));
+}
+
+function unreachable(cause: unknown): never {
+  const why =
+    cause instanceof UnreachableError ? attemptsText(cause.attempts) : LatticeError.from(cause).message;
+  throw new LatticeError("unavailable", reason`cannot reach the keeper: ${why}; check that it runs there`, {
+    cause,
+  });
+}
+
+function refusal({ code = "", message = "" }: Partial<sync.Refused> = {}): LatticeError {
+  const text = message.replace(/\p{Cc}/gu, " ").slice(0, 300);
+  return new LatticeError(isErrorCode(code) ? code : "unavailable", `the keeper refuses: ${text}`);
+}

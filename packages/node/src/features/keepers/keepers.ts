@@ -1,0 +1,237 @@
+/**
+ * The members' side of keepers (encryption.md §6). Service.
+ *
+ * A keeper gets sessions and counts as a holder, but has no role. So every check of a right refuses it, and only `Membership`
+ * adds it to the peers of a store.
+ */
+import type { Store } from "@lattice/kernel";
+import { assertAdmin, cipherOf } from "@lattice/kernel/internal";
+import {
+  advice,
+  bytesKey,
+  equalBytes,
+  LatticeError,
+  reason,
+  sizeText,
+  withOutcome,
+  withTimeout,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import type { Transport } from "@lattice/net";
+import type { sync } from "@lattice/proto";
+import type { SessionExtension, SessionPort } from "@lattice/sync";
+import type { Finding, NodeFeature } from "../../feature.ts";
+import { KEEPER_WAIT_MS, KEEPERS_MAX } from "../../limits.ts";
+import type { Reach } from "../../reach/reach.ts";
+import { syncWithPeer } from "../../sessions/peer-sync.ts";
+import { Rescue, type RescueOptions } from "../custody/rescue.ts";
+import { risksText } from "../custody/risk.ts";
+import { askKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
+import { KeeperList, keeperOp, type NamedKeeper } from "./keeper-list.ts";
+import { keeperStatus, type KeeperStatus } from "./keeper-status.ts";
+
+export interface KeepersOptions extends RescueOptions {
+  readonly transport: Transport;
+  readonly reach: Reach;
+}
+
+interface Kept {
+  readonly list: KeeperList;
+  /** Removed keepers that are being told so. */
+  readonly parting: Set<PubKey>;
+  /** The last frame of each session with a keeper, in or below the root. */
+  readonly quotas: Map<SessionPort, sync.Quota>;
+  /** The addresses that the address book has got. */
+  readonly trusted: Set<string>;
+}
+
+export class Keepers implements NodeFeature {
+  readonly #options: KeepersOptions;
+  readonly #kept = new WeakMap<Store, Kept>();
+  readonly #rescue: Rescue;
+
+  constructor(options: KeepersOptions) {
+    this.#options = options;
+    this.#rescue = new Rescue(options);
+  }
+
+  /** The keepers that get sessions about a store. */
+  identitiesOf(store: Store): PubKey[] {
+    const kept = this.#of(store);
+    if (kept === undefined) return [];
+    const present = kept.list.present().map(({ identity }) => identity);
+    return [...present, ...[...kept.parting].filter((key) => !present.some((each) => equalBytes(each, key)))];
+  }
+
+  /** See `KeeperList.isRemoved`. */
+  isRemoved(root: Store, key: PubKey): boolean {
+    return this.#kept.get(root)?.list.isRemoved(key) === true;
+  }
+
+  /** Asks the connected keepers what they hold of a store's root, and of all stores below it. */
+  async status(store: Store): Promise<KeeperStatus[]> {
+    const root = this.#options.catalog.openRootOf(store);
+    const { list, quotas } = this.#of(root) ?? {};
+    const quotasOf = (keeper: PubKey): sync.Quota[] =>
+      [...quotas!].flatMap(([{ peer }, quota]) => (equalBytes(peer, keeper) ? quota : []));
+    const statusOf = (keeper: NamedKeeper) =>
+      keeperStatus(root, { ...keeper, quotas: () => quotasOf(keeper.identity) }, this.#options);
+    return await Promise.all(list?.present().map(statusOf) ?? []);
+  }
+
+  /** Throws `invalid-argument` if `add` would. */
+  check(choice: KeeperChoice): void {
+    parseKeeperChoice(choice);
+  }
+
+  /** Resolves when the keeper has the root. The children and the files follow. For a present keeper, this renews its token and addresses. */
+  async add(store: Store, choice: KeeperChoice): Promise<PubKey> {
+    const root = this.#rootToChange(store, "add a keeper");
+    root.gate.assert("use");
+    const present = this.#of(root)!.list.present();
+    const keeper = await askKeeper(root, choice, this.#options);
+    const { identity, addresses } = keeper;
+    const known = present.find((each) => equalBytes(each.identity, identity));
+    if (root.roster.wasAdmitted(identity))
+      throw new LatticeError(
+        "failed-precondition",
+        "a member cannot be a keeper: give the keeper its own identity",
+      );
+    if (known === undefined && present.length >= KEEPERS_MAX)
+      throw new LatticeError(
+        "failed-precondition",
+        `a store can have ${KEEPERS_MAX} keepers: remove one first`,
+      );
+    if (known?.addresses.join() !== addresses.join())
+      await root.submitNote(keeperOp({ ...keeper, isPresent: true }));
+    const error = await this.#sync(root, identity, choice.signal);
+    if (error === "") return identity;
+    const text = reason`the keeper is added, but the first sync has failed: ${error}; it continues automatically`;
+    throw withOutcome(new LatticeError("unavailable", error), "written", text);
+  }
+
+  /** First fetches what only the keeper holds. Resolves with whether the keeper has heard of its removal. */
+  async remove(
+    store: Store,
+    identity: PubKey,
+    { force = false, signal = new AbortController().signal }: { force?: boolean; signal?: AbortSignal } = {},
+  ): Promise<{ isTold: boolean }> {
+    const root = this.#rootToChange(store, "remove a keeper");
+    const { list, parting } = this.#of(root)!;
+    if (!list.present().some((each) => equalBytes(each.identity, identity)))
+      throw new LatticeError(
+        "not-found",
+        reason`the store has no such keeper: see ${advice("list-keepers", "the list of keepers")}`,
+      );
+    const write = async (): Promise<void> => {
+      await root.submitNote(keeperOp({ identity, addresses: [], isPresent: false }));
+    };
+    parting.add(identity);
+    try {
+      await this.#syncBriefly(root, identity);
+      if (force) await write();
+      const risks = force ? [] : (await this.#rescue.run(root, { members: [identity], signal }, write)).risks;
+      if (risks.length === 0) return { isTold: await this.#syncBriefly(root, identity) };
+      throw new LatticeError(
+        "failed-precondition",
+        reason`only the keeper may hold ${risksText(risks)}, which this node cannot fetch: try again when it is online, or ${advice("force", "force it")}`,
+      );
+    } finally {
+      parting.delete(identity);
+      this.#options.reach.evaluate();
+    }
+  }
+
+  /** Gives the keepers a moment to take the latest writes of a root. Never rejects. */
+  async tell(root: Store): Promise<void> {
+    await Promise.all(this.identitiesOf(root).map((keeper) => this.#syncBriefly(root, keeper)));
+  }
+
+  attach(store: Store): void {
+    if (store.parent !== undefined || cipherOf(store) === undefined) return;
+    this.#kept.set(store, {
+      list: new KeeperList(store),
+      parting: new Set(),
+      quotas: new Map(),
+      trusted: new Set(),
+    });
+    this.onMembersChanged(store);
+  }
+
+  onMembersChanged(store: Store): void {
+    const kept = this.#kept.get(store);
+    for (const { identity, addresses } of kept?.list.present() ?? []) {
+      const name = bytesKey(identity) + addresses.join();
+      if (!kept!.trusted.has(name)) this.#options.reach.book.trust(identity, addresses);
+      kept!.trusted.add(name);
+    }
+  }
+
+  /** A newcomer begins this session before it knows that the peer is a keeper. */
+  extend(session: SessionPort): SessionExtension[] {
+    const quotas = this.#of(session.store)?.quotas;
+    if (quotas === undefined || session.store.roster.wasAdmitted(session.peer)) return [];
+    return [
+      {
+        flag: "quota",
+        isIndependent: true,
+        receive: { quota: (quota) => void quotas.set(session, quota) },
+        get holdsBack() {
+          return quotas.get(session)?.isRefusing === true;
+        },
+        close: () => void quotas.delete(session),
+      },
+    ];
+  }
+
+  warnings(store: Store): Reason[] {
+    return [...(this.#of(store)?.quotas ?? [])]
+      .filter(([session, { isRefusing }]) => isRefusing && session.store === store)
+      .map(([{ peer }, { usedBytes, quotaBytes }]) => {
+        const name = this.#options.membership.labelOf(store, peer);
+        return reason`${name} takes no more writes, because its quota is full (${sizeText(usedBytes)} of ${sizeText(quotaBytes)}): ${advice("erase", "erase the past")} to free space, or ask its operator for a larger token`;
+      });
+  }
+
+  findings(store: Store): Finding[] {
+    const { receipts, membership } = this.#options;
+    const lost = (this.#kept.get(store)?.list.present() ?? [])
+      .filter(({ identity }) => receipts.isAbsent(store, identity))
+      .map(
+        ({ identity }) =>
+          reason`${membership.labelOf(store, identity)} does not have the store: an admin can ${advice("add-keeper", "add it again")}`,
+      );
+    return [...lost, ...this.warnings(store)].map((line) => ({ reason: line }));
+  }
+
+  #of(store: Store): Kept | undefined {
+    const root = cipherOf(store) && this.#options.catalog.rootOf(store)?.store;
+    return root && this.#kept.get(root);
+  }
+
+  #rootToChange(store: Store, action: string): Store {
+    const root = this.#options.catalog.openRootOf(store);
+    if (cipherOf(root) === undefined)
+      throw new LatticeError(
+        "failed-precondition",
+        reason`a keeper takes only encrypted stores: ${advice("copy-encrypted", "make an encrypted copy")}`,
+      );
+    assertAdmin(root, action);
+    root.gate.assert("system-write");
+    return root;
+  }
+
+  async #syncBriefly(root: Store, keeper: PubKey): Promise<boolean> {
+    const limit = { clock: this.#options.clock, timeoutMs: KEEPER_WAIT_MS };
+    return (await withTimeout(limit, (over) => this.#sync(root, keeper, over))) === "";
+  }
+
+  /** Returns why the keeper may lack something of the root; empty if it has all. */
+  async #sync(root: Store, keeper: PubKey, signal: AbortSignal | undefined): Promise<Reason> {
+    const { clock, connector } = this.#options;
+    connector.retryNow(root);
+    const { error, same } = await syncWithPeer(root, keeper, { clock, connector, signal });
+    return error !== "" || same ? error : (this.warnings(root)[0] ?? "it has not taken all writes");
+  }
+}

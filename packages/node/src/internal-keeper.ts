@@ -1,0 +1,12 @@
+/** What a keeper needs of a node. This entry is not published and promises nothing. */
+export { errorLog, type Logged } from "./error-log.ts";
+export type { NodeFeature } from "./feature.ts";
+export { KEEP_PROTOCOL } from "./features/keepers/ask-keeper.ts";
+export { KeeperList } from "./features/keepers/keeper-list.ts";
+export { encodeKeeperToken } from "./features/keepers/keeper-token.ts";
+export type { Keeping } from "./keeping.ts";
+export { KEEPER_PORT } from "./limits.ts";
+export type { NodeParts } from "./node-parts.ts";
+export { RELAY_PROTOCOL } from "./reach/relay.ts";
+export { accept, hangUp, readFirst, refuse } from "./reach/requests.ts";
+export { Turns } from "./turns.ts";

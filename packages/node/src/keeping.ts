@@ -1,0 +1,12 @@
+import type { Store } from "@lattice/kernel";
+import type { StoreType } from "@lattice/store";
+
+/** Makes a node the keeper of one team. It is no member, so it never writes. It dials nobody, and relays for the members. */
+export interface Keeping {
+  /** Stands in for every store type. */
+  typeOf(name: string): StoreType;
+  /** Whether the team may have one more store. */
+  mayAdopt(): boolean;
+  /** The size of the largest snapshot that the store may switch to now. */
+  snapshotBytesMax(store: Store): number;
+}

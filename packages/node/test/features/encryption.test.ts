@@ -1,0 +1,268 @@
+import { join } from "node:path";
+import { NodeFiles } from "@lattice/files";
+import { DirectoryStorage } from "@lattice/files/directory";
+import { createGenesis, type Store } from "@lattice/kernel";
+import { cipherOf, stateOf } from "@lattice/kernel/internal";
+import { kvstore } from "@lattice/kvstore";
+import {
+  concatBytes,
+  HybridClock,
+  say,
+  systemClock,
+  systemRandom,
+  toHex,
+  utf8,
+  type FileRef,
+} from "@lattice/model";
+import { Role } from "@lattice/systemstore";
+import { describe, expect, it } from "vitest";
+import type { Node } from "../../src/index.ts";
+import { derivedGenesis } from "../../src/stores/derived-genesis.ts";
+import { createRoot, eventually, get, join2, Mesh, put, redeem, until } from "../mesh.ts";
+
+const { signal } = new AbortController();
+
+function start(mesh: Mesh, name: string): Promise<Node> {
+  const blobsOf = (id: Uint8Array) => new DirectoryStorage(join(mesh.directoryOf(name), "files", toHex(id)));
+  return mesh.node(name, { openFiles: (host) => new NodeFiles(host, blobsOf) });
+}
+
+async function createEncrypted(node: Node, name = "team"): Promise<Store> {
+  return (await node.createStore({ name, type: "", parent: undefined, isEncrypted: true })).store!;
+}
+
+async function createChild(node: Node, parent: Store, name = "child", windowMs?: number): Promise<Store> {
+  return (await node.createStore({ name, type: "", parent, windowMs })).store!;
+}
+
+async function childOn(node: Node, name = "child"): Promise<Store> {
+  await eventually(() => node.entries().some((entry) => entry.store && node.storeName(entry) === name));
+  return node.open(name);
+}
+
+/** All that a store's log has, as text. */
+function logOf({ history }: Store): string {
+  return Buffer.concat([...history.local.inIdOrder()].flat().map(({ body }) => body)).toString("latin1");
+}
+
+async function pass(from: Store, to: Store): Promise<void> {
+  for await (const batch of (await from.history.local.export([])).batches()) await to.ingest(batch);
+}
+
+async function putFile(node: Node, store: Store, key: string, text: string): Promise<void> {
+  const files = await node.filesToWrite(store);
+  const file = await files.addFile(BigInt(text.length), [await files.addChunk(utf8(text))]);
+  await store.call("put", { key: utf8(key), file });
+}
+
+async function readFile(node: Node, store: Store, key: string): Promise<{ text: string; stored: string }> {
+  const { file } = (await store.call("get", { key: utf8(key) })) as { file: FileRef };
+  const { fetcher } = await node.files!.of(store);
+  const all = async (parts: AsyncIterable<Uint8Array>): Promise<string> => {
+    let bytes: Uint8Array = new Uint8Array();
+    for await (const part of parts) bytes = concatBytes(bytes, part);
+    return new TextDecoder().decode(bytes);
+  };
+  return {
+    text: await all(fetcher.read(file, { signal })),
+    stored: await all(fetcher.blobsOf(file, { signal })),
+  };
+}
+
+describe("an encrypted store", () => {
+  it("shows members its values and names, has neither in its log, and survives a restart and a rebuild", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
+    await Promise.all([ann.setName("ann-laptop"), ben.setName("ben-laptop")]);
+    const root = await createEncrypted(ann, "secret-team");
+    const child = await createChild(ann, root, "secret-child");
+    await Promise.all([put(root, "secret-key", "secret-value"), put(child, "secret-key", "in child")]);
+    const bens = await join2(ann, root, ben);
+    expect([await get(bens, "secret-key"), bens.system.levelNow()]).toEqual(["secret-value", 3]);
+    await ben.sync(await childOn(ben, "secret-child"));
+    await ben.sync(bens);
+    expect(
+      root.system
+        .members()
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual(["ann-laptop", "ben-laptop"]);
+    expect(logOf(bens) + logOf(child)).not.toMatch(/secret|laptop|in child/);
+
+    await Promise.all([ann.close(), ben.close()]);
+    const again = await start(mesh, "ben");
+    for (const name of ["secret-team", "secret-child"]) await again.rebuild(again.resolve(name));
+    expect(await get(again.open("secret-team"), "secret-key")).toBe("secret-value");
+    expect(await get(again.open("secret-child"), "secret-key")).toBe("in child");
+    expect(await again.verify(again.open("secret-child"))).toMatchObject({ problems: [] });
+    expect(again.warnings().map((line) => say(line))).not.toContainEqual(expect.stringMatching(/key/));
+  });
+
+  it("names the author of a write whose key is missing, and shows the write when the key comes", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
+    await ann.setName("ann");
+    const root = await createEncrypted(ann);
+    const child = await createChild(ann, root, "child", 1_000);
+    const bens = await join2(ann, root, ben, Role.ADMIN);
+    const bensChild = await childOn(ben);
+    await Promise.all([ben.sync(bens), ben.sync(bensChild)]);
+    mesh.network.cut(ann.self, ben.self);
+    await ann.invite(root, { role: Role.READER, expiresInMs: 0 });
+    await put(child, "a", "1");
+
+    await pass(child, bensChild);
+    expect(await get(bensChild, "a")).toBeUndefined();
+    expect(ben.storeWarnings(bensChild).map((line) => say(line))).toEqual([
+      "this node lacks the key for writes of ann: it comes when a member that has it is online",
+    ]);
+    await expect(ben.copyStore(bens, { name: "copy" })).rejects.toThrow(/whose key this node lacks/);
+    await expect(ben.pruning.prune(bensChild, { isErasure: true, force: true })).rejects.toThrow(
+      /lacks the key/,
+    );
+
+    await pass(root, bens);
+    await eventually(() => ben.storeWarnings(ben.open("child")).length === 0);
+    expect(await get(ben.open("child"), "a")).toBe("1");
+  });
+
+  it("gets a key to a member that was admitted while another admin made it", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben, cara] = [await start(mesh, "ann"), await start(mesh, "ben"), await start(mesh, "cara")];
+    const root = await createEncrypted(ann);
+    const bens = await join2(ann, root, ben, Role.ADMIN);
+    await ben.sync(bens);
+    for (const other of [ann, cara]) mesh.network.cut(other.self, ben.self);
+    await ben.invite(bens, { role: Role.READER, expiresInMs: 0 });
+    await put(bens, "a", "1");
+    const caras = await join2(ann, root, cara);
+    for (const other of [ann, cara]) mesh.network.heal(other.self, ben.self);
+    await ann.sync(root);
+    await until([caras], async () => (await cara.sync(caras)).length > 0 && (await get(caras, "a")) === "1");
+  });
+
+  it("lets a reader add a device, which reads the past", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben, phone] = [
+      await start(mesh, "ann"),
+      await start(mesh, "ben"),
+      await start(mesh, "phone"),
+    ];
+    const root = await createEncrypted(ann);
+    await put(root, "a", "1");
+    const bens = await join2(ann, root, ben, Role.READER);
+    await ann.close();
+    expect(await get(await redeem(phone, (await ben.people.addDevice(bens)).token), "a")).toBe("1");
+  });
+
+  it("has no plain child, and a plain root has no encrypted one", async () => {
+    await using mesh = new Mesh();
+    const ann = await start(mesh, "ann");
+    const root = await createEncrypted(ann);
+    const hlc = new HybridClock(systemClock);
+    const { body, signature } = createGenesis({
+      type: kvstore,
+      signer: mesh.signer("ann"),
+      hlc,
+      random: systemRandom,
+      parent: root.genesisHash,
+    });
+    await root.submitSystem({
+      oneofKind: "childAdd",
+      childAdd: { genesisBody: body, genesisSignature: signature!, alias: "plain" },
+    });
+    await ann.adoptChildren(root);
+    expect(ann.entries()).toHaveLength(1);
+    const wanted = { name: "child", type: "", parent: await createRoot(ann), isEncrypted: true };
+    await expect(ann.createStore(wanted)).rejects.toThrow(/only if its root is/);
+  });
+
+  it("gives admins that are apart the same derived child, under an id that does not confirm its name", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
+    const root = await createEncrypted(ann);
+    const bens = await join2(ann, root, ben, Role.ADMIN);
+    mesh.network.cut(ann.self, ben.self);
+    const [ours, theirs] = [
+      await ann.ensureChild({ name: "tasks", type: "", parent: root }),
+      await ben.ensureChild({ name: "tasks", type: "", parent: bens }),
+    ];
+    expect([ours.row.id, ours.row.isEncrypted]).toEqual([theirs.row.id, true]);
+    const guessed = derivedGenesis({
+      parent: root.history.genesis.intention,
+      name: "tasks",
+      type: ours.store!.type,
+      generation: 0,
+    });
+    expect(guessed.hash).not.toEqual(ours.row.genesisHash);
+  });
+
+  it("encrypts presence, also its keys", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
+    const root = await createEncrypted(ann);
+    const bens = await join2(ann, root, ben);
+    const [ours, theirs] = [root, bens].map((store) => stateOf(store).parts.queryContext.presence);
+    const shown = () =>
+      theirs!
+        .list()
+        .map(({ key, value }) => `${key}=${new TextDecoder().decode(value)}`)
+        .sort()
+        .join();
+    await Promise.all([ben.sync(bens), ann.sync(root)]);
+    for (const [key, value] of [
+      ["secret-a", "1"],
+      ["secret-b", "secret"],
+      ["secret-a", "2"],
+    ])
+      ours!.set(key!, utf8(value!));
+    await eventually(() => shown() === "secret-a=2,secret-b=secret");
+    expect(Buffer.concat(bens.presence.all().map(({ body }) => body)).includes("secret")).toBe(false);
+    ours!.set("secret-a", undefined);
+    await eventually(() => shown() === "secret-b=secret");
+    expect(() => ours!.set("k", new Uint8Array(8_192))).toThrow(
+      "a presence value of 8192 bytes is over the limit of 8130",
+    );
+  });
+
+  it("refuses a long name for a store, and shortens that of a node", async () => {
+    await using mesh = new Mesh();
+    const ann = await start(mesh, "ann");
+    await ann.setName("語".repeat(64));
+    await expect(createEncrypted(ann, "n".repeat(129))).rejects.toThrow(
+      /maximum in an encrypted store is 128/,
+    );
+    const { system } = await createEncrypted(ann, "n".repeat(128));
+    expect([ann.entries().length, system.name().length, system.deviceName(ann.self)]).toEqual([
+      1,
+      128,
+      "語".repeat(42),
+    ]);
+  });
+
+  it("comes from a copy of a plain one, with its children and files, and a copy of it stays encrypted", async () => {
+    await using mesh = new Mesh();
+    const ann = await start(mesh, "ann");
+    const plain = await createRoot(ann, "plain");
+    await put(plain, "secret-key", "secret-value");
+    await putFile(ann, await createChild(ann, plain), "file", "secret content");
+    const first = await ann.copyStore(plain, { name: "first", isEncrypted: true });
+    const second = await ann.copyStore(first.store!, { name: "second" });
+    for (const { store, warnings } of [first, second]) {
+      expect([await get(store!, "secret-key"), cipherOf(store!) !== undefined, warnings]).toEqual([
+        "secret-value",
+        true,
+        [],
+      ]);
+      const child = ann.open(`${store!.system.name()}/child`);
+      const { text, stored } = await readFile(ann, child, "file");
+      expect(text).toBe("secret content");
+      expect(logOf(store!) + logOf(child) + stored).not.toMatch(/secret/);
+    }
+    const back = await ann.copyStore(ann.open("first/child"), { name: "back", parent: plain });
+    expect(back.warnings.map((line) => say(line))).toEqual([
+      'the copy of "first/child" is not encrypted, like its parent',
+    ]);
+    expect((await readFile(ann, back.store!, "file")).stored).toMatch(/secret content/);
+  });
+});
