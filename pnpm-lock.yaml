@@ -1022,6 +1022,46 @@ importers:
         specifier: workspace:*
         version: link:../kvstore
 
+  packages/keeper:
+    dependencies:
+      '@lattice/files':
+        specifier: workspace:*
+        version: link:../files
+      '@lattice/kernel':
+        specifier: workspace:*
+        version: link:../kernel
+      '@lattice/model':
+        specifier: workspace:*
+        version: link:../model
+      '@lattice/net':
+        specifier: workspace:*
+        version: link:../net
+      '@lattice/node':
+        specifier: workspace:*
+        version: link:../node
+      '@lattice/proto':
+        specifier: workspace:*
+        version: link:../proto
+      '@lattice/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
+      '@lattice/sync':
+        specifier: workspace:*
+        version: link:../sync
+    devDependencies:
+      '@lattice/kvstore':
+        specifier: workspace:*
+        version: link:../kvstore
+      '@lattice/systemstore':
+        specifier: workspace:*
+        version: link:../systemstore
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/kernel:
     dependencies:
       '@lattice/model':
@@ -1338,6 +1378,9 @@ importers:
       '@lattice/http':
         specifier: workspace:*
         version: link:../http
+      '@lattice/keeper':
+        specifier: workspace:*
+        version: link:../keeper
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../kernel

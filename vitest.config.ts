@@ -18,7 +18,7 @@ const installed = "**/node_modules/**";
 const packages = testsIn("packages/{*,consensus/*,types/*}/test");
 /** Their subject is a real socket, disk or process, or a long random search. */
 const slow = [
-  ...testsIn("packages/{net,storage,files,http,runtime,sim}/test"),
+  ...testsIn("packages/{net,storage,files,keeper,http,runtime,sim}/test"),
   ...testsIn("packages/consensus/{raft-log,raft-net,raft-node,grpc-front,cluster}/test"),
   "packages/{testkit/test/{libp2p,lmdb-storage},rpc/test/{grpc-server,client}}.test.ts",
   "packages/{{*,types/*}/test/contract,testkit/test/{describe-store,readme},kernel/test/repair/damage}.test.ts",

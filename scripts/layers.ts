@@ -50,6 +50,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "net",
       "files",
       "node",
+      "keeper",
       "api",
       "handle",
       "http",
@@ -104,6 +105,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   { handle: ["model", "storage", "store", "kernel", "net", "files", "node", "rpc", "api"] },
   {
     api: ["model", "proto", "store", "rpc", "systemstore", "kernel", "files", "node"],
+    keeper: ["model", "proto", "storage", "store", "kernel", "sync", "net", "files", "node"],
   },
   { "raft-node": ["model", "raft", "raft-net"] },
   {

@@ -42,6 +42,8 @@ export interface Libp2pTransportOptions {
   readonly portMapping?: boolean;
   /** Called after the first attempt, and whenever the outcome changes. */
   readonly onPortMapping?: (outcome: PortMappingOutcome) => void;
+  /** Default: 300. */
+  readonly connectionCountMax?: number;
   /** Timeout for dialling a peer over all its addresses. */
   readonly dialTimeoutMs?: number;
 }

@@ -15,4 +15,6 @@ export interface PageListenerOptions {
   /** If it is 0 or taken, a free one is used. */
   readonly port: number;
   readonly accept: AcceptPage;
+  /** Default: `CONNECTIONS_COUNT_MAX`. Only WebSocket takes more. */
+  readonly connectionCountMax?: number | undefined;
 }

@@ -14,6 +14,7 @@ import { listenForWebSockets } from "./web-socket-listener.ts";
 interface PageListenersOptions extends BrowserListening {
   readonly node: Libp2pNode;
   readonly seed: Uint8Array;
+  readonly connectionCountMax?: number | undefined;
   /** IP addresses, or wildcards. */
   readonly hosts: readonly string[];
   /** Called when the addresses have changed. */
@@ -84,8 +85,8 @@ export class PageListeners {
   }
 
   async #listen(carrier: BrowserCarrier, options: PageListenerOptions): Promise<PageListener> {
-    if (carrier === "websocket") return await listenForWebSockets(options);
-    const { seed, clock = systemClock, onChange } = this.#options;
+    const { seed, clock = systemClock, onChange, connectionCountMax } = this.#options;
+    if (carrier === "websocket") return await listenForWebSockets({ ...options, connectionCountMax });
     return await GatewayListener.start({ ...options, carrier, seed, clock, onChange });
   }
 }

@@ -10,7 +10,6 @@ import {
   SOCKET_QUEUE_BYTES_MAX,
   UNUPGRADED_PER_HOST_MAX,
 } from "../limits.ts";
-import type { AcceptPage } from "./accept-page.ts";
 import { bindAll } from "./bind-all.ts";
 import type { PageListener, PageListenerOptions } from "./page-listener.ts";
 
@@ -18,7 +17,7 @@ export async function listenForWebSockets(options: PageListenerOptions): Promise
   const sockets = new WebSocketServer({ noServer: true, maxPayload: SOCKET_QUEUE_BYTES_MAX });
   const servers: Server[] = [];
   const bound = await bindAll(options, async (host, port) => {
-    const server = serverFor(sockets, options.accept).listen({ host, port, ipv6Only: host.includes(":") });
+    const server = serverFor(sockets, options).listen({ host, port, ipv6Only: host.includes(":") });
     await once(server, "listening");
     servers.push(server.on("error", () => undefined));
     return (server.address() as AddressInfo).port;
@@ -31,13 +30,13 @@ export async function listenForWebSockets(options: PageListenerOptions): Promise
   return { ...bound, suffix: "", close };
 }
 
-function serverFor(sockets: WebSocketServer, accept: AcceptPage): Server {
+function serverFor(sockets: WebSocketServer, { accept, connectionCountMax }: PageListenerOptions): Server {
   const server = createServer((_, response) =>
     response
       .writeHead(426, { connection: "close" })
       .end("This port of a Lattice node speaks only WebSocket.\n"),
   );
-  server.maxConnections = CONNECTIONS_COUNT_MAX;
+  server.maxConnections = connectionCountMax ?? CONNECTIONS_COUNT_MAX;
   server.timeout = server.headersTimeout = server.requestTimeout = HANDSHAKE_TIMEOUT_MS;
   // libp2p limits each host only after the upgrade.
   const waiting = new Map<Duplex, string | undefined>();

@@ -47,7 +47,10 @@ interface TransportManager {
 type TransportFactory = NonNullable<Libp2pOptions["transports"]>[number];
 
 /** The node does not listen yet. */
-export async function startLibp2pNode(seed: Uint8Array): Promise<Libp2pNode> {
+export async function startLibp2pNode(
+  seed: Uint8Array,
+  maxConnections: number = CONNECTIONS_COUNT_MAX,
+): Promise<Libp2pNode> {
   // Deriving the public key with libp2p takes about 80 ms.
   const privateKey = privateKeyFromRaw(concatBytes(seed, signerFromSeed(seed).publicKey));
   const quic = await quicFactory();
@@ -57,7 +60,7 @@ export async function startLibp2pNode(seed: Uint8Array): Promise<Libp2pNode> {
     privateKey,
     start: false,
     addresses: { listen: [] },
-    transports: [...(quic === undefined ? [] : [quic]), tcp({ maxConnections: CONNECTIONS_COUNT_MAX })],
+    transports: [...(quic === undefined ? [] : [quic]), tcp({ maxConnections })],
     connectionEncrypters: [noise()],
     streamMuxers: [limitedYamux()],
     connectionGater: {
@@ -65,7 +68,7 @@ export async function startLibp2pNode(seed: Uint8Array): Promise<Libp2pNode> {
       denyOutboundEncryptedConnection: isRefused,
     },
     connectionManager: {
-      maxConnections: CONNECTIONS_COUNT_MAX,
+      maxConnections,
       maxIncomingPendingConnections: PENDING_CONNECTIONS_COUNT_MAX,
       inboundConnectionThreshold: CONNECTIONS_PER_HOST_AND_SECOND_COUNT_MAX,
       inboundUpgradeTimeout: HANDSHAKE_TIMEOUT_MS,

@@ -148,6 +148,7 @@ export class Libp2pTraversal implements Traversal {
       node,
       seed,
       hosts,
+      connectionCountMax: this.#options.connectionCountMax,
       onChange: () => this.#watcher?.("addresses"),
     });
     await this.#pages.start();

@@ -10,7 +10,7 @@ import { Libp2pTraversal } from "./libp2p-traversal.ts";
 import type { Libp2pTransportOptions } from "../transport-options.ts";
 
 export async function startNodeTransport(options: Libp2pTransportOptions): Promise<Transport> {
-  const node = await startLibp2pNode(options.seed);
+  const node = await startLibp2pNode(options.seed, options.connectionCountMax);
   const interfaces = new Interfaces();
   const transport = new Libp2pTransport({
     node,

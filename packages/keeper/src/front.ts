@@ -1,0 +1,99 @@
+/** Reads the first frame of each channel, and passes the channel to the team that it names. Strangers cannot tell which teams are here. */
+import { FILES_PROTOCOL } from "@lattice/files";
+import { LatticeError, toHex, type Clock } from "@lattice/model";
+import { continueChannel, type Channel, type Transport } from "@lattice/net";
+import { refuse, RELAY_PROTOCOL } from "@lattice/node/internal/keeper";
+import { decodeBounded, sync } from "@lattice/proto";
+import { acceptSession, decodeFrame, JOIN_PROTOCOL, serveJoin, SYNC_PROTOCOL } from "@lattice/sync";
+import { FIRST_FRAME_FIELDS_MAX, FIRST_FRAME_WAIT_MS } from "./limits.ts";
+import type { Team } from "./team/team.ts";
+
+export interface Teams {
+  /** Opens the team of a store if one of the passes may do that. Undefined if not, or if there is no such store. */
+  find(genesisHash: string, passes: readonly Uint8Array[]): Promise<Team | undefined>;
+  opened(): Iterable<Team>;
+}
+
+interface Route {
+  find(first: Uint8Array, channel: Channel): Promise<Team | undefined> | Team | undefined;
+  /** Answers as a team does to a stranger. */
+  refuse(channel: Channel): unknown;
+}
+
+export function serveTeams(transport: Transport, teams: Teams, clock: Clock): void {
+  for (const [protocol, route] of Object.entries(routesTo(teams, clock))) {
+    transport.handle(protocol, (given) => {
+      // The peer is gone or does not speak the protocol, or its team cannot open now. A refusal would say that the team is not here.
+      pass(given, route, clock).catch(() => given.abort());
+    });
+  }
+}
+
+function routesTo(teams: Teams, clock: Clock): Record<string, Route> {
+  return {
+    [SYNC_PROTOCOL]: {
+      find: (first, { peer }) => {
+        const frame = decodeFrame(first);
+        return frame.oneofKind === "hello" ? teams.find(toHex(frame.hello.genesisHash), [peer]) : undefined;
+      },
+      refuse: (channel) => acceptSession(channel, { clock, admit: () => false }),
+    },
+    [JOIN_PROTOCOL]: {
+      find: (first) => {
+        const { genesisHash, proof, recoveryTag } = decodeBounded(
+          sync.JoinRequest,
+          first,
+          FIRST_FRAME_FIELDS_MAX,
+        );
+        return teams.find(
+          toHex(genesisHash),
+          [proof?.secretHash, recoveryTag].filter((each) => each !== undefined),
+        );
+      },
+      refuse: (channel) => serveJoin(channel, { clock, grant: () => Promise.reject(unknownInvite()) }),
+    },
+    [FILES_PROTOCOL]: {
+      find: (genesisHash, { peer }) => teams.find(toHex(genesisHash), [peer]),
+      refuse: (channel) => channel.abort(),
+    },
+    [RELAY_PROTOCOL]: {
+      // The target is connected, so its team is open.
+      find: (first, { peer }) => {
+        const request = decodeBounded(sync.RelayRequest, first, FIRST_FRAME_FIELDS_MAX);
+        return Iterator.from(teams.opened()).find((team) => team.relays(peer, request));
+      },
+      refuse: (channel) =>
+        refuse(
+          channel,
+          new LatticeError("permission-denied", "it relays only for members that are connected"),
+          clock,
+        ),
+    },
+  };
+}
+
+async function pass(given: Channel, route: Route, clock: Clock): Promise<void> {
+  const cancel = clock.after(FIRST_FRAME_WAIT_MS, () => given.abort());
+  const frames = given.frames[Symbol.asyncIterator]();
+  const first = await frames.next().finally(cancel);
+  if (first.done === true) return given.abort();
+  const team = await route.find(first.value, given);
+  const channel = continueChannel(given, startingWith(first, frames));
+  if (team === undefined) await route.refuse(channel);
+  else team.accept(channel);
+}
+
+function startingWith<T>(first: IteratorResult<T>, rest: AsyncIterator<T>): AsyncIterator<T> {
+  const unread = [first];
+  return {
+    next: () => (unread.length > 0 ? Promise.resolve(unread.pop()!) : rest.next()),
+    return: async () => (await rest.return?.()) ?? { done: true, value: undefined },
+  };
+}
+
+function unknownInvite(): LatticeError {
+  return new LatticeError(
+    "invite-invalid",
+    "the keeper does not know this invite or phrase: ask for a new invite",
+  );
+}

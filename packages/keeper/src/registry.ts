@@ -1,0 +1,71 @@
+/** The records of all teams, found by any of their stores, and the sums of their accounts. Core. */
+import type { Grant } from "./grant.ts";
+import type { TeamRecord } from "./team-record.ts";
+
+export interface Account {
+  /** The latest one. */
+  readonly grant: Grant;
+  readonly teamCount: number;
+  readonly usedBytes: number;
+}
+
+export class Registry {
+  readonly #teams = new Map<string, TeamRecord>();
+  readonly #teamOfStore = new Map<string, string>();
+  readonly #accounts = new Map<string, Account>();
+
+  get size(): number {
+    return this.#teams.size;
+  }
+
+  teams(): TeamRecord[] {
+    return [...this.#teams.values()];
+  }
+
+  accounts(): Account[] {
+    return [...this.#accounts.values()].filter(({ teamCount }) => teamCount > 0);
+  }
+
+  get(id: string): TeamRecord | undefined {
+    return this.#teams.get(id);
+  }
+
+  ofStore(genesisHash: string): TeamRecord | undefined {
+    return this.#teams.get(this.#teamOfStore.get(genesisHash) ?? "");
+  }
+
+  /** As it is with this grant. */
+  accountOf(grant: Grant): Account {
+    const known = this.#accounts.get(grant.account) ?? { grant, teamCount: 0, usedBytes: 0 };
+    return grant.issuedMs > known.grant.issuedMs ? { ...known, grant } : known;
+  }
+
+  /** Changes the limits of an account, unless it has a later grant. */
+  noteGrant(grant: Grant): void {
+    this.#accounts.set(grant.account, this.accountOf(grant));
+  }
+
+  put(record: TeamRecord): void {
+    this.remove(record.id);
+    this.#teams.set(record.id, record);
+    for (const store of record.stores) this.#teamOfStore.set(store, record.id);
+    this.#count(record, 1);
+  }
+
+  remove(id: string): void {
+    const record = this.#teams.get(id);
+    if (record === undefined) return;
+    this.#teams.delete(id);
+    for (const store of record.stores) this.#teamOfStore.delete(store);
+    this.#count(record, -1);
+  }
+
+  #count({ grant, bytes }: TeamRecord, sign: 1 | -1): void {
+    const { teamCount, usedBytes, ...rest } = this.accountOf(grant);
+    this.#accounts.set(grant.account, {
+      ...rest,
+      teamCount: teamCount + sign,
+      usedBytes: usedBytes + sign * bytes,
+    });
+  }
+}

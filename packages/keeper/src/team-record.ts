@@ -1,0 +1,30 @@
+/** All that a keeper knows of a team while it is closed. */
+import { toHex } from "@lattice/model";
+import type { Grant } from "./grant.ts";
+
+export interface TeamRecord {
+  /** The genesis hash of the root, in hex. */
+  readonly id: string;
+  readonly grant: Grant;
+  /** The genesis hashes of all its stores, in hex. */
+  readonly stores: readonly string[];
+  /** See `passOf`. */
+  readonly passes: readonly string[];
+  /** Its share of the account's quota. */
+  readonly bytes: number;
+  /** While it is set, `stores`, `passes` and `bytes` may be behind. A crash leaves it set. */
+  readonly isOpen: boolean;
+  /** Who has added the team, in hex, until its log has named this keeper. */
+  readonly registrant?: string | undefined;
+  /** Since when its log says that this keeper is removed, or that the root is destroyed. */
+  readonly releasedMs?: number | undefined;
+  /** What each person, named by its pass, has added to the root on one day while the quota was full. */
+  readonly excess?: { readonly day: number; readonly byPerson: Readonly<Record<string, number>> } | undefined;
+  /** When it was last open. */
+  readonly activeMs: number;
+}
+
+/** An identity, the id of an invite or the tag of a recovery key lets its holder open a closed team. The team then checks it in full. */
+export function passOf(bytes: Uint8Array): string {
+  return toHex(bytes.subarray(0, 8));
+}

@@ -1,0 +1,255 @@
+/** One open team: a node that has the team's stores, and is no member of them. Service. */
+import { NodeFiles } from "@lattice/files";
+import type { Offered, Store } from "@lattice/kernel";
+import {
+  equalBytes,
+  fromHex,
+  isHash,
+  LatticeError,
+  say,
+  toHex,
+  type Clock,
+  type Hash,
+  type IntentionId,
+  type Log,
+  type PubKey,
+  type Random,
+  type Signer,
+} from "@lattice/model";
+import type { Channel, Transport } from "@lattice/net";
+import { Node } from "@lattice/node";
+import { KeeperList, type NodeFeature, type NodeParts } from "@lattice/node/internal/keeper";
+import { weaver, type sync } from "@lattice/proto";
+import type { KeeperDisk } from "../keeper-disk.ts";
+import { RELEASED_KEEP_MS, STORES_PER_TEAM_MAX } from "../limits.ts";
+import type { Registry } from "../registry.ts";
+import { passOf, type TeamRecord } from "../team-record.ts";
+import { Deposits } from "./deposits.ts";
+import { keptTypeOf } from "./kept-type.ts";
+import { Quota } from "./quota.ts";
+import { TeamTransport } from "./team-transport.ts";
+
+export interface TeamPorts {
+  readonly disk: KeeperDisk;
+  readonly transport: Transport;
+  readonly signer: Signer;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly version?: string | undefined;
+  /** See `NodeOptions`. */
+  readonly relayQuotaBytes?: number | undefined;
+  readonly log?: Log | undefined;
+  /** The team keeps the stores and the bytes in its record up to date there. */
+  readonly registry: Registry;
+  readonly idleMs: number;
+  readonly onIdle: () => void;
+}
+
+export class Team {
+  readonly #id: string;
+  readonly #ports: TeamPorts;
+  readonly #transport: TeamTransport;
+  readonly #quota: Quota;
+  readonly #lists = new WeakMap<Store, KeeperList>();
+  #node!: Node;
+  #parts!: NodeParts;
+  #cancelTimer: (() => void) | undefined;
+  #isClosed = false;
+
+  private constructor(id: string, ports: TeamPorts) {
+    this.#id = id;
+    this.#ports = ports;
+    this.#transport = new TeamTransport(ports.transport);
+    this.#quota = new Quota(id, ports);
+  }
+
+  static async open(id: string, ports: TeamPorts): Promise<Team> {
+    const team = new Team(id, ports);
+    await team.#start();
+    return team.touched();
+  }
+
+  get sessionCount(): number {
+    return this.#parts.connector.sessions().length;
+  }
+
+  get isIdle(): boolean {
+    return this.#cancelTimer === undefined && this.sessionCount === 0;
+  }
+
+  /** Whether its log has never named this keeper. */
+  get isOnTrial(): boolean {
+    return this.#record.registrant !== undefined;
+  }
+
+  isAdmin(peer: PubKey): boolean {
+    return this.#root?.roster.can(peer, "admin") === true;
+  }
+
+  /** Whether this team's relay is the one to ask. It checks the request itself. */
+  relays(peer: PubKey, { target, secretHash }: sync.RelayRequest): boolean {
+    const root = this.#root;
+    if (root === undefined || this.#parts.connector.session(root, target as PubKey) === undefined)
+      return false;
+    return (
+      root.roster.can(peer, "read") || (isHash(secretHash) && root.system.invite(secretHash) !== undefined)
+    );
+  }
+
+  /** The registrant may send the log, although nothing shows yet that it is a member. */
+  async begin(genesis: Offered, registrant: PubKey): Promise<void> {
+    await this.#parts.stores.begin(genesis, { inviter: registrant });
+  }
+
+  accept(channel: Channel): void {
+    this.#transport.deliver(channel);
+  }
+
+  /** Starts the time after which it is idle again. */
+  touched(): this {
+    const { clock, idleMs, onIdle } = this.#ports;
+    this.#cancelTimer?.();
+    if (this.#isClosed) return this;
+    this.#cancelTimer = clock.after(idleMs, () => {
+      this.#cancelTimer = undefined;
+      if (this.isIdle) onIdle();
+    });
+    return this;
+  }
+
+  /** Resolves with the record to save. */
+  async close(): Promise<TeamRecord> {
+    this.#isClosed = true;
+    this.#cancelTimer?.();
+    // Nothing may arrive between the reading of the members and the end.
+    await this.#parts.connector.close();
+    this.#transport.stopDelivering();
+    const [root, places] = [this.#root, this.#node.entries().map(({ row }) => row.id)];
+    const passes = root && passesOf(root);
+    if (root !== undefined) this.#noteStanding(root);
+    await this.#node.close();
+    for (const id of places) this.#quota.measure(id, this.#parts.placeOf(id));
+    // If the root has not opened, any member may make it try again.
+    return { ...this.#record, ...(passes && { passes, isOpen: false }), activeMs: this.#ports.clock.now() };
+  }
+
+  async #start(): Promise<void> {
+    const { disk, signer, clock, random, version, relayQuotaBytes, log } = this.#ports;
+    const { inventory, placeOf, blobsOf } = disk.open(this.#id);
+    let deposits: Deposits;
+    try {
+      this.#node = await Node.start({
+        ...{ inventory, placeOf, signer, clock, random, version, relayQuotaBytes },
+        log: log && ((level, text, fields) => log(level, text, { team: this.#id, ...fields })),
+        transport: this.#transport,
+        types: [],
+        keeping: {
+          typeOf: keptTypeOf,
+          mayAdopt: () => this.#parts.catalog.entries().length < STORES_PER_TEAM_MAX,
+          snapshotBytesMax: (store) => this.#quota.snapshotBytesMax(store),
+        },
+        openFiles: (host) => new NodeFiles(host, blobsOf, (store) => deposits.hostOf(store)),
+        lastFeature: (parts) => {
+          this.#parts = parts;
+          deposits = new Deposits(parts, this.#quota);
+          return [this.#feature(), this.#quota, deposits];
+        },
+      });
+    } catch (error) {
+      // The first error explains the failure.
+      await inventory.close().catch(() => undefined);
+      throw error;
+    }
+    await this.#repair();
+    await this.#dropDestroyed();
+  }
+
+  #feature(): NodeFeature {
+    return {
+      attach: (store) => {
+        if (store.parent === undefined) this.#lists.set(store, new KeeperList(store));
+        const hash = toHex(store.genesisHash);
+        if (!this.#record.stores.includes(hash)) this.#change({ stores: [...this.#record.stores, hash] });
+        this.#noteStanding(store);
+      },
+      onMembersChanged: (store) => this.#noteStanding(store),
+      onSessionEnded: () => void this.touched(),
+      onTick: () => this.#dropDestroyed(),
+    };
+  }
+
+  /** Notes whether the log of the root names this keeper. Ignores a child. */
+  #noteStanding(root: Store): void {
+    const { signer, clock } = this.#ports;
+    const list = this.#lists.get(root);
+    if (list === undefined) return;
+    const isNamed = list.present().some(({ identity }) => equalBytes(identity, signer.publicKey));
+    const isWanted = isNamed && this.#destroyedMs(root.genesisHash, root) === undefined;
+    const { registrant, releasedMs = clock.now() } = this.#record;
+    this.#change({
+      registrant: isNamed ? undefined : registrant,
+      releasedMs: isWanted ? undefined : releasedMs,
+    });
+  }
+
+  /** Members send again what a rebuild loses. */
+  async #repair(): Promise<void> {
+    for (const { row } of this.#node.entries()) {
+      const entry = this.#parts.catalog.get(row.id);
+      if (entry?.isDamaged === true)
+        await this.#node.rebuild(entry).catch(this.#parts.logged("rebuild a store"));
+      const { store, problem = "" } = this.#parts.catalog.get(row.id) ?? {};
+      if (store !== undefined) continue;
+      this.#ports.log?.("warn", "a store is not open", {
+        team: this.#id,
+        store: toHex(row.id),
+        text: say(problem),
+      });
+    }
+  }
+
+  async #dropDestroyed(): Promise<void> {
+    const { catalog, stores, clock } = this.#parts;
+    const root = this.#root;
+    for (const { row } of root === undefined ? [] : catalog.entries().slice(1)) {
+      const entry = catalog.get(row.id);
+      const sinceMs = entry && this.#destroyedMs(row.genesisHash, root!);
+      if (sinceMs === undefined || clock.now() - sinceMs < RELEASED_KEEP_MS) continue;
+      const gone = catalog.subtree(entry!);
+      await stores.remove(gone);
+      for (const each of gone) this.#quota.forget(each.row.id);
+    }
+  }
+
+  /** When the op that destroys a store has arrived here; undefined if there is none. */
+  #destroyedMs(genesisHash: Hash, { system, history }: Store): number | undefined {
+    const { status, id } = system.statusOf(genesisHash) ?? {};
+    return status === weaver.Status.DESTROYED ? history.local.get(id as IntentionId)?.wallMs : undefined;
+  }
+
+  #change(changes: Partial<TeamRecord>): void {
+    this.#ports.registry.put({ ...this.#record, ...changes });
+  }
+
+  get #record(): TeamRecord {
+    const record = this.#ports.registry.get(this.#id);
+    if (record === undefined) throw new LatticeError("closed", "the team was dropped");
+    return record;
+  }
+
+  get #root(): Store | undefined {
+    return this.#parts.catalog.byGenesis(fromHex(this.#id) as Hash)?.store;
+  }
+}
+
+/** Former members are among them, because they must learn of their removal, and may appeal. */
+function passesOf({ system }: Store): string[] {
+  const tags = Iterator.from(system.ops()).flatMap(({ op: { op } }) =>
+    op.oneofKind === "admit" && op.admit.box ? [op.admit.box.tag] : [],
+  );
+  return [
+    ...new Set(
+      [...system.allKeys(), ...system.invites().map(({ secretHash }) => secretHash), ...tags].map(passOf),
+    ),
+  ];
+}

@@ -1,0 +1,29 @@
+import { readRecords } from "@lattice/keeper";
+import { readAddress } from "./keeper-files.ts";
+
+export interface KeptTeam {
+  /** The genesis hash of its root, which names its directory. */
+  readonly id: string;
+  readonly account: string;
+  /** As of the last time that it closed. */
+  readonly storeCount: number;
+  readonly bytes: number;
+  /** When it was last open. */
+  readonly activeMs: number;
+  readonly isOpen: boolean;
+  /** When it removed the keeper or was destroyed. It is dropped 30 days later. */
+  readonly releasedMs: number | undefined;
+}
+
+/** Lists the teams in a keeper's directory, and those whose records are unusable. The keeper may run meanwhile. */
+export function keeperTeams(dataDirectory: string): { teams: KeptTeam[]; warnings: string[] } {
+  readAddress(dataDirectory);
+  const warnings: string[] = [];
+  const records = readRecords(dataDirectory, (id, why) =>
+    warnings.push(`the record of team ${id} is unusable: ${why}`),
+  );
+  const teams = records.map(({ id, grant: { account }, stores, bytes, activeMs, isOpen, releasedMs }) => {
+    return { id, account, storeCount: stores.length, bytes, activeMs, isOpen, releasedMs };
+  });
+  return { teams, warnings };
+}

@@ -1,0 +1,185 @@
+/** A complete keeper in one call: directory, lock, keys, transport and metrics. Service. */
+import { join, resolve } from "node:path";
+import { Keeper, KEEPER_PORT, KeeperDirectory, makeToken, type KeeperFigures } from "@lattice/keeper";
+import { loadIdentitySeed } from "@lattice/kernel";
+import {
+  checkOptions,
+  idBytes,
+  LatticeError,
+  PUBKEY_BYTES,
+  say,
+  signerFromSeed,
+  systemClock,
+  systemRandom,
+  toHex,
+  type Log,
+  type PubKey,
+  type Reason,
+  type Wording,
+} from "@lattice/model";
+import { openLibp2pTransport, type Transport } from "@lattice/net";
+import type { NetworkOptions } from "../network/open-transport.ts";
+import { portWarnings } from "../network/port-warnings.ts";
+import { OpenedParts } from "../opened-parts.ts";
+import { VERSION } from "../version.ts";
+import {
+  backUpKey,
+  IDENTITY_FILE,
+  lockKeeperDirectory,
+  TOKEN_KEY_FILE,
+  writeAddress,
+} from "./keeper-files.ts";
+import { serveKeeperMetrics } from "./keeper-metrics.ts";
+import { DEFAULT_QUOTA_BYTES, DEFAULT_TEAM_COUNT } from "./keeper-token.ts";
+
+export interface OpenKeeperOptions extends Pick<NetworkOptions, "announce" | "relayQuotaBytes"> {
+  /** Created if it does not exist. */
+  readonly dataDirectory: string;
+  /** For nodes. Default: all interfaces, on port 7420. */
+  readonly listen?: NetworkOptions["listen"];
+  /** For pages. Default: all carriers, on ports 7421 and 7422. Port 0 means any free one. */
+  readonly browsers?: NetworkOptions["browsers"];
+  /** The keys of nodes that need no token, in hex. Each is an account. */
+  readonly allow?: readonly string[];
+  /** The limits of each such account. Default: 1 GiB and 10 teams. */
+  readonly quotaBytes?: number;
+  readonly teamCountMax?: number;
+  /** Gets a copy of the keys, and every hour one of each team that has changed. Default: no backups. */
+  readonly backupDirectory?: string;
+  /** Serves `/metrics` and `/health` over HTTP. The default host is 127.0.0.1. Default: off. */
+  readonly metrics?: { readonly host?: string; readonly port: number };
+  /** How long a team stays open without a session. Default: a minute. */
+  readonly idleMs?: number;
+  readonly log?: Log;
+  readonly wording?: Wording;
+}
+
+export interface RunningKeeper extends AsyncDisposable {
+  /** Its public key, in hex. */
+  readonly identity: string;
+  readonly addresses: readonly string[];
+  /** A token without a grant. It is enough for those on the allow list. */
+  readonly address: string;
+  readonly metricsUrl: string | undefined;
+  /** Problems that did not prevent the start, one line each. */
+  readonly warnings: readonly string[];
+  figures(): KeeperFigures;
+  /** Does now what the keeper does every hour: drops the teams whose time is up, and backs up the others. Never rejects. */
+  sweep(): Promise<void>;
+  /** Can be called twice. */
+  close(): Promise<void>;
+}
+
+/** Each member that is online has one. */
+const CONNECTIONS_COUNT_MAX = 5_000;
+
+/** Throws `in-use` if another process owns the directory, or a one-line error if it or a port is unusable. */
+export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKeeper> {
+  const keys = checkKeeperOptions(options);
+  const { dataDirectory: directory, backupDirectory, log, idleMs, relayQuotaBytes } = options;
+  const opened = new OpenedParts();
+  try {
+    const lock = lockKeeperDirectory(directory);
+    opened.add(() => lock.release());
+    const [seed, tokenSeed] = [IDENTITY_FILE, TOKEN_KEY_FILE].map((name) =>
+      loadIdentitySeed(join(directory, name)),
+    );
+    const warnings: Reason[] = [];
+    const transport = await listen(seed!, options, warnings);
+    opened.add(() => transport.close());
+    const address = { identity: transport.self, addresses: transport.addresses() };
+    await writeAddress(directory, address);
+    lock.keep();
+    if (backupDirectory !== undefined) {
+      const backupLock = lockKeeperDirectory(backupDirectory);
+      opened.add(() => backupLock.release());
+      backUpKey(IDENTITY_FILE, seed!, backupDirectory);
+      backUpKey(TOKEN_KEY_FILE, tokenSeed!, backupDirectory);
+      backupLock.keep();
+    }
+    const { quotaBytes = DEFAULT_QUOTA_BYTES, teamCountMax = DEFAULT_TEAM_COUNT } = options;
+    const keeper = new Keeper({
+      ...{
+        transport,
+        log,
+        idleMs,
+        relayQuotaBytes,
+        clock: systemClock,
+        random: systemRandom,
+        version: VERSION,
+      },
+      disk: new KeeperDirectory({ directory, backupDirectory, random: systemRandom, log }),
+      signer: signerFromSeed(seed!),
+      tokenKey: signerFromSeed(tokenSeed!).publicKey,
+      allowList: { keys, quotaBytes, teamCountMax },
+    });
+    opened.add(() => keeper.close());
+    const metrics = options.metrics && (await serveKeeperMetrics(keeper, { ...options.metrics, directory }));
+    opened.add(() => metrics?.close());
+    const identity = toHex(transport.self);
+    log?.("info", "keeper started", {
+      keeper: identity,
+      data: directory,
+      teams: keeper.figures().teamCount,
+      version: VERSION,
+    });
+    opened.add(() => log?.("info", "keeper stops"));
+    const close = (): Promise<void> => opened.close();
+    return {
+      identity,
+      addresses: address.addresses,
+      address: makeToken(address),
+      metricsUrl: metrics?.url,
+      warnings: warnings.map((warning) => say(warning, options.wording)),
+      figures: () => keeper.figures(),
+      sweep: () => keeper.sweep(),
+      close,
+      [Symbol.asyncDispose]: close,
+    };
+  } catch (error) {
+    // The first error is the one that explains the failure.
+    await opened.close().catch(() => undefined);
+    throw error;
+  }
+}
+
+async function listen(seed: Uint8Array, options: OpenKeeperOptions, warnings: Reason[]): Promise<Transport> {
+  const { announce = [], browsers = true } = options;
+  const hosts = options.listen ?? [{ host: "0.0.0.0" }, { host: "::", isOptional: true }];
+  const addresses = hosts.map((address) => ({ port: KEEPER_PORT, ...address }));
+  const { port = KEEPER_PORT + 1, carriers } = typeof browsers === "boolean" ? {} : browsers;
+  const ports = { websocket: port, webtransport: port, webrtc: port && port + 1 };
+  const onWarning = (warning: Reason): void => void warnings.push(warning);
+  const transport = await openLibp2pTransport({
+    seed,
+    listen: addresses,
+    announce,
+    browsers: browsers === false ? undefined : { carriers, ports, onWarning },
+    connectionCountMax: CONNECTIONS_COUNT_MAX,
+  });
+  warnings.push(...portWarnings(addresses, transport.traversal?.listening ?? []));
+  return transport;
+}
+
+/** Returns the keys of the allow list. */
+function checkKeeperOptions(options: OpenKeeperOptions): PubKey[] {
+  checkOptions("openKeeper", options, {
+    dataDirectory: "string",
+    listen: "array?",
+    announce: "array?",
+    allow: "array?",
+    quotaBytes: "number?",
+    teamCountMax: "number?",
+    backupDirectory: "string?",
+    metrics: "object?",
+    idleMs: "number?",
+    relayQuotaBytes: "number?",
+    log: "function?",
+  });
+  if (
+    options.backupDirectory !== undefined &&
+    resolve(options.backupDirectory) === resolve(options.dataDirectory)
+  )
+    throw new LatticeError("invalid-argument", "the backup needs another directory than the data");
+  return (options.allow ?? []).map((key) => idBytes("an allowed key", key, PUBKEY_BYTES) as PubKey);
+}
