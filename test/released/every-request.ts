@@ -7,6 +7,8 @@ import { CallFailure, calls, EtcdClient } from "../../packages/testkit/src/clust
 
 /** The outcome of such a call is unknown. */
 const UNAVAILABLE = 14;
+/** A sample has about 25 requests. Twelve samples contain each kind at least ten times. */
+const SAMPLE_COUNT = process.env["LATTICE_LONG_TESTS"] === undefined ? 12 : 40;
 
 /**
  * Returns how many requests succeeded. Each has a session, so its answer, which may be an error, becomes part
@@ -14,7 +16,7 @@ const UNAVAILABLE = 14;
  */
 export async function sendRandomKeyRequests(addresses: readonly string[], seed: number): Promise<number> {
   const clients = addresses.map((address) => new EtcdClient(address));
-  const commands = fc.sample(batches, { seed, numRuns: 40 }).flat(2);
+  const commands = fc.sample(batches, { seed, numRuns: SAMPLE_COUNT }).flat(2);
   let done = 0;
   for (const [at, command] of commands.entries()) {
     const session = `${seed.toString(16).padStart(16, "0")}${at.toString(16).padStart(16, "0")}`;
