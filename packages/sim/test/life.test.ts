@@ -48,10 +48,14 @@ const PART_OF: Readonly<Record<string, string>> = {
   withPhrase: "recover",
 };
 
+/** Together, these run every command. If the plans change, the test goes on with other seeds. */
+const LIKELY_SEEDS =
+  process.env["LATTICE_LONG_TESTS"] === undefined ? [3n, 6n, 7n, 10n, 13n, 17n, 21n, 49n].map(seedOf) : [];
+
 describe("the life of a team", () => {
   it("gets every command done, and breaks no rule", async () => {
     const missing = new Set(COMMANDS);
-    for (const seed of seedsFrom(seedOf(1n), 200)) {
+    for (const seed of new Set([...LIKELY_SEEDS, ...seedsFrom(seedOf(1n), 200)])) {
       const plan = makeLifePlan(seed);
       const wanted = new Set([...missing].map((name) => PART_OF[name] ?? name));
       if (!plan.actions.some(({ kind }) => wanted.has(kind))) continue;
