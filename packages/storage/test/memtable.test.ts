@@ -4,6 +4,8 @@ import { bytesKey, utf8 } from "@lattice/model";
 import { NONE } from "../src/lmdb/overlay/change-buffer.ts";
 import { Memtable } from "../src/lmdb/overlay/memtable.ts";
 
+const SQUASH_RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 25 : 100;
+
 it("a memtable has the latest change of each key, in order, whatever was undone", () => {
   const keys = Array.from({ length: 150 }, (_, at) => String(at));
   const change = fc.tuple(fc.constantFrom(...keys), fc.option(fc.string(), { nil: undefined }));
@@ -50,6 +52,7 @@ it("a squashed memtable has the same rows, and keeps a row that is rewritten in 
         }
       }
     }),
+    { numRuns: SQUASH_RUNS },
   );
   const memtable = new Memtable();
   for (let length = 1; length <= 1000; length++) {
