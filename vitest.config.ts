@@ -36,10 +36,11 @@ const system = [
   "test/docs/{clients,cluster-readme}.test.ts",
   "packages/sim/test/{churn,life,seen,search}.test.ts",
 ];
-/** They replace a module, or use the process's only tracer. */
+/** They replace a module, use the process's only tracer, or search the whole heap, which is large in a shared worker. */
 const alone = [
   "packages/consensus/grpc-front/test/native-call.test.ts",
   "packages/consensus/mvcc/test/key-counts.test.ts",
+  "packages/net/test/frame-inbox.test.ts",
   "packages/runtime/test/open-tracing.test.ts",
   "packages/storage/test/sync.test.ts",
 ];
