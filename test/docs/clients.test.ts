@@ -9,12 +9,13 @@ import { basename, dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { answersOf, consoleBlocks, SHELL } from "./console-blocks.ts";
-import { freePort, NodeProcess } from "../e2e/daemon.ts";
+import { freePort } from "../e2e/daemon.ts";
+import { QuickNode } from "../e2e/quick-node.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const page = readFileSync(join(ROOT, "docs/clients.md"), "utf8");
 const directory = mkdtempSync(join(tmpdir(), "lattice-clients-"));
-const node = new NodeProcess(join(directory, "data"), { LATTICE_WEB: "0" });
+const node = new QuickNode(join(directory, "data"), { LATTICE_WEB: "0" });
 let port = "";
 let env: NodeJS.ProcessEnv = {};
 
@@ -48,6 +49,9 @@ interface Language {
   readonly run: (file: string) => Command;
 }
 
+/** The compiler ends too soon to gain from the JVM's slow optimizations. */
+const SHORT_JVM_RUN = ["-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"];
+
 const LANGUAGES: readonly Language[] = [
   {
     name: "Python",
@@ -70,7 +74,14 @@ const LANGUAGES: readonly Language[] = [
       cases: "test/docs/clients/Cases.kt",
     },
     build: (files) =>
-      must("kotlinc", ...files, "-include-runtime", "-d", join(dirname(files[0]!), "all.jar")),
+      must(
+        "kotlinc",
+        ...SHORT_JVM_RUN,
+        ...files,
+        "-include-runtime",
+        "-d",
+        join(dirname(files[0]!), "all.jar"),
+      ),
     run: (file) => [
       ...(["java", "-Dfile.encoding=UTF-8", "-cp", join(dirname(file), "all.jar")] as const),
       `${basename(file, ".kt")}Kt`,
