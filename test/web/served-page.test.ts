@@ -53,7 +53,7 @@ describeInBrowser("the todo list", () => {
   const directory = mkdtempSync(join(tmpdir(), "lattice-todo-"));
   const todo = new TodoNode(join(directory, "a"));
   const other = new QuickNode(join(directory, "b"));
-  const browser = new Browser();
+  const browser = new Browser({ isLean: true });
   let link = "";
   let one: WatchedPage;
   let two: WatchedPage;

@@ -7,7 +7,7 @@ import { WebNode } from "../web-node.ts";
 
 describeInBrowser("the page after a lost disk", () => {
   const [ann, ben, cat] = [new WebNode(), new WebNode(), new WebNode()];
-  const browser = new Browser();
+  const browser = new Browser({ isLean: true });
 
   /** Only Cat has Ann's last write. Ben has Cat's receipt for it. */
   async function loseDisk() {
