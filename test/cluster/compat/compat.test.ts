@@ -3,7 +3,7 @@
  */
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { lattice } from "../../../packages/testkit/src/clusters/index.ts";
+import { lattice, type ServerProgram } from "../../../packages/testkit/src/clusters/index.ts";
 import { allowedDifferences } from "./allowed-differences.ts";
 import { compare } from "./compare.ts";
 import { probes } from "./probes/all.ts";
@@ -15,8 +15,15 @@ import { npmEtcd3 } from "./scripts/programs.ts";
 const LATTICE = join(import.meta.dirname, "../../../apps/cli/dist/lattice.js");
 const { version, transcripts } = readRecorded();
 
+/** The probes log in many times, and no answer depends on the cost of a password's hash. */
+const withCheapPasswords: ServerProgram = {
+  name: "lattice",
+  command: (options) =>
+    lattice(LATTICE).command({ ...options, flags: [...options.flags, "--bcrypt-cost", "4"] }),
+};
+
 it.each(probes)(`$name answers as ${version} does`, async (probe) => {
-  const { transcript, failure } = await runScript(probe, lattice(LATTICE));
+  const { transcript, failure } = await runScript(probe, withCheapPasswords);
   expect(failure).toBeUndefined();
   const comparison = compare(probe.name, transcripts[probe.name]!, transcript, allowedDifferences["3.5"]);
   const open = comparison.differences.filter(({ allowed }) => allowed === undefined);
