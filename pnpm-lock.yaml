@@ -1457,6 +1457,9 @@ importers:
       '@lattice/files':
         specifier: workspace:*
         version: link:../files
+      '@lattice/keeper':
+        specifier: workspace:*
+        version: link:../keeper
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../kernel

@@ -70,6 +70,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "net",
       "files",
       "node",
+      "keeper",
       "api",
       "raft",
       "raft-log",

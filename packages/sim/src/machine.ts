@@ -51,6 +51,7 @@ interface RunningMachine {
 export class Machine {
   readonly #options: MachineOptions;
   readonly name: string;
+  readonly #seed: Uint8Array | undefined;
   readonly signer: Signer;
   readonly disk: SimDisk;
   readonly clockError = new ClockError();
@@ -73,7 +74,8 @@ export class Machine {
     this.#options = options;
     this.name = name;
     this.isUpdated = options.isUpdated;
-    this.signer = options.signer ?? signerFromSeed(random.fork("key").bytes(SEED_BYTES));
+    this.#seed = options.signer === undefined ? random.fork("key").bytes(SEED_BYTES) : undefined;
+    this.signer = options.signer ?? signerFromSeed(this.#seed!);
     this.disk = new SimDisk({ scheduler, random: random.fork("disk"), owner: name });
   }
 
@@ -133,6 +135,7 @@ export class Machine {
           simPlace({ disk: this.disk, isAlive: () => this.#running === running, onDeleted }, id),
         inventory: this.disk.open("meta", INVENTORY_TABLES),
         signer: this.signer,
+        seed: this.#seed,
         transport: running.transport,
         types: this.isUpdated ? types : olderTypes,
         clock,

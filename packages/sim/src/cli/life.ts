@@ -1,18 +1,22 @@
 /** `pnpm sim life`: simulates the life of a team through the API. */
-import { makeLifePlan, type LifePlan } from "../life/life-plan.ts";
+import { makeEncryptedPlan, makeLifePlan, type LifePlan } from "../life/life-plan.ts";
 import { simulateLife, type LifeFigures } from "../life/simulate-life.ts";
 import { readArguments } from "./arguments.ts";
 import { Regressions } from "./regressions.ts";
 import { runSimulation, type Simulation, type Totals } from "./simulation.ts";
 
+const FLAG = { type: "boolean", default: false } as const;
+
 /** Returns whether no rule was broken. */
 export function simLife(args: readonly string[]): Promise<boolean> {
-  const given = readArguments(args, { rows: { type: "boolean", default: false } });
-  const withRows = {
-    command: "pnpm sim life --rows",
-    planOf: (seed: string) => ({ ...makeLifePlan(seed), hasRows: true }),
-  };
-  return runSimulation({ ...lifeSimulation, ...(given.own["rows"] === true && withRows) }, given);
+  const given = readArguments(args, { rows: FLAG, encrypted: FLAG });
+  const [hasRows, isEncrypted] = [given.own["rows"] === true, given.own["encrypted"] === true];
+  const command = lifeSimulation.command + (hasRows ? " --rows" : "") + (isEncrypted ? " --encrypted" : "");
+  const planOf = (seed: string): LifePlan => ({
+    ...(isEncrypted ? makeEncryptedPlan(seed) : makeLifePlan(seed)),
+    ...(hasRows && { hasRows }),
+  });
+  return runSimulation({ ...lifeSimulation, command, planOf }, given);
 }
 
 const lifeSimulation: Simulation<LifePlan, LifeFigures> = {

@@ -27,6 +27,9 @@ checkpoints and erasures (prune), devices and thieves (people), encrypted stores
 Replicated stores and life:
   --rows          stores of rows instead of keys and logs
 
+Life only:
+  --encrypted     an encrypted team with a keeper
+
 Replicated stores only:
   --machines N    simulate N machines (2 to 50; default: random)
   --churn         short plans in which roles change, members leave and stores are archived

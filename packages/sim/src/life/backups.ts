@@ -22,7 +22,8 @@ export async function exportRoot({ team, person, pick }: Step): Promise<void> {
   if (!isDone(parts)) return;
   const file = parts.map(({ data }) => data);
   const header = await verifyExport(streamOf(file));
-  const missing = (header.missing ?? []).join("; ");
+  // The header of an encrypted export names nothing.
+  const missing = (team.keeper === undefined ? header : parts[0]!).missing.join("; ");
   if (missing !== "") team.tell(person, `the export lacks: ${missing}`);
   const left = listed.find((store) => !contains(header, store) && !missing.includes(`"${store.path}"`));
   if (left !== undefined) throw new Violation("export", `the export lacks ${left.path}, and does not say so`);
@@ -31,7 +32,7 @@ export async function exportRoot({ team, person, pick }: Step): Promise<void> {
   );
   const backup = { files: [...(earlier?.files ?? []), file], items: claimed };
   team.backups.push(backup);
-  const guest = await (pick % 4 === 0 ? team.stranger() : team.double(person));
+  const guest = await (pick % 4 === 0 && team.keeper === undefined ? team.stranger() : team.double(person));
   await restore(team, guest, backup);
   if (guest.machine.stores().some(({ ownChain }) => ownChain.hasWritten))
     throw new Violation("fork", `${person.name} has written by itself during a restore`);
@@ -82,7 +83,7 @@ export async function copy({ team, person, store }: Step): Promise<void> {
 }
 
 function visibleItems({ ledger }: Team, person: Person, top: KnownStore): Item[] {
-  return ledger.items(top).filter((item) => person.hasWrite(item));
+  return ledger.items(top).filter((item) => person.hasWrite(item) && !person.isLockedOut(item));
 }
 
 /** The children that the node's stores list, and that are not destroyed. */

@@ -8,6 +8,7 @@ import { equalBytes } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { Violation } from "../violation.ts";
 import { holds, isWithin, labelOf, serves, type Item } from "./ledger.ts";
+import type { Holder } from "./holder.ts";
 import type { Person } from "./person.ts";
 import { about, picked, rootOn, type Step } from "./step.ts";
 import { isDone, type Team } from "./team.ts";
@@ -75,8 +76,8 @@ async function checkMember(
   { peer, summary, lackedCount, lackedStores, absent, hasOwnWrites, live }: daemon.MemberReceipt,
   items: readonly Item[],
 ): Promise<void> {
-  const member = personOf(team, peer);
-  if (team.outsiders.has(person) || team.outsiders.has(member) || person.isLeaving) return;
+  const member = holderOf(team, peer);
+  if (team.outsiders.has(person) || team.outsiders.has(member as Person) || person.isLeaving) return;
   const hasEverything = lackedCount === 0n && lackedStores.length === 0 && !absent;
   const isClaimed = ({ author, file }: Item): boolean =>
     file === undefined && hasOwnWrites && (hasEverything || author === person);
@@ -141,6 +142,6 @@ function isNameOf(device: Person, name: string): boolean {
   return name === `${user.name} (${device.name})` || (name === user.name && user.devices[0] === device);
 }
 
-function personOf({ people, discarded }: Team, key: Uint8Array): Person {
-  return [...people, ...discarded].find(({ machine }) => equalBytes(machine.key, key))!;
+function holderOf({ people, discarded, keeper }: Team, key: Uint8Array): Holder {
+  return [...people, ...discarded].find(({ machine }) => equalBytes(machine.key, key)) ?? keeper!;
 }

@@ -112,11 +112,13 @@ export async function isReadable(
       : await versionsInRow(person, item, store);
   const head = heads.find(({ value, file }) =>
     item.file
-      ? file && equalBytes(file.hash, item.file.hash)
+      ? // A copy with other keys has other hashes.
+        file &&
+        (store === item.store.id ? equalBytes(file.hash, item.file.hash) : file.size === item.file.size)
       : (file ?? (value && equalBytes(value, item.content))),
   );
   if (head === undefined || item.file === undefined) return head !== undefined;
-  const request = { ...about({ ...item.store, id: store }), file: item.file };
+  const request = { ...about({ ...item.store, id: store }), file: head.file! };
   if (equalBytes(concatBytes(...(await allOf(downloadFile(person.client!, request)))), item.content))
     return true;
   throw new Violation("content", `${person.name} reads other bytes for ${labelOf(item)}`);

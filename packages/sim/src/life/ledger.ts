@@ -1,6 +1,6 @@
 /** The model of a team's data: every value and file that was acknowledged, and which disks really have it. */
 import {
-  CHUNK_BYTES,
+  HASH_BYTES,
   equalBytes,
   sha256,
   toHex,
@@ -9,6 +9,7 @@ import {
   type StoreId,
 } from "@lattice/model";
 import { Violation } from "../violation.ts";
+import type { Holder } from "./holder.ts";
 import type { Person } from "./person.ts";
 
 export interface KnownStore {
@@ -35,16 +36,19 @@ export interface Item {
 }
 
 export class Ledger {
-  readonly #people: readonly Person[];
+  readonly #holders: () => readonly Holder[];
   readonly stores: KnownStore[] = [];
   /** What must stay readable. */
   #items: Item[] = [];
 
-  constructor(people: readonly Person[]) {
-    this.#people = people;
+  readonly everWritten: Item[] = [];
+
+  constructor(holders: () => readonly Holder[]) {
+    this.#holders = holders;
   }
 
   add({ file, ...write }: Item): void {
+    this.everWritten.push(write);
     this.#items.push(write, ...(file === undefined ? [] : [{ ...write, file }]));
   }
 
@@ -59,8 +63,8 @@ export class Ledger {
     this.#items = this.#items.filter((item) => !isRetired(item) && !writes.has(item.id));
   }
 
-  holders(item: Item): Person[] {
-    return this.#people.filter((person) => holds(person, item));
+  holders(item: Item): Holder[] {
+    return this.#holders().filter((person) => holds(person, item));
   }
 
   /** The items that no disk has, except that of a node that has given them up. */
@@ -75,13 +79,13 @@ export class Ledger {
   }
 }
 
-export function holds(person: Person, item: Item): boolean {
-  const { store, file, content } = item;
+export function holds(person: Holder, item: Item): boolean {
+  const { store, file } = item;
   if (file === undefined) return person.hasWrite(item) || person.hasArchived(item);
   const blobs = person.blobs.of(store.id);
   const list = blobs.get(toHex(file.hash));
   if (list === undefined || !equalBytes(sha256(list), file.hash)) return false;
-  return chunksOf(content).every((chunk) => equalBytes(blobs.get(toHex(sha256(chunk))) ?? list, chunk));
+  return chunkNamesIn(list).every((name) => toHex(sha256(blobs.get(name) ?? list)) === name);
 }
 
 /** Whether the node has both the write and, for a file, the content. */
@@ -89,9 +93,12 @@ export function serves(person: Person, item: Item): boolean {
   return person.hasWrite(item) && holds(person, item);
 }
 
-export function chunksOf(content: Uint8Array): Uint8Array[] {
-  const count = Math.ceil(content.length / CHUNK_BYTES);
-  return Array.from({ length: count }, (_, at) => content.subarray(at * CHUNK_BYTES, (at + 1) * CHUNK_BYTES));
+/** A list has a text and the size before its hashes. */
+export function chunkNamesIn(list: Uint8Array): string[] {
+  const hashes = list.subarray(list.length % HASH_BYTES);
+  return Array.from({ length: hashes.length / HASH_BYTES }, (_, at) =>
+    toHex(hashes.subarray(at * HASH_BYTES, (at + 1) * HASH_BYTES)),
+  );
 }
 
 export function isWithin(store: KnownStore | undefined, top: KnownStore): boolean {

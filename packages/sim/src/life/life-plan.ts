@@ -61,7 +61,21 @@ const PEOPLE_WEIGHTS = {
 } as const;
 const PEOPLE_CHANCE = 0.4;
 
-export type CommandKind = keyof typeof WEIGHTS | keyof typeof PRUNING_WEIGHTS | keyof typeof PEOPLE_WEIGHTS;
+/** Encrypted plans have these between their other commands. */
+const KEEPER_WEIGHTS = {
+  separate: 5,
+  restartKeeper: 4,
+  changeToken: 3,
+  corruptKeeper: 2,
+  rollBackKeeper: 1,
+} as const;
+const KEEPER_SHARE = 0.15;
+
+export type CommandKind =
+  | keyof typeof WEIGHTS
+  | keyof typeof PRUNING_WEIGHTS
+  | keyof typeof PEOPLE_WEIGHTS
+  | keyof typeof KEEPER_WEIGHTS;
 
 export interface Command {
   /** Only orders the commands. Each starts when the one before has ended. */
@@ -91,6 +105,8 @@ export interface LifePlan {
   readonly hasRows?: boolean;
   /** Whether most child stores have a window. Only for stores of keys. */
   readonly hasWindows?: boolean;
+  /** Whether the stores are encrypted, and have a keeper. */
+  readonly isEncrypted?: boolean;
   /** Set if users have phrases and several devices. */
   readonly people?: {
     /** Who makes a phrase first, beginning with the owner. With hers, the store starts at level 3. */
@@ -137,6 +153,22 @@ export function makeLifePlan(seed: string): LifePlan {
   const plan = { seed, roles, hasWindows, actions, untilMs: 0 };
   const forPeople = new Prng(BigInt(`0x${seed}`)).fork("people");
   return forPeople.chance(PEOPLE_CHANCE) ? withPeople(plan, forPeople) : plan;
+}
+
+/** An encrypted root always has people. */
+export function makeEncryptedPlan(seed: string): LifePlan {
+  const random = new Prng(BigInt(`0x${seed}`)).fork("keeper");
+  const plain = makeLifePlan(seed);
+  const plan = plain.people === undefined ? withPeople(plain, random) : plain;
+  const kinds = Object.entries(KEEPER_WEIGHTS).flatMap(([kind, weight]) =>
+    Array.from({ length: weight }, () => kind as CommandKind),
+  );
+  const actions = plan.actions.map((command, at) =>
+    at >= OPENING.length && random.chance(KEEPER_SHARE)
+      ? drawCommand(random, random.pick(kinds), at)
+      : command,
+  );
+  return { ...plan, isEncrypted: true, actions };
 }
 
 /** Replaces a part of the commands, so that the plan does not grow. */

@@ -1,7 +1,8 @@
 /** What happens to machines, disks and the network, and the time that passes. */
-import { sha256, toHex } from "@lattice/model";
+import { toHex } from "@lattice/model";
 import { restore } from "./backups.ts";
-import { chunksOf, holds, serves, type Item } from "./ledger.ts";
+import { mendKeeper } from "./keeper/keeper-commands.ts";
+import { chunkNamesIn, holds, serves, type Item } from "./ledger.ts";
 import { noteReadmissions } from "./parting-commands.ts";
 import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
 import { isDone, type Team } from "./team.ts";
@@ -13,7 +14,7 @@ const CLOCK_ERRORS_MS = [0, -120_000, -3_000, 3_000, 120_000];
 
 export function disconnect({ team, person }: Step): void {
   team.tell(person, "goes offline");
-  for (const { name } of team.people) {
+  for (const { name } of team.holders) {
     team.network.cut(person.name, name);
     team.network.cut(name, person.name);
   }
@@ -61,10 +62,11 @@ export function rot(step: Step): void {
   const item = picked(filesOf(step), pick);
   if (item === undefined) return;
   team.tell(person, `has a damaged chunk of ${item.key}`);
-  const chunk = chunksOf(item.content).at(-1)!;
-  person.blobs.of(store.id).set(
-    toHex(sha256(chunk)),
-    chunk.map((byte) => byte ^ 1),
+  const blobs = person.blobs.of(store.id);
+  const name = chunkNamesIn(blobs.get(toHex(item.file!.hash))!).at(-1)!;
+  blobs.set(
+    name,
+    blobs.get(name)!.map((byte) => byte ^ 1),
   );
   noteDamage(step, [item]);
 }
@@ -89,7 +91,9 @@ export async function passDays({ team, pick }: Step): Promise<void> {
   team.tell(undefined, `${dayCount} days pass`);
   const running = team.people.filter(({ client }) => client !== undefined);
   await Promise.all(running.map((person) => person.stop()));
+  await team.keeper?.stop();
   team.skipTime(dayCount * DAY_MS);
+  team.keeper?.start();
   await Promise.all(running.map((person) => person.start()));
   await team.pause(16_000);
 }
@@ -99,6 +103,7 @@ export async function calm(team: Team): Promise<void> {
   team.tell(undefined, "are online for a while");
   team.network.healAll();
   await Promise.all(team.people.map((person) => person.start()));
+  if (team.keeper !== undefined) await mendKeeper(team);
   await team.pause(CALM_MS);
   await noteReadmissions(team);
   forgetRepaired(team);

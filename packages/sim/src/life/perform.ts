@@ -3,6 +3,13 @@ import { copy, exportRoot, importBackup } from "./backups.ts";
 import { status, verify, wait, waitForPerson } from "./claims.ts";
 import { createChild, deleteKey, put, read, restore } from "./data-commands.ts";
 import { addDevice, recover, removeDevice } from "./device-commands.ts";
+import {
+  changeToken,
+  corruptKeeper,
+  restartKeeper,
+  rollBackKeeper,
+  separate,
+} from "./keeper/keeper-commands.ts";
 import type { Command, CommandKind } from "./life-plan.ts";
 import {
   calm,
@@ -92,6 +99,11 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   fillDisk: ({ person }) => (person.blobs.isTight = !person.blobs.isTight),
   days: passDays,
   calm: ({ team }) => calm(team),
+  separate,
+  restartKeeper,
+  changeToken,
+  corruptKeeper,
+  rollBackKeeper,
 };
 
 const ROW_COMMANDS: typeof COMMANDS = {

@@ -1,13 +1,14 @@
 /** A person at one machine, with a client for its node. It also shows what is really on the disk. */
 import { inProcessClient, methodsOfStore, nodeHandlers, type LatticeClient } from "@lattice/api";
 import { NodeFiles } from "@lattice/files";
-import { WitnessLog, type Tip } from "@lattice/kernel";
+import { PoisonReason } from "@lattice/kernel";
 import { kvstore, KvStoreClient } from "@lattice/kvstore";
-import { bytesKey, equalBytes, formatStoreId, type IntentionId, type StoreId } from "@lattice/model";
+import { bytesKey, equalBytes, formatStoreId, type StoreId } from "@lattice/model";
 import { rows, RowsClient } from "@lattice/rows";
 import type { Methods } from "@lattice/store";
 import { SimBlobs } from "../disk/sim-blobs.ts";
 import { Machine, type MachineOptions } from "../machine.ts";
+import { isInArchive, isInLog, tipOf, type Holder, type Written } from "./holder.ts";
 
 /** A human, who may sit at several machines. */
 export interface User {
@@ -18,14 +19,7 @@ export interface User {
   readonly devices: Person[];
 }
 
-interface Written {
-  readonly store: { readonly id: StoreId; readonly hasWindow?: boolean };
-  readonly id: IntentionId;
-  readonly seq?: number;
-  readonly author: Person;
-}
-
-export class Person {
+export class Person implements Holder {
   readonly name: string;
   readonly machine: Machine;
   readonly blobs: SimBlobs;
@@ -95,27 +89,25 @@ export class Person {
     return methodsOfStore(this.client!, { store, service: RowsClient });
   }
 
-  /** Whether the write is on disk: in the log, or covered by its snapshot. */
   hasWrite(write: Written): boolean {
     const { store, id } = write;
     const opened = this.client && this.machine.stores().find((each) => equalBytes(each.id, store.id));
     if (opened?.isOpen === true) return opened.history.local.isOnDisk(tipOf(write));
     // A switch closes the store for a moment.
-    if (store.hasWindow === true) return this.#isIn(`${formatStoreId(store.id)}/log`, write);
+    if (store.hasWindow === true) return isInLog(this.machine.disk, `${formatStoreId(store.id)}/log`, write);
     return this.client === undefined && this.#lastWrites.get(bytesKey(store.id))?.has(bytesKey(id)) === true;
   }
 
-  /** After a switch to a rival, a write may be only there until its parents arrive. */
   hasArchived(write: Written): boolean {
-    const prefix = `${formatStoreId(write.store.id)}/archive-`;
-    return this.machine.disk.list(prefix).some((name) => this.#isIn(prefix + name, write));
+    return isInArchive(this.machine.disk, write);
   }
 
-  #isIn(file: string, write: Written): boolean {
-    return this.machine.disk.peek(file, (storage) => new WitnessLog(storage).holds(tipOf(write))) === true;
+  /** Whether the node has the write, but not its key. */
+  isLockedOut({ store, id }: Written): boolean {
+    const opened = this.machine.stores().find((each) => equalBytes(each.id, store.id));
+    return opened?.isOpen === true && opened.state?.poisonReason(id) === PoisonReason.locked;
   }
 
-  /** Such a node has handed its copy over, or is about to, and deletes it later. */
   get isLeaving(): boolean {
     const entries = this.client && this.machine.node!.entries();
     return entries?.some(({ row }) => row.leaving !== undefined) ?? this.#wasLeaving;
@@ -133,8 +125,4 @@ export class Person {
     this.client = undefined;
     this.death.resolve(undefined);
   }
-}
-
-function tipOf({ author, seq = 0, id }: Written): Tip {
-  return { author: author.machine.key, seq, id };
 }

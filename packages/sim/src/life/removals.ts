@@ -24,7 +24,8 @@ export async function remove(step: Step, { what, devices, sinceMs, call }: Remov
   const staying = team.people.filter(
     (person) => !devices.includes(person) && isMember(team, person, remover),
   );
-  const isElsewhere = (item: Item): boolean => staying.some((person) => holds(person, item));
+  const isElsewhere = (item: Item): boolean =>
+    [...staying, ...(team.keeper ? [team.keeper] : [])].some((holder) => holds(holder, item));
   const isAtStake = (item: Item): boolean =>
     (known.has(item) || !keeps(remover, item)) &&
     devices.some((device) => holds(device, item) && !team.outsiders.has(device));

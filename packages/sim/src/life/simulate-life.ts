@@ -8,6 +8,7 @@
  *  3. An export restores everything that it claims, on any node (backups.ts).
  *  4. An erased value leaves the disk of each member, or its node warns (pruning-commands.ts).
  *  5. The members agree on who they are, removed devices are out, and no write of a thief counts (member-checks.ts).
+ *  6. A keeper gets nothing that it can read (keeper/keeper-commands.ts).
  */
 import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
 import { settled } from "../scheduler.ts";
@@ -15,6 +16,7 @@ import type { TimelineEntry } from "../trace.ts";
 import { Violation } from "../violation.ts";
 import { isClosedStore } from "./backups.ts";
 import { isReadable } from "./data-commands.ts";
+import { assertNothingLeaked, mendKeeper } from "./keeper/keeper-commands.ts";
 import { labelOf, serves } from "./ledger.ts";
 import type { LifePlan } from "./life-plan.ts";
 import { assertMembersAgree } from "./member-checks.ts";
@@ -47,10 +49,12 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
   const forgetVerdicts = cacheSignatureVerdicts();
   try {
     await drawPhrases(team, plan);
+    if (team.keeper !== undefined) await loadEncryption(team);
     await team.finish(found(team, plan));
     for (const command of plan.actions) await team.finish(perform(team, command));
     await team.finish(readEverything(team));
     if (team.hasPeople) await team.finish(assertMembersAgree(team));
+    if (team.keeper !== undefined) assertNothingLeaked(team);
     await team.finish(assertErased(team));
   } catch (error) {
     fail(error);
@@ -74,6 +78,12 @@ async function drawPhrases(team: Team, { people }: LifePlan): Promise<void> {
   }
 }
 
+/** That takes real time too. */
+async function loadEncryption(team: Team): Promise<void> {
+  await team.finish(team.owner.start());
+  await team.owner.machine.node!.keepers();
+}
+
 /** The first person creates the store, and the others join it. */
 export async function found(team: Team, { roles, people }: LifePlan): Promise<void> {
   const [owner, ...others] = team.people as [Person, ...Person[]];
@@ -83,9 +93,14 @@ export async function found(team: Team, { roles, people }: LifePlan): Promise<vo
     const { name, phrase } = person.user;
     if (phrase !== undefined) await person.client!.node.createPerson({ phrase, name });
   }
-  const { id } = await owner.client!.store.create({ name: "team", type: team.storeType });
+  const wanted = { name: "team", type: team.storeType };
+  const { id } =
+    team.keeper === undefined
+      ? await owner.client!.store.create(wanted)
+      : (await owner.machine.node!.createStore({ ...wanted, parent: undefined, isEncrypted: true })).row;
   const root = { id: id as StoreId, path: "team", parent: undefined };
   team.ledger.stores.push(root);
+  if (team.keeper !== undefined) await mendKeeper(team);
   if (people?.upgradesFirst === true) await owner.client!.store.upgrade(about(root));
   for (const [at, { client }] of others.entries()) {
     const { token } = await owner.client!.store.invite({ ...about(root), role: roles[at]! });

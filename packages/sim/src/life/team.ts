@@ -6,6 +6,8 @@ import { Prng } from "../prng.ts";
 import { EventQueue, settled } from "../scheduler.ts";
 import { Trace } from "../trace.ts";
 import { Violation } from "../violation.ts";
+import type { Holder } from "./holder.ts";
+import { SimKeeper } from "./keeper/sim-keeper.ts";
 import { Ledger, type Item, type KnownStore } from "./ledger.ts";
 import type { LifePlan } from "./life-plan.ts";
 import type { MemberChange, Removal } from "./member-change.ts";
@@ -29,6 +31,8 @@ export class Team {
   readonly network: SimNetwork;
   /** One for each machine that is in use. */
   readonly people: Person[];
+  /** Set if the stores are encrypted. */
+  readonly keeper: SimKeeper | undefined;
   /** The device on which the owner works. */
   owner: Person;
   /** Devices that were wiped or lost for good. The store may still list them. */
@@ -75,7 +79,14 @@ export class Team {
     this.hasPeople = plan.people !== undefined;
     this.storeType = plan.hasRows === true ? "core:rows" : "";
     this.hasWindows = plan.hasWindows === true && plan.hasRows !== true;
-    this.ledger = new Ledger(this.people);
+    this.keeper = plan.isEncrypted
+      ? new SimKeeper({ scheduler, network: this.network, random: this.random.fork("keeper's machine") })
+      : undefined;
+    this.ledger = new Ledger(() => this.holders);
+  }
+
+  get holders(): Holder[] {
+    return [...this.people, ...(this.keeper === undefined ? [] : [this.keeper])];
   }
 
   /** Somebody with a new identity and an empty node. */
@@ -147,6 +158,7 @@ export class Team {
   skipTime(ms: number): void {
     this.#skippedMs += ms;
     for (const { machine } of this.people) machine.clockError.skippedMs = this.#skippedMs;
+    if (this.keeper !== undefined) this.keeper.clockError.skippedMs = this.#skippedMs;
   }
 
   /** Returns the reply, or the error if the node may refuse like that. Undefined if the node is down or dies. */

@@ -1,0 +1,93 @@
+/** What happens to the keeper of an encrypted team. Rule 6: it gets nothing that it can read. */
+import { decodeOps, WitnessLog } from "@lattice/kernel";
+import { formatStoreId, LatticeError } from "@lattice/model";
+import { Violation } from "../../violation.ts";
+import { labelOf } from "../ledger.ts";
+import { rootOf, rootOn, type Step } from "../step.ts";
+import { isDone, type Team } from "../team.ts";
+
+const LARGE_QUOTA_BYTES = 2 ** 40;
+const SMALL_QUOTA_BYTES = 1;
+/** Shorter content could occur by chance. */
+const TELLING_BYTES = 8;
+
+/** Adds the keeper, or gives it a new token. */
+export function addKeeper(team: Team, token = team.keeper!.token(LARGE_QUOTA_BYTES)): Promise<unknown> {
+  const { owner } = team;
+  return team.ask(owner, "addKeeper", async () => {
+    const root = rootOn(team, owner);
+    if (root === undefined) throw new LatticeError("not-found", "the owner lacks the root");
+    return await (await owner.machine.node!.keepers()).add(root, { token });
+  });
+}
+
+export async function changeToken({ team, pick }: Step): Promise<void> {
+  const keeper = team.keeper!;
+  const flaw = [{ isForged: true }, { isExpired: true }, {}, {}, {}][pick % 5]!;
+  const reply = await addKeeper(
+    team,
+    keeper.token(pick % 2 === 0 ? SMALL_QUOTA_BYTES : LARGE_QUOTA_BYTES, flaw),
+  );
+  if (isDone(reply) && Object.keys(flaw).length > 0)
+    throw new Violation("token", "the keeper has taken a bad token");
+}
+
+export async function restartKeeper({ team, pick }: Step): Promise<void> {
+  const keeper = team.keeper!;
+  team.tell(undefined, pick % 3 === 0 ? "the keeper is backed up" : "the keeper loses power");
+  if (pick % 3 === 0) await keeper.stop().then(() => keeper.backUp());
+  else keeper.losePower();
+  if (pick % 4 !== 0) keeper.start();
+}
+
+export async function rollBackKeeper({ team, pick }: Step): Promise<void> {
+  team.tell(undefined, "the keeper goes back to its backup");
+  team.keeper!.rollBack();
+  team.excuseLoss();
+  team.keeper!.start();
+  if (pick % 2 === 0) await addKeeper(team);
+}
+
+/** It goes on until the next calm time. */
+export function corruptKeeper({ team }: Step): void {
+  team.tell(undefined, "the keeper turns dishonest");
+  team.keeper!.wiretap.isDishonest = true;
+}
+
+/** From now on, members meet only through the keeper. */
+export function separate({ team }: Step): void {
+  team.tell(undefined, "reach only the keeper");
+  for (const { name } of team.people) for (const other of team.people) team.network.cut(name, other.name);
+}
+
+/** The part of a calm time that concerns the keeper. A restart ends the sessions that it has spoilt. */
+export async function mendKeeper(team: Team): Promise<void> {
+  const keeper = team.keeper!;
+  if (keeper.wiretap.isDishonest) await keeper.stop();
+  keeper.wiretap.isDishonest = false;
+  keeper.start();
+  await addKeeper(team);
+}
+
+export function assertNothingLeaked(team: Team): void {
+  const { wiretap, disk, warnings } = team.keeper!;
+  const received = Buffer.concat(wiretap.received);
+  const leaked = team.ledger.everWritten.find(
+    ({ content }) =>
+      content.length >= TELLING_BYTES && received.includes(Buffer.from(content.subarray(0, 64))),
+  );
+  if (leaked !== undefined) throw new Violation("leak", `the keeper has received ${labelOf(leaked)}`);
+  const name = disk.peek(`${formatStoreId(rootOf(team).id)}/log`, (log) => plainNameIn(new WitnessLog(log)));
+  if (name !== undefined) throw new Violation("leak", `the keeper has the name "${name}"`);
+  if (warnings.length > 0) throw new Violation("error", `the keeper warns: ${warnings[0]}`);
+}
+
+function plainNameIn(log: WitnessLog): string | undefined {
+  for (const { intention } of log.records({ from: 1 })) {
+    const ops = decodeOps(intention)?.op;
+    const fields = ops?.oneofKind === "system" ? Object.values(ops.system.op).at(-1) : undefined;
+    const { name = "", alias = "" } = (fields ?? {}) as { name?: string; alias?: string };
+    if (name + alias !== "" && !(name + alias).startsWith("\0")) return name + alias;
+  }
+  return undefined;
+}

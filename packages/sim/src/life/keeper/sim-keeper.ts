@@ -1,0 +1,157 @@
+/** A real keeper on a simulated machine. It has one team, and shows what is really on its disk. */
+import { Keeper, makeToken, type KeeperDisk, type TeamRecord } from "@lattice/keeper";
+import { formatStoreId, LatticeError, SEED_BYTES, signerFromSeed, type Signer } from "@lattice/model";
+import { INVENTORY_TABLES } from "@lattice/node";
+import { ClockError, SimClock } from "../../sim-clock.ts";
+import { SimBlobs } from "../../disk/sim-blobs.ts";
+import { SimDisk, type DiskImage } from "../../disk/sim-disk.ts";
+import { simPlace } from "../../disk/sim-place.ts";
+import type { MachineOptions } from "../../machine.ts";
+import { isInArchive, isInLog, type Holder, type Written } from "../holder.ts";
+import { Wiretap } from "./wiretap.ts";
+
+type SimKeeperOptions = Pick<MachineOptions, "scheduler" | "network" | "random">;
+
+interface Process {
+  readonly clock: SimClock;
+  keeper: Keeper | undefined;
+}
+
+export class SimKeeper implements Holder {
+  readonly #options: SimKeeperOptions;
+  readonly #tokenKey: Signer;
+  #record: TeamRecord | undefined;
+  #backup: { readonly image: DiskImage; readonly record: TeamRecord | undefined } | undefined;
+  #process: Process | undefined;
+  #addresses: readonly string[] = [];
+  #lives = 0;
+  #grantCount = 0;
+
+  readonly name = "keeper";
+  readonly isLeaving = false;
+  readonly signer: Signer;
+  readonly disk: SimDisk;
+  readonly blobs: SimBlobs;
+  readonly clockError = new ClockError();
+  readonly wiretap: Wiretap;
+  /** What it has logged as a warning. */
+  readonly warnings: string[] = [];
+
+  constructor(options: SimKeeperOptions) {
+    const { scheduler, random } = options;
+    this.#options = options;
+    this.signer = signerFromSeed(random.fork("key").bytes(SEED_BYTES));
+    this.#tokenKey = signerFromSeed(random.fork("token key").bytes(SEED_BYTES));
+    this.disk = new SimDisk({ scheduler, random: random.fork("disk"), owner: this.name });
+    this.blobs = new SimBlobs(this.disk);
+    this.wiretap = new Wiretap(random.fork("wiretap"));
+  }
+
+  get isOn(): boolean {
+    return this.#process !== undefined;
+  }
+
+  /** Each one is later than those before it. */
+  token(quotaBytes: number, { isForged = false, isExpired = false } = {}): string {
+    const expiresMs = isExpired ? 1 : Number.MAX_SAFE_INTEGER;
+    const grant = { account: "team", quotaBytes, teamCountMax: 1, issuedMs: ++this.#grantCount, expiresMs };
+    const address = { identity: this.signer.publicKey, addresses: this.#addresses };
+    return makeToken(address, { grant, tokenKey: isForged ? this.signer : this.#tokenKey });
+  }
+
+  start(): void {
+    if (this.#process !== undefined) return;
+    const { scheduler, network, random } = this.#options;
+    const process: Process = {
+      clock: new SimClock({ scheduler, error: this.clockError, owner: this.name }),
+      keeper: undefined,
+    };
+    const transport = network.attach(this.name, this.signer.publicKey);
+    this.#process = process;
+    this.#addresses = transport.addresses();
+    process.keeper = new Keeper({
+      disk: this.#diskFor(() => this.#process === process),
+      transport: this.wiretap.around(transport),
+      signer: this.signer,
+      tokenKey: this.#tokenKey.publicKey,
+      clock: process.clock,
+      random: random.fork(`life ${++this.#lives}`),
+      log: (level, text, fields) =>
+        void (
+          level === "warn" &&
+          this.#process === process &&
+          this.warnings.push(`${text} ${JSON.stringify(fields)}`)
+        ),
+    });
+  }
+
+  async stop(): Promise<void> {
+    const process = this.#process;
+    await process?.keeper!.close();
+    if (this.#process === process) this.#end({ machine: false });
+  }
+
+  losePower(): void {
+    this.#end({ machine: true });
+    this.blobs.losePower();
+  }
+
+  loseDisk(): void {
+    this.losePower();
+    this.disk.wipe();
+    this.blobs.wipe();
+    this.#record = undefined;
+  }
+
+  /** It must be off. The backup has no files. */
+  backUp(): void {
+    this.#backup = { image: this.disk.image(), record: this.#record };
+  }
+
+  /** Goes back to its backup. Without one, the disk stays empty. */
+  rollBack(): void {
+    this.loseDisk();
+    if (this.#backup === undefined) return;
+    this.disk.restore(this.#backup.image);
+    this.#record = this.#backup.record;
+  }
+
+  hasWrite(write: Written): boolean {
+    return isInLog(this.disk, `${formatStoreId(write.store.id)}/log`, write);
+  }
+
+  hasArchived(write: Written): boolean {
+    return isInArchive(this.disk, write);
+  }
+
+  #end(how: { machine: boolean }): void {
+    if (this.#process === undefined) return;
+    this.#process.clock.stop();
+    this.#process = undefined;
+    this.#options.network.lose(this.name, how);
+    this.disk.crash(how);
+  }
+
+  #diskFor(isAlive: () => boolean): KeeperDisk {
+    const { disk, blobs } = this;
+    const later = async (): Promise<void> => {
+      await disk.sync();
+      if (!isAlive()) throw new LatticeError("closed", "the process is dead");
+    };
+    return {
+      records: () => (this.#record === undefined ? [] : [this.#record]),
+      write: (record) => later().then(() => void (this.#record = record)),
+      open: () => ({
+        inventory: disk.open("meta", INVENTORY_TABLES),
+        placeOf: (id) => simPlace({ disk, isAlive, onDeleted: (each) => blobs.remove(each) }, id),
+        blobsOf: (id) => blobs.storage(id, isAlive),
+      }),
+      remove: async () => {
+        await later();
+        this.#record = undefined;
+        disk.wipe();
+        blobs.wipe();
+      },
+    };
+  }
+}
