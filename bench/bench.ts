@@ -4,6 +4,8 @@ import { benchBrowser } from "./mesh/browser.ts";
 import { benchCli } from "./cli.ts";
 import { benchCluster } from "./cluster.ts";
 import { benchDurablePut } from "./mesh/durable-put.ts";
+import { benchEncryption } from "./encryption/encryption.ts";
+import { benchKeeper } from "./encryption/keeper.ts";
 import { benchFiles } from "./mesh/files.ts";
 import { benchFirstContent } from "./first-content.ts";
 import { benchFirstSync } from "./mesh/first-sync.ts";
@@ -37,6 +39,8 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   text: benchText,
   members: benchMembers,
   people: benchPeople,
+  encryption: benchEncryption,
+  keeper: benchKeeper,
   idle: benchIdle,
   stores: benchStores,
   open: benchOpen,

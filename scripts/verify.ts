@@ -81,7 +81,13 @@ const simulations: readonly (readonly Step[])[] = [
     { name: "simulation of Raft", run: () => verifySimulation(["raft"], searchSeconds / 3) },
     { name: "simulation of clusters", run: () => verifySimulation(["cluster"], searchSeconds / 3) },
   ],
-  [{ name: "simulation of keys", run: () => verifySimulation(["keys"], searchSeconds / 6) }],
+  [
+    { name: "simulation of keys", run: () => verifySimulation(["keys"], searchSeconds / 6) },
+    {
+      name: "simulation of a keeper",
+      run: () => verifySimulation(["life", "--encrypted"], searchSeconds / 6),
+    },
+  ],
 ];
 
 const steps = values.quick ? checks : [...checks, [tests], ...simulations];

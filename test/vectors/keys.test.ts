@@ -15,6 +15,8 @@ const vector = JSON.parse(
   recipients: Texts<"seed" | "identity" | "wrap">[];
   fields: Texts<"id" | "basis" | "wraps" | "older">;
   payloads: Texts<"storeId" | "author" | "plain" | "sealed" | "corrected" | "resealed">[];
+  others: (Texts<"purpose" | "storeId" | "plain" | "sealed"> & { author?: string })[];
+  nameOp: string;
 };
 
 const bytes = (hex: string): Buffer => Buffer.from(hex, "hex");
@@ -72,3 +74,16 @@ it.each(vector.payloads)(
     expect(resealed.slice(64, 88)).toBe(mac.digest("hex").slice(0, 24));
   },
 );
+
+it.each(vector.others)(
+  "a $purpose opens with its own subkey",
+  ({ purpose, storeId, author = "", plain, sealed }) => {
+    const key = derive(purpose, storeId + author);
+    expect([sealed.slice(0, 64), decrypt(key, sealed.slice(64))]).toEqual([vector.fields.id, plain]);
+  },
+);
+
+it("an op has a name as a zero byte and base64", () => {
+  const { sealed } = vector.others.find(({ purpose }) => purpose === "name")!;
+  expect(vector.nameOp.endsWith(`00${label(bytes(sealed).toString("base64"))}`)).toBe(true);
+});

@@ -10,6 +10,8 @@ import {
   utf8,
   type Random,
 } from "../../packages/model/src/index.ts";
+import type { Origin } from "../../packages/kernel/src/internal.ts";
+import { hideNames } from "../../packages/keyring/src/names.ts";
 import { weaver } from "../../packages/proto/src/index.ts";
 import { toJson, type Json } from "./notation.ts";
 
@@ -44,6 +46,22 @@ export function keys(): Json {
     const sealed = key.seal(plain, origin, fixed(`nonce of ${text}`));
     return { ...origin, plain, sealed, corrected, resealed: key.reseal(sealed, corrected, origin) };
   });
+  const sealedFor = (origin: Origin, plain: Uint8Array) => ({
+    ...origin,
+    plain,
+    sealed: key.seal(plain, origin, fixed(`nonce of ${origin.purpose}`)),
+  });
+  const { storeId } = origin;
+  const others = [
+    sealedFor({ purpose: "name", storeId: new Uint8Array(0) }, utf8("Ann")),
+    sealedFor({ purpose: "presence", ...origin }, utf8("\u0003tabcursor")),
+    sealedFor({ purpose: "file", storeId }, utf8("a chunk")),
+    sealedFor({ purpose: "snapshot", storeId }, utf8("a part")),
+  ];
+  const nameOp = hideNames(
+    { oneofKind: "setName", setName: { name: "Ann" } },
+    { seal: () => others[0]!.sealed },
+  );
   const systemOp = weaver.SystemOp.toBinary(toSystemOp(fields));
   return toJson({
     root,
@@ -54,5 +72,7 @@ export function keys(): Json {
     fields,
     systemOp,
     payloads,
+    others,
+    nameOp: weaver.SystemOp.toBinary({ schema: 1, op: nameOp }),
   });
 }

@@ -1,4 +1,4 @@
-/** Gives each connected keeper the files that are here. A keeper cannot see which files a store refers to, so it must be asked. */
+/** Asks each connected keeper to keep the files that the state refers to, which it cannot see itself. */
 import type { Copies } from "./copies.ts";
 import { POLL_MS, RETRY_MS_MAX } from "./limits.ts";
 import type { StoreHost } from "./store-host.ts";
@@ -33,10 +33,11 @@ export class Depositor {
   /** Asks again, ever more rarely, until each keeper says that it has them all. */
   async #deposit(): Promise<void> {
     const { host, copies, closing } = this.#options;
-    const here = await copies.here();
+    // The order of the state would tell that of the keys.
+    const files = [...host.references()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, { file }]) => file);
     const asking = host.keepers!().map(async (keeper) => {
       const only = [keeper];
-      const lacked = here.filter((file) => copies.holdersOf(file, only).length === 0);
+      const lacked = files.filter((file) => copies.holdersOf(file, only).length === 0);
       return (
         lacked.length === 0 ||
         (await copies.ask(keeper, lacked, { keep: true })).held.length === lacked.length

@@ -8,7 +8,7 @@
  *   Prefetcher   fetches in the background the files that this node should have
  *   Copies       asks members which files they hold
  *   Replicator   asks members to fetch a file, so that it has enough copies
- *   Depositor    asks keepers to fetch all files that are here
+ *   Depositor    asks keepers to fetch all files
  *   Dropper      frees a file that the state refers to, once another member attests it
  *   Collector    frees the chunks that the state no longer refers to
  *   Audit        checks the chunks on disk
@@ -100,7 +100,8 @@ export class StoreFiles {
       blobs: this.#blobs,
       peers: this.#peers,
       closing: this.#closing.signal,
-      isReleasing: (key: string) => host.isWithdrawn() || this.#dropper.isDropping(key),
+      isReleasing: (key: string) =>
+        host.isWithdrawn() || host.isFreeing?.(key) === true || this.#dropper.isDropping(key),
     };
     this.#collector = new Collector(parts);
     this.usedBlobs = new UsedBlobs(parts);

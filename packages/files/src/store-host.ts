@@ -41,8 +41,10 @@ export interface StoreHost {
   readonly cipher?: ChunkCipher | undefined;
   /** The keepers that are connected, if this node may ask them to keep files. */
   keepers?(): readonly PubKey[];
-  /** Set on a keeper, which cannot read what the state refers to. Adds a file to the references, or returns false. */
-  take?(peer: PubKey, file: FileRef): boolean;
+  /** Set on a keeper, which cannot read what the state refers to. Adds a file to the references, or refuses. */
+  take?(peer: PubKey, file: FileRef): Promise<boolean>;
+  /** Whether a keeper still has a file, by `keyOf`, but is about to free it. */
+  isFreeing?(key: string): boolean;
   /** Called when a holder of a file was added or removed. */
   readonly onHolders?: () => void;
   connected(): readonly PubKey[];

@@ -39,16 +39,18 @@ function routesTo(teams: Teams, clock: Clock): Record<string, Route> {
       refuse: (channel) => acceptSession(channel, { clock, admit: () => false }),
     },
     [JOIN_PROTOCOL]: {
-      find: (first) => {
+      find: async (first) => {
         const { genesisHash, proof, recoveryTag } = decodeBounded(
           sync.JoinRequest,
           first,
           FIRST_FRAME_FIELDS_MAX,
         );
-        return teams.find(
+        const team = await teams.find(
           toHex(genesisHash),
           [proof?.secretHash, recoveryTag].filter((each) => each !== undefined),
         );
+        // No member would hear of the newcomer. But a thief may have removed the keeper, so a phrase still works.
+        return team?.isReleased === true && recoveryTag === undefined ? undefined : team;
       },
       refuse: (channel) => serveJoin(channel, { clock, grant: () => Promise.reject(unknownInvite()) }),
     },

@@ -27,7 +27,7 @@ import { Registry } from "./registry.ts";
 import { passOf, type TeamRecord } from "./team-record.ts";
 import { Team, type TeamPorts } from "./team/team.ts";
 
-export interface KeeperOptions extends Omit<TeamPorts, "registry" | "idleMs" | "onIdle"> {
+export interface KeeperOptions extends Omit<TeamPorts, "registry" | "idleMs" | "onIdle" | "onStanding"> {
   /** It signs the tokens. */
   readonly tokenKey: PubKey;
   /** These identities need no token. Each is an account with these limits. */
@@ -173,30 +173,30 @@ export class Keeper implements AsyncDisposable {
 
   /** A team stays on trial until its log names this keeper. Anybody may know a genesis, so the latest request wins until then. */
   async #take({ id, genesis, grant }: ReturnType<typeof judgeRequest>, peer: PubKey): Promise<void> {
-    const { clock, log } = this.#options;
     const known = this.#registry.get(id) && (await this.#opened(id));
-    if (known?.isOnTrial === false && !known.isAdmin(peer)) return;
-    const isMoved = this.#registry.get(id)?.grant.account !== grant.account;
-    if (isMoved) assertRoomForTeam(this.#registry.accountOf(grant));
-    if (known?.isOnTrial === false) return await this.#save({ ...this.#registry.get(id)!, grant });
-    if (known !== undefined) await this.#closeTeam(id);
-    const registrant = toHex(peer);
-    this.#registry.put({
-      id,
-      grant,
-      stores: [id],
-      passes: [],
-      bytes: 0,
-      isOpen: true,
-      registrant,
-      activeMs: clock.now(),
-    });
-    await this.#opened(id)
-      .then((team) => team.begin(genesis, peer))
-      .catch(async (error: unknown) => {
-        await this.#drop(id);
-        throw error;
-      });
+    if (known === undefined || known.isOnTrial) return await this.#takeOnTrial({ id, genesis, grant }, peer);
+    const record = this.#registry.get(id)!;
+    if (known.isRootLost) await known.begin(genesis, peer);
+    if (!known.isAdmin(peer)) return;
+    if (record.grant.account !== grant.account) assertRoomForTeam(this.#registry.accountOf(grant));
+    await this.#save({ ...this.#registry.get(id)!, grant });
+  }
+
+  async #takeOnTrial({ id, genesis, grant }: ReturnType<typeof judgeRequest>, peer: PubKey): Promise<void> {
+    const { clock, disk, log } = this.#options;
+    if (this.#registry.get(id)?.grant.account !== grant.account)
+      assertRoomForTeam(this.#registry.accountOf(grant));
+    await this.#closeTeam(id);
+    // A team whose record is unusable still has its data.
+    const isNew = !disk.has(id);
+    const [registrant, activeMs] = [toHex(peer), clock.now()];
+    this.#registry.put({ id, grant, stores: [id], passes: [], bytes: 0, isOpen: true, registrant, activeMs });
+    try {
+      await (await this.#opened(id)).begin(genesis, peer);
+    } catch (error) {
+      if (isNew) await this.#drop(id);
+      throw error;
+    }
     log?.("info", "team added", { team: id, account: grant.account });
   }
 
@@ -210,7 +210,14 @@ export class Keeper implements AsyncDisposable {
       this.#makeRoom();
       await this.#save({ ...this.#registry.get(id)!, isOpen: true });
       const onIdle = (): void => void this.#closeSoon(id, { ifIdle: true });
-      const team = await Team.open(id, { ...this.#options, registry: this.#registry, idleMs, onIdle });
+      const onStanding = (): void => void this.#saveSoon(id);
+      const team = await Team.open(id, {
+        ...this.#options,
+        registry: this.#registry,
+        idleMs,
+        onIdle,
+        onStanding,
+      });
       this.#open.set(id, team);
       this.#counts.openedCount += 1;
       return team;
@@ -245,8 +252,8 @@ export class Keeper implements AsyncDisposable {
     const team = this.#open.get(id);
     if (team === undefined) return;
     const record = await team.close().finally(() => this.#open.delete(id));
-    // Its first sync may only have been interrupted by the stop.
-    if (record.registrant !== undefined && this.#closed === undefined) await this.#drop(id);
+    // A log that has not opened may name this keeper, and a stop may have interrupted the first sync.
+    if (record.registrant !== undefined && !record.isOpen && this.#closed === undefined) await this.#drop(id);
     else await this.#save(record);
   }
 
@@ -260,6 +267,7 @@ export class Keeper implements AsyncDisposable {
     if (!isOpen && clock.now() - (record.releasedMs ?? Infinity) >= RELEASED_KEEP_MS) {
       // A crash may have lost the news that the removal was cut.
       if (record.isOpen) return void (await this.#opened(id));
+      await disk.backup?.remove(id);
       return await this.#drop(id);
     }
     if (disk.backup === undefined || (!isOpen && disk.backup.has(id))) return;
@@ -275,11 +283,18 @@ export class Keeper implements AsyncDisposable {
     this.#options.log?.("info", "team dropped", { team: id });
   }
 
+  #saveSoon(id: string): Promise<void> {
+    const save = async (): Promise<void> => {
+      if (this.#open.has(id)) await this.#save(this.#registry.get(id)!);
+    };
+    return this.#turns.take(id, save).catch(this.#logged("save the record of a team"));
+  }
+
   /** On a full disk, a team must still open for reading. Its old record then stays, which is safe because it can take nothing in. */
   async #save(record: TeamRecord): Promise<void> {
     this.#registry.put(record);
     await this.#options.disk.write(record).catch((error: unknown) => {
-      if (LatticeError.from(error).code !== "disk-full" || record.registrant !== undefined) throw error;
+      if (LatticeError.from(error).code !== "disk-full") throw error;
     });
   }
 

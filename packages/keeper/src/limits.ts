@@ -14,8 +14,10 @@ export const STORES_PER_TEAM_MAX = 64;
 export const FIRST_FRAME_WAIT_MS = 10_000;
 export const FIRST_FRAME_FIELDS_MAX = 256;
 
-/** What each person may add to the root in a day while the quota is full, so that a thief can still be removed. */
+/** What each device may add to the root in a day while the quota is full, so that a thief can still be removed. */
 export const ROOT_ALLOWANCE_BYTES: number = 1 << 20;
+/** An account that has this much more than twice its quota gets nothing in by any way. */
+export const OVERDRAFT_BYTES: number = 64 << 20;
 /** Each file counts as this much larger, because small ones take more space than their size. */
 export const FILE_EXTRA_BYTES: number = 8 << 10;
 
@@ -26,5 +28,3 @@ export const FILE_GRACE_MS: number = 7 * DAY_MS;
 
 /** The interval at which stores and files are dropped, and changed teams are backed up. */
 export const SWEEP_MS: number = HOUR_MS;
-/** Requests for files within this time are saved together. Members repeat those that a crash loses. */
-export const DEPOSITS_SAVE_MS = 1_000;

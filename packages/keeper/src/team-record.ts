@@ -18,8 +18,8 @@ export interface TeamRecord {
   readonly registrant?: string | undefined;
   /** Since when its log says that this keeper is removed, or that the root is destroyed. */
   readonly releasedMs?: number | undefined;
-  /** What each person, named by its pass, has added to the root on one day while the quota was full. */
-  readonly excess?: { readonly day: number; readonly byPerson: Readonly<Record<string, number>> } | undefined;
+  /** What each device, named by its pass, has added to the root on one day while the quota was full. */
+  readonly excess?: { readonly day: number; readonly byDevice: Readonly<Record<string, number>> } | undefined;
   /** When it was last open. */
   readonly activeMs: number;
 }

@@ -111,10 +111,13 @@ export class Keyring {
 
   /** The key that the creator has made. Later members cannot date one before it, so all agree on it. */
   firstKey(): StoreKey | undefined {
-    this.#read();
-    const { system } = this.#source;
-    const first = this.#offers.findLast(({ author, opId }) => system.roleAt(author, opId) > Role.UNSPECIFIED);
+    const first = this.#firstOffer();
     return first && this.#held.get(first.keyId);
+  }
+
+  /** Such a device can read nothing that others have written. */
+  lacksFirstKey(): boolean {
+    return this.#firstOffer() !== undefined && this.firstKey() === undefined;
   }
 
   hasGoodKey(): boolean {
@@ -145,6 +148,12 @@ export class Keyring {
     epoch.own.set(bytesKey(key.id), wraps);
     const older = key.enclose(this.#unshared().slice(0, OLDER_COUNT_MAX), random);
     return toSystemOp({ id: key.id, basis: epoch.basis, wraps, older });
+  }
+
+  #firstOffer(): Offer | undefined {
+    this.#read();
+    const { system } = this.#source;
+    return this.#offers.findLast(({ author, opId }) => system.roleAt(author, opId) > Role.UNSPECIFIED);
   }
 
   /** The keys that no good key leads to, without those that the others lead to. */

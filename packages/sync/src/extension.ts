@@ -7,7 +7,7 @@
  */
 import type { Store } from "@lattice/kernel";
 import type { Feed, SharedStore } from "@lattice/kernel/internal";
-import type { PubKey } from "@lattice/model";
+import type { Intention, PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import type { Messages } from "./frames.ts";
 import type { Outgoing } from "./outbox.ts";
@@ -26,6 +26,8 @@ export interface SessionExtension {
   readonly holdsBack?: boolean;
   /** Called before a batch is taken in, and may delay that. False drops the batch. */
   screen?(batch: sync.Batch): boolean | Promise<boolean>;
+  /** The log has taken these from a batch. */
+  onTaken?(witnessed: readonly Intention[]): void;
   /** The peer's hello has arrived. An extension with a flag must not send before this. */
   open?(): void;
   /** Both sides have caught up with each other's frontier. */

@@ -11,6 +11,7 @@ export interface IntakeOptions {
   readonly send: (frame: Frame) => void;
   /** Called if received intentions cannot be stored. */
   readonly onError: (error: unknown) => void;
+  readonly onTaken?: (witnessed: IngestReport["witnessed"]) => void;
 }
 
 export class Intake {
@@ -43,6 +44,7 @@ export class Intake {
     const offered = fromBatchFrame(batch);
     const { report, durable } = this.#options.outbox.feed.ingest(offered);
     this.#track(durable, { newCount: report.witnessed.length, bytes: bytesOf(offered) });
+    this.#options.onTaken?.(report.witnessed);
     this.#fetchMissing(report);
     this.#countRejected(report);
     return this.#room();

@@ -96,7 +96,11 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     this.#extensions = options.extend?.(this) ?? [];
     this.#active = this.#extensions.filter(({ flag }) => flag === undefined);
     const parts = { store, clock, outbox: this.#outbox, send: (frame: Frame) => this.send(frame) };
-    this.#intake = new Intake({ ...parts, onError: (error) => this.#fail(error) });
+    this.#intake = new Intake({
+      ...parts,
+      onError: (error) => this.#fail(error),
+      onTaken: (witnessed) => this.#active.forEach((extension) => extension.onTaken?.(witnessed)),
+    });
     this.#comparison = new Comparison({
       ...parts,
       history: store.history,

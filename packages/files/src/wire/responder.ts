@@ -38,7 +38,7 @@ export class Responder implements Served {
   ): AsyncIterable<Uint8Array> {
     const { host, blobs, notes, prefetcher, isReleasing, onNoted } = this.#options;
     const key = keyOf(file);
-    if (keep && host.take?.(peer, file) === false) return yield Uint8Array.of(Answer.full);
+    if (keep && host.take && !(await host.take(peer, file))) return yield Uint8Array.of(Answer.full);
     // A file that the state does not refer to will be freed, so it does not count as held.
     const isKept = (): boolean => host.references().has(key) && !isReleasing(key);
     if (host.references().has(key)) notes.noteHolder(key, toHex(peer), holds);

@@ -69,6 +69,8 @@ function isMember(node: Node, { store, row }: Entry): boolean {
   const isStranded =
     row.isReturning === true && store.system.memberCount() + node.keepersOf(store).length === 1;
   const isListed = store.system.members().some(({ key }) => equalBytes(key, node.self));
+  // The keys of an invite were only in memory.
+  if (store.gate.find("locked")?.authors.length === 0) return false;
   return isListed && !isStranded && !row.removal && !node.departures.isOutside(store);
 }
 

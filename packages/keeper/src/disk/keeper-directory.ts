@@ -6,14 +6,14 @@
  *     meta.db      its stores, receipts and the list of its files
  *     stores/      as on a node
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { DirectoryStorage } from "@lattice/files/directory";
 import { formatStoreId, systemErrorName, type Log, type Random } from "@lattice/model";
-import { INVENTORY_TABLES, placesIn } from "@lattice/node";
+import { placesIn } from "@lattice/node";
 import { openLmdbStorage } from "@lattice/storage";
-import type { Backup, KeeperDisk, TeamDisk } from "../keeper-disk.ts";
+import { TEAM_TABLES, type Backup, type KeeperDisk, type TeamDisk } from "../keeper-disk.ts";
 import type { TeamRecord } from "../team-record.ts";
 import { DirectoryBackup, recoverCopies } from "./directory-backup.ts";
 import { replaceFile } from "./replace-file.ts";
@@ -34,7 +34,7 @@ export class KeeperDirectory implements KeeperDisk {
   readonly #options: KeeperDirectoryOptions;
   readonly #teams: string;
 
-  readonly backup: (Backup & Pick<DirectoryBackup, "remove">) | undefined;
+  readonly backup: Backup | undefined;
 
   constructor(options: KeeperDirectoryOptions) {
     const { directory, backupDirectory } = options;
@@ -51,6 +51,10 @@ export class KeeperDirectory implements KeeperDisk {
     );
   }
 
+  has(id: string): boolean {
+    return existsSync(join(this.#teams, id));
+  }
+
   write(record: TeamRecord): Promise<void> {
     return replaceFile(
       join(this.#teams, record.id, RECORD_FILE),
@@ -63,7 +67,7 @@ export class KeeperDirectory implements KeeperDisk {
     const directory = join(this.#teams, id);
     const path = join(directory, "meta.db");
     return {
-      inventory: openLmdbStorage({ path, tables: [...INVENTORY_TABLES], durability: "journal" }),
+      inventory: openLmdbStorage({ path, tables: [...TEAM_TABLES], durability: "journal" }),
       placeOf: placesIn(directory, random, { onRepair: (text) => log?.("warn", text, { team: id }) }),
       blobsOf: (store) => new DirectoryStorage(join(directory, "stores", formatStoreId(store), "files")),
     };
@@ -72,7 +76,6 @@ export class KeeperDirectory implements KeeperDisk {
   /** The rename comes first, so that a crash leaves no part of a team. */
   async remove(id: string): Promise<void> {
     const dropped = join(this.#teams, `${id}.dropped`);
-    await this.backup?.remove(id);
     await rename(join(this.#teams, id), dropped).catch((error: unknown) => {
       if (systemErrorName(error) !== "ENOENT") throw error;
     });

@@ -2,51 +2,41 @@
  * The files that the writers of one team have asked the keeper to keep (encryption.md §6). Service.
  *
  * The keeper cannot see references, and a writer must not be able to erase content. So only an admin's snapshot frees a file:
- * it does not list the file, it was written a week after the request, and no archive from before it is left.
+ * its list lacks the file, was made a week after the last request, and no archive from before it is left.
  */
-import { fileKeyOf, type Reference, type StoreHost } from "@lattice/files";
+import { fileKeyOf, type StoreHost } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import { FILES_PART } from "@lattice/kernel/internal";
 import {
   bytesKey,
   decodeFileRef,
   FILE_REF_BYTES,
-  fromHex,
   hlcToMs,
   idTimestamp,
-  toHex,
+  readSeqBe,
   type FileRef,
   type PubKey,
   type StoreId,
 } from "@lattice/model";
 import type { NodeFeature, NodeParts } from "@lattice/node/internal/keeper";
-import { DEPOSITS_SAVE_MS, FILE_EXTRA_BYTES, FILE_GRACE_MS, SWEEP_MS } from "../limits.ts";
+import type { Storage } from "@lattice/storage";
+import { FILE_GRACE_MS, SWEEP_MS } from "../limits.ts";
 import type { Quota } from "./quota.ts";
+import { bytesOf, Shelf, type Deposit } from "./shelf.ts";
 
-interface Deposit extends Reference {
-  askedMs: number;
-  /** Since when a snapshot frees it. */
-  unlistedMs?: number | undefined;
-}
-
-/** Those of one store. They outlast a switch, which opens a new `Store`. */
-interface Shelf {
-  readonly id: StoreId;
-  /** By `fileKeyOf`. It is replaced when a file comes or goes; see `StoreHost.references`. */
-  files: ReadonlyMap<string, Deposit>;
-  cancelSave?: (() => void) | undefined;
-}
-
-type Stored = [hash: string, size: number, askedMs: number, unlistedMs?: number | null | undefined];
+const TIME_BYTES = 8;
 
 export class Deposits implements NodeFeature {
   readonly #parts: NodeParts;
+  readonly #storage: Storage;
   readonly #quota: Quota;
+  /** They outlast a switch, which opens a new `Store`. */
   readonly #shelves = new Map<string, Shelf>();
   readonly #tendedMs = new WeakMap<Store, number>();
 
-  constructor(parts: NodeParts, quota: Quota) {
+  constructor(parts: NodeParts, { storage, quota }: { storage: Storage; quota: Quota }) {
     this.#parts = parts;
+    this.#storage = storage;
     this.#quota = quota;
   }
 
@@ -57,6 +47,8 @@ export class Deposits implements NodeFeature {
       isSettled: () => store.isOpen,
       fetchMode: () => "always",
       take: (peer, file) => this.#take(store, peer, file),
+      // A member that still needs the file then asks again.
+      isFreeing: (key) => shelf.files.get(key)?.unlistedMs !== undefined,
     };
   }
 
@@ -69,20 +61,16 @@ export class Deposits implements NodeFeature {
     }
   }
 
-  close(): void {
-    for (const shelf of this.#shelves.values()) if (shelf.cancelSave !== undefined) this.#save(shelf);
-  }
-
-  #take(store: Store, peer: PubKey, { hash, size }: FileRef): boolean {
+  /** A file counts from the request on, so that no transfer can exceed the quota. */
+  async #take(store: Store, peer: PubKey, { hash, size }: FileRef): Promise<boolean> {
     const [shelf, file] = [this.#shelfOf(store.id), { hash: hash.slice(), size }];
     const known = shelf.files.get(fileKeyOf(file));
     if (!store.roster.can(peer, "write")) return known !== undefined;
     if (known === undefined && bytesOf(file) > this.#quota.roomBytes) return false;
-    const askedMs = this.#parts.clock.now();
-    if (known === undefined)
-      this.#replace(shelf, new Map(shelf.files).set(fileKeyOf(file), { file, names: [], askedMs }));
-    else [known.askedMs, known.unlistedMs] = [askedMs, undefined];
-    this.#saveSoon(shelf);
+    shelf.put({ file, names: [], askedMs: this.#parts.clock.now() });
+    this.#quota.setFileBytes(store.id, shelf.bytes);
+    // The member may give up its copy after the answer.
+    if (known === undefined || known.unlistedMs !== undefined) await shelf.flush();
     return true;
   }
 
@@ -91,84 +79,48 @@ export class Deposits implements NodeFeature {
     const shelf = this.#shelfOf(store.id);
     if (shelf.files.size === 0) return;
     const files = await this.#parts.files!.of(store);
-    const absent = new Set<Deposit>();
-    for (const deposit of shelf.files.values())
-      if (!(await files.copies.isHere(deposit.file))) absent.add(deposit);
+    const delivered = new Set((await files.entrusted()).map(({ file }) => fileKeyOf(file)));
     if (!store.isOpen) return;
     this.#markUnlisted(store, shelf);
     const archivedMs = store.place?.archives?.list()[0] ?? Infinity;
-    const isOver = (deposit: Deposit): boolean =>
-      (deposit.unlistedMs !== undefined && deposit.unlistedMs < archivedMs) ||
-      (absent.has(deposit) && clock.now() - deposit.askedMs > FILE_GRACE_MS);
-    const kept = new Map([...shelf.files].filter(([, deposit]) => !isOver(deposit)));
-    this.#saveSoon(shelf);
-    if (kept.size === shelf.files.size) return;
-    this.#replace(shelf, kept);
-    await files.free();
+    const isOver = ({ file, askedMs, unlistedMs }: Deposit): boolean =>
+      (unlistedMs !== undefined && unlistedMs < archivedMs) ||
+      (!delivered.has(fileKeyOf(file)) && clock.now() - askedMs > FILE_GRACE_MS);
+    const over = [...shelf.files.values()].filter(isOver);
+    for (const { file } of over) shelf.remove(file);
+    this.#quota.setFileBytes(store.id, shelf.bytes);
+    await shelf.flush();
+    if (over.length > 0) await files.free();
   }
 
   #markUnlisted(store: Store, shelf: Shelf): void {
-    const { pruning, clock } = this.#parts;
-    const { snapshot } = store.history;
-    const checkpoint = pruning.checkpoint(store, snapshot?.ref.name);
-    const writtenMs = checkpoint?.counts === true ? hlcToMs(idTimestamp(checkpoint.id)) : -Infinity;
-    const rows = [...(snapshot?.rowsOf(FILES_PART) ?? [])].filter(([key]) => key.length === FILE_REF_BYTES);
-    const listed = new Set(rows.map(([key]) => fileKeyOf(decodeFileRef(key))));
+    const { listedMs, keys } = this.#listIn(store);
     for (const [key, deposit] of shelf.files) {
-      const isFreed = !listed.has(key) && writtenMs - deposit.askedMs > FILE_GRACE_MS;
-      deposit.unlistedMs = isFreed ? (deposit.unlistedMs ?? clock.now()) : undefined;
+      const isFreed = !keys.has(key) && listedMs - deposit.askedMs > FILE_GRACE_MS;
+      if (isFreed !== (deposit.unlistedMs !== undefined))
+        shelf.put({ ...deposit, unlistedMs: isFreed ? this.#parts.clock.now() : undefined });
     }
   }
 
+  /** A checkpoint that goes back has an old list, or none. */
+  #listIn(store: Store): { listedMs: number; keys: ReadonlySet<string> } {
+    const { snapshot } = store.history;
+    const checkpoint = this.#parts.pruning.checkpoint(store, snapshot?.ref.name);
+    const rows = checkpoint?.counts === true ? Array.from(snapshot!.rowsOf(FILES_PART), ([key]) => key) : [];
+    const time = rows.find(({ length }) => length === TIME_BYTES);
+    return {
+      listedMs:
+        time === undefined ? -Infinity : Math.min(readSeqBe(time), hlcToMs(idTimestamp(checkpoint!.id))),
+      keys: new Set(
+        rows.filter(({ length }) => length === FILE_REF_BYTES).map((row) => fileKeyOf(decodeFileRef(row))),
+      ),
+    };
+  }
+
   #shelfOf(id: StoreId): Shelf {
-    const known = this.#shelves.get(bytesKey(id));
-    if (known !== undefined) return known;
-    const stored = JSON.parse(this.#parts.inventory.setting(settingOf(id)) ?? "[]") as Stored[];
-    const deposits = stored.map(([hash, size, askedMs, unlistedMs]): Deposit => {
-      return {
-        file: { hash: fromHex(hash)!, size: BigInt(size) },
-        names: [],
-        askedMs,
-        unlistedMs: unlistedMs ?? undefined,
-      };
-    });
-    const shelf: Shelf = { id, files: new Map() };
-    this.#shelves.set(bytesKey(id), shelf);
-    this.#replace(shelf, new Map(deposits.map((deposit) => [fileKeyOf(deposit.file), deposit])));
+    let shelf = this.#shelves.get(bytesKey(id));
+    if (shelf === undefined) this.#shelves.set(bytesKey(id), (shelf = new Shelf(this.#storage, id)));
+    this.#quota.setFileBytes(id, shelf.bytes);
     return shelf;
   }
-
-  /** A file counts from the request on, so that no transfer can exceed the quota. */
-  #replace(shelf: Shelf, files: Shelf["files"]): void {
-    shelf.files = files;
-    this.#quota.setFileBytes(
-      shelf.id,
-      files.values().reduce((sum, { file }) => sum + bytesOf(file), 0),
-    );
-  }
-
-  #saveSoon(shelf: Shelf): void {
-    shelf.cancelSave ??= this.#parts.clock.after(DEPOSITS_SAVE_MS, () => this.#save(shelf));
-  }
-
-  #save(shelf: Shelf): void {
-    const { inventory, logged } = this.#parts;
-    shelf.cancelSave?.();
-    shelf.cancelSave = undefined;
-    const stored = [...shelf.files.values()].map(({ file, askedMs, unlistedMs }): Stored => [
-      toHex(file.hash),
-      Number(file.size),
-      askedMs,
-      unlistedMs,
-    ]);
-    inventory.putSetting(settingOf(shelf.id), JSON.stringify(stored)).catch(logged("save the list of files"));
-  }
-}
-
-function settingOf(id: StoreId): string {
-  return `deposits/${toHex(id)}`;
-}
-
-function bytesOf({ size }: FileRef): number {
-  return Number(size) + FILE_EXTRA_BYTES;
 }

@@ -2,18 +2,19 @@
  * Counts the logs and files of one team, and stops taking writes when its account is full (keepers.md). Service.
  *
  * A full team must still be able to shrink, and to remove a thief. So it takes one smaller snapshot for each store and window, and
- * some writes of each person to the root.
+ * some writes of each device to the root. A thief cannot use up those of another device.
  */
 import type { Store, StorePlace } from "@lattice/kernel";
-import { bytesKey, type Clock, type StoreId } from "@lattice/model";
+import { bytesKey, type Clock, type Intention, type StoreId } from "@lattice/model";
 import type { NodeFeature } from "@lattice/node/internal/keeper";
 import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
-import { DAY_MS, ROOT_ALLOWANCE_BYTES } from "../limits.ts";
+import { DAY_MS, OVERDRAFT_BYTES, ROOT_ALLOWANCE_BYTES } from "../limits.ts";
 import type { Account, Registry } from "../registry.ts";
 import { passOf } from "../team-record.ts";
 
 interface Usage {
   logBytes: number;
+  archiveBytes: number;
   fileBytes: number;
 }
 
@@ -37,9 +38,23 @@ export class Quota implements NodeFeature {
     return grant.quotaBytes - usedBytes;
   }
 
-  /** Replaces the sum of the batches with the size of the log on disk. Archives do not count, so that a checkpoint frees space at once. */
-  measure(id: StoreId, place: StorePlace): void {
-    this.#usageOf(id).logBytes = place.fileSizes?.().logBytes ?? place.bytes();
+  /** Whether even enrolments, appeals and snapshots are refused. */
+  get isOverdrawn(): boolean {
+    return this.roomBytes < -(this.#account.grant.quotaBytes + OVERDRAFT_BYTES);
+  }
+
+  /**
+   * Reads the sizes on disk. That of an open log lacks its last writes, so it can only raise the count. The newest archive does not
+   * count, so that a checkpoint frees space at once.
+   */
+  measure(id: StoreId, place: StorePlace, { isOpen = false } = {}): void {
+    const [usage, { archives }] = [this.#usageOf(id), place];
+    usage.logBytes = Math.max(isOpen ? usage.logBytes : 0, place.fileSizes?.().logBytes ?? place.bytes());
+    usage.archiveBytes =
+      archives
+        ?.list()
+        .slice(0, -1)
+        .reduce((sum, name) => sum + (archives.bytes?.(name) ?? 0), 0) ?? 0;
     this.#publish();
   }
 
@@ -57,7 +72,7 @@ export class Quota implements NodeFeature {
     const { logBytes } = this.#usageOf(id);
     if (this.roomBytes > 0) return logBytes + this.roomBytes;
     const switchedMs = place?.archives?.list().at(-1) ?? -Infinity;
-    return this.#clock.now() - switchedMs >= history.windowMs! ? logBytes : 0;
+    return !this.isOverdrawn && this.#clock.now() - switchedMs >= history.windowMs! ? logBytes : 0;
   }
 
   attach({ id, place }: Store): void {
@@ -65,14 +80,13 @@ export class Quota implements NodeFeature {
   }
 
   extend(session: SessionPort): SessionExtension[] {
-    const screen: SessionExtension["screen"] = ({ bodies }) =>
-      this.#take(
-        session,
-        bodies.reduce((sum, { length }) => sum + length, 0),
-      );
     return [
       // A peer must not get around the quota by leaving out the flag.
-      { receive: {}, screen },
+      {
+        receive: {},
+        screen: () => !this.#isRefusing(session),
+        onTaken: (taken) => this.#count(session, taken),
+      },
       {
         flag: "quota",
         receive: {},
@@ -87,45 +101,38 @@ export class Quota implements NodeFeature {
     this.#running.set(session, session);
   }
 
-  /** Other teams of the account may have grown or shrunk. */
-  onTick(): void {
-    this.#tellChanges();
-  }
-
-  #take(session: SessionPort, bytes: number): boolean {
-    if (this.#isRefusing(session)) {
-      this.#tellChanges();
-      return false;
-    }
+  #count(session: SessionPort, taken: readonly Intention[]): void {
+    const bytes = taken.reduce((sum, { body }) => sum + body.length, 0);
     if (this.roomBytes <= 0) this.#spend(session, bytes);
     this.#usageOf(session.store.id).logBytes += bytes;
     this.#publish();
-    return true;
   }
 
-  #isRefusing(session: SessionPort): boolean {
+  #isRefusing({ store, peer }: SessionPort): boolean {
     if (this.roomBytes > 0) return false;
     return (
-      session.store.parent !== undefined || (this.#spent()[personOf(session)] ?? 0) >= ROOT_ALLOWANCE_BYTES
+      store.parent !== undefined ||
+      this.isOverdrawn ||
+      (this.#spent()[passOf(peer)] ?? 0) >= ROOT_ALLOWANCE_BYTES
     );
   }
 
-  /** What each person has added today above the quota. It is in the record, so that it outlasts the closing of the team. */
+  /** What each device has added today above the quota. It is in the record, so that it outlasts the closing of the team. */
   #spent(): Readonly<Record<string, number>> {
     const { excess } = this.#registry.get(this.#id)!;
-    return excess?.day === this.#day ? excess.byPerson : {};
+    return excess?.day === this.#day ? excess.byDevice : {};
   }
 
-  #spend(session: SessionPort, bytes: number): void {
-    const [spent, person] = [this.#spent(), personOf(session)];
-    const excess = { day: this.#day, byPerson: { ...spent, [person]: (spent[person] ?? 0) + bytes } };
+  #spend({ peer }: SessionPort, bytes: number): void {
+    const [spent, device] = [this.#spent(), passOf(peer)];
+    const excess = { day: this.#day, byDevice: { ...spent, [device]: (spent[device] ?? 0) + bytes } };
     this.#registry.put({ ...this.#registry.get(this.#id)!, excess });
   }
 
   #publish(): void {
     const bytes = this.#usages
       .values()
-      .reduce((sum, { logBytes, fileBytes }) => sum + logBytes + fileBytes, 0);
+      .reduce((sum, each) => sum + each.logBytes + each.archiveBytes + each.fileBytes, 0);
     this.#registry.put({ ...this.#registry.get(this.#id)!, bytes });
     this.#tellChanges();
   }
@@ -149,7 +156,8 @@ export class Quota implements NodeFeature {
   }
 
   #usageOf(id: StoreId): Usage {
-    if (!this.#usages.has(bytesKey(id))) this.#usages.set(bytesKey(id), { logBytes: 0, fileBytes: 0 });
+    if (!this.#usages.has(bytesKey(id)))
+      this.#usages.set(bytesKey(id), { logBytes: 0, archiveBytes: 0, fileBytes: 0 });
     return this.#usages.get(bytesKey(id))!;
   }
 
@@ -160,8 +168,4 @@ export class Quota implements NodeFeature {
   get #day(): number {
     return Math.floor(this.#clock.now() / DAY_MS);
   }
-}
-
-function personOf({ store, peer }: SessionPort): string {
-  return passOf(store.system.personOf(peer));
 }

@@ -2,7 +2,6 @@
 import { NodeFiles } from "@lattice/files";
 import type { Offered, Store } from "@lattice/kernel";
 import {
-  equalBytes,
   fromHex,
   isHash,
   LatticeError,
@@ -17,9 +16,10 @@ import {
   type Signer,
 } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
-import { Node } from "@lattice/node";
+import { Node, type Entry, type StoreRow } from "@lattice/node";
 import { KeeperList, type NodeFeature, type NodeParts } from "@lattice/node/internal/keeper";
 import { weaver, type sync } from "@lattice/proto";
+import { JOIN_PROTOCOL } from "@lattice/sync";
 import type { KeeperDisk } from "../keeper-disk.ts";
 import { RELEASED_KEEP_MS, STORES_PER_TEAM_MAX } from "../limits.ts";
 import type { Registry } from "../registry.ts";
@@ -43,6 +43,8 @@ export interface TeamPorts {
   readonly registry: Registry;
   readonly idleMs: number;
   readonly onIdle: () => void;
+  /** The record has a change that a crash must not lose. */
+  readonly onStanding: () => void;
 }
 
 export class Team {
@@ -96,13 +98,32 @@ export class Team {
     );
   }
 
-  /** The registrant may send the log, although nothing shows yet that it is a member. */
+  /** Whether the members have removed this keeper, or destroyed the root. */
+  get isReleased(): boolean {
+    return this.#record.releasedMs !== undefined;
+  }
+
+  /** Whether the root is here, but cannot be opened. */
+  get isRootLost(): boolean {
+    return this.#rootEntry !== undefined && this.#root === undefined;
+  }
+
+  /** Starts the root, or starts it again if it is lost. The registrant may send the log, although nothing shows yet that it is a member. */
   async begin(genesis: Offered, registrant: PubKey): Promise<void> {
-    await this.#parts.stores.begin(genesis, { inviter: registrant });
+    const { stores, inventory } = this.#parts;
+    const lost = this.#rootEntry?.isDamaged === true ? this.#rootEntry.row : undefined;
+    if (lost === undefined) return void (await stores.begin(genesis, { inviter: registrant }));
+    await inventory.putStore({ ...lost, inviter: registrant });
+    await this.#beginAgain({ ...lost, inviter: registrant }, genesis);
   }
 
   accept(channel: Channel): void {
-    this.#transport.deliver(channel);
+    const root = this.#root;
+    const isStranger = channel.protocol === JOIN_PROTOCOL || root?.roster.can(channel.peer, "read") === false;
+    // Enrolments and appeals do not pass the quota, so that a full team can still be joined and recovered.
+    if (root !== undefined && isStranger) this.#quota.measure(root.id, root.place!, { isOpen: true });
+    if (isStranger && this.#quota.isOverdrawn) channel.abort();
+    else this.#transport.deliver(channel);
   }
 
   /** Starts the time after which it is idle again. */
@@ -124,13 +145,18 @@ export class Team {
     // Nothing may arrive between the reading of the members and the end.
     await this.#parts.connector.close();
     this.#transport.stopDelivering();
-    const [root, places] = [this.#root, this.#node.entries().map(({ row }) => row.id)];
-    const passes = root && passesOf(root);
-    if (root !== undefined) this.#noteStanding(root);
-    await this.#node.close();
-    for (const id of places) this.#quota.measure(id, this.#parts.placeOf(id));
+    const [root, ids] = [this.#root, this.#node.entries().map(({ row }) => row.id)];
+    const wasLost = this.isRootLost;
+    let passes: string[] = [];
+    try {
+      if (root !== undefined) this.#noteStanding(root);
+      if (root !== undefined) passes = passesOf(root);
+    } finally {
+      await this.#node.close();
+    }
+    for (const id of ids) this.#quota.measure(id, this.#parts.placeOf(id));
     // If the root has not opened, any member may make it try again.
-    return { ...this.#record, ...(passes && { passes, isOpen: false }), activeMs: this.#ports.clock.now() };
+    return { ...this.#record, ...(!wasLost && { passes, isOpen: false }), activeMs: this.#ports.clock.now() };
   }
 
   async #start(): Promise<void> {
@@ -151,7 +177,7 @@ export class Team {
         openFiles: (host) => new NodeFiles(host, blobsOf, (store) => deposits.hostOf(store)),
         lastFeature: (parts) => {
           this.#parts = parts;
-          deposits = new Deposits(parts, this.#quota);
+          deposits = new Deposits(parts, { storage: inventory, quota: this.#quota });
           return [this.#feature(), this.#quota, deposits];
         },
       });
@@ -160,21 +186,27 @@ export class Team {
       await inventory.close().catch(() => undefined);
       throw error;
     }
-    await this.#repair();
-    await this.#dropDestroyed();
+    await this.#repair().catch(this.#parts.logged("repair a store"));
   }
 
   #feature(): NodeFeature {
     return {
       attach: (store) => {
         if (store.parent === undefined) this.#lists.set(store, new KeeperList(store));
+        // An admin can give any identity a role.
+        store.gate.set("not-writer", () => ({ kind: "not-writer", cause: "not-admitted" }));
         const hash = toHex(store.genesisHash);
         if (!this.#record.stores.includes(hash)) this.#change({ stores: [...this.#record.stores, hash] });
         this.#noteStanding(store);
       },
       onMembersChanged: (store) => this.#noteStanding(store),
       onSessionEnded: () => void this.touched(),
-      onTick: () => this.#dropDestroyed(),
+      onTick: () => {
+        // Writes that have floated arrive without a batch, and other teams of the account may have grown or shrunk.
+        for (const { id, place } of this.#parts.catalog.open())
+          this.#quota.measure(id, place!, { isOpen: true });
+        return this.#dropDestroyed();
+      },
     };
   }
 
@@ -183,22 +215,27 @@ export class Team {
     const { signer, clock } = this.#ports;
     const list = this.#lists.get(root);
     if (list === undefined) return;
-    const isNamed = list.present().some(({ identity }) => equalBytes(identity, signer.publicKey));
-    const isWanted = isNamed && this.#destroyedMs(root.genesisHash, root) === undefined;
-    const { registrant, releasedMs = clock.now() } = this.#record;
-    this.#change({
-      registrant: isNamed ? undefined : registrant,
-      releasedMs: isWanted ? undefined : releasedMs,
-    });
+    const self = signer.publicKey;
+    const isWanted = list.isNamed(self) && this.#destroyedMs(root.genesisHash, root) === undefined;
+    const before = this.#record;
+    const registrant =
+      list.isNamed(self) || (list.isFormer(self) && !list.isCut(self)) ? undefined : before.registrant;
+    const releasedMs = isWanted || registrant !== undefined ? undefined : (before.releasedMs ?? clock.now());
+    if (registrant === before.registrant && releasedMs === before.releasedMs) return;
+    this.#change({ registrant, releasedMs });
+    this.#ports.onStanding();
   }
 
-  /** Members send again what a rebuild loses. */
+  /** Members send again what is lost. A parent has the genesis of its children, and that of a root comes with a new request. */
   async #repair(): Promise<void> {
+    const { catalog, logged } = this.#parts;
     for (const { row } of this.#node.entries()) {
-      const entry = this.#parts.catalog.get(row.id);
-      if (entry?.isDamaged === true)
-        await this.#node.rebuild(entry).catch(this.#parts.logged("rebuild a store"));
-      const { store, problem = "" } = this.#parts.catalog.get(row.id) ?? {};
+      const isDamaged = (): boolean => catalog.get(row.id)?.isDamaged === true;
+      if (isDamaged()) await this.#node.rebuild(catalog.get(row.id)!).catch(logged("rebuild a store"));
+      const listed = isDamaged() ? catalog.parentOf(row)?.store?.system.child(row.genesisHash) : undefined;
+      if (listed)
+        await this.#beginAgain(row, { body: listed.genesisBody, signature: listed.genesisSignature });
+      const { store, problem = "" } = catalog.get(row.id) ?? {};
       if (store !== undefined) continue;
       this.#ports.log?.("warn", "a store is not open", {
         team: this.#id,
@@ -206,6 +243,12 @@ export class Team {
         text: say(problem),
       });
     }
+  }
+
+  /** Its files stay. */
+  async #beginAgain(row: StoreRow, genesis: Offered): Promise<void> {
+    this.#parts.placeOf(row.id).setAside?.();
+    await this.#parts.stores.reopen(row, genesis);
   }
 
   async #dropDestroyed(): Promise<void> {
@@ -237,8 +280,12 @@ export class Team {
     return record;
   }
 
+  get #rootEntry(): Entry | undefined {
+    return this.#parts.catalog.byGenesis(fromHex(this.#id) as Hash);
+  }
+
   get #root(): Store | undefined {
-    return this.#parts.catalog.byGenesis(fromHex(this.#id) as Hash)?.store;
+    return this.#rootEntry?.store;
   }
 }
 

@@ -45,6 +45,7 @@ export interface Archives {
   /** Oldest first. */
   list(): number[];
   open(name: number): Storage;
+  bytes?(name: number): number;
   remove(name: number): void;
   /** Like `StorePlace.replaceLog`, but the old log becomes an archive, and no other file keeps any of it. */
   replaceLog(name: number): Promise<void>;

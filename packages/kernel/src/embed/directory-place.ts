@@ -90,6 +90,7 @@ export function directoryPlace(
     archives: {
       list: () => archiveNames(paths.log),
       open: (name) => openLog(archivePath(paths.log, name)),
+      bytes: (name) => sizeOf(archivePath(paths.log, name)),
       remove: (name) => remove(archivePath(paths.log, name)),
       replaceLog: async (name) => {
         // This merges the journal, which would otherwise keep old writes beside the new log.

@@ -61,7 +61,9 @@ export function blockReason(block: Block | undefined): Reason {
     case "restored":
       return "this node may lack its own writes after a restore: let it sync";
     case "locked":
-      return `this node lacks the key for writes of ${listNames(block.authors)}: it comes when a member that has it is online`;
+      return block.authors.length === 0
+        ? "this node lacks the keys of the store: join again, or wait until a member is online"
+        : `this node lacks the key for writes of ${listNames(block.authors)}: it comes when a member that has it is online; if none has, an admin must remove the author`;
     case "disk-full":
       return block.system === undefined
         ? "the disk is full: free some space to write again"

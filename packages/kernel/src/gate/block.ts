@@ -84,7 +84,7 @@ interface Restored {
 /** This node lacks the keys of some writes in an encrypted store, so the state does not show them. */
 interface Locked {
   readonly kind: "locked";
-  /** The names of the present members that have made them. */
+  /** The names of the present writers that have made them. Empty if it has no keys at all. */
   readonly authors: readonly string[];
 }
 

@@ -50,7 +50,7 @@ export async function coveredEnd(
     const isLocked =
       hasLocked &&
       replica.projection.poisonReason(intention.id) === PoisonReason.locked &&
-      store.roster.can(intention.author, "read");
+      store.roster.can(intention.author, "write");
     if (wallMs > untilMs || isDisputed || isLocked) break;
     bytes += intention.body.length;
     budget.spendOnRow(intention.body.length);

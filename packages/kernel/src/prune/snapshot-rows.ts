@@ -30,7 +30,7 @@ export interface SnapshotContent {
   readonly state: Pick<Storage, "table">;
   readonly type: StoreType;
   readonly spansMax: number;
-  /** For an encrypted store, the encoded references to the files in its present state. */
+  /** For an encrypted store: the present time, and the encoded references to the files in its present state. */
   readonly files?: readonly Uint8Array[] | undefined;
 }
 

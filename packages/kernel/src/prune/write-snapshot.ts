@@ -3,7 +3,7 @@
  *
  * The open state also has the writes of the window. So this projects a second one, from the old snapshot and the covered writes.
  */
-import { encodeFileRef, equalBytes, LatticeError, sha256, type Hash } from "@lattice/model";
+import { encodeFileRef, equalBytes, LatticeError, sha256, u64be, type Hash } from "@lattice/model";
 import { checkpoint } from "@lattice/proto";
 import { MemoryStorage, type Storage } from "@lattice/storage";
 import { encodeMessage } from "../base/encode-message.ts";
@@ -25,13 +25,15 @@ export interface WriteSnapshotOptions {
   readonly put: Parameters<SnapshotSource>[0];
   /** Spans that are kept for each author. Default: `SPANS_MAX`. */
   readonly spansMax?: number | undefined;
+  /** Dates the list of files in the snapshot of an encrypted store. */
+  readonly nowMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 /** Resolves with the hash of the manifest. Throws `unavailable` if writes are redated or taken back meanwhile. */
 export async function writeSnapshot(store: Store, options: WriteSnapshotOptions): Promise<Hash> {
   const { log, type, place } = store;
-  const { lastWseq, put, spansMax = SPANS_MAX, signal } = options;
+  const { lastWseq, put, spansMax = SPANS_MAX, nowMs, signal } = options;
   const endWseq = store.durableWseq;
   const chainHash = log.chainHashAt(endWseq);
   const pacer = store.pacer(signal);
@@ -45,7 +47,9 @@ export async function writeSnapshot(store: Store, options: WriteSnapshotOptions)
     const state = draft?.storage ?? new MemoryStorage({ tables: stateTables(type) });
     const schema = await project(store, { state, lastWseq, endWseq, pause });
     const parts = new Parts(put, store);
-    const files = cipherOf(store) && presentFiles(store);
+    // Keepers free what the list lacks, so an incomplete state gives none.
+    const isListed = cipherOf(store) !== undefined && nowMs !== undefined && store.state?.isComplete === true;
+    const files = isListed ? [u64be(Math.floor(nowMs)), ...presentFiles(store)] : undefined;
     for (const row of snapshotRows({ log, lastWseq, state, type, spansMax, files })) {
       if (row === undefined) await pause();
       else if (!parts.add(row)) await parts.beginWith(row);

@@ -53,7 +53,10 @@ export function partOpener({ cipher }: Sealable, storeId: Uint8Array): OpenPart 
     cipher &&
     ((part) => {
       if (!cipher.isLocked(part)) return cipher.open(part, { storeId, purpose: "snapshot" });
-      throw new LatticeError("unavailable", "this node lacks the key of the snapshot: sync the root store");
+      throw new LatticeError(
+        "unavailable",
+        "this node lacks the key of the snapshot: sync the root store, or recover with a phrase, and try again",
+      );
     })
   );
 }

@@ -29,7 +29,7 @@ export function partnersOf({
 }: PartnersOptions): SyncPolicy & RootStores {
   const peersOf = (store: Store): PubKey[] => {
     try {
-      return membership.peersOf(store);
+      return membership.peersOf(store).concat(membership.partingFrom(store));
     } catch (error) {
       // The store is damaged. Closing it leaves the other stores unaffected.
       void stores.fail(store, LatticeError.from(error)).catch(logged("close a store"));

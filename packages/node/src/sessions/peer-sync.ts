@@ -64,7 +64,7 @@ export async function compareWithPeer(store: Store, peer: PubKey, ports: Ports):
     const { sameSet, stateDigest, isPartial } = await askDigest(session, ports.clock);
     if (!sameSet) return { peer, verdict: "other-set" };
     // A keeper has no state.
-    if (!store.roster.wasAdmitted(peer)) return { peer, verdict: "same" };
+    if (!store.roster.can(peer, "read")) return { peer, verdict: "same" };
     if (isPartial || !store.state?.isComplete) return { peer, verdict: "partial" };
     return { peer, verdict: equalBytes(stateDigest, store.state.digest()) ? "same" : "different" };
   } catch {

@@ -44,6 +44,11 @@ export class Membership {
     return this.#encryption?.loaded?.keepers.identitiesOf(store) ?? [];
   }
 
+  /** Former keepers that get one more session about a root. They count for nothing. */
+  partingFrom(store: Store): readonly PubKey[] {
+    return this.#encryption?.loaded?.keepers.partingFrom(store) ?? [];
+  }
+
   isKeeper(store: Store, peer: PubKey): boolean {
     return this.keepersOf(store).some((keeper) => equalBytes(keeper, peer));
   }
@@ -80,8 +85,9 @@ export class Membership {
   mayRead(store: Store, peer: PubKey): boolean {
     if (store.roster.can(peer, "read"))
       return this.#getsSessions(store, peer) && !this.#isBeingRevoked(store, peer);
+    if ([...this.keepersOf(store), ...this.partingFrom(store)].some((key) => equalBytes(key, peer)))
+      return true;
     if (store.roster.wasAdmitted(peer)) return false;
-    if (this.isKeeper(store, peer)) return true;
     return rememberedIn(this.#catalog.rootOf(store)?.row).some((member) => equalBytes(member, peer));
   }
 
@@ -149,7 +155,7 @@ export class Membership {
   }
 
   #hasLeft(root: Store, keeper: PubKey): boolean {
-    return this.#encryption?.loaded?.keepers.isRemoved(root, keeper) === true;
+    return this.#encryption?.loaded?.keepers.isFormer(root, keeper) === true;
   }
 
   #others(system: SystemState): PubKey[] {

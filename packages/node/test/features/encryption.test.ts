@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { NodeFiles } from "@lattice/files";
 import { DirectoryStorage } from "@lattice/files/directory";
 import { createGenesis, type Store } from "@lattice/kernel";
-import { cipherOf, stateOf } from "@lattice/kernel/internal";
+import { cipherOf, lockedWrites, stateOf } from "@lattice/kernel/internal";
 import { kvstore } from "@lattice/kvstore";
 import {
   concatBytes,
@@ -17,6 +17,8 @@ import {
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import type { Node } from "../../src/index.ts";
+import { keyActor } from "../../src/features/people/actor.ts";
+import { exported, imported } from "../backups.ts";
 import { derivedGenesis } from "../../src/stores/derived-genesis.ts";
 import { createRoot, eventually, get, join2, Mesh, put, redeem, until } from "../mesh.ts";
 
@@ -114,7 +116,7 @@ describe("an encrypted store", () => {
     await pass(child, bensChild);
     expect(await get(bensChild, "a")).toBeUndefined();
     expect(ben.storeWarnings(bensChild).map((line) => say(line))).toEqual([
-      "this node lacks the key for writes of ann: it comes when a member that has it is online",
+      "this node lacks the key for writes of ann: it comes when a member that has it is online; if none has, an admin must remove the author",
     ]);
     await expect(ben.copyStore(bens, { name: "copy" })).rejects.toThrow(/whose key this node lacks/);
     await expect(ben.pruning.prune(bensChild, { isErasure: true, force: true })).rejects.toThrow(
@@ -139,6 +141,59 @@ describe("an encrypted store", () => {
     for (const other of [ann, cara]) mesh.network.heal(other.self, ben.self);
     await ann.sync(root);
     await until([caras], async () => (await cara.sync(caras)).length > 0 && (await get(caras, "a")) === "1");
+  });
+
+  it("gives a newcomer the keys of its invite although the first sync has broken off", async () => {
+    await using mesh = new Mesh();
+    // Ann never passes keys on, as if only a keeper were online.
+    const ann = await mesh.node("ann", {
+      lastFeature: () => ({ onAdmitted: ({ gate }) => gate.set("restored", () => ({ kind: "restored" })) }),
+    });
+    const ben = await start(mesh, "ben");
+    const root = await createEncrypted(ann);
+    await put(root, "a", "1");
+    const { token } = await ann.invite(root, { role: Role.WRITER, expiresInMs: 0 });
+    for await (const { stage } of ben.join(token)) if (stage === "admitted") break;
+    const bens = ben.entries()[0]!.store!;
+    await ben.sync(bens);
+    await eventually(() => bens.history.local.ownTip().seq > 0);
+    await Promise.all([ann.close(), ben.close()]);
+    const again = await start(mesh, "ben");
+    await again.rebuild(again.resolve("team"));
+    expect(await get(again.open("team"), "a")).toBe("1");
+  });
+
+  it("waits for no key of a reader", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
+    const root = await createEncrypted(ann);
+    await join2(ann, root, ben, Role.READER);
+    await ben.close();
+    const signer = mesh.signer("ben");
+    await keyActor(root, signer, systemClock).write([
+      { op: { oneofKind: "app", app: { schema: 1, payload: systemRandom.bytes(99) } } },
+    ]);
+    expect([[...lockedWrites(root)].length, root.state!.isComplete]).toEqual([1, true]);
+  });
+
+  it("keeps the keys of a phrase with which a copy was recovered", async () => {
+    await using mesh = new Mesh();
+    const [ann, phone] = [await start(mesh, "ann"), await start(mesh, "phone")];
+    const phrase = await ann.people.newPhrase();
+    await ann.people.create({ phrase });
+    const root = await createEncrypted(ann, "notes");
+    await put(root, "a", "1");
+    const [link, backup] = [ann.link(root), await exported(ann)];
+    await ann.close();
+    await imported(phone, backup);
+    expect(phone.storeWarnings(phone.entries()[0]!.store!).map((line) => say(line))).toContainEqual(
+      expect.stringMatching(/lacks the keys/),
+    );
+    for await (const _step of phone.join(link, { phrase }));
+    await phone.close();
+    const again = await start(mesh, "phone");
+    await again.rebuild(again.resolve("notes"));
+    expect(await get(again.open("notes"), "a")).toBe("1");
   });
 
   it("lets a reader add a device, which reads the past", async () => {

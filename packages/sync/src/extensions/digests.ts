@@ -52,7 +52,7 @@ export function peerDigest(session: SharedPort): Promise<PeerDigest> {
 
 function digestOf({ store, peer }: SharedPort): sync.Digest {
   // With a digest, a keeper could confirm guessed values.
-  const state = store.roster.wasAdmitted(peer) ? store.state : undefined;
+  const state = store.roster.can(peer, "read") ? store.state : undefined;
   return {
     fingerprint: store.history.local.summary().fingerprint,
     // A peer refuses a digest of another length, even a partial one.

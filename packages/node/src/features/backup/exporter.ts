@@ -9,6 +9,7 @@
  */
 import {
   advice,
+  compareBytes,
   durationText,
   equalBytes,
   FUTURE_MS_MAX,
@@ -96,7 +97,10 @@ export class Exporter {
     const whole = this.#listedFamilyOf(top);
     const parts = whole.open.map((part) => {
       const opened = files.get(part.store);
-      return { ...part, files: opened, references: opened?.references() ?? [] };
+      const references = opened?.references() ?? [];
+      // The order of the state would tell that of the keys.
+      if (cipherOf(top)) references.sort((a, b) => compareBytes(a.file.hash, b.file.hash));
+      return { ...part, files: opened, references };
     });
     const family = parts.map(({ store }) => store);
     const missing = this.#missingIn(whole);
@@ -185,6 +189,8 @@ export class Exporter {
       const { isReturning, isRecovering } = catalog.entryOf(store)!.row;
       if (isReturning === true || isRecovering || holdings.isBehind(store))
         return `writes in "${path}" that have not reached the exporting node yet`;
+      if (store.gate.find("locked") && store.type.files)
+        return `the files of writes in "${path}" whose key is missing`;
       const gap = pruning.gapOf(store);
       if (gap === "checkpoint")
         return `the checkpoint of "${path}", which has not reached the root store yet`;

@@ -40,6 +40,7 @@ export class Encryption {
   readonly #self: Recipient;
   /** By the genesis hash of the root. A cipher outlasts a rebuild of its root, because the children go on. */
   readonly #ciphers = new Map<string, RootCipher>();
+  readonly #arrivals = new WeakMap<Store, readonly (() => Promise<void>)[]>();
   readonly #duties: KeyDuties;
   readonly #locks: Locks;
 
@@ -62,6 +63,7 @@ export class Encryption {
       this.#locks,
       this.keepers,
       { extend: (session) => keyScreen(session, options), detach: (store) => this.#forget(store) },
+      { onSessionSame: ({ store }) => this.#arriveLate(store) },
       // A newcomer may meet only a keeper, which must then have a key for the invite.
       { onInvited: (root) => this.#duties.passOn(root).then(() => this.keepers.tell(root)) },
     ];
@@ -86,21 +88,33 @@ export class Encryption {
   }
 
   /**
-   * To be called before the first sync of a root, so that the keys of the invite open its writes as they come. The result must be
-   * called when that has ended, also after an error. It takes the keys for good, and never rejects.
+   * To be called before the first sync of a root, so that the keys of the invite open its writes as they come. The result takes the
+   * keys for good, and never rejects. If that sync breaks off, it runs by itself after the next one.
    */
   expect(root: Store, { name, secret, phrase }: Arrival): () => Promise<void> {
+    const { catalog, logged } = this.#options;
     const { keyring } = cipherOf(root) as RootCipher;
     const giveBack = secret && keyring.borrow(recipientOf(inviteSeed(secret)));
     const resume = this.#duties.pause(root);
-    const arrive = async (): Promise<void> => {
+    const take = async (): Promise<void> => {
       giveBack?.();
       if (phrase !== undefined) await openWithPhrase(root, phrase);
-      const unlocking = [root, ...this.#options.catalog.below(root)].map((each) => this.#locks.unlock(each));
-      await Promise.all([...unlocking, this.#duties.passOn(root).then(() => this.#duties.name(root, name))]);
+      const unlocking = [root, ...catalog.below(root)].map((each) => this.#locks.unlock(each));
+      await Promise.all([...unlocking, this.#duties.arrive(root, name)]);
     };
+    let taking: Promise<void> | undefined;
     // The duties repeat what has failed.
-    return () => arrive().catch(this.#options.logged("take the keys of a store")).finally(resume);
+    const arrive = (): Promise<void> =>
+      (taking ??= take().catch(logged("take the keys of a store")).finally(resume));
+    this.#arrivals.set(root, [...(this.#arrivals.get(root) ?? []), arrive]);
+    return arrive;
+  }
+
+  async #arriveLate(root: Store): Promise<void> {
+    const arrivals = this.#arrivals.get(root);
+    if (arrivals === undefined || !root.roster.wasAdmitted(root.author)) return;
+    this.#arrivals.delete(root);
+    for (const arrive of arrivals) await arrive();
   }
 
   #newCipher(root: Hash | undefined): RootCipher {

@@ -38,10 +38,17 @@ export class KeyDuties implements NodeFeature {
     if (this.#duties.has(root) && mayWriteUnasked(root)) await (cipherOf(root) as RootCipher).passKeysOn();
   }
 
+  /** A user has asked for this, so it also runs in a restored copy. Until it has, the keys of a newcomer are only in memory. */
+  async arrive(root: Store, name: string): Promise<void> {
+    if (!mayWrite(root)) return;
+    await (cipherOf(root) as RootCipher).passKeysOn();
+    await this.#name(root, name);
+  }
+
   /** Does nothing if this node has a name in the store. */
-  async name(root: Store, name: string): Promise<void> {
+  async #name(root: Store, name: string): Promise<void> {
     const duty = this.#duties.get(root);
-    if (duty?.isNaming !== false || name === "" || !mayWriteUnasked(root)) return;
+    if (duty?.isNaming !== false || name === "") return;
     if (root.system.deviceName(root.author) !== "") return;
     duty.isNaming = true;
     await root
@@ -97,10 +104,14 @@ export class KeyDuties implements NodeFeature {
 
   async #fulfil(root: Store): Promise<void> {
     await this.passOn(root);
-    await this.name(root, this.#options.name.value);
+    if (mayWriteUnasked(root)) await this.#name(root, this.#options.name.value);
   }
 }
 
-export function mayWriteUnasked({ isOpen, system, gate, author }: Store): boolean {
-  return isOpen && system.isMember(author) && !gate.check("device-write") && !gate.find("restored");
+export function mayWriteUnasked(root: Store): boolean {
+  return mayWrite(root) && !root.gate.find("restored");
+}
+
+function mayWrite({ isOpen, system, gate, author }: Store): boolean {
+  return isOpen && system.isMember(author) && !gate.check("device-write");
 }

@@ -1,6 +1,7 @@
 /** Reports the writes whose key this node lacks, and gives them their effect when it comes (encryption.md §4). Service. */
 import type { Store } from "@lattice/kernel";
 import { blockReason, cipherOf, lockedWrites, unlock, type BlockOf } from "@lattice/kernel/internal";
+import type { RootCipher } from "@lattice/keyring";
 import { bytesKey, equalBytes, steadyNow, type Clock, type PubKey, type Reason } from "@lattice/model";
 import type { Logged } from "../../error-log.ts";
 import type { Finding, NodeFeature } from "../../feature.ts";
@@ -82,9 +83,12 @@ export class Locks implements NodeFeature {
     return this.warnings(store).map((reason) => ({ reason }));
   }
 
-  /** A removed member may have invented the id of a key, so nothing waits for its writes. */
+  /** Anybody can invent the id of a key, so nothing waits for the writes of readers and removed members. */
   #block(store: Store, lock: Lock): BlockOf<"locked"> | undefined {
-    const version = store.isOpen ? store.state?.cutWrites()?.version : undefined;
+    if (!store.isOpen) return undefined;
+    if (store.parent === undefined && (cipherOf(store) as RootCipher).keyring.lacksFirstKey())
+      return { kind: "locked", authors: [] };
+    const version = store.state?.cutWrites()?.version;
     if (version === undefined) return undefined;
     if (lock.found === undefined || !equalBytes(version, lock.found.version)) {
       const authors = new Map<string, PubKey>();
@@ -92,7 +96,7 @@ export class Locks implements NodeFeature {
       lock.found = { version, authors: [...authors.values()] };
     }
     const authors = lock.found.authors
-      .filter((author) => store.roster.can(author, "read"))
+      .filter((author) => store.roster.can(author, "write"))
       .map((author) => this.#options.membership.labelOf(store, author));
     return authors.length === 0 ? undefined : { kind: "locked", authors };
   }

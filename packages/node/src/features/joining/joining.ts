@@ -124,13 +124,10 @@ export async function* joinStore(text: string, given: GivenOptions): AsyncIterab
     entry: catalog.entryOf(store) ?? entry,
     intentionCount: store.history.local.summary().count,
   });
-  try {
-    if ("secret" in token || phrase !== undefined) yield { stage: "admitted", entry, intentionCount: 1 };
-    connector.retryNow(store);
-    yield* firstSync(syncWithPeer(store, contact, { clock, connector, signal }), { clock, now });
-  } finally {
-    await arrive?.();
-  }
+  if ("secret" in token || phrase !== undefined) yield { stage: "admitted", entry, intentionCount: 1 };
+  connector.retryNow(store);
+  yield* firstSync(syncWithPeer(store, contact, { clock, connector, signal }), { clock, now });
+  await arrive?.();
   const isReturn =
     entry.row.isReturning === true || catalog.subtree(entry).some(({ isDamaged }) => isDamaged);
   const caveats = isReturn ? await finishReturn(store, contact, options) : [];

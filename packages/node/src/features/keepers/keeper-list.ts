@@ -1,7 +1,7 @@
 /** The keepers that the log of an encrypted root names (encryption.md §6). */
 import type { Store } from "@lattice/kernel";
 import { isByAdmin, keySourceOf, type KeySource } from "@lattice/kernel/internal";
-import { bytesKey, equalBytes, isIdentityKey, type PubKey } from "@lattice/model";
+import { bytesKey, isIdentityKey, type PubKey } from "@lattice/model";
 import { keepers, weaver } from "@lattice/proto";
 import { ADDRESS_CHARS_MAX } from "@lattice/sync";
 import { TOKEN_ADDRESSES_MAX } from "@lattice/systemstore";
@@ -14,45 +14,68 @@ export interface NamedKeeper {
 
 type Change = NamedKeeper & { readonly isPresent: boolean };
 
+/** The maps are by the `bytesKey` of an identity. */
+interface Read {
+  readonly version: number | undefined;
+  readonly named: ReadonlyMap<string, NamedKeeper>;
+  /** Whether one of its ops counts. */
+  readonly ever: ReadonlyMap<string, boolean>;
+  readonly present: readonly NamedKeeper[];
+}
+
 export class KeeperList {
   readonly #root: Store;
   readonly #source: KeySource;
   /** By the id of each op of an unknown kind. Most are keys, which are large. */
   readonly #decoded = new Map<string, Change | undefined>();
-  #read: { readonly version: number | undefined; readonly present: readonly NamedKeeper[] } | undefined;
+  #read: Read | undefined;
 
   constructor(root: Store) {
     this.#root = root;
     this.#source = keySourceOf(root);
   }
 
-  /** Whether the log has named this identity, but it is no keeper now. */
-  isRemoved(key: PubKey): boolean {
-    const isIt = (each: NamedKeeper | undefined): boolean => !!each && equalBytes(each.identity, key);
-    return (
-      !this.present().some(isIt) && !this.#root.roster.wasAdmitted(key) && this.#decoded.values().some(isIt)
-    );
+  /** The same array until the system ops change. An identity that has a role is a member instead. */
+  present(): readonly NamedKeeper[] {
+    return this.#catchUp().present;
   }
 
   /** For each identity, the last op of an admin decides. */
-  present(): readonly NamedKeeper[] {
-    if (!this.#root.isOpen) return this.#read?.present ?? [];
+  isNamed(key: PubKey): boolean {
+    return this.#catchUp().named.has(bytesKey(key));
+  }
+
+  /** Whether an op has named this identity, but it is no keeper now. */
+  isFormer(key: PubKey): boolean {
+    return (
+      this.#catchUp().ever.has(bytesKey(key)) && !this.isNamed(key) && !this.#root.roster.can(key, "read")
+    );
+  }
+
+  /** Whether no op of an admin has ever named it, so that only a revocation can have ended it. */
+  isCut(key: PubKey): boolean {
+    return this.#catchUp().ever.get(bytesKey(key)) === false;
+  }
+
+  #catchUp(): Read {
+    if (!this.#root.isOpen)
+      return this.#read ?? { version: undefined, named: new Map(), ever: new Map(), present: [] };
     const version = this.#source.version();
-    if (version !== undefined && version === this.#read?.version) return this.#read.present;
+    if (version !== undefined && version === this.#read?.version) return this.#read;
     const { system, roster } = this.#root;
-    const named = new Map<string, NamedKeeper>();
+    const [named, ever] = [new Map<string, NamedKeeper>(), new Map<string, boolean>()];
     for (const at of system.ops()) {
       if (at.op.op.oneofKind !== undefined) continue;
       if (!this.#decoded.has(bytesKey(at.id))) this.#decoded.set(bytesKey(at.id), changeIn(at.op));
       const change = this.#decoded.get(bytesKey(at.id));
-      if (change === undefined || !isByAdmin(this.#root, at)) continue;
-      if (change.isPresent) named.set(bytesKey(change.identity), change);
-      else named.delete(bytesKey(change.identity));
+      if (change === undefined) continue;
+      const [name, counts] = [bytesKey(change.identity), isByAdmin(this.#root, at)];
+      ever.set(name, counts || ever.get(name) === true);
+      if (counts && change.isPresent) named.set(name, change);
+      else if (counts) named.delete(name);
     }
-    // Otherwise a removed member could get sessions again without a role.
-    const present = [...named.values()].filter(({ identity }) => !roster.wasAdmitted(identity));
-    this.#read = { version, present: present.slice(0, KEEPERS_MAX) };
-    return this.#read.present;
+    const present = [...named.values()].filter(({ identity }) => !roster.can(identity, "read"));
+    return (this.#read = { version, named, ever, present: present.slice(0, KEEPERS_MAX) });
   }
 }
 

@@ -20,7 +20,7 @@ import {
 } from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import type { sync } from "@lattice/proto";
-import type { SessionExtension, SessionPort } from "@lattice/sync";
+import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
 import type { Finding, NodeFeature } from "../../feature.ts";
 import { KEEPER_WAIT_MS, KEEPERS_MAX } from "../../limits.ts";
 import type { Reach } from "../../reach/reach.ts";
@@ -30,16 +30,16 @@ import { risksText } from "../custody/risk.ts";
 import { askKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
 import { KeeperList, keeperOp, type NamedKeeper } from "./keeper-list.ts";
 import { keeperStatus, type KeeperStatus } from "./keeper-status.ts";
+import { Partings, type PartingsOptions } from "./partings.ts";
 
-export interface KeepersOptions extends RescueOptions {
+export interface KeepersOptions extends RescueOptions, PartingsOptions {
   readonly transport: Transport;
   readonly reach: Reach;
 }
 
 interface Kept {
   readonly list: KeeperList;
-  /** Removed keepers that are being told so. */
-  readonly parting: Set<PubKey>;
+  readonly partings: Partings;
   /** The last frame of each session with a keeper, in or below the root. */
   readonly quotas: Map<SessionPort, sync.Quota>;
   /** The addresses that the address book has got. */
@@ -56,17 +56,26 @@ export class Keepers implements NodeFeature {
     this.#rescue = new Rescue(options);
   }
 
-  /** The keepers that get sessions about a store. */
   identitiesOf(store: Store): PubKey[] {
-    const kept = this.#of(store);
-    if (kept === undefined) return [];
-    const present = kept.list.present().map(({ identity }) => identity);
-    return [...present, ...[...kept.parting].filter((key) => !present.some((each) => equalBytes(each, key)))];
+    return (
+      this.#of(store)
+        ?.list.present()
+        .map(({ identity }) => identity) ?? []
+    );
   }
 
-  /** See `KeeperList.isRemoved`. */
-  isRemoved(root: Store, key: PubKey): boolean {
-    return this.#kept.get(root)?.list.isRemoved(key) === true;
+  /** The former keepers of a root that have not heard of that yet; see `Partings`. Empty for a child. */
+  partingFrom(store: Store): PubKey[] {
+    return (
+      this.#kept
+        .get(store)
+        ?.partings.recent()
+        .flatMap(({ identity, isTold }) => (isTold ? [] : [identity])) ?? []
+    );
+  }
+
+  isFormer(root: Store, key: PubKey): boolean {
+    return this.#kept.get(root)?.list.isFormer(key) === true;
   }
 
   /** Asks the connected keepers what they hold of a store's root, and of all stores below it. */
@@ -93,7 +102,7 @@ export class Keepers implements NodeFeature {
     const keeper = await askKeeper(root, choice, this.#options);
     const { identity, addresses } = keeper;
     const known = present.find((each) => equalBytes(each.identity, identity));
-    if (root.roster.wasAdmitted(identity))
+    if (root.roster.can(identity, "read"))
       throw new LatticeError(
         "failed-precondition",
         "a member cannot be a keeper: give the keeper its own identity",
@@ -118,7 +127,7 @@ export class Keepers implements NodeFeature {
     { force = false, signal = new AbortController().signal }: { force?: boolean; signal?: AbortSignal } = {},
   ): Promise<{ isTold: boolean }> {
     const root = this.#rootToChange(store, "remove a keeper");
-    const { list, parting } = this.#of(root)!;
+    const { list } = this.#of(root)!;
     if (!list.present().some((each) => equalBytes(each.identity, identity)))
       throw new LatticeError(
         "not-found",
@@ -127,20 +136,17 @@ export class Keepers implements NodeFeature {
     const write = async (): Promise<void> => {
       await root.submitNote(keeperOp({ identity, addresses: [], isPresent: false }));
     };
-    parting.add(identity);
-    try {
-      await this.#syncBriefly(root, identity);
-      if (force) await write();
-      const risks = force ? [] : (await this.#rescue.run(root, { members: [identity], signal }, write)).risks;
-      if (risks.length === 0) return { isTold: await this.#syncBriefly(root, identity) };
+    await this.#syncBriefly(root, identity);
+    if (force) await write();
+    const risks = force ? [] : (await this.#rescue.run(root, { members: [identity], signal }, write)).risks;
+    if (risks.length > 0)
       throw new LatticeError(
         "failed-precondition",
         reason`only the keeper may hold ${risksText(risks)}, which this node cannot fetch: try again when it is online, or ${advice("force", "force it")}`,
       );
-    } finally {
-      parting.delete(identity);
-      this.#options.reach.evaluate();
-    }
+    const isTold = (): boolean => !this.partingFrom(root).some((each) => equalBytes(each, identity));
+    if (!isTold()) await this.#syncBriefly(root, identity);
+    return { isTold: isTold() };
   }
 
   /** Gives the keepers a moment to take the latest writes of a root. Never rejects. */
@@ -150,12 +156,10 @@ export class Keepers implements NodeFeature {
 
   attach(store: Store): void {
     if (store.parent !== undefined || cipherOf(store) === undefined) return;
-    this.#kept.set(store, {
-      list: new KeeperList(store),
-      parting: new Set(),
-      quotas: new Map(),
-      trusted: new Set(),
-    });
+    const list = new KeeperList(store);
+    const contact = this.#options.catalog.entryOf(store)?.row.inviter;
+    const partings = new Partings(store, { list, contact }, this.#options);
+    this.#kept.set(store, { list, partings, quotas: new Map(), trusted: new Set() });
     this.onMembersChanged(store);
   }
 
@@ -168,10 +172,14 @@ export class Keepers implements NodeFeature {
     }
   }
 
+  onSessionSame({ store, peer }: SyncSession): void {
+    if (this.#kept.get(store)?.partings.noteSame(peer) === true) this.#options.reach.evaluate();
+  }
+
   /** A newcomer begins this session before it knows that the peer is a keeper. */
   extend(session: SessionPort): SessionExtension[] {
     const quotas = this.#of(session.store)?.quotas;
-    if (quotas === undefined || session.store.roster.wasAdmitted(session.peer)) return [];
+    if (quotas === undefined || session.store.roster.can(session.peer, "read")) return [];
     return [
       {
         flag: "quota",
@@ -202,7 +210,14 @@ export class Keepers implements NodeFeature {
         ({ identity }) =>
           reason`${membership.labelOf(store, identity)} does not have the store: an admin can ${advice("add-keeper", "add it again")}`,
       );
-    return [...lost, ...this.warnings(store)].map((line) => ({ reason: line }));
+    const { list, partings } = this.#kept.get(store) ?? {};
+    const cut = (partings?.recent() ?? [])
+      .filter(({ identity }) => list!.isCut(identity))
+      .map(
+        ({ identity }) =>
+          reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${advice("add-keeper", "add it again")}`,
+      );
+    return [...lost, ...cut, ...this.warnings(store)].map((line) => ({ reason: line }));
   }
 
   #of(store: Store): Kept | undefined {

@@ -215,7 +215,8 @@ export class Lifecycle implements NodeFeature {
 
   async #addAgain(row: StoreRow): Promise<void> {
     const parent = this.#options.catalog.parentOf(row)!.store!;
-    const { childAdd } = this.#cutCreation(row)!;
+    const { childAdd: cut } = this.#cutCreation(row)!;
+    const childAdd = { ...cut, alias: parent.system.openName(cut.alias) };
     assertEffect(parent, await parent.submitSystem({ oneofKind: "childAdd", childAdd }));
   }
 }

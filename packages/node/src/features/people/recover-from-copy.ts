@@ -2,7 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type Clock } from "@lattice/model";
 import { keyActor } from "./actor.ts";
-import { boxTag, recoveryKeysWith } from "./boxes.ts";
+import { boxOf, boxTag, recoveryKeysWith } from "./boxes.ts";
 import { admission, type Newcomer } from "./enrolment.ts";
 import { loadPhraseCode } from "./load-phrase-code.ts";
 
@@ -15,7 +15,11 @@ export async function recoverFromCopy(
   const { system, genesisHash } = root;
   const code = await loadPhraseCode();
   const keys = code.keysOfPhrase(phrase);
-  if (system.admissionOf(root.author) !== undefined) return false;
+  if (system.admissionOf(root.author) !== undefined) {
+    // A crash may have come before it has kept the keys.
+    const box = root.gate.find("locked") && boxOf(system, root.author);
+    return box !== undefined && code.openBox(keys, box.sealed, genesisHash) !== undefined;
+  }
   for (const { key, consent, sealed } of recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash))) {
     const recovery = code.openBox(keys, sealed, genesisHash);
     if (recovery === undefined || !equalBytes(recovery.publicKey, key)) continue;

@@ -180,7 +180,13 @@ export class Checkpointer {
     const { clock, limits } = this.#options;
     const untilMs = isErasure ? Infinity : clock.now() - store.history.windowMs!;
     const covered = await coveredEnd(store, { untilMs, signal });
-    return await writeSnapshot(store, { ...covered, put, signal, spansMax: limits?.spansMax });
+    return await writeSnapshot(store, {
+      ...covered,
+      put,
+      signal,
+      spansMax: limits?.spansMax,
+      nowMs: clock.now(),
+    });
   }
 
   async #assertPossible(store: Store, root: Store): Promise<void> {

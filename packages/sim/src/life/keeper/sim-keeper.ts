@@ -1,7 +1,6 @@
 /** A real keeper on a simulated machine. It has one team, and shows what is really on its disk. */
-import { Keeper, makeToken, type KeeperDisk, type TeamRecord } from "@lattice/keeper";
+import { Keeper, makeToken, TEAM_TABLES, type KeeperDisk, type TeamRecord } from "@lattice/keeper";
 import { formatStoreId, LatticeError, SEED_BYTES, signerFromSeed, type Signer } from "@lattice/model";
-import { INVENTORY_TABLES } from "@lattice/node";
 import { ClockError, SimClock } from "../../sim-clock.ts";
 import { SimBlobs } from "../../disk/sim-blobs.ts";
 import { SimDisk, type DiskImage } from "../../disk/sim-disk.ts";
@@ -140,9 +139,10 @@ export class SimKeeper implements Holder {
     };
     return {
       records: () => (this.#record === undefined ? [] : [this.#record]),
+      has: () => disk.has("meta"),
       write: (record) => later().then(() => void (this.#record = record)),
       open: () => ({
-        inventory: disk.open("meta", INVENTORY_TABLES),
+        inventory: disk.open("meta", TEAM_TABLES),
         placeOf: (id) => simPlace({ disk, isAlive, onDeleted: (each) => blobs.remove(each) }, id),
         blobsOf: (id) => blobs.storage(id, isAlive),
       }),

@@ -1,0 +1,132 @@
+/** One keeper with many small teams. The active ones are real. A closed team costs only its record, so the others are only that. */
+import { fork, type ChildProcess } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { sizeText, utf8 } from "@lattice/model";
+import type { Runtime } from "@lattice/runtime";
+import { keeperToken } from "@lattice/runtime/keeper";
+import { median, report, timed } from "../report.ts";
+import { withScratch } from "../scratch.ts";
+import { openMember } from "./open-member.ts";
+
+const TEAM_COUNT = 10_000;
+const ACTIVE_COUNT = Number(process.env["BENCH_ACTIVE_TEAMS"] ?? 200);
+/** A connection has at most 256 sessions. */
+const TEAMS_PER_MEMBER = 50;
+const PUT_COUNT = 20;
+const WINDOW_MS = 30 * 86_400_000;
+
+interface Figures {
+  readonly teamCount: number;
+  readonly sessionCount: number;
+  readonly port: number;
+}
+
+export function benchKeeper(): Promise<void> {
+  return withScratch(async (directory) => {
+    const dataDirectory = join(directory, "keeper");
+    const members: Runtime[] = [];
+    let [keeper, { port }] = await start(dataDirectory, 0);
+    try {
+      const token = keeperToken({
+        dataDirectory,
+        account: "bench",
+        teamCountMax: TEAM_COUNT,
+        quotaBytes: 2 ** 40,
+      });
+      for (let at = 0; at < ACTIVE_COUNT; at++) {
+        if (at % TEAMS_PER_MEMBER === 0) members.push(await openMember(join(directory, `member-${at}`)));
+        await addTeam(members.at(-1)!, token);
+      }
+      await stop(keeper);
+      report(
+        "disk for a team with 20 small writes",
+        sizeText(Math.round(diskBytes(dataDirectory) / ACTIVE_COUNT)),
+        "-",
+      );
+      addClosedTeams(join(dataDirectory, "teams"));
+      const readyMs = await timed(async () => ([keeper] = await start(dataDirectory, port)));
+      report(`start with ${TEAM_COUNT.toLocaleString("en")} teams`, `${readyMs.toFixed(0)} ms`, "≤ 2,000 ms");
+      report("  its memory", memoryOf(keeper), "-");
+      await reportActive(keeper, members);
+    } finally {
+      await Promise.all([stop(keeper), ...members.map((member) => member.close())]);
+    }
+  });
+}
+
+async function reportActive(keeper: ChildProcess, members: readonly Runtime[]): Promise<void> {
+  const syncMs: number[] = [];
+  for (const { node } of members) node.redial();
+  for (const { node } of members)
+    for (const { store } of node.entries()) {
+      await store!.call("put", { key: utf8("again"), value: randomBytes(200) });
+      syncMs.push(
+        await timed(async () => {
+          while (!(await node.sync(store!))[0]!.same);
+        }),
+      );
+    }
+  keeper.send("figures");
+  const [{ teamCount, sessionCount }] = (await once(keeper, "message")) as [Figures];
+  if (teamCount !== TEAM_COUNT || sessionCount < 2 * ACTIVE_COUNT) throw new Error("some teams are missing");
+  report(`memory with ${ACTIVE_COUNT} of them active`, memoryOf(keeper), "≤ 500 MB");
+  report("  open files", String(readdirSync(`/proc/${keeper.pid}/fd`).length), "-");
+  report("  sync of one write", `${median(syncMs).toFixed(0)} ms`, "-");
+}
+
+async function addTeam({ node }: Runtime, token: string): Promise<void> {
+  const root = (await node.createStore({ name: "team", type: "", parent: undefined, isEncrypted: true }))
+    .store!;
+  const child = (await node.createStore({ name: "data", type: "", parent: root, windowMs: WINDOW_MS }))
+    .store!;
+  await Promise.all(
+    Array.from({ length: PUT_COUNT }, (_, at) =>
+      child.call("put", { key: utf8(`key/${at}`), value: randomBytes(200) }),
+    ),
+  );
+  await (await node.keepers()).add(root, { token });
+  await node.sync(child);
+}
+
+function addClosedTeams(teams: string): void {
+  const record = JSON.parse(readFileSync(join(teams, readdirSync(teams)[0]!, "team.json"), "utf8")) as object;
+  for (let count = ACTIVE_COUNT; count < TEAM_COUNT; count++) {
+    const stores = [randomBytes(32), randomBytes(32)].map((hash) => hash.toString("hex"));
+    const passes = Array.from({ length: 15 }, () => randomBytes(8).toString("hex"));
+    mkdirSync(join(teams, stores[0]!));
+    writeFileSync(
+      join(teams, stores[0]!, "team.json"),
+      JSON.stringify({ ...record, id: stores[0], stores, passes }),
+    );
+  }
+}
+
+async function start(dataDirectory: string, port: number): Promise<[ChildProcess, Figures]> {
+  const child = fork(join(import.meta.dirname, "keeper-process.ts"), [dataDirectory, String(port)]);
+  return [child, ((await once(child, "message")) as [Figures])[0]];
+}
+
+async function stop(child: ChildProcess): Promise<void> {
+  if (!child.connected) return;
+  child.disconnect();
+  await once(child, "exit");
+}
+
+/** Mapped databases are in the second figure only. The system takes those pages back when it needs them. */
+function memoryOf({ pid }: ChildProcess): string {
+  const status = readFileSync(`/proc/${pid}/status`, "utf8");
+  const megabytes = (name: string): number =>
+    Math.round((Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)![1]) * 1024) / 1e6);
+  return `${megabytes("RssAnon")} MB private, ${megabytes("VmRSS")} MB in all`;
+}
+
+function diskBytes(directory: string): number {
+  const entries = readdirSync(directory, { recursive: true, withFileTypes: true });
+  return entries.reduce(
+    (sum, { parentPath, name }) => sum + 512 * statSync(join(parentPath, name)).blocks,
+    0,
+  );
+}
