@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Regressions } from "../src/cli/regressions.ts";
-import { makeLifePlan, type LifePlan } from "../src/life/life-plan.ts";
+import { makeEncryptedPlan, makeLifePlan, type LifePlan } from "../src/life/life-plan.ts";
 import { simulateLife } from "../src/life/simulate-life.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 
@@ -71,6 +71,18 @@ describe("the life of a team", () => {
     const plan = makeLifePlan(seedOf(4n));
     const { traceHash } = await simulateLife(plan);
     expect((await simulateLife(JSON.parse(JSON.stringify(plan)) as LifePlan)).traceHash).toBe(traceHash);
+  });
+
+  it("breaks no rule if it is encrypted, whatever happens to its keeper", async () => {
+    const missing = new Set(["separate", "restartKeeper", "changeToken", "corruptKeeper", "rollBackKeeper"]);
+    for (const seed of seedsFrom(seedOf(1n), 200)) {
+      const plan = makeEncryptedPlan(seed);
+      if (plan.actions.filter(({ kind }) => missing.has(kind)).length < missing.size) continue;
+      expect([seed, (await simulateLife(plan)).violation]).toEqual([seed, undefined]);
+      for (const { kind } of plan.actions) missing.delete(kind);
+      if (missing.size === 0) break;
+    }
+    expect([...missing]).toEqual([]);
   });
 
   it("passes in all plans that once failed", async () => {

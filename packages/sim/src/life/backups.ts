@@ -7,7 +7,7 @@ import { isReadable } from "./data-commands.ts";
 import { holds, isNamed, isWithin, labelOf, type Item, type KnownStore } from "./ledger.ts";
 import { DEATH_MS_MAX } from "./life-plan.ts";
 import type { Person } from "./person.ts";
-import { about, allOf, picked, rootOf, type Step } from "./step.ts";
+import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
 import { isDone, type Backup, type Team } from "./team.ts";
 
 export async function exportRoot({ team, person, pick }: Step): Promise<void> {
@@ -50,6 +50,8 @@ export async function importBackup({ team, person, pick }: Step): Promise<void> 
 export async function restore(team: Team, person: Person, { files, items }: Backup): Promise<void> {
   for (const file of files) {
     const reply = await team.ask(person, "import", (client) => importExport(client, streamOf(file)));
+    const hasNoKeys = rootOn(team, person)?.gate.find("locked")?.authors.length === 0;
+    if (reply instanceof LatticeError && hasNoKeys && reply.message.includes("key of the snapshot")) return;
     if (reply instanceof LatticeError) throw new Violation("import", `${person.name}: ${reply.message}`);
     if (reply === undefined) return;
   }
