@@ -173,7 +173,7 @@ export class Importer implements NodeFeature {
     else
       this.#refused.set(
         key,
-        new LatticeError("failed-precondition", `${labelOf(target)} was not imported, because ${why}`),
+        new LatticeError("failed-precondition", reason`${labelOf(target)} was not imported, because ${why}`),
       );
     return this.#refused.get(key);
   }

@@ -4,8 +4,9 @@
  * The root comes first in a file, so it has judged the checkpoint by then. Each part arrives in its own call, and goes straight
  * into the new log.
  */
-import { bytesKey, equalBytes, LatticeError, type Clock } from "@lattice/model";
+import { advice, bytesKey, equalBytes, LatticeError, reason, type Clock, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
 import type { Checkpoint } from "@lattice/kernel/internal/pruning";
 import type { daemon } from "@lattice/proto";
 import type { Pruning } from "../pruning/pruning.ts";
@@ -53,8 +54,10 @@ export class SnapshotImports {
   }
 
   /** Says why the store lacks what the file's snapshot covers; undefined if it has all of that. */
-  refusal(store: Store, window: daemon.ExportedWindow | undefined): string | undefined {
+  refusal(store: Store, window: daemon.ExportedWindow | undefined): Reason | undefined {
     if (window === undefined || holdsAll(store, window.covered)) return undefined;
+    if (hasNoKeys(store))
+      return reason`its snapshot is encrypted, and this node is not a member: ${advice("recover", "recover with a member's phrase")}, then import the file again`;
     const checkpoint = this.#options.pruning.checkpoint(store, window.checkpoint);
     if (checkpoint === undefined)
       return "the root store does not know its checkpoint: sync the root store, or import a later export of it";
@@ -83,12 +86,16 @@ export class SnapshotImports {
   #choose(store: Store, window: daemon.ExportedWindow): Checkpoint | undefined {
     const { pruning, restores } = this.#options;
     const checkpoint = pruning.checkpoint(store, window.checkpoint);
-    if (checkpoint === undefined) return undefined;
+    if (checkpoint === undefined || hasNoKeys(store)) return undefined;
     // The file may be all that is left. The store then warns of the cut, as it did on the exporting node.
     const isOnlySource = restores.isUnconfirmedRestore(store) && !holdsAll(store, window.covered);
     const judged = { ...checkpoint, counts: checkpoint.counts || isOnlySource };
     return pruning.isWanted(store, judged) ? checkpoint : undefined;
   }
+}
+
+function hasNoKeys(store: Store): boolean {
+  return cipherOf(store) !== undefined && !store.roster.wasAdmitted(store.author);
 }
 
 /** A rival stops only the import of its own store, and only if this node lacks what it covers. */
