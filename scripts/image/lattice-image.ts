@@ -39,7 +39,7 @@ export async function latticeImage(): Promise<Image> {
     config: {
       Entrypoint: ["lattice"],
       Cmd: ["--daemon", "--listen", "0.0.0.0:4001"],
-      Env: [`PATH=/${BIN}`, `LATTICE_DATA=/${DATA}/node`],
+      Env: [`PATH=/${BIN}`, `LATTICE_DATA=/${DATA}/node`, `LATTICE_KEEPER_DATA=/${DATA}/keeper`],
       WorkingDir: `/${DATA}`,
       Labels: { "org.opencontainers.image.version": version, "org.opencontainers.image.licenses": license },
     },

@@ -112,6 +112,7 @@ export const RUNTIME: Use = {
   files: () => ({
     "main.ts": `
         import { openRuntime } from "@lattice/runtime";
+        import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
         import { methodsOfStore } from "@lattice/api";
         import { KvStoreClient } from "@lattice/kvstore";
         await using lattice = await openRuntime({ dataDirectory: "data", listen: [{ host: "127.0.0.1" }] });
@@ -119,10 +120,15 @@ export const RUNTIME: Use = {
         const store = methodsOfStore(lattice.client, { store: id, service: KvStoreClient });
         await store.put({ key: Buffer.from("hello"), value: Buffer.from("world") });
         console.log(Buffer.from((await store.get({ key: Buffer.from("hello") })).value!).toString());
+
+        await using keeper = await openKeeper({ dataDirectory: "keeper", listen: [{ host: "127.0.0.1", port: 0 }], browsers: false });
+        await lattice.client.store.create({ name: "team", encrypt: true });
+        await lattice.client.store.addKeeper({ store: "team", token: keeperToken({ dataDirectory: "keeper", account: "acme" }) });
+        console.log(keeper.figures().teamCount, "team");
       `,
   }),
   command: ["node", "main.ts"],
-  expected: /^world\n$/,
+  expected: /^world\n1 team\n$/,
 };
 
 /** Both packages contain the JavaScript of LMDB, and share its native code. */

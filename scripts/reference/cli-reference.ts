@@ -26,7 +26,7 @@ export function cliReference(): string {
     "",
     ...flagTable(PROCESS_FLAGS),
     "",
-    "These are valid on every line, also at the prompt and in scripts. Cluster commands do not accept `--store` and `--stale`.",
+    "These are valid on every line, also at the prompt and in scripts. Commands for clusters and for running a keeper do not accept `--store` and `--stale`.",
     "",
     ...flagTable(LINE_FLAGS),
     "",

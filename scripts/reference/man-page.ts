@@ -29,7 +29,9 @@ export function manPage(): string {
     "These flags come directly after lattice:",
     ...flagItems(PROCESS_FLAGS),
     ".PP",
-    ...paragraph("These are valid on every line. Cluster commands do not accept --store and --stale."),
+    ...paragraph(
+      "These are valid on every line. Commands for clusters and for running a keeper do not accept --store and --stale.",
+    ),
     ...flagItems(LINE_FLAGS),
     ".SH COMMANDS",
     ...[...groups].flatMap(([group, commands]) => [
@@ -57,6 +59,9 @@ export function manPage(): string {
     ".TP",
     bold("$XDG_DATA_HOME/lattice, ~/.local/share/lattice"),
     "The data directory on Linux; on macOS ~/Library/Application Support/lattice.",
+    ".TP",
+    bold("$XDG_DATA_HOME/lattice-keeper, ~/.local/share/lattice-keeper"),
+    "The data directory of a keeper on Linux.",
     "",
   ]
     .join("\n")

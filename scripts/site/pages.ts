@@ -49,6 +49,7 @@ export const SECTIONS: readonly Section[] = [
     pages: [
       page("Operations", "docs/operations.md"),
       page("Network", "docs/network.md"),
+      page("Keepers", "docs/keepers.md"),
       page("Files", "docs/files.md"),
       page("Export and import", "docs/backup.md"),
       page("Cluster", "docs/cluster/README.md"),

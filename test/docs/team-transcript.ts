@@ -22,6 +22,7 @@ export async function runBlock(
     last = await runStep(nodes[step.prompt]!, step, {
       ...meanings,
       "lattice1…": last,
+      "lattice2…": last,
       "latticelink1…": last,
     });
 }

@@ -141,6 +141,8 @@ describe("a node", async () => {
     Destroy: { store: "old" },
     Delete: { store: "old", force: true },
     SyncChildren: { store: "team", pattern: "a*,b" },
+    RemoveKeeper: { store: "team", keeper: "0000", force: true },
+    ListKeepers: { store: "team" },
     Describe: { store: "notes" },
     Call: { store: "notes", method: "Get", message },
   };

@@ -228,6 +228,9 @@ export class FakeNode {
       destroy: async ({ store }: daemon.StoreRequest) => ({ store: this.#find(store).info }),
       delete: async () => ({}),
       syncChildren: async () => ({}),
+      addKeeper: async () => ({}),
+      removeKeeper: async () => ({ told: true }),
+      listKeepers: async () => (this.isOld ? unimplemented() : {}),
       why: async () => ({}),
       listInvites: async () => ({
         invites: [

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { lineFlagsOf, usageOf } from "../src/commands/command.ts";
+import { isOfNode, lineFlagsOf, usageOf } from "../src/commands/command.ts";
 import { COMMANDS, findCommand } from "../src/commands/registry.ts";
 import { LINE_FLAGS, PROCESS_FLAGS } from "../src/line/invocation.ts";
 import { processHelp } from "../src/line/help.ts";
@@ -23,8 +23,8 @@ describe("the table of commands", () => {
 
   test("has no flag with the name of a common flag", () => {
     for (const command of COMMANDS) {
-      // Cluster commands use no node, so these flags are free for them.
-      const ofProcess = command.group === "cluster" ? [] : PROCESS_FLAGS;
+      // Some commands use no node, so these flags are free for them.
+      const ofProcess = isOfNode(command) ? PROCESS_FLAGS : [];
       const common = [...lineFlagsOf(command), ...ofProcess].map((flag) => flag.name);
       for (const flag of command.flags ?? []) expect(common).not.toContain(flag.name);
     }

@@ -1,8 +1,8 @@
 /** The data directory of a node (see ARCHITECTURE.md). */
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
-import type { Reason } from "@lattice/model";
+import { advice, LatticeError, reason, type Reason } from "@lattice/model";
 import { claimDirectory, syncDirectory, type ClaimedDirectory } from "@lattice/storage";
 
 export function defaultDataDirectory(env: NodeJS.ProcessEnv = process.env): string {
@@ -24,6 +24,9 @@ const CONTENTS = [
   "web-tls.pem",
   "web-devices.json",
 ];
+
+/** It has another name than the identity of a node, and marks the directory of a keeper. */
+export const KEEPER_IDENTITY_FILE = "keeper.key";
 
 export interface DataPaths {
   readonly identity: string;
@@ -58,6 +61,11 @@ export function dataPaths(directory: string): DataPaths & WebPaths {
  * unusable.
  */
 export function lockDataDirectory(directory: string, whatToDo: Reason): ClaimedDirectory {
+  if (existsSync(join(directory, KEEPER_IDENTITY_FILE)))
+    throw new LatticeError(
+      "failed-precondition",
+      reason`${directory} belongs to a keeper, and a node needs its own: ${advice("other-directory", "choose another directory")}`,
+    );
   const databases = [dataPaths(directory).inventory];
   return claimDirectory({ directory, lock: "lattice.lock", whatToDo, databases, contents: CONTENTS });
 }

@@ -168,6 +168,14 @@ describe.skipIf(!hasContainers || whyNoLibraries() !== undefined)("the image", (
     });
   });
 
+  test("runs a keeper in its volume", async ({ internet }) => {
+    const mounts = { "/var/lib/lattice": internet.directory };
+    const keeper = new Container({ image, network: internet.core, args: ["keeper"], mounts });
+    await expect.poll(() => keeper.output, PATIENCE).toContain("ready, data /var/lib/lattice/keeper");
+    expect(await keeper.exec("lattice", "keeper", "token", "acme")).toMatch(/^latticekeeper1/);
+    expect(await keeper.stop()).toBe(0);
+  });
+
   test("ends on a second SIGTERM although it is the first process", async ({ internet }) => {
     const module = join(internet.directory, "never-loaded.mjs");
     writeFileSync(module, 'console.log("loading"); await new Promise(() => setInterval(() => {}, 1000));');

@@ -3,14 +3,24 @@
  * entries.
  */
 import type { Context } from "../line/context.ts";
-import type { Completes, Flag } from "../line/flags.ts";
+import type { Completes, Flag, FlagValues } from "../line/flags.ts";
 import { LINE_FLAGS, OUTPUT_FLAGS } from "../line/invocation.ts";
 import type { DaemonMessage } from "../terminal/output.ts";
 
 /** Describes the output of `--json`: one document, or each line of a stream. */
 export type JsonAnswer = DaemonMessage | { readonly etcd: string } | { readonly text: string };
 
-export type Group = "node" | "store" | "peer" | "person" | "join" | "cluster" | "debug" | "shell";
+export type Group =
+  | "node"
+  | "store"
+  | "peer"
+  | "person"
+  | "join"
+  | "keeper"
+  | "hosting"
+  | "cluster"
+  | "debug"
+  | "shell";
 
 export interface Positional {
   readonly name: string;
@@ -91,11 +101,21 @@ export class CommandArguments {
   has(flag: string): boolean {
     return this.#switches.has(flag);
   }
+
+  /** All flags, for the parsers that a command shares with the process. */
+  get flags(): FlagValues {
+    return { values: this.#values, switches: this.#switches, words: [], literal: undefined };
+  }
 }
 
 /** Returns the flags that the command accepts in addition to its own. */
-export function lineFlagsOf({ group }: Command): readonly Flag[] {
-  return group === "cluster" ? OUTPUT_FLAGS : LINE_FLAGS;
+export function lineFlagsOf(command: Command): readonly Flag[] {
+  return isOfNode(command) ? LINE_FLAGS : OUTPUT_FLAGS;
+}
+
+/** The other commands have their own flags for data directories and addresses. */
+export function isOfNode({ group }: Command): boolean {
+  return group !== "cluster" && group !== "hosting";
 }
 
 export function usageOf(command: Command): string {

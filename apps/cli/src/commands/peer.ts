@@ -18,10 +18,15 @@ export const peerCommands: readonly Command[] = [
       const { output } = context;
       if (output.json) return output.show("ListPeersReply", reply);
       const { memberLines } = await import("../people/member-lines.ts");
-      const rows = reply.peers.map(({ problem: _, ...row }) =>
-        output.verbose ? row : { ...row, addresses: [] },
-      );
-      output.lines(memberLines("peers", rows, output));
+      const rowsOf = (peers: typeof reply.peers) =>
+        peers.map(({ problem: _, ...row }) => (output.verbose ? row : { ...row, addresses: [] }));
+      output.lines(memberLines("peers", rowsOf(reply.peers), output));
+      if (reply.keepers.length > 0)
+        output.lines([
+          "",
+          output.paint("title", "keepers:"),
+          ...memberLines("peers", rowsOf(reply.keepers), output),
+        ]);
       if (reply.former.length > 0)
         output.lines([
           "",
@@ -29,7 +34,7 @@ export const peerCommands: readonly Command[] = [
           ...memberLines("former", reply.former, output),
         ]);
       const { about, labelOf } = await import("../doctor/steps.ts");
-      for (const { check, text, remedy } of reply.peers.flatMap((peer) =>
+      for (const { check, text, remedy } of [...reply.peers, ...reply.keepers].flatMap((peer) =>
         peer.problem ? about(labelOf(peer), peer.problem) : [],
       ))
         output.note(`${check}: ${text}; ${remedy}`);

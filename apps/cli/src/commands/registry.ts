@@ -3,7 +3,14 @@ import { didYouMean } from "@lattice/model";
 import { UsageError } from "../errors.ts";
 import { takeFlags, unknownFlag, type FlagValues } from "../line/flags.ts";
 import { rejectPhraseIn } from "../people/phrase-flags.ts";
-import { CommandArguments, lineFlagsOf, usageOf, type Command, type Positional } from "./command.ts";
+import {
+  CommandArguments,
+  isOfNode,
+  lineFlagsOf,
+  usageOf,
+  type Command,
+  type Positional,
+} from "./command.ts";
 import { activityCommand } from "./activity.ts";
 import { clusterCommands } from "./cluster.ts";
 import { debugCommands } from "./debug.ts";
@@ -13,6 +20,8 @@ import { explainCommand } from "./explain.ts";
 import { filesCommand } from "./files.ts";
 import { identityCommands } from "./identity.ts";
 import { joinCommand } from "./join.ts";
+import { hostingCommands } from "./keepers/hosting.ts";
+import { keeperCommands } from "./keepers/keeper.ts";
 import { lifecycleCommands } from "./lifecycle.ts";
 import { pruningCommands } from "./pruning.ts";
 import { nodeCommands } from "./node.ts";
@@ -47,6 +56,8 @@ export const COMMANDS: readonly Command[] = [
   ...personCommands,
   ...ownDeviceCommands,
   joinCommand,
+  ...keeperCommands,
+  ...hostingCommands,
   ...clusterCommands,
   ...debugCommands,
   ...shellCommands,
@@ -95,7 +106,7 @@ export function firstWords(): Iterable<string> {
 
 /** Suggests a command or method that resembles the word, or a command whose last word it is. */
 export function suggestCommand(word: string, methods: Iterable<string>): string {
-  const own = COMMANDS.filter(({ group }) => group !== "cluster");
+  const own = COMMANDS.filter(isOfNode);
   const whole = own.find(({ path }) => path.length > 1 && path.at(-1) === word);
   const near = didYouMean(word, [...methods, ...firstWords()]);
   return near === "" && whole !== undefined ? `; did you mean "${whole.path.join(" ")}"?` : near;

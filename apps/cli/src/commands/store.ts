@@ -1,6 +1,7 @@
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { UsageError } from "../errors.ts";
+import { ENCRYPT_FLAG, encryptField } from "../keepers/encrypt-flag.ts";
 import { offerPhrase } from "../people/offer-phrase.ts";
 import { collectPages, LIMIT_FLAGS, limitOf } from "../session/pages.ts";
 import { oneLine } from "../print/text.ts";
@@ -26,6 +27,7 @@ export const storeCommands: readonly Command[] = [
       { name: "type", value: "TYPE", help: "store type, such as rows (see: node types)", completes: "type" },
       { name: "parent", value: "STORE", help: "create it below this store", completes: "store" },
       WINDOW_FLAG,
+      ENCRYPT_FLAG,
       ...WAIT_FLAGS,
     ],
     run: createStore,
@@ -144,6 +146,7 @@ export const storeCommands: readonly Command[] = [
         completes: "store",
       },
       WINDOW_FLAG,
+      ENCRYPT_FLAG,
       { name: "accept-incomplete", help: "copy even if this node cannot get some child stores or files" },
     ],
     async run(context, args) {
@@ -161,6 +164,7 @@ export const storeCommands: readonly Command[] = [
         acceptIncomplete: args.has("accept-incomplete"),
         ...(parent !== undefined && { parent }),
         ...(await windowField(context, args)),
+        ...(await encryptField(context, args)),
       };
       const store = await (await context.client()).store.copy(request, { signal });
       for (const text of store.warnings) output.warn(text);
@@ -248,6 +252,7 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
     type: await typeNamed(context, args.value("type") ?? ""),
     parent: parent ?? (selected === undefined ? "" : storeKey(selected)),
     ...(await windowField(context, args)),
+    ...(await encryptField(context, args)),
   };
   if (request.parent === "" && request.windowMs !== undefined)
     throw new UsageError(

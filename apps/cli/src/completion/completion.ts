@@ -197,6 +197,7 @@ class Completion {
       case "member":
       case "former-member":
       case "device":
+      case "keeper":
         return this.#members(kind);
       case "children":
         return this.#children();

@@ -5,12 +5,14 @@ import { escapeText } from "../print/text.ts";
 import { shortHex } from "../print/value.ts";
 import type { Candidate } from "./candidate.ts";
 
-export type MemberKind = "member" | "former-member" | "device";
+export type MemberKind = "member" | "former-member" | "device" | "keeper";
 
 type Named = Pick<daemon.Peer, "name" | "peer" | "role" | "person" | "sinceMs">;
 
 /** Offers the key instead of a name that is empty or not unique. */
 export function memberCandidates(reply: daemon.ListPeersReply, kind: MemberKind): Candidate[] {
+  if (kind === "keeper")
+    return reply.keepers.map(({ peer, route }) => ({ word: shortHex(peer), help: route }));
   const all = namedOf(reply, kind);
   const byName = Map.groupBy(all, ({ name }) => name);
   return all.map(({ name, peer, role }) => ({

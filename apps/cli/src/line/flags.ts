@@ -30,6 +30,7 @@ export type Completes =
   | "member"
   | "former-member"
   | "device"
+  | "keeper"
   | "children"
   | "color"
   | "shell"

@@ -14,6 +14,8 @@ export const GROUP_TITLES: Readonly<Record<Group, string>> = {
   peer: "Members of a store",
   person: "You and your devices",
   join: "Joining",
+  keeper: "Keepers of an encrypted store",
+  hosting: "Running a keeper",
   cluster: "Clusters (see: lattice cluster --help)",
   debug: "Debugging",
   shell: "Prompt and shell",
@@ -24,12 +26,14 @@ export const USAGE_ROWS: readonly (readonly [words: string, meaning: string])[] 
   ["lattice", "open a prompt on the running node"],
   ["lattice --daemon", "run a node"],
   ["lattice --embedded", "run a node with a prompt in one process"],
+  ["lattice keeper", "run a keeper, which holds encrypted stores and cannot read them"],
   ["lattice COMMAND …", "run one command; the exit code is 0 only on success"],
   ["lattice - < SCRIPT", "run the commands of a script, up to the first error"],
 ];
 
 export const ENVIRONMENT_ROWS: readonly (readonly [name: string, meaning: string])[] = [
   ["LATTICE_DATA", "default for --data"],
+  ["LATTICE_KEEPER_DATA", "default for --data of a keeper"],
   ["LATTICE_STORE", "default for --store"],
   ["LATTICE_LISTEN", "default for --listen, separated by commas"],
   ["LATTICE_ANNOUNCE", "default for --announce, separated by commas"],

@@ -6,7 +6,8 @@ import { delimiter, resolve } from "node:path";
 import { listOf, userOfWord, type ClusterSettings } from "../cluster/endpoint-words.ts";
 import { UsageError } from "../errors.ts";
 import { takeFlags, unknownFlag, type Flag, type FlagValues } from "./flags.ts";
-import { LOG_FORMATS, LOG_LEVELS, type LogOptions } from "../process/log.ts";
+import { LOG_FLAGS, logSettings } from "./log-flags.ts";
+import type { LogOptions } from "../process/log.ts";
 import { NETWORK_FLAGS, networkSettings } from "./network-flags.ts";
 import { WEB_FLAGS, webSettings } from "./web-flags.ts";
 import { defaultDataDirectory, type NetworkSettings, type WebSettings } from "../node-access.ts";
@@ -63,12 +64,7 @@ export const PROCESS_FLAGS: readonly Flag[] = [
     value: "HOST:PORT,…",
     help: "clusters to show on the web page (LATTICE_ENDPOINTS, LATTICE_USER)",
   },
-  { name: "log-level", value: "LEVEL", help: `log level: ${LOG_LEVELS.join(", ")}` },
-  {
-    name: "log-format",
-    value: "FORMAT",
-    help: "text or json (text in a terminal, otherwise json)",
-  },
+  ...LOG_FLAGS,
   { name: "version", help: "print the version" },
 ];
 
@@ -113,6 +109,8 @@ export const COMPLETE_WORD = "__complete";
 
 /** Commands without a node. They have their own flags for data directories and stores. */
 const WITHOUT_NODE: ReadonlySet<string> = new Set(["cluster"]);
+/** The words after "keeper" in the commands of a keeper's operator, which use no node either. */
+const HOSTING_WORDS: ReadonlySet<string> = new Set(["start", "token", "teams"]);
 
 export function readInvocation(argv: readonly string[], options: InvocationOptions): Invocation {
   const { env } = options;
@@ -120,6 +118,7 @@ export function readInvocation(argv: readonly string[], options: InvocationOptio
   if (first !== undefined && WITHOUT_NODE.has(first)) return withoutNode(argv, env);
   if (argv[0] === COMPLETE_WORD) return forCompletion(argv.slice(1), env);
   const given = takeProcessFlags(argv);
+  if (given.words[0] === "keeper" && isHosting(given)) return ofHosting(given, env);
   const mode = modeOf(given, options.isTerminal);
   const embedded = given.switches.has("embedded");
   const data = given.values.get("data")?.[0] ?? nonEmpty(env["LATTICE_DATA"]);
@@ -145,7 +144,7 @@ export function readInvocation(argv: readonly string[], options: InvocationOptio
     hasOwnDataDirectory: data !== undefined,
     network: networkSettings(given, { env, hasNode: mode === "daemon" || embedded }),
     types: [...(given.values.get("types") ?? []), ...envTypes(env)],
-    log: logOptions(given, mode, env),
+    log: mode === "daemon" || given.values.has("log-level") ? logSettings(given, env) : undefined,
     web: webSettings(given, { env, isDaemon: mode === "daemon" }),
     clusters: mode === "daemon" || embedded ? clusterSettings(given, env) : undefined,
     store: given.values.get("store")?.[0] ?? nonEmpty(env["LATTICE_STORE"]),
@@ -156,6 +155,24 @@ export function readInvocation(argv: readonly string[], options: InvocationOptio
     stale: given.switches.has("stale"),
     color: colorOf(given),
   };
+}
+
+/** The other commands that start with "keeper" go to a node. */
+function isHosting({ words: [, next], switches }: FlagValues): boolean {
+  if (next === undefined) return !switches.has("help");
+  return HOSTING_WORDS.has(next) || next.startsWith("-");
+}
+
+/** Puts the name of the command first, and leaves the flags to it. `lattice keeper` is short for `lattice keeper start`. */
+function ofHosting(given: FlagValues, env: Environment): Invocation {
+  const own = given.words.slice(1);
+  const name = HOSTING_WORDS.has(own[0] ?? "") ? own.shift()! : "start";
+  const flags = [
+    ...[...given.switches].map((flag) => `--${flag}`),
+    ...[...given.values].flatMap(([flag, values]) => values.map((value) => `--${flag}=${value}`)),
+  ];
+  const literal = given.literal === undefined ? [] : ["--", ...given.literal];
+  return withoutNode(["keeper", name, ...flags, ...own, ...literal], env);
 }
 
 /** After a command, `--version` belongs to that command. */
@@ -264,23 +281,6 @@ function nonEmpty(text: string | undefined): string | undefined {
 function clusterSettings(given: FlagValues, env: Environment): ClusterSettings | undefined {
   const endpoints = listOf(given.values.get("endpoints")?.[0] ?? env["LATTICE_ENDPOINTS"] ?? "");
   return endpoints.length === 0 ? undefined : { endpoints, user: userOfWord(env["LATTICE_USER"]) };
-}
-
-function logOptions(given: FlagValues, mode: Mode, env: Environment): LogOptions | undefined {
-  const level = given.values.get("log-level")?.[0] ?? nonEmpty(env["LATTICE_LOG_LEVEL"]);
-  const format = given.values.get("log-format")?.[0] ?? nonEmpty(env["LATTICE_LOG_FORMAT"]);
-  if (mode !== "daemon" && given.values.get("log-level") === undefined) return undefined;
-  return {
-    level: oneOf(LOG_LEVELS, level, "log level") ?? "info",
-    format: oneOf(LOG_FORMATS, format, "log format"),
-  };
-}
-
-function oneOf<T extends string>(known: readonly T[], text: string | undefined, what: string): T | undefined {
-  if (text === undefined) return undefined;
-  const found = known.find((each) => each === text);
-  if (found !== undefined) return found;
-  throw new UsageError(`"${text}" is not a ${what}; use one of ${known.join(", ")}`);
 }
 
 function envTypes(env: Environment): readonly string[] {

@@ -36,6 +36,8 @@ export async function showInvite(context: Context, { args, hasQrCode, create }: 
     ? "; it works only within this network, unless you forward a port and use --announce"
     : "";
   output.note(`invite ${invite}, valid until ${new Date(Number(reply.expiresMs)).toISOString()}${limit}`);
+  if (reply.throughKeeper === true)
+    output.note("the keeper lets the newcomer in, even while all members are offline");
   if (reply.reach === "machine")
     output.warn(
       "only this machine can reach this node; connect it to a network, restart the node with --listen 0.0.0.0, and invite again",

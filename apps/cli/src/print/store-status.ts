@@ -18,7 +18,7 @@ export function statusLines(status: daemon.StoreStatus, options: RenderOptions):
       : [
           ["id", storeKey(store)],
           ["name", escapeText(store.name)],
-          ["type", escapeText(store.type)],
+          ["type", escapeText(store.type) + (store.encrypted === true ? ", encrypted" : "")],
           ["parent", store.parentId.length === 0 ? "" : storeKey({ id: store.parentId })],
           ["status", store.status && `${store.status}: ${oneLine(store.statusText)}`],
           ["problem", oneLine(store.problem)],

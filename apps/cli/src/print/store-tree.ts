@@ -38,6 +38,7 @@ function rowOf(store: daemon.Store, place: { branch: string; isSelected: boolean
     `${mark} ${place.branch}${shortHex(store.id)}`,
     name,
     escapeText(store.type),
+    ...(store.encrypted === true ? ["encrypted"] : []),
     ...status,
     ...problem,
   ];

@@ -67,9 +67,9 @@ export const COMMAND_WORDING: Required<Wording> = {
   "remove-device": (name) => `run "device remove ${quoteWord(name)}"`,
   "create-phrase": 'run "person create"',
   "give-phrase": 'add "--phrase"',
-  recover: 'run "recover" with a link and the phrase of a member',
+  recover: 'run "person recover" with the phrase of a member',
   "copy-encrypted": 'run "store copy NAME --encrypt"',
-  "add-keeper": 'run "keeper add"',
+  "add-keeper": 'run "keeper add TOKEN"',
   "list-keepers": '"keeper list"',
 
   "show-node": '"node status"',

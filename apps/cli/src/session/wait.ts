@@ -21,7 +21,7 @@ export const WAIT_FLAGS: readonly Flag[] = [
     name: "wait",
     value: "WHO",
     repeated: true,
-    help: 'wait until members have it on disk: a name, "all", or a number including this node',
+    help: 'wait until members have it on disk: a name, "keeper", "all", or a number including this node',
   },
   WAIT_TIMEOUT_FLAG,
 ];

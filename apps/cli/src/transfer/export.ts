@@ -59,6 +59,8 @@ export async function exportStore(context: Context, args: CommandArguments): Pro
       ...(missing.length > 0 && { missing }),
     });
   else if (path !== "-") output.line(`exported ${content} to ${escapeText(path)}`);
+  if (format !== "lattice" && (await context.store()).encrypted === true)
+    output.note("the store is encrypted, but this export is not; a signed export (.lattice) is");
   if (missing.length > 0 && !args.has("accept-incomplete"))
     throw incomplete("the export is written, but incomplete");
 }

@@ -75,9 +75,11 @@ async function assertWantedStore(context: Context, { stores }: daemon.ExportHead
   const isWanted = (each: daemon.ExportedStore): boolean =>
     wanted ? idOf(each) === storeKey(wanted) : each.name === query || idOf(each).startsWith(query);
   if (stores.some(isWanted)) return;
+  // The export of an encrypted store has no name.
+  const [name, id] = [stores[0]!.name, idOf(stores[0]!)];
   throw new LatticeError(
     "invalid-argument",
-    `it is an export of another store, "${stores[0]!.name}" (${idOf(stores[0]!)}): leave out --store to import that store`,
+    `it is an export of ${name === "" ? `the store ${id}` : `another store, "${name}" (${id})`}: leave out --store to import that store`,
   );
 }
 

@@ -31,6 +31,7 @@ function wordsOf({ path, positionals = [], flags = [] }: (typeof COMMANDS)[numbe
   return [
     ...path,
     ...positionals.filter(({ optional }) => optional !== true).map(({ name }) => WORDS[name]!),
+    ...(flags.some(({ name }) => name === "token") ? ["--token", "good"] : []),
     ...(flags.some(({ name }) => name === "yes") ? ["--yes"] : []),
     ...(flags.some(({ name }) => name === "phrase") ? ["--phrase"] : []),
   ];

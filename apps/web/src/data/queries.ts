@@ -84,6 +84,11 @@ export function useFormerMembers(store: string): readonly daemon.FormerMember[] 
   return useMemberList(store, ({ former }) => former).data ?? [];
 }
 
+/** The keepers as peers. Unlike `listKeepers`, this does not wait for those that are offline. */
+export function useKeeperPeers(store: string): readonly daemon.Peer[] {
+  return useMemberList(store, ({ keepers }) => keepers).data ?? [];
+}
+
 function useMemberList<Part>(
   store: string,
   select: (reply: daemon.ListPeersReply) => Part,

@@ -1,7 +1,7 @@
 /** Shows who lacks what, the people with their devices and actions, the open invites and the former members. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
-import { usePeers, useStores, useStoreStatus } from "../data/queries.ts";
+import { useKeeperPeers, usePeers, useStores, useStoreStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
@@ -39,6 +39,7 @@ interface MembersTabProps {
 export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
   const [dialog, setDialog] = useState<OpenDialog>();
   const peers = usePeers(id);
+  const keepers = useKeeperPeers(id);
   const status = useStoreStatus(id);
   const root = rootOf(useStores().data ?? [], id) ?? store;
   const error = peers.error ?? status.error;
@@ -49,7 +50,7 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
   const { role } = accessOf(status.data);
   const isMember = role !== "";
   const isRoot = store.parentId.length === 0;
-  const standings = standingsOf(peers.data, status.data.receipts);
+  const standings = standingsOf([...peers.data, ...keepers], status.data.receipts);
   const why = (peer: daemon.Peer): void => navigate(storePath(id, "members", toHex(peer.peer)));
   const close = (): void => setDialog(undefined);
   return (
@@ -69,7 +70,7 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
       ))}
       <PeopleList
         peers={peers.data}
-        standings={standings}
+        standings={standings.filter(({ peer }) => !keepers.includes(peer))}
         isKnown={isMember && error === null}
         role={role}
         isRoot={isRoot}

@@ -29,6 +29,7 @@ export function BackupLead({ store }: { readonly store: daemon.Store }): ReactNo
   const { data: download } = useQuery<Download>({ queryKey: downloadKey(root), queryFn: skipToken });
   const isBusy = download !== undefined && ["preparing", "ready", "sending"].includes(download.state);
   const lastMs = status && Number(status.lastBackupMs);
+  const form = store.encrypted === true ? "encrypted" : "unencrypted";
   const isDestroyed = store.status === "destroyed";
   if (isDestroyed && root !== store)
     return <Lead>Backups leave out this store, because it is destroyed</Lead>;
@@ -38,13 +39,13 @@ export function BackupLead({ store }: { readonly store: daemon.Store }): ReactNo
         tone={lastMs === 0 ? "warning" : "plain"}
         note={
           isDestroyed ? (
-            "One unencrypted file. It leaves out destroyed child stores."
+            `One ${form} file. It leaves out destroyed child stores.`
           ) : root === store ? (
-            "One unencrypted file with the data, its history, the members, the current files and all child stores."
+            `One ${form} file with the data, its history, the members, the current files and all child stores.`
           ) : (
             <>
               A child store is restored with its parent, so the backup holds all of{" "}
-              <UserText text={storeTitle(root)} />. It is not encrypted.
+              <UserText text={storeTitle(root)} />. It is {form}.
             </>
           )
         }

@@ -14,6 +14,7 @@ import { toHex } from "../text/hex.ts";
 import { BackupLead } from "./backup-lead.tsx";
 import { ChildStores } from "./child-stores.tsx";
 import { FileSpace } from "./file-space.tsx";
+import { Keepers } from "./keepers.tsx";
 import { NameSetting } from "./name-setting.tsx";
 import { Setting, SettingGroup } from "./setting.tsx";
 import { ACTION_TEXTS, useStoreActions, type StoreAction } from "./store-actions.ts";
@@ -50,6 +51,7 @@ export function SettingsTab({ store, onAction }: SettingsTabProps): ReactNode {
       </SettingGroup>
       {status === undefined || isClosed(store) ? null : <FileSpace id={id} diskBytes={status.diskBytes} />}
       {status === undefined ? null : <ChildStores id={id} mayCreate={mayArrange} />}
+      {store.encrypted === true ? <Keepers id={id} mayChange={mayArrange} /> : null}
       <PersonSettings />
       <ClosingActions store={store} onAction={onAction} />
       <Advanced store={store} />

@@ -6,6 +6,7 @@ import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Problem } from "../parts/notice.tsx";
+import { CheckField } from "../inputs/check-field.tsx";
 import { SelectField } from "../inputs/select-field.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { useKept } from "../inputs/use-kept.ts";
@@ -27,6 +28,7 @@ interface Draft {
   readonly type: string;
   /** Empty for a root store. */
   readonly parent: string;
+  readonly encrypt?: boolean;
 }
 
 export function CreateStoreDialog({ parent = "", onClose }: CreateStoreDialogProps): ReactNode {
@@ -35,7 +37,8 @@ export function CreateStoreDialog({ parent = "", onClose }: CreateStoreDialogPro
   const [draft, setDraft, forget] = useKept<Draft>(`create.${parent}`, { name: "", type: "", parent });
   const name = draft.name.trim();
   const create = useMutation({
-    mutationFn: () => lattice.store.create({ ...draft, name }),
+    mutationFn: () =>
+      lattice.store.create({ ...draft, name, encrypt: draft.parent === "" && draft.encrypt === true }),
     onSuccess: async (store) => {
       forget();
       await queryClient.invalidateQueries({ queryKey: keys.stores });
@@ -107,6 +110,11 @@ export function CreateStoreDialog({ parent = "", onClose }: CreateStoreDialogPro
             }
           />
         )}
+        {draft.parent === "" ? (
+          <CheckField isChecked={draft.encrypt === true} onChange={(encrypt) => change({ encrypt })}>
+            Encrypt, so that a keeper can hold the store without reading it
+          </CheckField>
+        ) : null}
         <Problem what="Could not create the store" error={create.error} />
         <div className="form-end">
           <Button onClick={onClose}>Cancel</Button>

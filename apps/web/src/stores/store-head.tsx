@@ -22,8 +22,10 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
   const sync = useMutation({
     mutationFn: () => lattice.store.sync({ store: toHex(store.id) }),
     onSuccess: ({ peers }) => {
-      const isOver = async (): Promise<boolean> =>
-        areAllBack(peers, (await lattice.store.listPeers({ store: toHex(store.id) })).peers);
+      const isOver = async (): Promise<boolean> => {
+        const now = await lattice.store.listPeers({ store: toHex(store.id) });
+        return areAllBack(peers, [...now.peers, ...now.keepers]);
+      };
       toast({
         text: peers.map(withPlainError).map(outcomeText).join(" "),
         isOver: peers.some(({ error }) => error !== "") ? isOver : undefined,
@@ -33,12 +35,14 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
     onSettled: reloadStores,
   });
   usePageTitle(storeTitle(store));
-  const hasOthers = status !== undefined && status.memberCount > 1 && !isOutside(store);
+  const hasOthers =
+    status !== undefined && status.memberCount + (status.keeperCount ?? 0) > 1 && !isOutside(store);
   return (
     <header className="store-head">
       <h1 tabIndex={-1}>
         <UserText text={storeTitle(store)} clip />
       </h1>
+      {store.encrypted === true && <span className="badge">encrypted</span>}
       {status?.role === "reader" && <span className="badge">read only</span>}
       {hasOthers && (
         <Button icon="sync" isBusy={sync.isPending} onClick={() => sync.mutate()}>

@@ -35,7 +35,10 @@ export function StoreList({ stores, fresh, countMax }: StoreListProps): ReactNod
                 <Link className="store-name" to={storePath(id)}>
                   <UserText text={storeTitle(store)} clip />
                 </Link>
-                <div className="row-meta">{shownText(kindOf(store.type).name)}</div>
+                <div className="row-meta">
+                  {shownText(kindOf(store.type).name)}
+                  {store.encrypted === true ? ", encrypted" : null}
+                </div>
               </div>
               {state === undefined ? null : <span className={`badge badge-${state.tone}`}>{state.text}</span>}
             </li>

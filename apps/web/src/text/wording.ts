@@ -27,6 +27,9 @@ export const PAGE_WORDING: Wording = {
   "create-phrase": "set up a recovery phrase under You on the home page",
   "give-phrase": "enter your recovery phrase",
 
+  "add-keeper": "add it again under Settings",
+  "list-keepers": "the keepers under Settings",
+
   export: "download a backup under Settings",
   "choose-export": "a backup that Lattice has written",
   import: "import a backup under Settings",

@@ -2,6 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState, type ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
+import { useStoreStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { Lead } from "../parts/lead.tsx";
@@ -101,10 +102,12 @@ function Holders({
       lattice.store.holders({ store: id, hash, timestamp, ...(file && { file }) }, { signal }),
     refetchInterval: HOLDERS_POLL_MS,
   });
+  const hasKeepers = useStoreStatus(id).data?.keeperCount !== undefined;
   // The space keeps the line, so that the buttons below do not move.
   if (data === undefined || isError) return "\u00a0";
   const { have, lack } = data;
   const count = have.length + lack.length;
+  if (lack.length === 0 && hasKeepers) return "Every member and keeper has it";
   if (lack.length === 0)
     return count === 1
       ? "Only this device has it"
@@ -113,7 +116,8 @@ function Holders({
         : `All ${countText(count)} members have it`;
   return (
     <>
-      {countText(have.length)} of {countText(count)} members {have.length === 1 ? "has" : "have"} it
+      {countText(have.length)} of {countText(count)} {hasKeepers ? "members and keepers" : "members"}{" "}
+      {have.length === 1 ? "has" : "have"} it
       {lack.length > NAMED_COUNT_MAX
         ? null
         : lack.map((name, at) => (

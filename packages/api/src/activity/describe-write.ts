@@ -1,6 +1,6 @@
 /** Says in words what a write does. The store's type describes its own operations. */
 import { decodeOps, PoisonReason, type Store } from "@lattice/kernel";
-import { checkpointIn, decodePayload, openPayload } from "@lattice/kernel/internal";
+import { checkpointIn, cipherOf, decodePayload, openPayload } from "@lattice/kernel/internal";
 import {
   compareBytes,
   cutText,
@@ -25,6 +25,7 @@ import {
   VoidReason,
   type SystemState,
 } from "@lattice/systemstore";
+import { isKeeperChange, keeperChangeIn } from "../keepers/keeper-ops.ts";
 import { memberLabel } from "../members/find-member.ts";
 
 export interface Description {
@@ -36,6 +37,8 @@ export interface Description {
 }
 
 const TEXT_CHARS_MAX = 200;
+/** The creator of an encrypted root writes a level, keys and a recovery key between the names. */
+const ENCRYPTED_CREATION_SEQ_MAX = 8;
 const STATUS_VERBS = ["unarchived", "archived", "destroyed"];
 const UNKNOWN_CHANGE = sentence("data", "made", "a change");
 const DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -60,10 +63,28 @@ export function describeWrite(node: Node, store: Store, intention: Intention): D
 /** Whether the write records the name of a new root store or of its creator. To people, that is part of creating it. */
 export function isPartOfCreation(store: Store, intention: Intention): boolean {
   const { seq, author } = intention;
-  if (seq > 2 || store.parent !== undefined) return false;
+  const isEncrypted = cipherOf(store) !== undefined;
+  if (seq > (isEncrypted ? ENCRYPTED_CREATION_SEQ_MAX : 2) || store.parent !== undefined) return false;
   if (!equalBytes(author, store.history.genesis.intention.author)) return false;
+  const kind = kindOf(intention);
+  if (!isEncrypted) return kind === (seq === 1 ? "setName" : "setMemberName");
+  return (kind === "setName" || kind === "setMemberName") && isFirstOfItsKind(store, intention);
+}
+
+/** Whether its author has written no data before, and no other system op of this kind. */
+function isFirstOfItsKind({ history }: Store, intention: Intention): boolean {
+  for (let at = intention; at.seq > 1;) {
+    const previous = history.local.get(at.storePrev)?.intention;
+    if (previous === undefined || ["app", kindOf(intention)].includes(kindOf(previous))) return false;
+    at = previous;
+  }
+  return true;
+}
+
+function kindOf(intention: Intention): string | undefined {
   const op = decodeOps(intention)?.op;
-  return op?.oneofKind === "system" && op.system.op.oneofKind === (seq === 1 ? "setName" : "setMemberName");
+  if (op?.oneofKind === "app" && isLevel(op.app.schema)) return "level";
+  return op?.oneofKind === "system" ? op.system.op.oneofKind : op?.oneofKind;
 }
 
 /** Such as "deleted customers/1003". */
@@ -119,9 +140,10 @@ function describeSystemOp(
   if (checkpoint?.isErasure === true && store.roster.can(author, "admin"))
     return sentence("store", "erased", `the past of ${storeText(node, store, checkpoint.store)}`);
   const members = node.membersOf(store);
+  const { openName } = store.system;
   const nameOf = (member: Uint8Array, given = ""): string => {
     const key = member as PubKey;
-    return memberLabel({ key, name: members.memberName(key) || given });
+    return memberLabel({ key, name: members.memberName(key) || openName(given) });
   };
   switch (op.oneofKind) {
     case "invite":
@@ -135,7 +157,8 @@ function describeSystemOp(
       if (kind === KeyKind.RECOVERY) return undefined;
       if (kind === KeyKind.INVITE)
         return sentence("members", "invited", isOwn ? "a new device" : `a new ${roleName(role)}`);
-      if (isOwn && name !== "") return sentence("members", "added", `the device "${name}"`);
+      const device = cipherOf(store) ? admittedDevice(members, member as PubKey, id) : name;
+      if (isOwn && device !== "") return sentence("members", "added", `the device "${device}"`);
       return secretHash.length > 0
         ? sentence("members", "admitted", `${nameOf(member, name)} as ${roleName(role)}`)
         : sentence("members", "gave", `${nameOf(member, name)} the role ${roleName(role)}`);
@@ -159,20 +182,34 @@ function describeSystemOp(
         ? sentence("members", "stepped down", `to ${roleName(op.stepDown.role)}`)
         : sentence("members", "left", "the store");
     case "setMemberName":
-      return sentence("members", "took", `the name "${op.setMemberName.name}"`);
+      return sentence("members", "took", `the name "${openName(op.setMemberName.name)}"`);
     case "setName":
-      return sentence("store", "named", `the store "${op.setName.name}"`);
+      return sentence("store", "named", `the store "${openName(op.setName.name)}"`);
     case "childAdd":
-      return sentence("store", "added", `the child store "${op.childAdd.alias}"`);
+      return sentence("store", "added", `the child store "${openName(op.childAdd.alias)}"`);
     case "setStatus": {
       const { status, genesisHash } = op.setStatus;
       return sentence("store", STATUS_VERBS[status] ?? "changed", storeText(node, store, genesisHash));
     }
     case "setSchema":
     case "cut":
-    case undefined:
       return undefined;
+    case undefined: {
+      const change = isKeeperChange(store, id) ? keeperChangeIn(system) : undefined;
+      if (change === undefined) return undefined;
+      return sentence(
+        "members",
+        change.isPresent ? "added" : "removed",
+        `keeper ${toHex(change.identity).slice(0, 8)}`,
+      );
+    }
   }
+}
+
+/** In an encrypted store, a device names itself after its admission. Empty if the op only changes its role. */
+function admittedDevice(members: SystemState, key: PubKey, id: IntentionId): string {
+  const isFirst = members.standingOf(key)?.terms.every((term) => compareBytes(term.id, id) >= 0) === true;
+  return isFirst ? memberLabel({ key, name: members.deviceName(key) }) : "";
 }
 
 /**

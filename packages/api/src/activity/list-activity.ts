@@ -17,6 +17,7 @@ import {
 } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
+import { isKeeperChange } from "../keepers/keeper-ops.ts";
 import { ACTIVITY } from "../limits.ts";
 import { findDevices, namedIn, type Named } from "../members/find-member.ts";
 import { decodeBookmark, encodeBookmark, Use, type Place } from "./bookmark.ts";
@@ -225,7 +226,8 @@ function changesOf(
   if (matching.length === 0) return [];
   const cut = isCut(store, id);
   // A write that every node refuses has changed nothing.
-  if (!cut && (store.system.voidReason(id) || store.state?.poisonReason(id))) return [];
+  const isVoid = store.system.voidReason(id) && !isKeeperChange(store, id);
+  if (!cut && (isVoid || store.state?.poisonReason(id))) return [];
   const listed = matching.slice(0, ACTIVITY.batchChangeCount);
   return listed.map((effect, at) => ({
     storeId: store.id,

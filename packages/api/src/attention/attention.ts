@@ -1,7 +1,7 @@
 /**
  * Implements `NodeService.Attention`.
  *
- * Invariant: a root store counts as in sync only if it has other members, all its stores were checked, and every concern
+ * Invariant: a root store counts as in sync only if it has other members or a keeper, all its stores were checked, and every concern
  * about them is of a kind in `HARMLESS`. So a new kind of concern, or a failed check, never passes for "in sync".
  */
 import type { Store } from "@lattice/kernel";
@@ -10,6 +10,7 @@ import type { Entry, Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import { checkNode, type Concern, type PeerFacts } from "@lattice/rpc/checks";
+import { keepersOf } from "../keepers/holders.ts";
 import { SYNC_STALL_MS } from "../limits.ts";
 import { isKeptOnlyHere, MemberLag, partConcerns, storesText } from "./copy-concerns.ts";
 import { StoreChecks } from "./store-checks.ts";
@@ -87,7 +88,7 @@ export class Attention {
     const root = family[0]!.store;
     const departure = root && node.departures.stateOf(root);
     const isMember = root !== undefined && departure === undefined;
-    const members = isMember ? node.membersOf(root).members() : [];
+    const members = isMember ? [...node.membersOf(root).members(), ...keepersOf(node, root)] : [];
     const isShared = members.length > 1;
     const lags = isShared ? node.holdings.of(root!).members.map((member) => new MemberLag(member)) : [];
     const found: Placed[] = [];

@@ -4,7 +4,7 @@ import { blockReason } from "@lattice/kernel/internal";
 import { bytesKey, equalBytes, hlcToMs, idTimestamp, say, type PubKey } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import { checkStore, type Concern, type PeerFacts } from "@lattice/rpc/checks";
-import { roleName, type Member } from "@lattice/systemstore";
+import { Role, roleName, type Member } from "@lattice/systemstore";
 import { personOf } from "../members/devices.ts";
 import { conflictsOf } from "./conflict-count.ts";
 import { longHistory } from "./long-history.ts";
@@ -26,7 +26,7 @@ export class StoreChecks {
     this.#node = node;
   }
 
-  /** Returns the concerns, and the members as the checks saw them. */
+  /** Returns the concerns, and the members as the checks saw them. `members` includes the keepers, which have no role. */
   async run(
     store: Store,
     members: readonly Member[],
@@ -50,7 +50,7 @@ export class StoreChecks {
         name,
         self,
         role: roleName(role),
-        person: personOf(node, store, key),
+        person: role === Role.UNSPECIFIED ? undefined : personOf(node, store, key),
         isFirst: key === first,
         route: "",
         live: self || live.has(bytesKey(key)),
@@ -79,7 +79,7 @@ export class StoreChecks {
     const block = store.gate.check("read");
     // A revocation in the root can change the state of a child.
     const counts = [store, this.#node.rootOf(store)].map(({ history }) => history.local.summary().count);
-    const version = [...counts, block?.kind].join();
+    const version = [...counts, block?.kind, store.gate.find("locked")?.authors.length].join();
     const known = this.#known.get(store);
     if (known?.version === version) return known;
     const { poisonCount, cutCount, forkCount } = store.status();

@@ -6,7 +6,6 @@ import { daemon, type StoreServiceClient } from "@lattice/proto";
 import type { Handlers, WithReasons } from "@lattice/rpc";
 import { filesOf, freeFiles, putChunk, putFile, readFile } from "./content-handlers.ts";
 import { pageOf } from "../list-page.ts";
-import { memberLabel } from "../members/find-member.ts";
 
 const NAME_COUNT_MAX = 4;
 
@@ -67,7 +66,6 @@ async function listFiles(
   if (request.refresh) await files.copies.survey(files.referenced());
   const status = await files.status();
   const { items, next } = pageOf(status.files, ({ file }) => encodeFileRef(file), request);
-  const members = node.membersOf(store);
   return {
     ...totalsOf(status),
     next,
@@ -76,7 +74,7 @@ async function listFiles(
       names: names.slice(0, NAME_COUNT_MAX),
       heldSize: BigInt(heldBytes),
       here: isHere,
-      holders: holders.map((key) => memberLabel({ key, name: members.memberName(key) })),
+      holders: holders.map((key) => node.labelOf(store, key)),
     })),
   };
 }

@@ -13,11 +13,12 @@ import {
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
-import type { daemon } from "@lattice/proto";
+import { daemon } from "@lattice/proto";
 import { keyInviteId, roleName, type Member, type SystemState } from "@lattice/systemstore";
 import type { WithReasons } from "@lattice/rpc";
 import { personOf } from "./devices.ts";
-import { findDevices, namedIn } from "./find-member.ts";
+import { keepersOf, namedHolders } from "../keepers/holders.ts";
+import { findDevices } from "./find-member.ts";
 import { pageOf, type PageOptions } from "../list-page.ts";
 import { toMemberReceipt } from "./receipts-reply.ts";
 
@@ -28,20 +29,14 @@ export function listPeers(node: Node, store: Store, paging: PageOptions): WithRe
   const forks = Map.groupBy(store.history.local.forks(), ({ author }) => bytesKey(author));
   const members = node.membersOf(store);
   const { items, next } = pageOf(members.members(), ({ key }) => key, paging);
-  const peers = items.map(({ key, name, role }) => {
+  const toHolder = ({ key, name }: Member): WithReasons<daemon.Peer> => {
     const self = equalBytes(key, node.self);
     return {
+      ...daemon.Peer.create(),
       peer: key,
       name,
-      role: roleName(role),
-      ...grantOf(members, key),
       software: node.softwareOf(key),
-      ...(node.isOutdated(key) && { outdated: true }),
-      ...personField(node, store, key),
       self,
-      outranked:
-        store.roster.can(node.self, "admin") &&
-        members.keysOf(key).every((each) => store.roster.outranks(node.self, each)),
       live: self || live.has(bytesKey(key)),
       same: self || node.isInSync(store, key),
       seenMs: BigInt(node.seenMs(key)),
@@ -50,10 +45,22 @@ export function listPeers(node: Node, store: Store, paging: PageOptions): WithRe
       addresses: [...(self ? node.addresses() : node.addressesOf(key))],
       ...(self ? { route: "", relayed: "" } : connectionOf(node, store, key)),
     };
-  });
-  const former = paging.cursor.length > 0 ? [] : members.formerMembers();
+  };
+  const peers = items.map((member) => ({
+    ...toHolder(member),
+    role: roleName(member.role),
+    ...grantOf(members, member.key),
+    ...(node.isOutdated(member.key) && { outdated: true }),
+    ...personField(node, store, member.key),
+    outranked:
+      store.roster.can(node.self, "admin") &&
+      members.keysOf(member.key).every((each) => store.roster.outranks(node.self, each)),
+  }));
+  const isFirstPage = paging.cursor.length === 0;
+  const former = isFirstPage ? members.formerMembers() : [];
   return {
     peers,
+    keepers: isFirstPage ? keepersOf(node, store).map(toHolder) : [],
     next,
     former: former.map((member) => ({
       ...toFormer(members, member),
@@ -122,10 +129,9 @@ export async function why(
 ): Promise<WithReasons<daemon.WhyReply>> {
   await node.noticeClock();
   const store = node.open(request.store);
-  const all = node.membersOf(store).members();
+  const all = namedHolders(node, store);
   assertNotFormer(node.membersOf(store), request.member);
-  const chosen =
-    request.member === "" ? all : findDevices(request.member, namedIn(node.membersOf(store), all), "check");
+  const chosen = request.member === "" ? all : findDevices(request.member, all, "check");
   const members = chosen
     .filter(({ key }) => !equalBytes(key, node.self))
     .map(async ({ key, name }) => ({
@@ -154,7 +160,9 @@ export async function connectPeer(
   const peer = await node.connect(address, { signal });
   const found = node
     .entries()
-    .flatMap(({ store }) => store?.system.members() ?? [])
+    .flatMap(({ store }) =>
+      store === undefined ? [] : [...store.system.members(), ...keepersOf(node, store)],
+    )
     .find(({ key }) => equalBytes(key, peer));
   return { peer, name: found?.name ?? "", member: found !== undefined };
 }

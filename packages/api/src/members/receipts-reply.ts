@@ -31,10 +31,14 @@ export async function receiptsReply(
   const members = report.holdings.members.map((member) =>
     toMemberReceipt(member, { children, nowMs: node.nowMs }),
   );
+  const noun = node.keepersOf(store).length === 0 ? "members" : "members and keepers";
   const isUncounted =
     report.closed.length > 0 || report.parts.some(({ filesProblem }) => filesProblem !== "");
   return {
-    summary: joinReasons([writesText(report, members), ...filesTexts(report), ...closedTexts(report)], "; "),
+    summary: joinReasons(
+      [writesText(report, members, noun), ...filesTexts(report), ...closedTexts(report)],
+      "; ",
+    ),
     onlyHereFileCount: report.onlyHereFileCount,
     lostFileCount: report.parts.reduce((sum, part) => sum + part.lostFileCount, 0),
     unconfirmedCount: BigInt(report.unconfirmedCount),
@@ -117,6 +121,7 @@ function heldText({ lackedCount, isAbsent, isOutdated, hasOwnWrites }: MemberHol
 function writesText(
   { parts, holdings, unconfirmedCount }: CustodyReport,
   members: readonly daemon.MemberReceipt[],
+  noun: string,
 ): string {
   if (unconfirmedCount > 0) return onlyHereText(parts);
   if (members.length === 0) return "this store exists only on this node";
@@ -130,7 +135,7 @@ function writesText(
   if (heldCount > members.length) return "everybody has your latest write";
   return heldCount === 1
     ? "each of your writes has a second copy"
-    : `${heldCount} of ${members.length + 1} members have confirmed your latest write`;
+    : `${heldCount} of ${members.length + 1} ${noun} have confirmed your latest write`;
 }
 
 function onlyHereText(parts: readonly PartReport[]): string {

@@ -12,11 +12,11 @@ import {
 import type { Store } from "@lattice/kernel";
 import type { Node, OpenPart, Waited } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
-import type { Member, SystemState } from "@lattice/systemstore";
 import type { WithReasons } from "@lattice/rpc";
 import { WAIT_MS, WAIT_MS_MAX } from "../limits.ts";
 import { checkedFile, filesOf } from "../files/content-handlers.ts";
-import { findDevices, memberLabel, namedIn } from "./find-member.ts";
+import { namedHolders } from "../keepers/holders.ts";
+import { findDevices, memberLabel } from "./find-member.ts";
 import { toMemberReceipt } from "./receipts-reply.ts";
 
 /** Longer numbers are the start of a key. */
@@ -37,7 +37,7 @@ export async function waitForMembers(
   signal: AbortSignal,
 ): Promise<WithReasons<daemon.WaitReply>> {
   const store = node.open(request.store);
-  const quorum = parseQuorum(request.members, node.membersOf(store), node.self);
+  const quorum = parseQuorum(request.members, node, store);
   const timeoutMs = Number(request.timeoutMs) || WAIT_MS;
   if (timeoutMs > WAIT_MS_MAX)
     throw new LatticeError("invalid-argument", "the time to wait is too long; the maximum is 7 days");
@@ -102,7 +102,7 @@ function failureOf(
     return new LatticeError("timeout", text, { details });
   }
   const start = `${oneWrite ? "written here, but " : ""}only ${held} of ${wanted} members hold the content of the files${place}`;
-  const names = full.map((key) => memberLabel({ key, name: node.membersOf(store).memberName(key) }));
+  const names = full.map((key) => node.labelOf(store, key));
   const text =
     full.length === 0
       ? reason`a transfer that has begun goes on: see ${advice("list-files", "the list of files")}, or ${advice("wait-longer", "wait longer")}`
@@ -112,19 +112,25 @@ function failureOf(
   });
 }
 
-/** The name of a person means any of its devices; that of this node's own person, any other one. */
-function parseQuorum(words: readonly string[], system: SystemState, self: PubKey): Quorum {
-  const members = system.members();
+/** The name of a person means any of its devices; that of this node's own person, any other one. A keeper counts like a member. */
+function parseQuorum(words: readonly string[], node: Node, store: Store): Quorum {
+  const { self } = node;
+  const holders = namedHolders(node, store);
+  const keeperCount = node.keepersOf(store).length;
   const named = new Map<string, Set<string>>();
   const add = (keys: readonly PubKey[]): unknown =>
     named.set(keys.map(toHex).join(), new Set(keys.map(bytesKey)));
   let count = 1;
   add([self]);
   for (const word of words.length === 0 ? ["all"] : words) {
-    if (word === "all") for (const { key } of members) add([key]);
-    else if (COUNT.test(word)) count = Math.max(count, checkedCount(Number(word), members));
+    if (word === "all") for (const { key } of holders) add([key]);
+    else if (COUNT.test(word))
+      count = Math.max(
+        count,
+        checkedCount(Number(word), { memberCount: holders.length - keeperCount, keeperCount }),
+      );
     else {
-      const keys = findDevices(word, namedIn(system, members), "wait for").map(({ key }) => key);
+      const keys = findDevices(word, holders, "wait for").map(({ key }) => key);
       add(keys.length === 1 ? keys : keys.filter((key) => !equalBytes(key, self)));
     }
   }
@@ -135,16 +141,20 @@ function parseQuorum(words: readonly string[], system: SystemState, self: PubKey
   return { count: Math.max(count, sets.length), named: sets };
 }
 
-function checkedCount(count: number, members: readonly Member[]): number {
+function checkedCount(
+  count: number,
+  { memberCount, keeperCount }: { memberCount: number; keeperCount: number },
+): number {
   if (count < 1)
     throw new LatticeError(
       "invalid-argument",
       `cannot wait for ${count} members; use 2 for this node and one other`,
     );
-  if (count <= members.length) return count;
+  if (count <= memberCount + keeperCount) return count;
+  const keepers = keeperCount === 0 ? "" : ` and ${counted(keeperCount, "keeper")}`;
   throw new LatticeError(
     "failed-precondition",
-    reason`cannot wait for ${count} members: the store has ${counted(members.length, "member")}; ${advice("invite", "invite another")}`,
+    reason`cannot wait for ${count} members: the store has ${counted(memberCount, "member")}${keepers}; ${advice("invite", "invite another")}`,
   );
 }
 

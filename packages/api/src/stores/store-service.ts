@@ -13,7 +13,13 @@ import {
   type PubKey,
 } from "@lattice/model";
 import { assertEffect, parseRole, type Fork, type Store } from "@lattice/kernel";
-import { blockReason, stateOf, assertAdmin, type HistoryRecord } from "@lattice/kernel/internal";
+import {
+  blockReason,
+  stateOf,
+  assertAdmin,
+  lockedWrites,
+  type HistoryRecord,
+} from "@lattice/kernel/internal";
 import { isForDevice, type MadeInvite, conditionOf, renameStore, type Node } from "@lattice/node";
 import { daemon, StoreServiceClient } from "@lattice/proto";
 import { describeVoid, Role, roleName, VoidReason } from "@lattice/systemstore";
@@ -23,6 +29,8 @@ import { listHolders } from "../activity/list-holders.ts";
 import { backupHandlers } from "../files/backup-handlers.ts";
 import { explain } from "./explain.ts";
 import { fileHandlers } from "../files/file-handlers.ts";
+import { holderName } from "../keepers/holders.ts";
+import { keeperHandlers } from "../keepers/keeper-handlers.ts";
 import { lifecycleHandlers } from "./lifecycle-handlers.ts";
 import { memberHandlers } from "../members/member-handlers.ts";
 import { pageOf, type PageOptions } from "../list-page.ts";
@@ -31,7 +39,8 @@ import { callAt, restoreStore } from "../calls/past-handlers.ts";
 import { pipeline } from "../calls/pipeline.ts";
 import { pruningHandlers, toWindow } from "./pruning-handlers.ts";
 import { receiptsReply } from "../members/receipts-reply.ts";
-import { toIntentionInfo, toStore } from "./store-message.ts";
+import { toIntentionInfo } from "./intention-info.ts";
+import { toStore } from "./store-message.ts";
 import { upgradeStore } from "./upgrade-store.ts";
 import { verifyFamily } from "./verify-store.ts";
 import { waitForMembers } from "../members/wait-for-members.ts";
@@ -47,21 +56,23 @@ const CURSOR_TEXT = "invalid cursor; pass `next` of the previous page";
 
 export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
   return implementService(StoreServiceClient, {
-    create: async ({ name, type, parent, windowMs }) => {
+    create: async ({ name, type, parent, windowMs, encrypt }) => {
       const above = parent === "" ? undefined : node.open(parent);
       const entry = await node.createStore({
         name,
         type,
         parent: above,
+        isEncrypted: encrypt === true,
         windowMs: windowMs === undefined ? undefined : Number(windowMs),
       });
       return { ...toStore(node, entry), warnings: node.nameClashes.of(entry) };
     },
-    copy: async ({ store, name, acceptIncomplete, parent, windowMs }, { signal }) => {
+    copy: async ({ store, name, acceptIncomplete, parent, windowMs, encrypt }, { signal }) => {
       const copy = await node.copyStore(node.open(store), {
         name,
         parent: parent === undefined || parent === "" ? undefined : node.open(parent),
         windowMs: windowMs === undefined ? undefined : Number(windowMs),
+        isEncrypted: encrypt,
         acceptIncomplete,
         signal,
       });
@@ -75,6 +86,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     ...memberHandlers(node),
     ...lifecycleHandlers(node),
     ...pruningHandlers(node),
+    ...keeperHandlers(node),
     list: async ({ rootsOnly, ...paging }) => {
       const entries = node.entries().filter(({ row }) => rootsOnly !== true || row.parentHash === undefined);
       const { items, next } = pageOf(entries, ({ row }) => row.id, paging);
@@ -95,7 +107,6 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       await node.noticeClock();
       const results = await node.sync(before, { signal });
       const opened = await node.pruning.settled(before);
-      const members = node.membersOf(opened);
       // Sends intentions that were held back until the members' clocks were known.
       await node.settleTimes(opened);
       // The caller may stop the node next.
@@ -104,7 +115,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
         warnings: node.storeWarnings(opened),
         peers: results.map(({ peer, received, sent, same, error }) => ({
           peer,
-          name: members.memberName(peer),
+          name: holderName(node, opened, peer),
           received: BigInt(received),
           sent: BigInt(sent),
           same,
@@ -185,11 +196,11 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     wait: (request, { signal }) => waitForMembers(node, request, signal),
     invite: async ({ store, role, expiresInMs }) => {
       const invited = role === "" ? Role.WRITER : parseRole(role);
-      return toInviteReply(
-        await node.invite(node.open(store), { role: invited, expiresInMs: Number(expiresInMs) }),
-      );
+      const made = await node.invite(node.open(store), { role: invited, expiresInMs: Number(expiresInMs) });
+      return toInviteReply(made, node.keepersOf(node.open(store)));
     },
-    addDevice: async ({ store }) => toInviteReply(await node.people.addDevice(node.open(store))),
+    addDevice: async ({ store }) =>
+      toInviteReply(await node.people.addDevice(node.open(store)), node.keepersOf(node.open(store))),
     link: async ({ store }) => ({ link: node.link(node.open(store)) }),
     resumeWrites: async ({ store }) => ({ storeCount: await node.returns.resume(node.open(store)) }),
     listInvites: async ({ store, ...paging }) => listInvites(node.open(store), paging),
@@ -207,6 +218,9 @@ function statusOf(
   const { system, gate } = store;
   const status = store.status();
   const window = toWindow(node, store);
+  const keeperCount = node.keepersOf(store).length;
+  const lockedCount =
+    entry.row.isEncrypted === true ? Iterator.from(lockedWrites(store)).reduce((count) => count + 1, 0) : 0;
   const lacking = gate.find("missing-own-writes");
   return {
     store: toStore(node, entry),
@@ -231,6 +245,8 @@ function statusOf(
     lastBackupMs: BigInt(node.exporter.lastBackupMs(entry.row.id)),
     receipts,
     ...(window && { window }),
+    ...(keeperCount > 0 && { keeperCount }),
+    ...(lockedCount > 0 && { lockedCount }),
     level: system.levelNow(),
     rebuilding: gate.find("rebuilding") !== undefined,
     rejected: Object.fromEntries([...status.rejected].map(([reason, count]) => [reason, BigInt(count)])),
@@ -310,13 +326,20 @@ async function findIntention(
   throw new LatticeError("not-found", `no intention starts with ${text}`);
 }
 
-function toInviteReply({ token, expiresMs, secretHash, scope }: MadeInvite): daemon.InviteReply {
+function toInviteReply(
+  { token, expiresMs, secretHash, scope, helpers }: MadeInvite,
+  keepers: readonly PubKey[],
+): daemon.InviteReply {
+  const hasKeeper = helpers.some(
+    ({ peer, canAdmit }) => canAdmit && keepers.some((key) => equalBytes(key, peer)),
+  );
   return {
     token,
     expiresMs: BigInt(expiresMs),
     invite: secretHash,
     local: scope === "private",
     ...(scope && { reach: REACH_NAMES[scope] }),
+    ...(hasKeeper && { throughKeeper: true }),
   };
 }
 

@@ -4,6 +4,7 @@ import { advice, equalBytes, reason, say, type PubKey, type Reason } from "@latt
 import { checkFiles, type Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
+import { holderName } from "../keepers/holders.ts";
 import { memberLabel } from "../members/find-member.ts";
 
 type Reply = WithReasons<daemon.VerifyReply>;
@@ -61,7 +62,6 @@ async function verifyOpen(
 }
 
 async function verifyOne(node: Node, store: Store, signal: AbortSignal): Promise<Reply> {
-  const members = node.membersOf(store);
   const { intentionCount, stateDigest, rebuiltDigest, reasons, peers } = await node.verify(store, {
     signal,
   });
@@ -75,7 +75,7 @@ async function verifyOne(node: Node, store: Store, signal: AbortSignal): Promise
     warnings: pruned?.warnings ?? [],
     peers: peers.map(({ peer, verdict }) => ({
       peer,
-      name: members.memberName(peer),
+      name: holderName(node, store, peer),
       verdict: VERDICTS[verdict],
     })),
   };

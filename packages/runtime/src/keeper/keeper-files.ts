@@ -5,9 +5,8 @@ import { replaceFile, type KeeperAddress } from "@lattice/keeper";
 import { placeIdentitySeed, readIdentitySeed } from "@lattice/kernel";
 import { advice, equalBytes, fromHex, LatticeError, reason, toHex, type PubKey } from "@lattice/model";
 import { claimDirectory, type ClaimedDirectory } from "@lattice/storage";
+import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 
-/** It has another name than that of a node, so that no node takes it for its own. */
-export const IDENTITY_FILE = "keeper.key";
 /** Signs tokens. A service that signs people up needs only this and `ADDRESS_FILE`. */
 export const TOKEN_KEY_FILE = "token.key";
 const ADDRESS_FILE = "keeper.json";
@@ -18,7 +17,7 @@ export function lockKeeperDirectory(directory: string): ClaimedDirectory {
       "failed-precondition",
       reason`${directory} belongs to a node, and a keeper needs its own: ${advice("other-directory", "choose another directory")}`,
     );
-  const contents = [IDENTITY_FILE, TOKEN_KEY_FILE, ADDRESS_FILE];
+  const contents = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE, ADDRESS_FILE];
   return claimDirectory({ directory, lock: "lattice.lock", whatToDo: "stop it first", contents });
 }
 
@@ -50,7 +49,7 @@ export function readAddress(directory: string): KeeperAddress {
 export function backUpKey(name: string, seed: Uint8Array, backupDirectory: string): void {
   const path = join(backupDirectory, name);
   if (placeIdentitySeed(path, seed) || equalBytes(readIdentitySeed(path)!, seed)) return;
-  if (name === IDENTITY_FILE)
+  if (name === KEEPER_IDENTITY_FILE)
     throw new LatticeError(
       "failed-precondition",
       `${backupDirectory} has the backup of another keeper: choose another directory`,

@@ -4,8 +4,8 @@ import { readIdentitySeed } from "@lattice/kernel";
 import { checkOptions, LatticeError, signerFromSeed } from "@lattice/model";
 import { readAddress, TOKEN_KEY_FILE } from "./keeper-files.ts";
 
-export const DEFAULT_QUOTA_BYTES: number = 1 << 30;
-export const DEFAULT_TEAM_COUNT = 10;
+const DEFAULT_QUOTA_BYTES = 1 << 30;
+const DEFAULT_TEAM_COUNT = 10;
 const DEFAULT_LIFE_MS = 30 * 86_400_000;
 
 export interface KeeperTokenOptions {
@@ -26,11 +26,9 @@ export function keeperToken(options: KeeperTokenOptions): string {
   const limits = { quotaBytes: "number?", teamCountMax: "number?", expiresInMs: "number?" } as const;
   checkOptions("keeperToken", options, { dataDirectory: "string", account: "string", ...limits });
   const { dataDirectory, account, expiresInMs = DEFAULT_LIFE_MS } = options;
-  const { quotaBytes = DEFAULT_QUOTA_BYTES, teamCountMax = DEFAULT_TEAM_COUNT } = options;
+  const { quotaBytes, teamCountMax } = checkedLimits(options);
   if (!/^[^\p{Cc}]{1,64}$/u.test(account))
     throw new LatticeError("invalid-argument", "an account needs a name of 1 to 64 characters, in one line");
-  assertCount("the quota", quotaBytes, Number.MAX_SAFE_INTEGER);
-  assertCount("the number of teams", teamCountMax, 2 ** 32 - 1);
   assertCount("the lifetime of a token", expiresInMs, 2 ** 52);
   const address = readAddress(dataDirectory);
   const seed = readIdentitySeed(join(dataDirectory, TOKEN_KEY_FILE));
@@ -42,6 +40,18 @@ export function keeperToken(options: KeeperTokenOptions): string {
   const issuedMs = Date.now();
   const grant = { account, quotaBytes, teamCountMax, issuedMs, expiresMs: issuedMs + expiresInMs };
   return makeToken(address, { grant, tokenKey: signerFromSeed(seed) });
+}
+
+type Limits = Pick<KeeperTokenOptions, "quotaBytes" | "teamCountMax">;
+
+/** Returns the limits of an account, with their defaults. */
+export function checkedLimits({
+  quotaBytes = DEFAULT_QUOTA_BYTES,
+  teamCountMax = DEFAULT_TEAM_COUNT,
+}: Limits): Required<Limits> {
+  assertCount("the quota", quotaBytes, Number.MAX_SAFE_INTEGER);
+  assertCount("the number of teams", teamCountMax, 2 ** 32 - 1);
+  return { quotaBytes, teamCountMax };
 }
 
 function assertCount(what: string, count: number, max: number): void {

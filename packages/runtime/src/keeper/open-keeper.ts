@@ -3,10 +3,14 @@ import { join, resolve } from "node:path";
 import { Keeper, KEEPER_PORT, KeeperDirectory, makeToken, type KeeperFigures } from "@lattice/keeper";
 import { loadIdentitySeed } from "@lattice/kernel";
 import {
+  advice,
+  adviceIn,
   checkOptions,
   idBytes,
   LatticeError,
   PUBKEY_BYTES,
+  reason,
+  reasonOf,
   say,
   signerFromSeed,
   systemClock,
@@ -17,20 +21,14 @@ import {
   type Reason,
   type Wording,
 } from "@lattice/model";
-import { openLibp2pTransport, type Transport } from "@lattice/net";
+import { openLibp2pTransport, parseEndpoint, type ListenAddress, type Transport } from "@lattice/net";
+import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 import type { NetworkOptions } from "../network/open-transport.ts";
-import { portWarnings } from "../network/port-warnings.ts";
 import { OpenedParts } from "../opened-parts.ts";
 import { VERSION } from "../version.ts";
-import {
-  backUpKey,
-  IDENTITY_FILE,
-  lockKeeperDirectory,
-  TOKEN_KEY_FILE,
-  writeAddress,
-} from "./keeper-files.ts";
+import { backUpKey, lockKeeperDirectory, TOKEN_KEY_FILE, writeAddress } from "./keeper-files.ts";
 import { serveKeeperMetrics } from "./keeper-metrics.ts";
-import { DEFAULT_QUOTA_BYTES, DEFAULT_TEAM_COUNT } from "./keeper-token.ts";
+import { checkedLimits } from "./keeper-token.ts";
 
 export interface OpenKeeperOptions extends Pick<NetworkOptions, "announce" | "relayQuotaBytes"> {
   /** Created if it does not exist. */
@@ -73,31 +71,27 @@ export interface RunningKeeper extends AsyncDisposable {
 /** Each member that is online has one. */
 const CONNECTIONS_COUNT_MAX = 5_000;
 
-/** Throws `in-use` if another process owns the directory, or a one-line error if it or a port is unusable. */
+/** Throws `in-use` if another process owns the directory or a port, or a one-line error if either is unusable. */
 export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKeeper> {
-  const keys = checkKeeperOptions(options);
+  const allowList = { keys: checkKeeperOptions(options), ...checkedLimits(options) };
   const { dataDirectory: directory, backupDirectory, log, idleMs, relayQuotaBytes } = options;
   const opened = new OpenedParts();
   try {
     const lock = lockKeeperDirectory(directory);
     opened.add(() => lock.release());
-    const [seed, tokenSeed] = [IDENTITY_FILE, TOKEN_KEY_FILE].map((name) =>
+    const [seed, tokenSeed] = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].map((name) =>
       loadIdentitySeed(join(directory, name)),
     );
     const warnings: Reason[] = [];
     const transport = await listen(seed!, options, warnings);
     opened.add(() => transport.close());
     const address = { identity: transport.self, addresses: transport.addresses() };
-    await writeAddress(directory, address);
-    lock.keep();
+    const backupLock = backupDirectory === undefined ? undefined : lockKeeperDirectory(backupDirectory);
+    opened.add(() => backupLock?.release());
     if (backupDirectory !== undefined) {
-      const backupLock = lockKeeperDirectory(backupDirectory);
-      opened.add(() => backupLock.release());
-      backUpKey(IDENTITY_FILE, seed!, backupDirectory);
+      backUpKey(KEEPER_IDENTITY_FILE, seed!, backupDirectory);
       backUpKey(TOKEN_KEY_FILE, tokenSeed!, backupDirectory);
-      backupLock.keep();
     }
-    const { quotaBytes = DEFAULT_QUOTA_BYTES, teamCountMax = DEFAULT_TEAM_COUNT } = options;
     const keeper = new Keeper({
       ...{
         transport,
@@ -111,11 +105,15 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
       disk: new KeeperDirectory({ directory, backupDirectory, random: systemRandom, log }),
       signer: signerFromSeed(seed!),
       tokenKey: signerFromSeed(tokenSeed!).publicKey,
-      allowList: { keys, quotaBytes, teamCountMax },
+      allowList,
     });
     opened.add(() => keeper.close());
     const metrics = options.metrics && (await serveKeeperMetrics(keeper, { ...options.metrics, directory }));
     opened.add(() => metrics?.close());
+    // Only now, so that a failed start changes no address in new tokens.
+    await writeAddress(directory, address);
+    lock.keep();
+    backupLock?.keep();
     const identity = toHex(transport.self);
     log?.("info", "keeper started", {
       keeper: identity,
@@ -139,14 +137,15 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
   } catch (error) {
     // The first error is the one that explains the failure.
     await opened.close().catch(() => undefined);
-    throw error;
+    if (!(error instanceof LatticeError)) throw error;
+    throw new LatticeError(error.code, say(reasonOf(error), options.wording), { cause: error });
   }
 }
 
 async function listen(seed: Uint8Array, options: OpenKeeperOptions, warnings: Reason[]): Promise<Transport> {
   const { announce = [], browsers = true } = options;
   const hosts = options.listen ?? [{ host: "0.0.0.0" }, { host: "::", isOptional: true }];
-  const addresses = hosts.map((address) => ({ port: KEEPER_PORT, ...address }));
+  const addresses = hosts.map((address) => ({ ...address, port: address.port ?? KEEPER_PORT }));
   const { port = KEEPER_PORT + 1, carriers } = typeof browsers === "boolean" ? {} : browsers;
   const ports = { websocket: port, webtransport: port, webrtc: port && port + 1 };
   const onWarning = (warning: Reason): void => void warnings.push(warning);
@@ -157,8 +156,26 @@ async function listen(seed: Uint8Array, options: OpenKeeperOptions, warnings: Re
     browsers: browsers === false ? undefined : { carriers, ports, onWarning },
     connectionCountMax: CONNECTIONS_COUNT_MAX,
   });
-  warnings.push(...portWarnings(addresses, transport.traversal?.listening ?? []));
-  return transport;
+  const taken = takenPort(addresses, transport) ?? takenPagePort(ports, warnings);
+  if (taken === undefined) return transport;
+  await transport.close();
+  throw new LatticeError("in-use", taken);
+}
+
+/** The transport has moved to a free port if one was taken. A keeper never dials, so its teams would lose it there. */
+function takenPort(wanted: readonly ListenAddress[], { traversal }: Transport): Reason | undefined {
+  const ports = new Set(wanted.map(({ port }) => port));
+  const isWanted = (address: string): boolean => ports.has(parseEndpoint(address)?.port ?? wanted[0]!.port);
+  if (ports.has(0) || traversal!.listening.every(isWanted)) return undefined;
+  return reason`cannot listen on port ${[...ports].join(" or ")}, which is taken or reserved: free it, or ${advice("other-port", "choose another port")}`;
+}
+
+function takenPagePort(
+  ports: { websocket: number; webrtc: number },
+  warnings: readonly Reason[],
+): Reason | undefined {
+  if (!warnings.flatMap(adviceIn).some(({ kind }) => kind === "other-browser-port")) return undefined;
+  return reason`cannot listen for pages on port ${ports.websocket} or ${ports.webrtc}, which is taken or reserved: free it, or ${advice("other-browser-port", "choose another port for pages")}`;
 }
 
 /** Returns the keys of the allow list. */

@@ -6,6 +6,11 @@ import { DynamicStoreService } from "./daemon.ts";
 import type { CallRequest } from "./daemon.ts";
 import type { DescribeReply } from "./daemon.ts";
 import { StoreService } from "./daemon.ts";
+import type { ListKeepersReply } from "./daemon.ts";
+import type { RemoveKeeperReply } from "./daemon.ts";
+import type { RemoveKeeperRequest } from "./daemon.ts";
+import type { AddKeeperReply } from "./daemon.ts";
+import type { AddKeeperRequest } from "./daemon.ts";
 import type { UninviteReply } from "./daemon.ts";
 import type { UninviteRequest } from "./daemon.ts";
 import type { ListInvitesReply } from "./daemon.ts";
@@ -590,6 +595,22 @@ export interface IStoreServiceClient {
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply>;
+    /**
+     * Returns when the keeper has the root store. For a present keeper, it renews the token and the addresses.
+     *
+     * @generated from protobuf rpc: AddKeeper
+     */
+    addKeeper(input: AddKeeperRequest, options?: RpcOptions): UnaryCall<AddKeeperRequest, AddKeeperReply>;
+    /**
+     * @generated from protobuf rpc: RemoveKeeper
+     */
+    removeKeeper(input: RemoveKeeperRequest, options?: RpcOptions): UnaryCall<RemoveKeeperRequest, RemoveKeeperReply>;
+    /**
+     * Waits up to 5 seconds for a keeper that is not connected.
+     *
+     * @generated from protobuf rpc: ListKeepers
+     */
+    listKeepers(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListKeepersReply>;
 }
 /**
  * @generated from protobuf service lattice.daemon.v1.StoreService
@@ -1023,6 +1044,31 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
         const method = this.methods[59], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * Returns when the keeper has the root store. For a present keeper, it renews the token and the addresses.
+     *
+     * @generated from protobuf rpc: AddKeeper
+     */
+    addKeeper(input: AddKeeperRequest, options?: RpcOptions): UnaryCall<AddKeeperRequest, AddKeeperReply> {
+        const method = this.methods[60], opt = this._transport.mergeOptions(options);
+        return stackIntercept<AddKeeperRequest, AddKeeperReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: RemoveKeeper
+     */
+    removeKeeper(input: RemoveKeeperRequest, options?: RpcOptions): UnaryCall<RemoveKeeperRequest, RemoveKeeperReply> {
+        const method = this.methods[61], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RemoveKeeperRequest, RemoveKeeperReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * Waits up to 5 seconds for a keeper that is not connected.
+     *
+     * @generated from protobuf rpc: ListKeepers
+     */
+    listKeepers(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListKeepersReply> {
+        const method = this.methods[62], opt = this._transport.mergeOptions(options);
+        return stackIntercept<StoreRequest, ListKeepersReply>("unary", this._transport, method, opt, input);
     }
 }
 /**

@@ -878,6 +878,12 @@ export interface CreateStoreRequest {
      * @generated from protobuf field: optional uint64 window_ms = 4
      */
     windowMs?: bigint;
+    /**
+     * Encrypts a root store. A child store is encrypted if its root is.
+     *
+     * @generated from protobuf field: optional bool encrypt = 5
+     */
+    encrypt?: boolean;
 }
 /**
  * How a store with a window is pruned on this node.
@@ -1623,6 +1629,12 @@ export interface CopyStoreRequest {
      * @generated from protobuf field: optional uint64 window_ms = 5
      */
     windowMs?: bigint;
+    /**
+     * Encrypts the copy. A new root that copies an encrypted store is always encrypted, and a child is if its root is.
+     *
+     * @generated from protobuf field: optional bool encrypt = 6
+     */
+    encrypt?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.Store
@@ -1674,6 +1686,12 @@ export interface Store {
      * @generated from protobuf field: repeated string warnings = 9
      */
     warnings: string[];
+    /**
+     * Set if only members can read its log, its files and its signed exports.
+     *
+     * @generated from protobuf field: optional bool encrypted = 10
+     */
+    encrypted?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListStoresRequest
@@ -1837,6 +1855,18 @@ export interface StoreStatus {
      * @generated from protobuf field: lattice.daemon.v1.Window window = 24
      */
     window?: Window;
+    /**
+     * Absent if there are none. They do not count as members.
+     *
+     * @generated from protobuf field: optional uint32 keeper_count = 25
+     */
+    keeperCount?: number;
+    /**
+     * The part of poison_count whose key this node lacks. Absent if there are none.
+     *
+     * @generated from protobuf field: optional uint32 locked_count = 26
+     */
+    lockedCount?: number;
     /**
      * The writes that each member holds. Absent if the node runs release 0.1.
      *
@@ -2341,7 +2371,7 @@ export interface HoldersRequest {
     timestamp: bigint;
 }
 /**
- * Names of the present members, including this node.
+ * Names of the present members, including this node, and of the keepers.
  *
  * @generated from protobuf message lattice.daemon.v1.HoldersReply
  */
@@ -2744,6 +2774,12 @@ export interface ListPeersReply {
      * @generated from protobuf field: repeated lattice.daemon.v1.FormerMember former = 3
      */
     former: FormerMember[];
+    /**
+     * Only on the first page. They have no role.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.Peer keepers = 4
+     */
+    keepers: Peer[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.Peer
@@ -3496,7 +3532,7 @@ export interface ReceiptsReply {
      */
     unconfirmedCount: bigint;
     /**
-     * All members except this node.
+     * All members except this node, and the keepers.
      *
      * @generated from protobuf field: repeated lattice.daemon.v1.MemberReceipt members = 3
      */
@@ -3657,7 +3693,7 @@ export interface WaitRequest {
      */
     store: string;
     /**
-     * Each is a member's name, the start of its key, "all", or a number of members including this node. Empty for all.
+     * Each is a member's name, the start of its key, "keeper" for any keeper, "all", or a number of members and keepers including this node. Empty for all.
      *
      * @generated from protobuf field: repeated string members = 2
      */
@@ -3755,6 +3791,12 @@ export interface InviteReply {
      * @generated from protobuf field: optional string reach = 5
      */
     reach?: string;
+    /**
+     * Set if it names a keeper, which lets the newcomer in while all members are offline.
+     *
+     * @generated from protobuf field: optional bool through_keeper = 6
+     */
+    throughKeeper?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.LinkReply
@@ -3849,6 +3891,155 @@ export interface UninviteRequest {
  * @generated from protobuf message lattice.daemon.v1.UninviteReply
  */
 export interface UninviteReply {
+}
+/**
+ * It needs at least one of `address` and `token`.
+ *
+ * @generated from protobuf message lattice.daemon.v1.AddKeeperRequest
+ */
+export interface AddKeeperRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * HOST[:PORT], a multiaddr, a wss:// URL, or a token. Empty for the addresses in the token.
+     *
+     * @generated from protobuf field: string address = 2
+     */
+    address: string;
+    /**
+     * From the keeper's operator. Without it, this node must be on the keeper's allow list.
+     *
+     * @generated from protobuf field: string token = 3
+     */
+    token: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.AddKeeperReply
+ */
+export interface AddKeeperReply {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RemoveKeeperRequest
+ */
+export interface RemoveKeeperRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Its name, or the start of its key.
+     *
+     * @generated from protobuf field: string keeper = 2
+     */
+    keeper: string;
+    /**
+     * Do not fetch what only the keeper holds. Without it, the call fails if that is not possible.
+     *
+     * @generated from protobuf field: bool force = 3
+     */
+    force: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RemoveKeeperReply
+ */
+export interface RemoveKeeperReply {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * The keeper knows of its removal, and deletes its copy after 30 days. Otherwise the copy stays.
+     *
+     * @generated from protobuf field: bool told = 3
+     */
+    told: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ListKeepersReply
+ */
+export interface ListKeepersReply {
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.Keeper keepers = 1
+     */
+    keepers: Keeper[];
+}
+/**
+ * The counts cover the root store and all stores below it.
+ *
+ * @generated from protobuf message lattice.daemon.v1.Keeper
+ */
+export interface Keeper {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * Such as "keeper 1a2b3c4d".
+     *
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * @generated from protobuf field: repeated string addresses = 3
+     */
+    addresses: string[];
+    /**
+     * @generated from protobuf field: bool live = 4
+     */
+    live: boolean;
+    /**
+     * Writes on this node that it has not confirmed.
+     *
+     * @generated from protobuf field: uint64 lacked_count = 5
+     */
+    lackedCount: bigint;
+    /**
+     * Files that it is not known to hold.
+     *
+     * @generated from protobuf field: uint32 lacked_file_count = 6
+     */
+    lackedFileCount: number;
+    /**
+     * Absent while it is offline.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.KeeperQuota quota = 7
+     */
+    quota?: KeeperQuota;
+}
+/**
+ * It covers all teams of one account.
+ *
+ * @generated from protobuf message lattice.daemon.v1.KeeperQuota
+ */
+export interface KeeperQuota {
+    /**
+     * @generated from protobuf field: uint64 used_size = 1
+     */
+    usedSize: bigint;
+    /**
+     * @generated from protobuf field: uint64 size = 2
+     */
+    size: bigint;
+    /**
+     * The keeper takes no more writes.
+     *
+     * @generated from protobuf field: bool full = 3
+     */
+    full: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.DescribeReply
@@ -4694,7 +4885,8 @@ class CreateStoreRequest$Type extends MessageType<CreateStoreRequest> {
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "type", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "parent", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 4, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 4, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "encrypt", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -5165,7 +5357,8 @@ class CopyStoreRequest$Type extends MessageType<CopyStoreRequest> {
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "accept_incomplete", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 4, name: "parent", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
-            { no: 5, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 5, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 6, name: "encrypt", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -5185,7 +5378,8 @@ class Store$Type extends MessageType<Store> {
             { no: 6, name: "problem", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 7, name: "status", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 8, name: "status_text", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 9, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 9, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 10, name: "encrypted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -5248,6 +5442,8 @@ class StoreStatus$Type extends MessageType<StoreStatus> {
             { no: 22, name: "cut_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 23, name: "last_backup_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 24, name: "window", kind: "message", T: () => Window },
+            { no: 25, name: "keeper_count", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
+            { no: 26, name: "locked_count", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
             { no: 30, name: "receipts", kind: "message", T: () => ReceiptsReply }
         ]);
     }
@@ -5757,7 +5953,8 @@ class ListPeersReply$Type extends MessageType<ListPeersReply> {
         super("lattice.daemon.v1.ListPeersReply", [
             { no: 1, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Peer },
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "former", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => FormerMember }
+            { no: 3, name: "former", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => FormerMember },
+            { no: 4, name: "keepers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Peer }
         ]);
     }
 }
@@ -6279,7 +6476,8 @@ class InviteReply$Type extends MessageType<InviteReply> {
             { no: 2, name: "expires_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 3, name: "invite", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "local", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 5, name: "reach", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 5, name: "reach", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "through_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -6365,6 +6563,105 @@ class UninviteReply$Type extends MessageType<UninviteReply> {
  * @generated MessageType for protobuf message lattice.daemon.v1.UninviteReply
  */
 export const UninviteReply = /* @__PURE__ */ new UninviteReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AddKeeperRequest$Type extends MessageType<AddKeeperRequest> {
+    constructor() {
+        super("lattice.daemon.v1.AddKeeperRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "address", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "token", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AddKeeperRequest
+ */
+export const AddKeeperRequest = /* @__PURE__ */ new AddKeeperRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AddKeeperReply$Type extends MessageType<AddKeeperReply> {
+    constructor() {
+        super("lattice.daemon.v1.AddKeeperReply", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AddKeeperReply
+ */
+export const AddKeeperReply = /* @__PURE__ */ new AddKeeperReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RemoveKeeperRequest$Type extends MessageType<RemoveKeeperRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RemoveKeeperRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "keeper", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RemoveKeeperRequest
+ */
+export const RemoveKeeperRequest = /* @__PURE__ */ new RemoveKeeperRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RemoveKeeperReply$Type extends MessageType<RemoveKeeperReply> {
+    constructor() {
+        super("lattice.daemon.v1.RemoveKeeperReply", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "told", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RemoveKeeperReply
+ */
+export const RemoveKeeperReply = /* @__PURE__ */ new RemoveKeeperReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ListKeepersReply$Type extends MessageType<ListKeepersReply> {
+    constructor() {
+        super("lattice.daemon.v1.ListKeepersReply", [
+            { no: 1, name: "keepers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Keeper }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ListKeepersReply
+ */
+export const ListKeepersReply = /* @__PURE__ */ new ListKeepersReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Keeper$Type extends MessageType<Keeper> {
+    constructor() {
+        super("lattice.daemon.v1.Keeper", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "live", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "lacked_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 6, name: "lacked_file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 7, name: "quota", kind: "message", T: () => KeeperQuota }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.Keeper
+ */
+export const Keeper = /* @__PURE__ */ new Keeper$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KeeperQuota$Type extends MessageType<KeeperQuota> {
+    constructor() {
+        super("lattice.daemon.v1.KeeperQuota", [
+            { no: 1, name: "used_size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 2, name: "size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 3, name: "full", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.KeeperQuota
+ */
+export const KeeperQuota = /* @__PURE__ */ new KeeperQuota$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class DescribeReply$Type extends MessageType<DescribeReply> {
     constructor() {
@@ -6618,7 +6915,10 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Link", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Create a link with which members return after a lost disk" }, I: StoreRequest, O: LinkReply },
     { name: "ResumeWrites", options: { "lattice.options.v1.summary": "Write again before this node's earlier writes are back, which can fork its log" }, I: StoreRequest, O: ResumeWritesReply },
     { name: "ListInvites", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List invites and their status" }, I: ListRequest, O: ListInvitesReply },
-    { name: "Uninvite", options: { "lattice.options.v1.summary": "Withdraw an invite" }, I: UninviteRequest, O: UninviteReply }
+    { name: "Uninvite", options: { "lattice.options.v1.summary": "Withdraw an invite" }, I: UninviteRequest, O: UninviteReply },
+    { name: "AddKeeper", options: { "lattice.options.v1.summary": "Let a keeper hold an encrypted root store and those below it" }, I: AddKeeperRequest, O: AddKeeperReply },
+    { name: "RemoveKeeper", options: { "lattice.options.v1.summary": "Fetch what only a keeper holds, and remove it" }, I: RemoveKeeperRequest, O: RemoveKeeperReply },
+    { name: "ListKeepers", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the keepers of a store, with what they lack and their quotas" }, I: StoreRequest, O: ListKeepersReply }
 ]);
 /**
  * @generated ServiceType for protobuf service lattice.daemon.v1.DynamicStoreService

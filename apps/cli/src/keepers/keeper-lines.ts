@@ -1,0 +1,35 @@
+/** Formats the keepers of a store. */
+import { counted, sizeText, toHex } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import { plainPaint } from "../print/paint.ts";
+import type { RenderOptions } from "../print/reply.ts";
+import { alignRows } from "../print/table.ts";
+import { escapeText } from "../print/text.ts";
+import { shortHex } from "../print/value.ts";
+
+export function keeperLines(keepers: readonly daemon.Keeper[], options: RenderOptions): string[] {
+  if (keepers.length === 0) return [];
+  const { paint = plainPaint, verbose } = options;
+  const head = ["KEEPER", "STATE", "COPY", "QUOTA", ...(verbose ? ["ADDRESSES"] : [])];
+  const rows = keepers.map((keeper) => [
+    verbose ? toHex(keeper.peer) : shortHex(keeper.peer),
+    keeper.live ? "online" : "offline",
+    copyText(keeper),
+    quotaText(keeper),
+    ...(verbose ? [escapeText(keeper.addresses.join(" "))] : []),
+  ]);
+  return alignRows([head.map((label) => paint("title", label)), ...rows]);
+}
+
+function copyText({ lackedCount, lackedFileCount }: daemon.Keeper): string {
+  const lacked = [
+    ...(lackedCount > 0n ? [counted(lackedCount, "write")] : []),
+    ...(lackedFileCount > 0 ? [counted(lackedFileCount, "file")] : []),
+  ];
+  return lacked.length === 0 ? "has everything" : `lacks ${lacked.join(" and ")}`;
+}
+
+function quotaText({ quota }: daemon.Keeper): string {
+  if (quota === undefined) return "-";
+  return `${sizeText(quota.usedSize)} of ${sizeText(quota.size)}${quota.full ? " (full)" : ""}`;
+}

@@ -1,0 +1,44 @@
+/** Implements `keeper teams`. */
+import { sizeText } from "@lattice/model";
+import { keeperTeams, type KeptTeam } from "@lattice/runtime/keeper";
+import type { CommandArguments } from "../commands/command.ts";
+import type { Json } from "../fields/json.ts";
+import type { Context } from "../line/context.ts";
+import { alignRows } from "../print/table.ts";
+import { escapeText } from "../print/text.ts";
+import { keeperDirectory } from "./keeper-flags.ts";
+
+export function listTeams(context: Context, args: CommandArguments): void {
+  const { output } = context;
+  const { teams, warnings } = keeperTeams(keeperDirectory(context, args));
+  teams.sort((a, b) => a.account.localeCompare(b.account, "en") || a.id.localeCompare(b.id, "en"));
+  for (const text of warnings) output.warn(text);
+  if (output.json) return output.document({ teams: teams.map(toJson) });
+  if (teams.length === 0) return output.note("the keeper has no teams");
+  const head = ["TEAM", "ACCOUNT", "STORES", "SIZE", "ACTIVE"].map((label) => output.paint("title", label));
+  output.lines(alignRows([head, ...teams.map((team) => rowOf(team, output))]));
+}
+
+function rowOf(team: KeptTeam, { verbose }: { verbose: boolean }): string[] {
+  const { id, account, storeCount, bytes, activeMs, isOpen, releasedMs } = team;
+  return [
+    verbose ? id : id.slice(0, 8),
+    escapeText(account),
+    String(storeCount),
+    sizeText(bytes),
+    isOpen ? "now" : new Date(activeMs).toISOString(),
+    ...(releasedMs === undefined ? [] : [`(released ${new Date(releasedMs).toISOString()})`]),
+  ];
+}
+
+function toJson({ id, account, storeCount, bytes, activeMs, isOpen, releasedMs }: KeptTeam): Json {
+  return {
+    id,
+    account,
+    store_count: storeCount,
+    bytes,
+    active_ms: Math.floor(activeMs),
+    open: isOpen,
+    ...(releasedMs !== undefined && { released_ms: Math.floor(releasedMs) }),
+  };
+}

@@ -1,0 +1,81 @@
+/** Implements `lattice keeper`, which runs a keeper until a signal. */
+import { resolve } from "node:path";
+import { openKeeper, type OpenKeeperOptions, type RunningKeeper } from "@lattice/runtime/keeper";
+import type { CommandArguments } from "../commands/command.ts";
+import { UsageError } from "../errors.ts";
+import type { Context } from "../line/context.ts";
+import { logSettings } from "../line/log-flags.ts";
+import { networkSettings, parseListenAddress } from "../line/network-flags.ts";
+import { quoteForShell } from "../line/quote.ts";
+import { COMMAND_WORDING } from "../print/wording.ts";
+import { openLog } from "../process/log.ts";
+import { aborted } from "../process/signals.ts";
+import { accountLimits, keeperDirectory } from "./keeper-flags.ts";
+
+export async function runKeeper(context: Context, args: CommandArguments): Promise<void> {
+  const { streams, env, keepHeapSmall } = context.session.options;
+  if (streams === undefined) throw new UsageError("a keeper runs only from the shell: lattice keeper …");
+  const log = openLog(streams, logSettings(args.flags, env));
+  const options = optionsOf(context, args);
+  await using keeper = await openKeeper({ ...options, log, wording: COMMAND_WORDING });
+  for (const text of keeper.warnings) log("warn", "warning", { text });
+  // The keeper goes on if the reader stops after the first line.
+  streams.outliveReader();
+  announce(context, keeper, { data: options.dataDirectory, args });
+  keepHeapSmall?.();
+  await aborted(context.signal);
+}
+
+function optionsOf(context: Context, args: CommandArguments): OpenKeeperOptions {
+  const { env } = context.session.options;
+  const [backup, metrics, allow] = [args.value("backup"), args.value("metrics"), args.values("allow")];
+  const limits = accountLimits(args);
+  if (allow.length === 0 && Object.keys(limits).length > 0)
+    throw new UsageError('--quota and --teams need --allow; a token gets its limits from "keeper token"');
+  const invalid = allow.find((key) => !/^[0-9a-f]{64}$/i.test(key));
+  if (invalid !== undefined)
+    throw new UsageError(
+      `--allow: "${invalid}" is not a public key; give the 64 digits from "node status --verbose"`,
+    );
+  if (args.has("no-browsers") && args.value("browser-port") !== undefined)
+    throw new UsageError("use either --browser-port or --no-browsers, not both");
+  return {
+    dataDirectory: keeperDirectory(context, args),
+    ...networkSettings(args.flags, { env, hasNode: true }),
+    ...(args.has("no-browsers") && { browsers: false }),
+    ...limits,
+    allow,
+    ...(backup !== undefined && { backupDirectory: resolve(backup) }),
+    ...(metrics !== undefined && { metrics: parseMetricsAddress(metrics) }),
+  };
+}
+
+function parseMetricsAddress(text: string): { host: string; port: number } {
+  const { host, port } = parseListenAddress(/^\d+$/.test(text) ? `127.0.0.1:${text}` : text);
+  if (port === undefined) throw new UsageError(`--metrics: "${text}" lacks a port; write PORT or HOST:PORT`);
+  return { host, port };
+}
+
+function announce(
+  { output }: Context,
+  { identity, addresses, address, metricsUrl }: RunningKeeper,
+  { data, args }: { data: string; args: CommandArguments },
+): void {
+  if (output.json)
+    return output.document({
+      keeper: identity,
+      data,
+      addresses: [...addresses],
+      address,
+      metrics: metricsUrl ?? "",
+    });
+  const place = args.value("data") === undefined ? "" : ` --data ${quoteForShell(data)}`;
+  const lines = [
+    `keeper ${output.verbose ? identity : identity.slice(0, 8)} ready, data ${data}`,
+    ...addresses.map((each) => `address ${each}`),
+    ...(metricsUrl === undefined ? [] : [`metrics ${metricsUrl}`]),
+    ...(args.values("allow").length === 0 ? [] : [`allowed nodes run: lattice keeper add ${address}`]),
+    `make a token with: lattice keeper token ACCOUNT${place}`,
+  ];
+  output.lines(lines.map((line) => `lattice: ${line}`));
+}

@@ -1,0 +1,65 @@
+/** The exports of an encrypted store. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { temporaryDirectory } from "../harness.ts";
+import { TeamNode } from "./team-node.ts";
+
+const FIXTURE = join(import.meta.dirname, "../exports/encrypted.lattice");
+/** The identity of the owner in that export. Its phrase is that of `TeamNode`. */
+const OWNER_SEED = new Uint8Array(32).fill(9);
+
+test("a signed export has no key, value, name or content, and its identity opens it", async () => {
+  const directory = temporaryDirectory();
+  const [file, backup] = [join(directory, "photo"), join(directory, "backup.lattice")];
+  const content = "secret-content ".repeat(40_000);
+  writeFileSync(file, content);
+  const ann = await TeamNode.open("secret-node", OWNER_SEED);
+  await ann.answer("person create secret-person --phrase");
+  await ann.answer("store create secret-root --root --encrypt");
+  await ann.answer("store create secret-child --window 1h");
+  for (const store of ["secret-root", "secret-child"])
+    await ann.answer(`put secret-key secret-value --store ${store}`);
+  await ann.answer("store erase --yes --store secret-child");
+  await ann.answer(`put secret-file @${file}`);
+  await ann.answer(`store export ${backup}`);
+  expect(readFileSync(backup).includes("secret-")).toBe(false);
+  expect(await ann.run("store export - --format jsonl")).toMatchObject({
+    out: expect.stringContaining("secret-value"),
+    err: expect.stringContaining("the store is encrypted, but this export is not"),
+  });
+  await ann.runtime.close();
+
+  const restored = await TeamNode.open("restored", OWNER_SEED);
+  expect(await restored.answer(`store import --dry-run ${backup}`)).toContain("is intact");
+  await restored.answer(`store import ${backup}`);
+  expect(await restored.answer("get secret-key --store secret-child")).toBe("secret-value");
+  expect((await restored.run("get secret-file --store secret-root")).out === content).toBe(true);
+  await restored.answer("store verify");
+});
+
+test("a saved export opens with the identity of its owner", async () => {
+  const ann = await TeamNode.open("ann", OWNER_SEED);
+  await ann.answer(`store import ${FIXTURE}`);
+  expect(await ann.answer("list --store garden")).toBe("KEY   VALUE\nrose  white\nvine  green");
+  expect(await ann.answer("get tulip --store beds")).toBe("red");
+});
+
+test("a saved export stays locked on another node, until the phrase opens it", async () => {
+  const tablet = await TeamNode.open("tablet");
+  expect((await tablet.run(`store import ${FIXTURE}`)).err).toMatch(
+    /run "person recover" with the phrase.*, then import the file again/,
+  );
+  expect(await tablet.answer("store status")).toMatch(/^locked-count +2$/m);
+  expect(await tablet.run("get rose")).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("lacks the key"),
+  });
+  await tablet.answer("person recover");
+  expect(await tablet.answer("get rose --store garden")).toBe("white");
+  await tablet.answer(`store import ${FIXTURE}`);
+  expect(await tablet.answer("get tulip --store beds")).toBe("red");
+  await tablet.answer("put rose red");
+  await tablet.answer("put tulip yellow --store beds");
+  expect(await tablet.answer("store status")).not.toContain("locked");
+});

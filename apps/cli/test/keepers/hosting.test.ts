@@ -1,0 +1,73 @@
+/** The commands of a keeper's operator. */
+import { expect, test } from "vitest";
+import { readInvocation } from "../../src/line/invocation.ts";
+import { run, start, temporaryDirectory } from "../harness.ts";
+import { TeamNode } from "./team-node.ts";
+
+const LOCAL = ["--listen", "127.0.0.1:0", "--no-browsers"];
+
+test.each([
+  ["keeper", "keeper start"],
+  ["keeper --metrics 9100", "keeper start --metrics 9100"],
+  ["--data x keeper --json", "keeper start --json --data=x"],
+  ["--data x keeper token acme --quota 1G", "keeper token --data=x acme --quota 1G"],
+  ["keeper --store team list", "keeper list"],
+  ["keeper --help", "keeper --help"],
+  ["put keeper token", "put keeper token"],
+])('"lattice %s" runs "%s"', (line, words) => {
+  expect(readInvocation(line.split(" "), { env: {}, isTerminal: false }).words.join(" ")).toBe(words);
+});
+
+test("a keeper runs in its own directory until a signal, and its tokens have their limits", async () => {
+  const env = { LATTICE_KEEPER_DATA: temporaryDirectory() };
+  const operator = (line: string) => run(line.split(" "), { env });
+  expect((await operator("keeper token acme")).err).toContain("no keeper has run in");
+  const keeper = start(["keeper", ...LOCAL], { env });
+  try {
+    await Promise.race([keeper.exit, keeper.output.until((text) => text.includes("make a token"))]);
+    expect(keeper.output.text, keeper.errors.text).toContain(
+      `ready, data ${env.LATTICE_KEEPER_DATA}\nlattice: address /ip4/`,
+    );
+    expect((await run(["keeper", ...LOCAL], { env })).err).toContain("stop it first");
+    const token = (await operator("keeper token acme --quota 1.5MiB --teams 1 --expires 1h")).out.trim();
+    const ann = await TeamNode.open("ann");
+    for (const name of ["one", "two"]) await ann.answer(`store create ${name} --root --encrypt`);
+    await ann.answer(`keeper add ${token} --store one`);
+    expect(await ann.answer("keeper list --store one")).toContain("of 1.5 MiB");
+    expect((await ann.run(`keeper add ${token} --store two`)).err).toContain("may have 1 team");
+    const larger = (await operator("keeper token acme --quota 2G")).out.trim();
+    await ann.answer(`keeper add ${larger} --store one`);
+    await expect
+      .poll(() => ann.answer("keeper list --store one"), { timeout: 30_000 })
+      .toContain("of 2.0 GiB");
+    expect((await operator("keeper teams")).out).toMatch(/^TEAM .*\n[0-9a-f]{8} +acme +1 .* now\n$/);
+    expect(JSON.parse((await operator("keeper teams --json")).out)).toMatchObject({
+      teams: [{ account: "acme", open: true }],
+    });
+  } finally {
+    keeper.signal("SIGTERM");
+  }
+  expect(await keeper.exit).toBe(0);
+});
+
+test("the default directory is not that of a node", async () => {
+  const env = { XDG_DATA_HOME: temporaryDirectory(), LATTICE_DATA: temporaryDirectory() };
+  expect((await run(["keeper", "teams"], { env })).err).toContain("/lattice-keeper: start one");
+});
+
+test.each([
+  ["--quota 1G", "need --allow"],
+  ["--allow 1234", "is not a public key"],
+  ["--quota 100", "is not a size"],
+  ["--teams 0", "is not a whole number"],
+  ["--metrics localhost", "lacks a port"],
+  ["--browser-port 4002", "either --browser-port or --no-browsers"],
+  ["--log-format xml", "is not a log format"],
+  ["--store team", "unknown flag --store"],
+])("a keeper does not start with %s", async (flags, text) => {
+  const env = { LATTICE_KEEPER_DATA: temporaryDirectory() };
+  expect(await run(["keeper", ...LOCAL, ...flags.split(" ")], { env })).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(text),
+  });
+});

@@ -1,0 +1,136 @@
+/** What the commands of a member say about an encrypted store and its keeper. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
+import { expect, onTestFinished, test } from "vitest";
+import { FakeNode } from "../fake-node.ts";
+import { run, temporaryDirectory } from "../harness.ts";
+import { TeamNode } from "./team-node.ts";
+
+async function keptTeam() {
+  const dataDirectory = temporaryDirectory();
+  const keeper = await openKeeper({
+    dataDirectory,
+    listen: [{ host: "127.0.0.1", port: 0 }],
+    browsers: false,
+  });
+  onTestFinished(() => keeper.close());
+  const ann = await TeamNode.open("ann");
+  const key = keeper.identity.slice(0, 8);
+  await ann.answer("store create team --root --encrypt");
+  const token = keeperToken({ dataDirectory, account: "acme" });
+  expect(await ann.answer("keeper add --token -", `${token}\n`)).toBe(`added keeper ${key}`);
+  return { ann, keeper, key, token };
+}
+
+test("a keeper counts as a copy, has a name everywhere, and is no member", async () => {
+  const { ann, keeper, key, token } = await keptTeam();
+  const file = join(temporaryDirectory(), "photo");
+  writeFileSync(file, Buffer.alloc(600_000, "pixel"));
+  await ann.answer(`put photo @${file} --wait keeper`);
+  for (const who of ["2", "all", key]) await ann.answer(`store wait ${who}`);
+  const shown = {
+    "store wait 3": "the store has 1 member and 1 keeper",
+    "store list": /team +core:kvstore +encrypted$/m,
+    "store status":
+      /core:kvstore, encrypted[^]*member-count +1\n[^]*keeper-count +1\n[^]*everybody has your latest write/,
+    "store sync": `keeper ${key}`,
+    "store verify": new RegExp(`keeper ${key} +same`),
+    "store files": `keeper ${key}`,
+    "store receipts": `keeper ${key} has everything`,
+    "store why": new RegExp(`^ok +keeper ${key} +in sync`, "m"),
+    "peer why keeper": /^ok +projection/m,
+    "peer list": new RegExp(`\nkeepers:\n.*\n${key} +keeper ${key} .*has everything`),
+    [`peer connect ${keeper.addresses[0]}`]: new RegExp(`^connected to keeper ${key}\n$`),
+    [`peer revoke ${key} --yes`]: "no such member",
+    "keeper list": new RegExp(`${key} +online +has everything +.* of 1.0 GiB`),
+    [`keeper add ${token}`]: `added keeper ${key}`,
+    "store activity": new RegExp(`ann +.*added keeper ${key}`),
+    "debug log": new RegExp(`add keeper ${key}\n`),
+    "__complete zsh keeper remove ": key,
+  };
+  for (const [line, expected] of Object.entries(shown)) {
+    const { out, err } = await ann.run(line);
+    expect.soft(out + err, line).toMatch(expected);
+  }
+  expect(await ann.runtime.client.node.attention({})).toMatchObject({ inSync: true });
+  expect((await ann.run("peer invite")).err).toContain("the keeper lets the newcomer in");
+
+  expect(await ann.run(`keeper remove ${key}`)).toMatchObject({
+    code: 0,
+    err: "note: it deletes its copy in 30 days\n",
+  });
+  expect((await ann.runtime.client.store.activity({})).changes.map(({ text }) => text)).toEqual([
+    `removed keeper ${key}`,
+    "invited a new writer",
+    "added photo",
+    `added keeper ${key}`,
+    "created the store",
+  ]);
+  expect((await ann.run(`keeper remove ${token}`)).err).toMatch(
+    /^error: the store has no such keeper: give 4 /,
+  );
+});
+
+test("an offline keeper needs attention, and its removal warns", async () => {
+  const { ann, keeper, key } = await keptTeam();
+  await ann.answer("store wait keeper");
+  await keeper.close();
+  await ann.answer("put color red");
+  const { inSync, concerns } = await ann.runtime.client.node.attention({});
+  expect(inSync).toBe(false);
+  expect(concerns.map(({ text }) => text).join("\n")).toContain(`keeper ${key} lacks 1 change`);
+  expect((await ann.run(`keeper remove ${key} --force`)).err).toContain("warning: the keeper was not told");
+});
+
+test("the history of an encrypted store reads like that of a plain one", async () => {
+  const play = async (flag: string) => {
+    const [ann, phone, ben] = await Promise.all([
+      TeamNode.open("ann"),
+      TeamNode.open("phone"),
+      TeamNode.open("ben"),
+    ]);
+    await ann.answer("person create --phrase");
+    const id = await ann.answer(`store create draft --root${flag}`);
+    await ann.answer("store name team");
+    await ann.answer("store create notes");
+    await phone.answer(`join ${await ann.answer("device add")}`);
+    await ben.answer(`join ${await ann.answer("peer invite")}`);
+    await Promise.all([phone, ben].map((node) => node.answer("store sync")));
+    await ann.answer("peer role ben reader --yes");
+    const { changes } = await ann.runtime.client.store.activity({ store: id });
+    // In an encrypted store, a device names itself after its admission.
+    const texts = changes.map(({ text }) => text).filter((text) => !text.startsWith("took the name"));
+    return { texts, log: await ann.answer("debug log") };
+  };
+  const [plain, encrypted] = await Promise.all([play(""), play(" --encrypt")]);
+  expect(encrypted.texts).toEqual(plain.texts);
+  for (const text of ['rename the store to "team"', "add child notes", 'to "ben"', "share a new key"])
+    expect(encrypted.log).toContain(text);
+  expect(encrypted.log).not.toContain("unknown");
+});
+
+test("a plain store gets a keeper only by way of an encrypted copy", async () => {
+  const ann = await TeamNode.open("ann");
+  await ann.answer("store create plain --root");
+  await ann.answer("put color red");
+  expect((await ann.run(`keeper add ${ann.runtime.node.addresses()[0]}`)).err).toContain(
+    'run "store copy NAME --encrypt"',
+  );
+  expect((await ann.run("keeper add")).code).toBe(2);
+  expect((await ann.run("keeper list")).err).toBe("note: the store has no keepers\n");
+  expect((await ann.run("store create child --encrypt")).err).toContain("only if its root is");
+  expect(JSON.parse(await ann.answer("store copy safe --encrypt --json"))).toMatchObject({ encrypted: true });
+  expect(await ann.answer("get color --store safe")).toBe("red");
+  expect((await ann.run("keeper add --token nonsense --store safe")).err).toContain(
+    'starts with "latticekeeper1"',
+  );
+});
+
+test.each(["create", "copy"])("an old node makes no plain store for store %s --encrypt", async (verb) => {
+  const node = new FakeNode();
+  node.create({ name: "notes" });
+  node.isOld = true;
+  expect((await run(["store", verb, "safe", "--encrypt"], { node })).err).toContain("too old for --encrypt");
+  expect(node.stores).toHaveLength(1);
+});

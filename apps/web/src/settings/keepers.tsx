@@ -1,0 +1,118 @@
+/** The keepers of an encrypted store. Admins add and remove them. */
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { useState, type FormEvent, type ReactNode } from "react";
+import type { daemon } from "@lattice/proto";
+import { lattice } from "../connection/lattice.ts";
+import { keys, reloadStores } from "../data/queries.ts";
+import { ConfirmButton } from "../inputs/confirm-button.tsx";
+import { TextField } from "../inputs/text-field.tsx";
+import { Button } from "../parts/button.tsx";
+import { Problem } from "../parts/notice.tsx";
+import { toast } from "../parts/toast.ts";
+import { toHex } from "../text/hex.ts";
+import { countOf, sizeText } from "../text/numbers.ts";
+import { Setting, SettingGroup } from "./setting.tsx";
+
+const POLL_MS = 5_000;
+
+interface KeepersProps {
+  readonly id: string;
+  readonly mayChange: boolean;
+}
+
+export function Keepers({ id, mayChange }: KeepersProps): ReactNode {
+  const { data, error, refetch } = useQuery({
+    queryKey: [...keys.store(id), "keepers"],
+    queryFn: ({ signal }) => lattice.store.listKeepers({ store: id }, { signal }),
+    refetchInterval: POLL_MS,
+  });
+  return (
+    <SettingGroup title="Keepers">
+      <Setting
+        name={data === undefined ? "Keepers" : countOf(data.keepers.length, "keeper")}
+        help="A keeper is a server that holds and syncs the store while members are offline. It cannot read it."
+      >
+        {data === undefined ? <Problem error={error} onRetry={() => void refetch()} /> : null}
+      </Setting>
+      {data?.keepers.map((keeper) => (
+        <KeeperRow key={toHex(keeper.peer)} id={id} mayChange={mayChange} keeper={keeper} />
+      ))}
+      {mayChange ? <AddForm id={id} /> : null}
+    </SettingGroup>
+  );
+}
+
+function KeeperRow({ id, mayChange, keeper }: KeepersProps & { readonly keeper: daemon.Keeper }): ReactNode {
+  const remove = useMutation({
+    mutationFn: (force: boolean) =>
+      lattice.store.removeKeeper({ store: id, keeper: toHex(keeper.peer), force }),
+    onSuccess: ({ name, told }) => {
+      const copy = told
+        ? "It deletes its copy in 30 days."
+        : "It was not told, so ask its operator to delete its copy.";
+      toast({ text: `Removed ${name}. ${copy}` });
+      return reloadStores();
+    },
+  });
+  const mayForce = remove.isError && !keeper.live;
+  const button = (
+    <ConfirmButton
+      question={mayForce ? "Lose what only this keeper holds?" : "Remove this keeper?"}
+      verb="Remove"
+      disabled={remove.isPending}
+      onConfirm={() => remove.mutate(mayForce)}
+    >
+      {mayForce ? "Remove anyway" : "Remove"}
+    </ConfirmButton>
+  );
+  return (
+    <Setting name={keeper.name} help={stateText(keeper)} actions={mayChange ? button : null}>
+      <Problem what="Could not remove the keeper" error={remove.error} />
+    </Setting>
+  );
+}
+
+function stateText({ live, lackedCount, lackedFileCount, quota }: daemon.Keeper): string {
+  const lacked = [
+    ...(lackedCount > 0n ? [countOf(lackedCount, "change")] : []),
+    ...(lackedFileCount > 0 ? [countOf(lackedFileCount, "file")] : []),
+  ];
+  const space =
+    quota &&
+    ` ${sizeText(quota.usedSize)} of ${sizeText(quota.size)} used${quota.full ? ": the quota is full" : ""}.`;
+  return `${live ? "Online" : "Offline"}, ${lacked.length === 0 ? "has everything" : `lacks ${lacked.join(" and ")}`}.${space ?? ""}`;
+}
+
+/** The token is a secret, so the page keeps no draft of it. */
+function AddForm({ id }: { readonly id: string }): ReactNode {
+  const [token, setToken] = useState("");
+  const add = useMutation({
+    mutationFn: () => lattice.store.addKeeper({ store: id, address: token.trim() }),
+    onSuccess: () => setToken(""),
+    onSettled: reloadStores,
+  });
+  const isBlocked = add.isPending || token.trim() === "";
+  const onSubmit = (event: FormEvent): void => {
+    event.preventDefault();
+    if (!isBlocked) add.mutate();
+  };
+  return (
+    <li className="row setting">
+      <form className="row-main setting-form" onSubmit={onSubmit}>
+        <TextField
+          label="Token of a keeper"
+          placeholder="latticekeeper1…"
+          value={token}
+          readOnly={add.isPending}
+          onChange={setToken}
+        />
+        <Button type="submit" isBusy={isBlocked}>
+          Add keeper
+        </Button>
+      </form>
+      <div className="stack setting-more">
+        <Problem what="Could not add the keeper" error={add.error} />
+      </div>
+    </li>
+  );
+}

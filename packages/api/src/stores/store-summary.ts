@@ -1,0 +1,28 @@
+/** The fields of a store's message that pages need too; see `internal.ts`. */
+import { blockReason } from "@lattice/kernel/internal";
+import { storeIdOf } from "@lattice/model";
+import type { Entry, Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import type { WithReasons } from "@lattice/rpc";
+
+const NONE = new Uint8Array(0);
+
+export type StoreSummary = WithReasons<daemon.Store> & Pick<daemon.Store, "name" | "type" | "status">;
+
+export function storeSummary(node: Node, entry: Entry): StoreSummary {
+  const { row, problem } = entry;
+  const block = node.lifecycle.blockOf(entry);
+  const departure = entry.store && node.departures.stateOf(entry.store);
+  return {
+    id: row.id,
+    name: node.storeName(entry),
+    type: row.type,
+    parentId: row.parentHash === undefined ? NONE : storeIdOf(row.parentHash),
+    genesisHash: row.genesisHash,
+    problem,
+    status:
+      block === undefined ? (departure?.kind ?? "") : block.cause === "destroyed" ? "destroyed" : "archived",
+    statusText: block === undefined ? (departure?.text ?? "") : blockReason(block),
+    warnings: [],
+  };
+}

@@ -1,0 +1,137 @@
+/** A keeper on real sockets and a real disk. */
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
+import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { toHex } from "@lattice/model";
+import { parseEndpoint } from "@lattice/net";
+import { expect, it, onTestFinished } from "vitest";
+import { openRuntime, type Runtime } from "../src/index.ts";
+import {
+  keeperTeams,
+  keeperToken,
+  openKeeper,
+  type OpenKeeperOptions,
+  type RunningKeeper,
+} from "../src/keeper/index.ts";
+
+const host = "127.0.0.1";
+
+function directory(): string {
+  const path = mkdtempSync(join(tmpdir(), "lattice-keeper-"));
+  onTestFinished(() => rmSync(path, { recursive: true, force: true }));
+  return path;
+}
+
+async function startKeeper(options: OpenKeeperOptions): Promise<RunningKeeper> {
+  const keeper = await openKeeper({ listen: [{ host, port: 0 }], browsers: false, ...options });
+  onTestFinished(() => keeper.close());
+  return keeper;
+}
+
+async function startNode(dataDirectory = directory()): Promise<Runtime> {
+  const node = await openRuntime({ dataDirectory, listen: [{ host }], serve: false });
+  onTestFinished(() => node.close());
+  return node;
+}
+
+async function takeTcpPort(): Promise<number> {
+  const server = createServer().listen(0, host);
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+async function takeUdpPort(): Promise<number> {
+  const socket = createSocket("udp4").bind(0, host);
+  onTestFinished(() => void socket.close());
+  await once(socket, "listening");
+  return socket.address().port;
+}
+
+it("starts from its backup with its identity, its tokens and its teams", async () => {
+  const [dataDirectory, backupDirectory, signUp] = [directory(), directory(), directory()];
+  const keeper = await startKeeper({ dataDirectory, backupDirectory, metrics: { port: 0 } });
+  for (const name of ["token.key", "keeper.json"])
+    copyFileSync(join(dataDirectory, name), join(signUp, name));
+  const token = keeperToken({ dataDirectory: signUp, account: "acme" });
+  const ann = await startNode();
+  await ann.client.store.create({ name: "team", encrypt: true });
+  await ann.client.store.addKeeper({ store: "team", token });
+  const invite = await ann.client.store.invite({ store: "team" });
+  await ann.client.store.wait({ store: "team", members: ["keeper"] });
+  await ann.close();
+  await keeper.sweep();
+
+  const metrics = await (await fetch(keeper.metricsUrl!)).text();
+  expect(metrics).toMatch(/^lattice_keeper_teams 1$/m);
+  expect(metrics).toMatch(/^lattice_keeper_backup_timestamp_seconds [1-9]/m);
+  expect(metrics).not.toContain("acme");
+  const statusOf = async (path: string) => (await fetch(new URL(path, keeper.metricsUrl))).status;
+  expect([await statusOf("/health"), await statusOf("/other")]).toEqual([200, 404]);
+  await expect(startKeeper({ dataDirectory: backupDirectory })).rejects.toMatchObject({ code: "in-use" });
+  await keeper.close();
+
+  const { port } = parseEndpoint(keeper.addresses[0]!)!;
+  const restored = await startKeeper({ dataDirectory: backupDirectory, listen: [{ host, port }] });
+  expect(restored.identity).toBe(keeper.identity);
+  expect(keeperTeams(backupDirectory)).toMatchObject({
+    teams: [{ account: "acme", storeCount: 1 }],
+    warnings: [],
+  });
+  const ben = await startNode();
+  for await (const _ of ben.client.node.join({ token: invite.token }));
+  expect(await ben.client.store.resolve({ store: "team" })).toMatchObject({ encrypted: true });
+  await ben.client.store.create({ name: "other", encrypt: true });
+  await ben.client.store.addKeeper({ store: "other", token });
+});
+
+it("takes a store from an allowed node by its address, and from no other", async () => {
+  const [ann, ben] = await Promise.all([startNode(), startNode()]);
+  const keeper = await startKeeper({ dataDirectory: directory(), allow: [toHex(ann.node.self)] });
+  const request = { store: "team", address: `${host}:${parseEndpoint(keeper.addresses[0]!)!.port}` };
+  for (const { client } of [ann, ben]) await client.store.create({ name: "team", encrypt: true });
+  expect(toHex((await ann.client.store.addKeeper(request)).peer)).toBe(keeper.identity);
+  await expect(ben.client.store.addKeeper(request)).rejects.toThrow("not on its allow list");
+});
+
+it.each([
+  ["TCP port", async () => ({ listen: [{ host, port: await takeTcpPort() }] })],
+  ["UDP port", async () => ({ listen: [{ host, port: await takeUdpPort() }] })],
+  [
+    "port for pages",
+    async () => ({ browsers: { port: await takeTcpPort(), carriers: ["websocket"] as const } }),
+  ],
+  ["port for metrics", async () => ({ metrics: { port: await takeTcpPort() } })],
+])("refuses to start if its %s is taken, and leaves nothing behind", async (_name, optionsOf) => {
+  const dataDirectory = directory();
+  await expect(startKeeper({ dataDirectory, ...(await optionsOf()) })).rejects.toMatchObject({
+    code: "in-use",
+  });
+  expect(readdirSync(dataDirectory).filter((name) => !name.startsWith("lattice.lock"))).toEqual([]);
+  await startKeeper({ dataDirectory });
+});
+
+it("shares its directory with no node and no other keeper", async () => {
+  const [ofNode, ofKeeper, backupDirectory] = [directory(), directory(), directory()];
+  await (await startNode(ofNode)).close();
+  await expect(startKeeper({ dataDirectory: ofNode })).rejects.toThrow("belongs to a node");
+  const keeper = await startKeeper({ dataDirectory: ofKeeper, backupDirectory });
+  await expect(startKeeper({ dataDirectory: ofKeeper })).rejects.toMatchObject({ code: "in-use" });
+  await keeper.close();
+  await expect(startNode(ofKeeper)).rejects.toThrow("belongs to a keeper");
+  await expect(startKeeper({ dataDirectory: directory(), backupDirectory })).rejects.toThrow(
+    "backup of another keeper",
+  );
+});
+
+it.each([{ quotaBytes: 0 }, { quotaBytes: Number.NaN }, { teamCountMax: 1.5 }])(
+  "refuses the limit %o",
+  async (limit) => {
+    await expect(startKeeper({ dataDirectory: directory(), ...limit })).rejects.toThrow(
+      "must be a whole number",
+    );
+  },
+);

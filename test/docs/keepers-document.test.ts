@@ -1,0 +1,31 @@
+/** Runs the examples for a team in docs/keepers.md. */
+import { it, onTestFinished } from "vitest";
+import { keeperToken, openKeeper } from "../../packages/runtime/src/keeper/index.ts";
+import { newNode, temporaryDirectory } from "../e2e/daemon.ts";
+import { blocksOf, runBlock } from "./team-transcript.ts";
+
+async function startKeeper(): Promise<{ key: string; token: string }> {
+  const dataDirectory = temporaryDirectory();
+  const keeper = await openKeeper({
+    dataDirectory,
+    listen: [{ host: "127.0.0.1", port: 0 }],
+    browsers: false,
+  });
+  onTestFinished(() => keeper.close());
+  return { key: keeper.identity, token: keeperToken({ dataDirectory, account: "ann" }) };
+}
+
+it("a team adds a keeper, meets through it, and moves to another, as the examples show", async () => {
+  const nodes = { ann: newNode(), ben: newNode() };
+  const [first, second] = await Promise.all([
+    startKeeper(),
+    startKeeper(),
+    nodes.ann.start(),
+    nodes.ben.start(),
+  ]);
+  for (const [at, block] of blocksOf("docs/keepers.md").entries())
+    await runBlock(block, nodes, {
+      "latticekeeper1…": (at === 0 ? first : second).token,
+      "3f9a12c4": first.key,
+    });
+});

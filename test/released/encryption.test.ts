@@ -1,0 +1,29 @@
+/** An encrypted store, and a release that knows none. */
+import { describe, expect, it } from "vitest";
+import { expectRefusal, expectVerified, newNode } from "../e2e/daemon.ts";
+import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+
+describe.skipIf(isReleasedMissing)("release 0.2", () => {
+  it("refuses the invite of an encrypted store, and leaves such a store closed and whole", async () => {
+    const ann = newNode();
+    await ann.start();
+    await ann.answer("store", "create", "team", "--root", "--encrypt");
+    await ann.answer("put", "color", "red");
+    const invite = await ann.answer("peer", "invite");
+    await ann.stop();
+
+    const old = newNode(ann.dataDirectory, {}, releasedCommand("0.2"));
+    await old.start();
+    expectRefusal(await old.run(["join", invite]), /invite/);
+    expectRefusal(await old.run(["put", "color", "blue"]), "encrypted:core:kvstore");
+    expectRefusal(
+      await ann.run(["store", "create", "other", "--root", "--encrypt"]),
+      "too old for --encrypt",
+    );
+    await old.stop();
+
+    await ann.start();
+    expect(await ann.answer("get", "color")).toBe("red");
+    await expectVerified(ann);
+  });
+});
