@@ -11,7 +11,7 @@ export function blocksOf(path: string): ConsoleBlock[] {
   return consoleBlocks(document, { language: "shell-session", prompt: /^(\w+)\$ +(.*)$/ });
 }
 
-/** `meanings` replaces words of the commands. An invite or a link stands for the output of the step before. */
+/** `meanings` replaces words of the commands. An invite or a link stands for the last output before it. */
 export async function runBlock(
   { steps }: ConsoleBlock,
   nodes: Readonly<Record<string, NodeProcess>>,
@@ -19,12 +19,13 @@ export async function runBlock(
 ): Promise<void> {
   let last = "";
   for (const step of steps)
-    last = await runStep(nodes[step.prompt]!, step, {
-      ...meanings,
-      "lattice1…": last,
-      "lattice2…": last,
-      "latticelink1…": last,
-    });
+    last =
+      (await runStep(nodes[step.prompt]!, step, {
+        ...meanings,
+        "lattice1…": last,
+        "lattice2…": last,
+        "latticelink1…": last,
+      })) || last;
 }
 
 async function runStep(

@@ -12,11 +12,14 @@ async function startKeeper(operator: NodeProcess, port: number) {
   const flags = ["--listen", `127.0.0.1:${port}`, "--no-browsers", "--metrics", "0", "--log-level", "debug"];
   const child = operator.spawn("keeper", ...flags, "--json");
   const [log, ended] = [text(child.stderr), once(child, "exit")];
-  const end = (signal: NodeJS.Signals) => (child.kill(signal), ended);
+  const end = (signal: NodeJS.Signals) => {
+    child.kill(signal);
+    return ended;
+  };
   onTestFinished(async () => void (await end("SIGKILL")));
   const { value: line } = await createInterface({ input: child.stdout })[Symbol.asyncIterator]().next();
   if (line === undefined) expect.fail(await log);
-  return { log, end, ...(JSON.parse(line as string) as { metrics: string }) };
+  return { log, end, ...(JSON.parse(line) as { metrics: string }) };
 }
 
 it("a keeper carries a store to a new member across a crash, and learns nothing of it", async () => {

@@ -17,6 +17,8 @@ export function listTeams(context: Context, args: CommandArguments): void {
   if (teams.length === 0) return output.note("the keeper has no teams");
   const head = ["TEAM", "ACCOUNT", "STORES", "SIZE", "ACTIVE"].map((label) => output.paint("title", label));
   output.lines(alignRows([head, ...teams.map((team) => rowOf(team, output))]));
+  if (teams.some(({ isOpen }) => isOpen))
+    output.note("the figures of an active team are from when it last closed");
 }
 
 function rowOf(team: KeptTeam, { verbose }: { verbose: boolean }): string[] {

@@ -1,4 +1,6 @@
 /** The commands of a keeper's operator. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readInvocation } from "../../src/line/invocation.ts";
 import { run, start, temporaryDirectory } from "../harness.ts";
@@ -35,11 +37,20 @@ test("a keeper runs in its own directory until a signal, and its tokens have the
     await ann.answer(`keeper add ${token} --store one`);
     expect(await ann.answer("keeper list --store one")).toContain("of 1.5 MiB");
     expect((await ann.run(`keeper add ${token} --store two`)).err).toContain("may have 1 team");
+    const file = join(temporaryDirectory(), "photo");
+    writeFileSync(file, Buffer.alloc(2 << 20));
+    expect((await ann.run(`put photo @${file} --wait keeper --store one`)).err).toContain(
+      "ask the operator for a larger token",
+    );
     const larger = (await operator("keeper token acme --quota 2G")).out.trim();
     await ann.answer(`keeper add ${larger} --store one`);
     await expect
       .poll(() => ann.answer("keeper list --store one"), { timeout: 30_000 })
       .toContain("of 2.0 GiB");
+    await ann.answer("store wait keeper --store one");
+    expect((await run(["keeper", "--data", ann.runtime.dataDirectory, ...LOCAL])).err).toMatch(
+      /its own: choose another directory with --data\n$/,
+    );
     expect((await operator("keeper teams")).out).toMatch(/^TEAM .*\n[0-9a-f]{8} +acme +1 .* now\n$/);
     expect(JSON.parse((await operator("keeper teams --json")).out)).toMatchObject({
       teams: [{ account: "acme", open: true }],

@@ -103,10 +103,12 @@ function failureOf(
   }
   const start = `${oneWrite ? "written here, but " : ""}only ${held} of ${wanted} members hold the content of the files${place}`;
   const names = full.map((key) => node.labelOf(store, key));
+  const isOfKeepers = full.every((key) => node.keepersOf(store).some((keeper) => equalBytes(keeper, key)));
+  const remedy = isOfKeepers ? "ask the operator for a larger token" : "free some space there";
   const text =
     full.length === 0
       ? reason`a transfer that has begun goes on: see ${advice("list-files", "the list of files")}, or ${advice("wait-longer", "wait longer")}`
-      : `there is no room for them on ${names.join(", ")}: free some space there, or wait for another member`;
+      : `there is no room for them on ${names.join(", ")}: ${remedy}, or wait for another member`;
   return new LatticeError(full.length === 0 ? "timeout" : "unavailable", reason`${start}; ${text}`, {
     details,
   });

@@ -83,6 +83,7 @@ function freeBytesIn(directory: string): number {
     // Some file systems do not report their size.
     return blocks === 0 ? Infinity : bavail * bsize;
   } catch {
+    // The directory is gone, which the health check then reports.
     return 0;
   }
 }

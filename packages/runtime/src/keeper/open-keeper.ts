@@ -11,6 +11,7 @@ import {
   PUBKEY_BYTES,
   reason,
   reasonOf,
+  reword,
   say,
   signerFromSeed,
   systemClock,
@@ -138,7 +139,7 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
     // The first error is the one that explains the failure.
     await opened.close().catch(() => undefined);
     if (!(error instanceof LatticeError)) throw error;
-    throw new LatticeError(error.code, say(reasonOf(error), options.wording), { cause: error });
+    throw new LatticeError(error.code, reword(reasonOf(error), options.wording ?? {}), { cause: error });
   }
 }
 

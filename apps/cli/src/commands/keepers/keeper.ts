@@ -10,7 +10,7 @@ export const keeperCommands: readonly Command[] = [
     path: ["keeper", "add"],
     json: "AddKeeperReply",
     group: "keeper",
-    summary: "Let a keeper hold the encrypted store; its token is enough, in place of ADDRESS too",
+    summary: "Let a keeper hold the encrypted store; ADDRESS can be its token",
     positionals: [{ name: "address", optional: true }],
     flags: [{ name: "token", value: "TOKEN", help: "from the keeper's operator; - reads standard input" }],
     secret: true,
