@@ -59,7 +59,7 @@ describe("a contributed store type", () => {
     expect(await node.answer("help", "increment")).toBe(
       "Add to the counter\n  increment AMOUNT\n\nArguments:\n  amount  how much to add; may be negative\n\n" +
         "Flags:\n" +
-        '  --wait WHO           wait until members have it on disk: a name, "all", or a number including this node\n' +
+        '  --wait WHO           wait until members have it on disk: a name, "keeper", "all", or a number including this node\n' +
         "  --wait-timeout SPAN  how long to wait, such as 5s or 10m (30s)",
     );
     expect(await node.answer("help")).toMatch(/^ {2}watch +Show the counter, and again/m);
