@@ -15,6 +15,7 @@ import type { Cast, Key, Turn } from "../people/cast.ts";
 import { Chronicle, type Write } from "../people/chronicle.ts";
 import type { Site } from "../people/site.ts";
 import { seedOfName } from "../prune/crew.ts";
+import { Violation } from "../violation.ts";
 import { Holder } from "./holder.ts";
 
 /** A key op of an honest device, and what that device knew. */
@@ -29,6 +30,8 @@ export interface HonestKey {
 
 /** More copies make a plan slow. */
 const VAULTS_MAX = 3;
+/** A plan has far fewer steps. */
+const HONEST_KEYS_MAX = 300;
 const recipients = new Map<string, Recipient>();
 
 export const KEEPER: Recipient = recipientOf(seedOfName("keeper"));
@@ -106,6 +109,8 @@ export class Circle {
   }
 
   #noteKey({ key, site, cipher }: Holder, id: IntentionId): void {
+    if (this.honestKeys.length >= HONEST_KEYS_MAX)
+      throw new Violation("settling", `${key.name} goes on writing keys`);
     this.cast.tell(key, `writes a key at ${site.name}`);
     this.cast.trace.count("keys of honest devices");
     const held = cipher.keyring.all().map((each) => each.id);
