@@ -68,7 +68,7 @@ async function benchRemoval(directory: string): Promise<void> {
   await using member = await openMember(directory);
   const root = await createRoot(member.node, true);
   const others = Array.from({ length: PEOPLE_COUNT - 1 }, () => signerFromSeed(randomBytes(32)).publicKey);
-  await Promise.all(others.map((key) => admit(root, key, "writer")));
+  await Promise.all(others.map((key) => admit(root, key, { role: "writer" })));
   await putMany(root, { count: 1, inFlight: 1 });
   const ms = await timed(async () => {
     await member.node.roles.remove(root, { member: others[0]!, force: true, signal });

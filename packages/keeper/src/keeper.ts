@@ -25,9 +25,9 @@ import { assertRoomForTeam, judgeRequest } from "./keep-request.ts";
 import { IDLE_MS, OPEN_TEAMS_MAX, RELEASED_KEEP_MS, SWEEP_MS } from "./limits.ts";
 import { Registry } from "./registry.ts";
 import { passOf, type TeamRecord } from "./team-record.ts";
-import { Team, type TeamPorts } from "./team/team.ts";
+import { Team, type TeamOptions } from "./team/team.ts";
 
-export interface KeeperOptions extends Omit<TeamPorts, "registry" | "idleMs" | "onIdle" | "onStanding"> {
+export interface KeeperOptions extends Omit<TeamOptions, "registry" | "idleMs" | "onIdle" | "onStanding"> {
   /** It signs the tokens. */
   readonly tokenKey: PubKey;
   /** These identities need no token. Each is an account with these limits. */

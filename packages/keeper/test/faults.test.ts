@@ -194,7 +194,7 @@ describe("a keeper that is no longer named", () => {
     const ann = await hosting.node("ann");
     const root = await createTeam(ann, hosting.token());
     const [identity] = ann.keepersOf(root);
-    await admit(root, identity!, "admin");
+    await admit(root, identity!, { role: "admin" });
     expect(ann.keepersOf(root)).toEqual([]);
     await ann.sync(root);
     await ann.roles.remove(root, { member: identity!, force: true, signal });

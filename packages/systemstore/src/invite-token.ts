@@ -77,7 +77,10 @@ export function decodeInviteToken(text: string): InviteToken {
   const encrypted = tokenBody(ENCRYPTED_HEAD, text);
   const body = encrypted ?? tokenBody(HEAD, text);
   if (body === undefined) {
-    throw new LatticeError("invite-invalid", `this is not an invite: invites start with "${HEAD}"`);
+    throw new LatticeError(
+      "invite-invalid",
+      `this is not an invite: invites start with "${HEAD}" or "${ENCRYPTED_HEAD}"`,
+    );
   }
   const damaged = new LatticeError(
     "invite-invalid",

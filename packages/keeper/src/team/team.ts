@@ -29,7 +29,7 @@ import { keptTypeOf } from "./kept-type.ts";
 import { Quota } from "./quota.ts";
 import { TeamTransport } from "./team-transport.ts";
 
-export interface TeamPorts {
+export interface TeamOptions {
   readonly disk: KeeperDisk;
   readonly transport: Transport;
   readonly signer: Signer;
@@ -49,7 +49,7 @@ export interface TeamPorts {
 
 export class Team {
   readonly #id: string;
-  readonly #ports: TeamPorts;
+  readonly #options: TeamOptions;
   readonly #transport: TeamTransport;
   readonly #quota: Quota;
   readonly #lists = new WeakMap<Store, KeeperList>();
@@ -58,15 +58,15 @@ export class Team {
   #cancelTimer: (() => void) | undefined;
   #isClosed = false;
 
-  private constructor(id: string, ports: TeamPorts) {
+  private constructor(id: string, options: TeamOptions) {
     this.#id = id;
-    this.#ports = ports;
-    this.#transport = new TeamTransport(ports.transport);
-    this.#quota = new Quota(id, ports);
+    this.#options = options;
+    this.#transport = new TeamTransport(options.transport);
+    this.#quota = new Quota(id, options);
   }
 
-  static async open(id: string, ports: TeamPorts): Promise<Team> {
-    const team = new Team(id, ports);
+  static async open(id: string, options: TeamOptions): Promise<Team> {
+    const team = new Team(id, options);
     await team.#start();
     return team.touched();
   }
@@ -128,7 +128,7 @@ export class Team {
 
   /** Starts the time after which it is idle again. */
   touched(): this {
-    const { clock, idleMs, onIdle } = this.#ports;
+    const { clock, idleMs, onIdle } = this.#options;
     this.#cancelTimer?.();
     if (this.#isClosed) return this;
     this.#cancelTimer = clock.after(idleMs, () => {
@@ -156,11 +156,15 @@ export class Team {
     }
     for (const id of ids) this.#quota.measure(id, this.#parts.placeOf(id));
     // If the root has not opened, any member may make it try again.
-    return { ...this.#record, ...(!wasLost && { passes, isOpen: false }), activeMs: this.#ports.clock.now() };
+    return {
+      ...this.#record,
+      ...(!wasLost && { passes, isOpen: false }),
+      activeMs: this.#options.clock.now(),
+    };
   }
 
   async #start(): Promise<void> {
-    const { disk, signer, clock, random, version, relayQuotaBytes, log } = this.#ports;
+    const { disk, signer, clock, random, version, relayQuotaBytes, log } = this.#options;
     const { inventory, placeOf, blobsOf } = disk.open(this.#id);
     let deposits: Deposits;
     try {
@@ -212,7 +216,7 @@ export class Team {
 
   /** Notes whether the log of the root names this keeper. Ignores a child. */
   #noteStanding(root: Store): void {
-    const { signer, clock } = this.#ports;
+    const { signer, clock } = this.#options;
     const list = this.#lists.get(root);
     if (list === undefined) return;
     const self = signer.publicKey;
@@ -223,7 +227,7 @@ export class Team {
     const releasedMs = isWanted || registrant !== undefined ? undefined : (before.releasedMs ?? clock.now());
     if (registrant === before.registrant && releasedMs === before.releasedMs) return;
     this.#change({ registrant, releasedMs });
-    this.#ports.onStanding();
+    this.#options.onStanding();
   }
 
   /** Members send again what is lost. A parent has the genesis of its children, and that of a root comes with a new request. */
@@ -237,7 +241,7 @@ export class Team {
         await this.#beginAgain(row, { body: listed.genesisBody, signature: listed.genesisSignature });
       const { store, problem = "" } = catalog.get(row.id) ?? {};
       if (store !== undefined) continue;
-      this.#ports.log?.("warn", "a store is not open", {
+      this.#options.log?.("warn", "a store is not open", {
         team: this.#id,
         store: toHex(row.id),
         text: say(problem),
@@ -271,11 +275,11 @@ export class Team {
   }
 
   #change(changes: Partial<TeamRecord>): void {
-    this.#ports.registry.put({ ...this.#record, ...changes });
+    this.#options.registry.put({ ...this.#record, ...changes });
   }
 
   get #record(): TeamRecord {
-    const record = this.#ports.registry.get(this.#id);
+    const record = this.#options.registry.get(this.#id);
     if (record === undefined) throw new LatticeError("closed", "the team was dropped");
     return record;
   }

@@ -5,7 +5,6 @@
 import { bytesKey, type Clock, equalBytes, type PubKey, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { Role, type Member, KeyKind, type SystemState } from "@lattice/systemstore";
-import type { EncryptionLoader } from "../features/encryption/encryption-loader.ts";
 import { REVOCATION_WAIT_MS } from "../limits.ts";
 import type { StoreRow } from "./inventory.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
@@ -16,11 +15,18 @@ interface MembershipOptions {
   readonly clock: Clock;
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
-  readonly encryption?: EncryptionLoader;
+  readonly encryption?: { readonly loaded: { readonly keepers: KeeperSource } | undefined };
+}
+
+/** See `Keepers`. */
+interface KeeperSource {
+  identitiesOf(store: Store): PubKey[];
+  partingFrom(store: Store): PubKey[];
+  isFormer(root: Store, key: PubKey): boolean;
 }
 
 export class Membership {
-  readonly #encryption: EncryptionLoader | undefined;
+  readonly #encryption: MembershipOptions["encryption"];
   readonly #self: PubKey;
   readonly #clock: Clock;
   readonly #catalog: StoreCatalog;

@@ -32,7 +32,6 @@ import type { StoreType } from "@lattice/store";
 import { lostLog, RootRoles } from "@lattice/kernel/internal";
 import type { NodeEventKind, NodeEvents } from "../events.ts";
 import { typeOfRow, type Inventory, type StoreRow } from "./inventory.ts";
-import type { EncryptionLoader } from "../features/encryption/encryption-loader.ts";
 import type { Keeping } from "../keeping.ts";
 import { rememberNames } from "./remember-names.ts";
 import type { RootClocks } from "../features/clocks/root-clocks.ts";
@@ -52,7 +51,7 @@ export interface StoresOptions {
   readonly random: Random;
   /** The first one is the default. */
   readonly types: readonly StoreType[];
-  readonly encryption: EncryptionLoader;
+  readonly encryption: { load(): Promise<{ typeOf(plain: StoreType, root: Hash): StoreType }> };
   readonly keeping: Keeping | undefined;
   readonly repairs: Repairs;
   readonly events: NodeEvents;

@@ -51,7 +51,7 @@ export async function restore(team: Team, person: Person, { files, items }: Back
   for (const file of files) {
     const reply = await team.ask(person, "import", (client) => importExport(client, streamOf(file)));
     const hasNoKeys = rootOn(team, person)?.gate.find("locked")?.authors.length === 0;
-    if (reply instanceof LatticeError && hasNoKeys && reply.message.includes("key of the snapshot")) return;
+    if (hasNoKeys && advises(reply, "recover")) return;
     if (reply instanceof LatticeError) throw new Violation("import", `${person.name}: ${reply.message}`);
     if (reply === undefined) return;
   }

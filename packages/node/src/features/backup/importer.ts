@@ -238,7 +238,7 @@ export class Importer implements NodeFeature {
     const { membership, connector } = this.#options;
     if (cipherOf(store) && !store.roster.wasAdmitted(store.author))
       return [
-        reason`the store is encrypted, and this node is no member: to read it, ${advice("recover", "recover with a member's phrase")}, or ${advice("import-identity", "import the identity of a member")} on an empty data directory`,
+        reason`the store is encrypted, and this node is not a member: to read it, ${advice("recover", "recover with a member's phrase")}, or ${advice("import-identity", "import the identity of a member")} on an empty data directory`,
       ];
     if (!store.roster.can(store.author, "read"))
       return [
