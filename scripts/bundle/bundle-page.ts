@@ -1,7 +1,7 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bundle, sharedProtobuf, type Bundled, type BundleOptions } from "./bundle.ts";
-import { historyCode } from "./history-code.ts";
+import { lazyCode } from "./lazy-code.ts";
 import { narrowBarrels } from "./narrow-barrels.ts";
 import { slimPage } from "./slim-page.ts";
 
@@ -34,7 +34,7 @@ export async function bundlePage(
       platform: "browser",
       target: "es2022",
       banner: { js: SYMBOLS },
-      plugins: [historyCode, narrowBarrels, slimPage, sharedProtobuf],
+      plugins: [lazyCode, narrowBarrels, slimPage, sharedProtobuf],
     },
   });
   for (const file of globSync("*.js", { cwd: outdir })) dropBareImports(join(outdir, file));

@@ -24,8 +24,6 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   // The transport of a page can neither accept connections nor open holes.
   "packages/node/src/reach/relay.ts": "Relay",
   "packages/node/src/reach/hole-puncher.ts": "HolePuncher",
-  // A page cannot create a root store.
-  "packages/node/src/features/people/enrolment.ts": "foundWithPhrase",
   // Only programs that embed the kernel use these.
   "packages/kernel/src/compat/(store|replica)-of-0-2.ts": "StoreOf02|ReplicaOf02",
   // Only the command line and the API of a node lead here.
@@ -34,7 +32,6 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   "packages/kvstore/src/explain.ts": "explain",
   "packages/kvstore/src/recreate.ts": "recreate",
   "packages/node/src/features/copy/copy-store.ts": "copyStore",
-  "packages/node/src/stores/drafts.ts": "Drafts",
   "packages/node/src/features/backup/exporter.ts": "Exporter",
   "packages/node/src/features/diagnosis/figures.ts": "nodeFigures",
   "packages/node/src/features/backup/importer.ts": "Importer",
@@ -48,8 +45,7 @@ const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
   "packages/kernel/src/history/local-history.ts":
     "inPastOf|list|search|inIdOrder|export|stepBack|hasPosition",
   "packages/kernel/src/driver/group-commit.ts": "gather",
-  "packages/kernel/src/driver/store.ts": "reproject",
-  "packages/kernel/src/state/projection.ts": "indexSums|systemVersion",
+  "packages/kernel/src/state/projection.ts": "indexSums",
   "packages/kernel/src/core/own-chain.ts": "giveUpParents",
   "packages/kernel/src/core/roster.ts": "lastRoleOf",
   "packages/kernel/src/log/log.ts": "findByPrefix|searchByPrefix",
@@ -67,11 +63,10 @@ const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
   "packages/node/src/reach/reach.ts": "connect|#nearbySearch|#serve",
   "packages/node/src/features/recovery/rebuilds.ts": "run|#restore",
   "packages/node/src/features/recovery/restores.ts": "findings|noteBatch",
-  "packages/node/src/features/receipts/holdings.ts": "refresh|ahead",
+  "packages/node/src/features/receipts/holdings.ts": "ahead",
   "packages/node/src/features/recovery/returns.ts": "findings|resume|isWholeBy",
   "packages/node/src/stores/upkeep.ts": "tasks",
-  "packages/node/src/stores/store-catalog.ts": "setDraft",
-  "packages/node/src/stores/inventory.ts": "putDraft|endDrafts|backupMs|putBackupMs",
+  "packages/node/src/stores/inventory.ts": "backupMs|putBackupMs",
   "packages/node/src/stores/listings.ts": "isUnlisted",
   "packages/node/src/reach/address-book.ts": "noteNearby|forgetNearby",
   "packages/node/src/reach/direct-paths.ts": "obstacleTo",
