@@ -32,6 +32,7 @@ import type { Lifecycle } from "./features/lifecycle/lifecycle.ts";
 import type { Departures } from "./features/members/departures.ts";
 import type { RoleChanges } from "./features/members/role-changes.ts";
 import type { Keepers } from "./features/keepers/keepers.ts";
+import type { NewTeam } from "./features/keepers/team-founder.ts";
 import type { People } from "./features/people/people.ts";
 import type { NameClashes } from "./stores/name-clashes.ts";
 import { checkName } from "./node-name.ts";
@@ -40,7 +41,7 @@ import type { Holdings } from "./features/receipts/holdings.ts";
 import type { Pruning } from "./features/pruning/pruning.ts";
 import type { Returns } from "./features/recovery/returns.ts";
 import type { Entry } from "./stores/store-catalog.ts";
-import type { NewStore } from "./stores/store-factory.ts";
+import type { NewStore } from "./stores/new-store.ts";
 import type { Upgrade, UpgradeLimit } from "./features/upgrade/upgrade.ts";
 import type { UpkeepTask } from "./stores/upkeep.ts";
 import type { Diagnosis } from "./features/diagnosis/diagnosis.ts";
@@ -250,6 +251,11 @@ export class Node implements AsyncDisposable {
     const entry = await this.#parts.factory.create(options);
     if (entry.store !== undefined) await this.#parts.features.emit("onCreated", entry.store);
     return entry;
+  }
+
+  /** Creates an encrypted root with one child and a keeper, or nothing at all. */
+  async createTeam(team: NewTeam): Promise<Entry> {
+    return await (await this.#parts.encryption.load()).founder.create(team);
   }
 
   /** Returns the child whose id follows from its name and type, and creates it if necessary. Admins who do that while apart get one store. */

@@ -27,6 +27,7 @@ import type { Adoption } from "./adoption.ts";
 import { derivedGenesis } from "./derived-genesis.ts";
 import type { Drafts, MarkDraft } from "./drafts.ts";
 import type { Listings } from "./listings.ts";
+import type { NewStore } from "./new-store.ts";
 import type { NodeName } from "../node-name.ts";
 import type { RootClocks } from "../features/clocks/root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
@@ -51,17 +52,6 @@ export interface StoreFactoryOptions {
   readonly encryption: EncryptionLoader;
   readonly clockRepair: ClockRepair;
   readonly clockWarnings: ClockWarnings;
-}
-
-export interface NewStore {
-  readonly name: string;
-  readonly type: string;
-  /** Undefined for a root store. */
-  readonly parent: Store | undefined;
-  /** How long a child keeps its writes before a checkpoint may replace them. Default: for ever. */
-  readonly windowMs?: number | undefined;
-  /** For a root. A child is encrypted if its root is. Default: false. */
-  readonly isEncrypted?: boolean | undefined;
 }
 
 export type CreateStore = (wanted: NewStore) => Promise<Entry>;

@@ -7,6 +7,7 @@
  *   Locks       reports writes whose key is missing, and gives them their effect when it comes
  *   keyScreen   lets the keys of a peer arrive before the writes that need them
  *   Keepers     adds and removes keepers
+ *   TeamFounder creates a root together with its keeper
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -16,13 +17,15 @@ import type { StoreType } from "@lattice/store";
 import { inviteSeed, PEOPLE_LEVEL } from "@lattice/systemstore";
 import type { NodeFeature } from "../../feature.ts";
 import { Keepers, type KeepersOptions } from "../keepers/keepers.ts";
+import { TeamFounder, type TeamFounderOptions } from "../keepers/team-founder.ts";
 import { boxOf } from "../people/boxes.ts";
 import { loadPhraseCode } from "../people/load-phrase-code.ts";
 import { KeyDuties, mayWriteUnasked, type KeyDutiesOptions } from "./key-duties.ts";
 import { keyScreen } from "./key-screen.ts";
 import { Locks, type LocksOptions } from "./locks.ts";
 
-export interface EncryptionOptions extends KeyDutiesOptions, LocksOptions, KeepersOptions {
+export interface EncryptionOptions
+  extends KeyDutiesOptions, LocksOptions, KeepersOptions, TeamFounderOptions {
   readonly seed: Uint8Array | undefined;
 }
 
@@ -44,6 +47,7 @@ export class Encryption {
   readonly #locks: Locks;
 
   readonly keepers: Keepers;
+  readonly founder: TeamFounder;
   readonly features: readonly NodeFeature[];
 
   constructor(options: EncryptionOptions) {
@@ -57,10 +61,12 @@ export class Encryption {
     this.#duties = new KeyDuties(options);
     this.#locks = new Locks(options);
     this.keepers = new Keepers(options);
+    this.founder = new TeamFounder(options, this.keepers);
     this.features = [
       this.#duties,
       this.#locks,
       this.keepers,
+      this.founder,
       { extend: (session) => keyScreen(session, options), detach: (store) => this.#forget(store) },
       // A newcomer may meet only a keeper, which must then have a key for the invite.
       { onInvited: (root) => this.#duties.passOn(root).then(() => this.keepers.tell(root)) },

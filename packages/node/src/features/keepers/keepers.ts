@@ -87,6 +87,15 @@ export class Keepers implements NodeFeature {
 
   /** Resolves when the keeper has the root. The children and the files follow. For a present keeper, this renews its token and addresses. */
   async add(store: Store, choice: KeeperChoice): Promise<PubKey> {
+    const identity = await this.name(store, choice);
+    const error = await this.#sync(this.#options.catalog.openRootOf(store), identity, choice.signal);
+    if (error === "") return identity;
+    const text = reason`the keeper is added, but the first sync has failed: ${error}; it continues automatically`;
+    throw withOutcome(new LatticeError("unavailable", error), "written", text);
+  }
+
+  /** The first half of `add`: asks the keeper, and writes it to the root. */
+  async name(store: Store, choice: KeeperChoice): Promise<PubKey> {
     const root = this.#rootToChange(store, "add a keeper");
     root.gate.assert("use");
     const present = this.#of(root)!.list.present();
@@ -105,10 +114,7 @@ export class Keepers implements NodeFeature {
       );
     if (known?.addresses.join() !== addresses.join())
       await root.submitNote(keeperOp({ ...keeper, isPresent: true }));
-    const error = await this.#sync(root, identity, choice.signal);
-    if (error === "") return identity;
-    const text = reason`the keeper is added, but the first sync has failed: ${error}; it continues automatically`;
-    throw withOutcome(new LatticeError("unavailable", error), "written", text);
+    return identity;
   }
 
   /** First fetches what only the keeper holds. Resolves with whether the keeper has heard of its removal. */
@@ -143,9 +149,10 @@ export class Keepers implements NodeFeature {
     }
   }
 
-  /** Gives the keepers a moment to take the latest writes of a root. Never rejects. */
-  async tell(root: Store): Promise<void> {
-    await Promise.all(this.identitiesOf(root).map((keeper) => this.#syncBriefly(root, keeper)));
+  /** Gives the keepers a moment to take the latest writes of a root. Resolves with whether all have, and never rejects. */
+  async tell(root: Store): Promise<boolean> {
+    const told = await Promise.all(this.identitiesOf(root).map((keeper) => this.#syncBriefly(root, keeper)));
+    return !told.includes(false);
   }
 
   attach(store: Store): void {
