@@ -1,6 +1,12 @@
 /** An app is a schema, and the ways to a team that uses it. The calls are the same in a page and in Node. */
 import { defaultDevice, takeInvite } from "#device";
-import { windowMsOf, type Device, type JoinProgress, type StoreHandle } from "@lattice/handle";
+import {
+  windowMsOf,
+  type Device,
+  type JoinProgress,
+  type KeeperOptions,
+  type StoreHandle,
+} from "@lattice/handle";
 import { checkOptions, LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import type { PlaceOptions } from "./devices/place-options.ts";
@@ -8,6 +14,7 @@ import { openTeam } from "./open-team.ts";
 import { rowsService } from "./rows-service.ts";
 import { invalid, TableSchema } from "./schema/table-schema.ts";
 import { isSchema } from "./schema/validate.ts";
+import { TABLES_CHILD } from "./tables-store.ts";
 import type { AppSchema, Team } from "./team.ts";
 
 export interface OpenOptions extends PlaceOptions {
@@ -26,6 +33,11 @@ export interface CreateOptions extends OpenOptions {
   readonly phrase?: string | undefined;
 }
 
+export interface NewTeamOptions extends CreateOptions, KeeperOptions {
+  /** The name of the team. */
+  readonly name: string;
+}
+
 export interface JoinOptions extends OpenOptions {
   /** With an invite, this is as in `create`. With the result of `team.link()`, it makes this device one of the person who has the phrase. */
   readonly phrase?: string | undefined;
@@ -42,8 +54,15 @@ export interface App<Schema extends AppSchema = AppSchema> {
   readonly resume: (options?: ResumeOptions) => Promise<Team<Schema> | undefined>;
   /** Becomes a member and fetches the store. Opens the copy if this device is a member already. */
   readonly join: (invite: string, options?: JoinOptions) => Promise<Team<Schema>>;
-  /** Creates a team that this device owns. A page cannot do that. */
-  readonly create: (name: string, options?: CreateOptions) => Promise<Team<Schema>>;
+  readonly create: {
+    /**
+     * Creates an encrypted team on a keeper, with the app's window or one of 30 days. If the keeper refuses or is unreachable, it
+     * creates nothing. If this device owns a team of that name already, it opens that one.
+     */
+    (team: NewTeamOptions): Promise<Team<Schema>>;
+    /** Creates a team that is not encrypted and has no keeper. A page cannot do that. */
+    (name: string, options?: CreateOptions): Promise<Team<Schema>>;
+  };
   /** Draws twelve words for the option `phrase`. Nothing keeps them, so have the user write them down and type some back. */
   readonly newPhrase: (options?: OpenOptions) => Promise<string>;
 }
@@ -88,10 +107,19 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
         device.join(invite, { type: rowsService, name, phrase, onProgress, signal }),
       );
     },
-    create: (name, options = {}) =>
-      open(options, (device) =>
-        device.create(name, { type: rowsService, phrase: options.phrase, signal: options.signal }),
-      ),
+    async create(first: string | NewTeamOptions, second: CreateOptions = {}) {
+      const options = typeof first === "object" ? first : { ...second, name: first };
+      checkOptions("create", options, { name: "string" });
+      const { name, token, keeper, phrase, signal }: NewTeamOptions = options;
+      const root = { type: rowsService, phrase, signal };
+      // A name with a token means a keeper too, or a caller without types would get a team that is not encrypted.
+      const hasKeeper = typeof first === "object" || "token" in second || "keeper" in second;
+      return await open(options, (device) =>
+        hasKeeper
+          ? device.create({ ...root, name, token, keeper, child: TABLES_CHILD, window })
+          : device.create(name, root),
+      );
+    },
     newPhrase: async (options = {}) => await (await deviceOf(options)).newPhrase({ signal: options.signal }),
   };
   return Object.freeze(app);

@@ -1,5 +1,5 @@
 export { takeInvite } from "#device";
-export type { InviteOptions, JoinProgress, Role } from "@lattice/handle";
+export type { InviteOptions, JoinProgress, KeeperInfo, KeeperOptions, Role } from "@lattice/handle";
 export { LatticeError } from "@lattice/model";
 export type { Live, Snapshot } from "@lattice/store/live";
 export type { OpenText, RichText } from "./content/rich-text.ts";
@@ -9,6 +9,7 @@ export {
   type App,
   type CreateOptions,
   type JoinOptions,
+  type NewTeamOptions,
   type OpenOptions,
   type ResumeOptions,
 } from "./define-app.ts";

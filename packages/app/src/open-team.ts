@@ -62,6 +62,7 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOpt
   return Object.freeze<Team>({
     id: store.id,
     name: store.name,
+    isEncrypted: store.isEncrypted,
     tables: tablesByName(tables),
     transaction: (write) => writer.transaction(write),
     undo: () => writer.move("undo"),

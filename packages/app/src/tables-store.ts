@@ -5,7 +5,7 @@ import type { RowsClient } from "@lattice/rows/client";
 import { rowsService } from "./rows-service.ts";
 import type { AppSchema } from "./team.ts";
 
-const NAME = "app-tables";
+export const TABLES_CHILD = "app-tables";
 
 /**
  * The team decides, not the version of the app: tables stay where they are, or a change of `window` would hide all rows. The
@@ -17,11 +17,11 @@ export async function tablesStoreOf(
 ): Promise<StoreHandle<RowsClient>> {
   const options = { type: rowsService, signal };
   const children = await root.children({ signal });
-  if (children.some(({ name, type }) => name === NAME && type === rowsService.type))
-    return await root.child(NAME, options);
+  if (children.some(({ name, type }) => name === TABLES_CHILD && type === rowsService.type))
+    return await root.child(TABLES_CHILD, options);
   if (window === undefined) return root;
   if ((await root.client.tables({}, signal && { signal })).tables.length > 0) return root;
-  return await root.child(NAME, { ...options, create: true, window }).catch((cause: unknown) => {
+  return await root.child(TABLES_CHILD, { ...options, create: true, window }).catch((cause: unknown) => {
     if (LatticeError.from(cause).code !== "permission-denied") throw cause;
     throw new LatticeError(
       "failed-precondition",

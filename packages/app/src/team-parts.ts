@@ -71,7 +71,10 @@ export class TeamParts {
     );
     this.holdings = feed(
       (signal) => tablesStore.watchHoldings({ signal }),
-      (holdings) => holders.update(holdings),
+      (holdings) => {
+        for (const { member, isKeeper } of holdings) if (isKeeper) people.addKeeper(member);
+        holders.update(holdings);
+      },
     );
     this.status = new Watched({
       empty: UNKNOWN_STATUS,

@@ -24,7 +24,7 @@ export interface AppSchema {
   readonly presence?: StandardSchemaV1 | undefined;
   /**
    * How long a new team keeps its writes before a snapshot replaces them: milliseconds, or a text such as `30d`. A team that has
-   * tables keeps its choice. Default: the whole history stays.
+   * tables keeps its choice. Default: 30 days for a team that is created on a keeper, and otherwise the whole history stays.
    */
   readonly window?: string | number | undefined;
 }
@@ -41,7 +41,7 @@ interface SignalOptions {
 
 /** Covers child stores too. `unconfirmedCount` includes what is still being typed. */
 export interface TeamStatus extends StoreStatus {
-  /** Whether another member has confirmed all writes and files of this device. */
+  /** Whether another member or a keeper has confirmed all writes and files of this device. */
   readonly isSaved: boolean;
 }
 
@@ -50,6 +50,8 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** Of the root store. */
   readonly id: string;
   readonly name: string;
+  /** Whether only members can read the team's data, and keepers cannot. */
+  readonly isEncrypted: boolean;
   readonly tables: { readonly [Name in keyof Schema["tables"]]: Table<Schema["tables"][Name]["fields"]> };
   /** Makes one write of all that `write` does with rows. Everybody sees all of it or nothing. If it throws, nothing is written. */
   readonly transaction: (write: () => unknown) => Promise<void>;
@@ -100,9 +102,9 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly status: Live<TeamStatus>;
   /** Resolves when all writes and typing so far are on this device's disk or have failed, and live queries show the result. */
   readonly flush: () => Promise<void>;
-  /** Resolves when another member has all of that on its disk. Waits while this device is offline. */
+  /** Resolves when another member or a keeper has all of that on its disk. Waits while this device is offline. */
   readonly confirmed: (options?: SignalOptions) => Promise<void>;
-  /** The root store, for everything else, such as child stores and leaving. */
+  /** The root store, for everything else, such as child stores, keepers and leaving. */
   readonly store: StoreHandle<RowsClient>;
   /** The store with the tables, for `prune` and `erase`. It is `store`, unless the team has a window. */
   readonly tablesStore: StoreHandle<RowsClient>;

@@ -1,7 +1,21 @@
-/** The steps that `join` and `open` share with the device of a page. */
-import { inviteIn, joinOver, type JoinOptions, type Opened, type TypeOptions } from "@lattice/handle";
+/** The steps that `create`, `join` and `open` share with the device of a page. */
+import {
+  createOver,
+  inviteIn,
+  joinOver,
+  type Creation,
+  type JoinOptions,
+  type Opened,
+  type TypeOptions,
+} from "@lattice/handle";
 import { takeInvite } from "./invite-link.ts";
 import type { TabShare } from "./tab-share.ts";
+
+export async function createIn(share: TabShare, creation: Creation<unknown>): Promise<Opened> {
+  const opened = await createOver(share, creation);
+  askForPersistence();
+  return opened;
+}
 
 export async function joinIn(
   share: TabShare,

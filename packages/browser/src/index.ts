@@ -9,11 +9,22 @@ export {
   type SignOutOptions,
 } from "./identity.ts";
 export { takeInvite } from "./invite-link.ts";
-export { join, listStores, newPhrase, open, type JoinOptions, type OpenOptions } from "./join.ts";
+export {
+  create,
+  join,
+  listStores,
+  newPhrase,
+  open,
+  type CreateOptions,
+  type JoinOptions,
+  type OpenOptions,
+} from "./join.ts";
 export type {
   Holding,
   InviteOptions,
   JoinProgress,
+  KeeperInfo,
+  KeeperOptions,
   MemberInfo,
   PersonInfo,
   PersonWithDevices,

@@ -1,9 +1,18 @@
-/** The ways to a store: `join` the first time, `open` from then on. */
-import { checkJoin, checkText, keeping, type JoinProgress, type StoreInfo } from "@lattice/handle";
+/** The ways to a store: `create` or `join` the first time, `open` from then on. */
+import {
+  checkJoin,
+  checkText,
+  creationOf,
+  keeping,
+  type JoinProgress,
+  type KeeperOptions,
+  type StoreInfo,
+} from "@lattice/handle";
 import type { KvStoreClient } from "@lattice/kvstore";
+import { checkOptions } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { checkedType } from "./check-arguments.ts";
-import { findIn, joinIn } from "./find-or-join.ts";
+import { createIn, findIn, joinIn } from "./find-or-join.ts";
 import { storeOf, type StoreOf } from "./page-store.ts";
 import { borrowing, shareOf, type SiteOptions } from "./site-options.ts";
 
@@ -21,6 +30,31 @@ export interface JoinOptions<Client> extends OpenOptions<Client> {
    */
   readonly phrase?: string | undefined;
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
+}
+
+export interface CreateOptions<Client> extends OpenOptions<Client>, KeeperOptions {
+  /** The name of the team, which is that of its root store. */
+  readonly name: string;
+  /** The name of the child for the data. It has the type of the root. Default: `data`. */
+  readonly child?: string | undefined;
+  /** How long the child keeps its writes: milliseconds, or a text such as `12h`. Default: `30d`. */
+  readonly window?: string | number | undefined;
+  /** A recovery phrase from `newPhrase`. Without it or a second device, the team is lost if the browser deletes its data. */
+  readonly phrase?: string | undefined;
+}
+
+/**
+ * Creates a team: an encrypted root, which it returns, a child with a window, and a keeper that holds both. If the keeper refuses
+ * or is unreachable, it creates nothing. If this page owns a team of that name already, it opens that one.
+ */
+export async function create<Client = KvStoreClient>(
+  options: CreateOptions<Client>,
+): Promise<StoreOf<Client>> {
+  checkOptions("create", options, { name: "string" });
+  const type = checkedType(options.type);
+  const creation = creationOf({ ...options, type });
+  const share = shareOf("create", options);
+  return await keeping(share, async () => storeOf(share, await createIn(share, creation), type));
 }
 
 /**

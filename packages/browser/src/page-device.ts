@@ -4,19 +4,22 @@ import {
   checkJoin,
   checkText,
   checkType,
+  creationOf,
   Handle,
   keeping,
   type CalledType,
+  type CreateOptions,
   type Device,
   type Opened,
   type StoreHandle,
+  type TeamOptions,
 } from "@lattice/handle";
 import { KVSTORE_TYPE } from "@lattice/kvstore/internal";
 import { checkOptions, LatticeError } from "@lattice/model";
 import { retryableImport } from "@lattice/net/browser";
 import type { StoreType } from "@lattice/store";
 import { checkBrowser } from "./check-browser.ts";
-import { findIn, joinIn } from "./find-or-join.ts";
+import { createIn, findIn, joinIn } from "./find-or-join.ts";
 import { TabShare } from "./tab-share.ts";
 import type { StartTerm } from "./tabs/term.ts";
 import { preferWorker } from "./worker/prefer-worker.ts";
@@ -67,13 +70,10 @@ export function pageDevice(options: PageDeviceOptions = {}): Device {
       checkJoin(invite, how);
       return await handleOf("join", how.type, (share) => joinIn(share, invite, how));
     },
-    create: () =>
-      Promise.reject(
-        new LatticeError(
-          "unimplemented",
-          "a page cannot create a root store: create it on a node, and join it",
-        ),
-      ),
+    async create<Client>(first: string | TeamOptions<Client>, how?: CreateOptions<Client>) {
+      const creation = creationOf(first, how);
+      return await handleOf("create", creation.type, (share) => createIn(share, creation));
+    },
     async newPhrase({ signal } = {}) {
       const share = shareOf("newPhrase");
       try {

@@ -167,7 +167,7 @@ describe("the invite of a page", () => {
 });
 
 describe("a page", () => {
-  it("cannot create a root store", async () => {
+  it("cannot create a root store without a keeper", async () => {
     await expect((await start()).page.create({ name: "notes", type })).rejects.toMatchObject({
       code: "unimplemented",
     });

@@ -8,6 +8,7 @@ import type { FileRef } from "@lattice/model/file-ref";
 import type {
   Holding,
   JoinProgress,
+  KeeperInfo,
   MemberInfo,
   RestoreResult,
   Role,
@@ -24,6 +25,8 @@ export interface Handlers {
   list(): Promise<StoreInfo[]>;
   find(request: { store: string | undefined; type: string }): Promise<StoreInfo>;
   create(request: { name: string; type: string; phrase?: string | undefined }): Promise<StoreInfo>;
+  /** Returns the team if the device has it already, so it may run twice. */
+  createTeam(request: TeamRequest, signal: AbortSignal): Promise<Opened>;
   findChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
   createChild(request: ChildRequest): Promise<StoreInfo>;
   ensureChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
@@ -54,6 +57,12 @@ export interface Handlers {
   renamePerson: Handlers["rename"];
   addDevice(request: Pick<InviteRequest, "store" | "isForPage">, signal: AbortSignal): Promise<string>;
   removeDevice(request: RemoveDeviceRequest, signal: AbortSignal): Promise<void>;
+  keepers(request: { store: string }): Promise<KeeperInfo[]>;
+  addKeeper(request: KeeperRequest & { store: string }, signal: AbortSignal): Promise<string>;
+  removeKeeper(
+    request: { store: string; keeper: string; force: boolean },
+    signal: AbortSignal,
+  ): Promise<void>;
   link(store: string): Promise<string>;
   upgrade(store: string): Promise<void>;
   prune(request: { store: string; isErasure: boolean; force: boolean }, signal: AbortSignal): Promise<void>;
@@ -108,6 +117,19 @@ export interface Opened extends StoreInfo {
   readonly isInviteUnused?: boolean;
   /** What the node has warned of at the end of the join. `warning` lasts, but these pass. */
   readonly advice?: readonly string[];
+}
+
+export interface KeeperRequest {
+  readonly token: string | undefined;
+  readonly address: string | undefined;
+}
+
+export interface TeamRequest extends KeeperRequest {
+  readonly name: string;
+  readonly type: string;
+  readonly child: string;
+  readonly windowMs: number;
+  readonly phrase: string | undefined;
 }
 
 export interface ChildRequest {

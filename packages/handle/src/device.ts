@@ -5,6 +5,8 @@ import type {
   Holding,
   InviteOptions,
   JoinProgress,
+  KeeperInfo,
+  KeeperOptions,
   MemberInfo,
   PersonWithDevices,
   PhraseOptions,
@@ -25,6 +27,15 @@ export interface TypeOptions<Client> extends SignalOptions {
 export interface CreateOptions<Client> extends TypeOptions<Client> {
   /** A recovery phrase from `newPhrase`, for this store and for those that the device creates or joins later. */
   readonly phrase?: string | undefined;
+}
+
+export interface TeamOptions<Client> extends CreateOptions<Client>, KeeperOptions {
+  /** The name of the root store. */
+  readonly name: string;
+  /** The name of the child for the data. It has the type of the root. Default: `data`. */
+  readonly child?: string | undefined;
+  /** How long the child keeps its writes: milliseconds, or a text such as `12h`. Default: `30d`. */
+  readonly window?: string | number | undefined;
 }
 
 export interface JoinOptions<Client> extends TypeOptions<Client> {
@@ -59,13 +70,18 @@ export interface Device {
   open<Client>(store: string | undefined, options: TypeOptions<Client>): Promise<StoreHandle<Client>>;
   /** Becomes a member, and resolves when it has a copy. If the device is a member already, this opens its copy, also offline. */
   join<Client>(invite: string, options: JoinOptions<Client>): Promise<StoreHandle<Client>>;
-  /** Creates a root store. A page throws `unimplemented`. */
+  /**
+   * Creates a team: an encrypted root, which it returns, a child with a window, and a keeper that holds both. If the keeper
+   * refuses or is unreachable, it creates nothing. If this device owns a team of that name already, it opens that one.
+   */
+  create<Client>(team: TeamOptions<Client>): Promise<StoreHandle<Client>>;
+  /** Creates a root store that is not encrypted and has no keeper. A page throws `unimplemented`. */
   create<Client>(name: string, options: CreateOptions<Client>): Promise<StoreHandle<Client>>;
   /** Draws twelve words for the option `phrase`. Nothing keeps them, so have the user write them down and type some back. */
   newPhrase(options?: SignalOptions): Promise<string>;
   /**
    * Deletes all copies and the identity, and closes all handles. Without `force`, throws `failed-precondition` unless
-   * members confirm now that they hold all writes and files.
+   * members or keepers confirm now that they hold all writes and files, and somebody else can still open them.
    */
   signOut(options?: ForceOptions): Promise<void>;
 }
@@ -75,6 +91,8 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   readonly id: string;
   /** The name of the store when it was opened; empty if it had none. */
   readonly name: string;
+  /** Whether only members can read the store, and keepers cannot. */
+  readonly isEncrypted: boolean;
   /** Whether `join` got a new invite, but the device was a member already and writes as that one. See `signOut`. */
   readonly isInviteUnused: boolean;
   /** The methods of the store type's service. A command resolves when its write is on this device's disk. */
@@ -93,7 +111,7 @@ export interface StoreHandle<Client> extends AsyncDisposable {
 
   status(options?: SignalOptions): Promise<StoreStatus>;
   watchStatus(options?: SignalOptions): AsyncGenerator<StoreStatus, void>;
-  /** Resolves when another member has all of this device's writes and files so far on disk, also in child stores. Waits while the device is offline. */
+  /** Resolves when another member or a keeper has all of this device's writes and files so far on disk, also in child stores. Waits while the device is offline. */
   confirmed(options?: SignalOptions): Promise<void>;
   /** Also yields after a change of who holds files. A device that has left or was removed gets an empty list, because nobody confirms for it. */
   watchHoldings(options?: SignalOptions): AsyncGenerator<Holding[], void>;
@@ -132,7 +150,8 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   people(options?: SignalOptions): Promise<PersonWithDevices[]>;
   /**
    * Returns a text that lets one other person join. Only admins and owners may invite. Nobody can connect to a page, so
-   * a page first waits until a node has the invite, and throws `unavailable` if it reaches none.
+   * a page first waits until a keeper or a node has the invite, and throws `unavailable` if it reaches none. So does every
+   * device of a team that has a keeper.
    */
   invite(options?: InviteOptions & SignalOptions): Promise<string>;
   /** Acts on all devices of a person. `member` is the person's name, or the key of one device, or the start of that. */
@@ -160,6 +179,16 @@ export interface StoreHandle<Client> extends AsyncDisposable {
    * undone, and members with an older release pause until they are updated.
    */
   upgrade(options?: SignalOptions): Promise<void>;
+
+  /** Asks each keeper of the team what it holds. Empty if there is none. */
+  keepers(options?: SignalOptions): Promise<KeeperInfo[]>;
+  /**
+   * Gives an encrypted team another keeper, or renews the token of a present one, and returns its key. Only admins and owners may
+   * do that. It resolves when the keeper has the root; `keepers` shows when it has the rest.
+   */
+  addKeeper(options: KeeperOptions): Promise<string>;
+  /** `keeper` is its key, or the start of that. Without `force`, first fetches what only it holds, and throws `failed-precondition` if it cannot. */
+  removeKeeper(keeper: string, options?: ForceOptions): Promise<void>;
 
   /** Ends this device's membership as soon as another member has its writes and files. The copy stays; see `forget`. */
   leave(options?: SignalOptions): Promise<void>;

@@ -17,6 +17,8 @@ import { checkedFile, download, upload } from "./transfer.ts";
 import type {
   Holding,
   InviteOptions,
+  KeeperInfo,
+  KeeperOptions,
   MemberInfo,
   PersonWithDevices,
   PhraseOptions,
@@ -37,18 +39,20 @@ export class Handle<Client> implements StoreHandle<Client> {
   readonly #type: CalledType<Client>;
   readonly id: string;
   readonly name: string;
+  readonly isEncrypted: boolean;
   readonly isInviteUnused: boolean;
   readonly client: Methods<Client>;
 
   constructor(
     share: Share,
-    { id, name, warning = "", isInviteUnused = false }: Opened,
+    { id, name, isEncrypted, warning = "", isInviteUnused = false }: Opened,
     type: CalledType<Client>,
   ) {
     this.#share = share;
     this.#warning = warning;
     this.#type = type;
     this.isInviteUnused = isInviteUnused;
+    this.isEncrypted = isEncrypted === true;
     this.id = id;
     this.name = name;
     this.client = storeClient(share, id, type);
@@ -206,6 +210,27 @@ export class Handle<Client> implements StoreHandle<Client> {
     for (const kept of keep) checkText("a device to keep", kept);
     const sinceMs = since === undefined ? 0 : pastTimeMs(since);
     await this.#write("removeDevice", { store: this.id, device, sinceMs, keep, force, phrase }, signal);
+  }
+
+  async keepers({ signal }: SignalOptions = {}): Promise<KeeperInfo[]> {
+    return await this.#read("keepers", { store: this.id }, signal);
+  }
+
+  async addKeeper(options: KeeperOptions): Promise<string> {
+    checkOptions("addKeeper", options, { token: "string?", keeper: "string?" });
+    const { token, keeper: address, signal } = options;
+    // This may run twice, because the second time only renews the token.
+    return await this.#read("addKeeper", { store: this.id, token, address }, signal);
+  }
+
+  async removeKeeper(keeper: string, options: ForceOptions = {}): Promise<void> {
+    checkText("the keeper", keeper);
+    checkOptions("removeKeeper", options, { force: "boolean?" });
+    await this.#write(
+      "removeKeeper",
+      { store: this.id, keeper, force: options.force ?? false },
+      options.signal,
+    );
   }
 
   async link({ signal }: SignalOptions = {}): Promise<string> {

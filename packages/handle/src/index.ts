@@ -7,6 +7,7 @@ export type {
   JoinOptions,
   NewChildOptions,
   StoreHandle,
+  TeamOptions,
   TypeOptions,
 } from "./device.ts";
 export type { CalledType, StoreService } from "./store-service.ts";
@@ -14,6 +15,8 @@ export type {
   Holding,
   InviteOptions,
   JoinProgress,
+  KeeperInfo,
+  KeeperOptions,
   MemberInfo,
   PersonInfo,
   PersonWithDevices,
@@ -31,6 +34,7 @@ export type {
 export { bytesOf, checkBlob } from "./blob-bytes.ts";
 export type { Calls, Handlers, Opened } from "./calls.ts";
 export { checkCalledType, checkText, checkType } from "./check-arguments.ts";
+export { createOver, creationOf, type Creation } from "./create-over.ts";
 export { Handle } from "./handle.ts";
 export { inviteIn } from "./invite-link.ts";
 export { checkJoin, joinOver } from "./join-over.ts";

@@ -1,7 +1,7 @@
 /** Invites in links: `https://example.org/notes#lattice1…`. Browsers do not send what follows `#` to any server. */
 import { LatticeError } from "@lattice/model/errors";
 
-const FRAGMENT = /#(lattice(?:link)?1\w*)\s*$/i;
+const FRAGMENT = /#(lattice(?:link)?[12]\w*)\s*$/i;
 
 export function inviteIn(link: string): string | undefined {
   return FRAGMENT.exec(link)?.[1];

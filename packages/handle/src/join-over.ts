@@ -5,6 +5,7 @@ import { checkText } from "./check-arguments.ts";
 import type { JoinOptions } from "./device.ts";
 import { inviteIn } from "./invite-link.ts";
 import type { Share } from "./share.ts";
+import { showAdvice } from "./show-advice.ts";
 
 export function checkJoin(invite: unknown, options: unknown): void {
   checkText("the invite", invite);
@@ -21,10 +22,7 @@ export async function joinOver(
   const call = phrase === undefined ? "join" : "joinWithPhrase";
   for await (const { store, ...progress } of calls.stream(call, request, { signal })) {
     onProgress?.(progress);
-    if (store === undefined) continue;
-    // oxlint-disable-next-line no-console
-    for (const line of [store.warning, ...(store.advice ?? [])]) if (line) console.warn(`Lattice: ${line}`);
-    return store;
+    if (store !== undefined) return showAdvice(store);
   }
   throw abortError(signal!);
 }

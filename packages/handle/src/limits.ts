@@ -9,8 +9,12 @@ export const ARRIVAL_WAIT_MS = 5_000;
 export const JOIN_CHILD_COUNT_MAX = 16;
 /** A wait for a confirmation dials missing members this often. */
 export const CONFIRM_ROUND_MS = 30_000;
-/** How long a page waits for a node to confirm a new invite. */
+/** How long a device waits for a keeper or a node to confirm a new invite. */
 export const INVITE_WAIT_MS = 30_000;
+
+/** The name and the window of the child that a new team has for its data. */
+export const TEAM_CHILD = "data";
+export const TEAM_WINDOW = "30d";
 
 /** The chunks of a file that a handle asks for at once. */
 export const DOWNLOAD_WINDOW_COUNT = 4;

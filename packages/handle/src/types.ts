@@ -14,6 +14,8 @@ export interface StoreInfo {
   readonly parent: string | undefined;
   /** Set if an owner has destroyed it. */
   readonly isDestroyed?: true;
+  /** Set if only its members can read it. */
+  readonly isEncrypted?: true;
 }
 
 export interface JoinProgress {
@@ -24,7 +26,7 @@ export interface JoinProgress {
 
 /** Covers the store and all stores below it. */
 export interface StoreStatus {
-  /** Whether this device is connected to another member. */
+  /** Whether this device is connected to another member, or to a keeper. A keeper counts as a member in the next three fields too. */
   readonly isOnline: boolean;
   /** Whether a connected member had the same writes in the last comparison. */
   readonly isInSync: boolean;
@@ -78,12 +80,36 @@ export interface PersonWithDevices extends PersonInfo {
   readonly devices: readonly MemberInfo[];
 }
 
-/** What another current member has confirmed to have on its disk. */
+/** What another current member, or a keeper, has confirmed to have on its disk. */
 export interface Holding {
   /** Its key. */
   readonly member: string;
   /** For the key of each author: the member has all of its writes that this device has, up to this sequence number. */
   readonly seqs: Readonly<Record<string, number>>;
+  readonly isKeeper?: true;
+}
+
+export interface KeeperOptions extends SignalOptions {
+  /** From the keeper's operator. It starts with `latticekeeper1`, and says where the keeper is. */
+  readonly token?: string | undefined;
+  /** An address to try before those in the token, such as `wss://keeper.example.org`. */
+  readonly keeper?: string | undefined;
+}
+
+/** A server that stores and syncs an encrypted team, and cannot read it. */
+export interface KeeperInfo {
+  /** The public key, in lower-case hex. */
+  readonly key: string;
+  readonly addresses: readonly string[];
+  readonly isOnline: boolean;
+  /** Undefined while it is offline. It covers all teams of the token's account. */
+  readonly quota:
+    | { readonly usedBytes: number; readonly quotaBytes: number; readonly isFull: boolean }
+    | undefined;
+  /** The writes on this device that it has not confirmed. */
+  readonly lackedWriteCount: number;
+  /** The files that it is not known to hold. */
+  readonly lackedFileCount: number;
 }
 
 export interface InviteOptions {

@@ -14,7 +14,14 @@ import {
   type ReactNode,
 } from "react";
 import { reportTo, TeamContext, type Provided } from "./team-context.ts";
-import { isSameTarget, OPENING, TeamSession, type SessionState, type StartOptions } from "./team-session.ts";
+import {
+  isSameTarget,
+  OPENING,
+  TeamSession,
+  type NewTeam,
+  type SessionState,
+  type StartOptions,
+} from "./team-session.ts";
 import { useLatest } from "./use-latest.ts";
 
 export type TeamProviderProps<Schema extends AppSchema = AppSchema> = {
@@ -34,9 +41,12 @@ export type TeamProviderProps<Schema extends AppSchema = AppSchema> = {
 export interface Joining {
   /** Takes an invite or a link with one, and a phrase as `app.join` does. Resolves when the attempt has ended; a failure is in `error`. */
   readonly join: (invite: string, options?: { readonly phrase?: string | undefined }) => Promise<void>;
+  /** Creates a team on a keeper, as `app.create` does. It ends like `join`. */
+  readonly create: (team: NewTeam) => Promise<void>;
+  /** Also true during `create`. */
   readonly isJoining: boolean;
   readonly progress: JoinProgress | undefined;
-  /** Why the last attempt to open or join has failed. */
+  /** Why the last attempt to open, join or create has failed. */
   readonly error: LatticeError | undefined;
 }
 
@@ -101,7 +111,7 @@ export function useJoin(): Joining {
     session.getSnapshot,
     () => OPENING,
   );
-  return { join: session.join, isJoining, progress, error };
+  return { join: session.join, create: session.create, isJoining, progress, error };
 }
 
 function useProvided(hook: string): Provided {

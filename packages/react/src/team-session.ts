@@ -5,9 +5,11 @@
  * later, one at a time, and do what is still wanted then.
  */
 import { LatticeError, takeInvite } from "@lattice/app";
-import type { App, JoinOptions, JoinProgress, ResumeOptions, Team } from "@lattice/app";
+import type { App, JoinOptions, JoinProgress, NewTeamOptions, ResumeOptions, Team } from "@lattice/app";
 
 export type StartOptions = Omit<JoinOptions & ResumeOptions, "signal" | "onProgress" | "phrase">;
+
+export type NewTeam = Pick<NewTeamOptions, "name" | "token" | "keeper" | "phrase">;
 
 export interface Target {
   readonly app: App;
@@ -65,20 +67,31 @@ export class TeamSession {
     };
   }
 
+  readonly join = (invite: string, { phrase }: Pick<JoinOptions, "phrase"> = {}): Promise<void> =>
+    this.#enter("joining", (target) =>
+      target.app.join(invite.trim(), { ...this.#optionsOf(target), phrase }),
+    );
+
+  readonly create = (team: NewTeam): Promise<void> =>
+    this.#enter("creating a team", async ({ app, options: { name, ...place } }) => {
+      const created = await app.create({ ...place, ...team });
+      // The team exists, so a name that is refused must not hide it.
+      if (name !== undefined) await this.#attempt(() => created.store.rename(name).then(() => undefined));
+      return created;
+    });
+
   /** A team that is open stays until the new one is. */
-  readonly join = async (invite: string, { phrase }: Pick<JoinOptions, "phrase"> = {}): Promise<void> => {
+  async #enter(action: string, open: (target: Target) => Promise<Team>): Promise<void> {
     const target = this.#wanted;
     if (target === undefined)
-      throw new LatticeError("failed-precondition", "joining needs a mounted <TeamProvider app={app}>");
+      throw new LatticeError("failed-precondition", `${action} needs a mounted <TeamProvider app={app}>`);
     this.#set({ isJoining: true, error: undefined });
     await this.#enqueue(target, async () => {
       this.#set({ isJoining: true, error: undefined });
-      const team = await this.#attempt(() =>
-        target.app.join(invite.trim(), { ...this.#optionsOf(target), phrase }),
-      );
+      const team = await this.#attempt(() => open(target));
       await this.#show(target, team ?? this.#state.team);
     });
-  };
+  }
 
   async #adjust(): Promise<void> {
     if (isSameTarget(this.#state.target, this.#wanted)) return;

@@ -5,6 +5,8 @@ import type {
   ForceOptions,
   Holding,
   InviteOptions,
+  KeeperInfo,
+  KeeperOptions,
   MemberInfo,
   NewChildOptions,
   PersonWithDevices,
@@ -68,6 +70,7 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
   /** The id of the store, as text. */
   readonly id: string;
   readonly name: string;
+  readonly isEncrypted: boolean;
   readonly isInviteUnused: boolean = false;
   readonly client: Methods<KvStoreClient>;
 
@@ -78,6 +81,7 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
     const info = infoOf(runtime.node, runtime.node.resolve(id));
     this.#handle = deviceIn(runtime.dataDirectory, async () => runtime).handleOn(info, kvstore);
     this.name = info.name;
+    this.isEncrypted = this.#handle.isEncrypted;
     this.client = client;
     this.runtime = runtime;
     this.id = id;
@@ -191,6 +195,18 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
     return this.#handle.removeDevice(device, options);
   }
 
+  keepers(options?: SignalOptions): Promise<KeeperInfo[]> {
+    return this.#handle.keepers(options);
+  }
+
+  addKeeper(options: KeeperOptions): Promise<string> {
+    return this.#handle.addKeeper(options);
+  }
+
+  removeKeeper(keeper: string, options?: ForceOptions): Promise<void> {
+    return this.#handle.removeKeeper(keeper, options);
+  }
+
   link(options?: SignalOptions): Promise<string> {
     return this.#handle.link(options);
   }
@@ -239,7 +255,8 @@ async function invitedMap(
     );
   // If an earlier attempt was interrupted, this device may not be a member yet. It can ask again.
   const isJoined = entry?.store?.system.members().some(({ key }) => equalBytes(key, node.self));
-  const isStranded = entry?.row.isReturning === true && entry.store?.system.memberCount() === 1;
+  const store = entry?.row.isReturning === true ? entry.store : undefined;
+  const isStranded = store !== undefined && store.system.memberCount() + node.keepersOf(store).length === 1;
   if (entry === undefined || isJoined === false || isStranded)
     for await (const step of joinWithPhrase(node, invite, { phrase })) entry = step.entry ?? entry;
   return entry!;

@@ -1,25 +1,26 @@
-import type { Device } from "@lattice/handle";
+import type { CreateOptions, Device, StoreHandle, TeamOptions } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
 
-/** Lets a browser that is in several teams open the one that it has joined last, because a page has no way to ask for one. */
+/** Lets a browser that is in several teams open the one that it has created or joined last, because a page has no way to ask for one. */
 export function withLastTeam(
   device: Device,
   key: string,
   storage: () => Pick<Storage, "getItem" | "setItem">,
 ): Device {
+  const remember = <Client>(store: StoreHandle<Client>): StoreHandle<Client> => {
+    try {
+      storage().setItem(key, store.id);
+    } catch {
+      // It is blocked or full. That matters only with a second team, and `open` then says what to do.
+    }
+    return store;
+  };
   return {
-    create: (name, options) => device.create(name, options),
+    create: async <Client>(first: string | TeamOptions<Client>, options?: CreateOptions<Client>) =>
+      remember(await (typeof first === "object" ? device.create(first) : device.create(first, options!))),
     newPhrase: (options) => device.newPhrase(options),
     signOut: (options) => device.signOut(options),
-    async join(invite, options) {
-      const store = await device.join(invite, options);
-      try {
-        storage().setItem(key, store.id);
-      } catch {
-        // It is blocked or full. That matters only with a second team, and `open` then says what to do.
-      }
-      return store;
-    },
+    join: async (invite, options) => remember(await device.join(invite, options)),
     async open(store, options) {
       try {
         return await device.open(store, options);

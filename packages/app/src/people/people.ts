@@ -14,6 +14,8 @@ export interface Person {
   readonly key: string;
   /** The name of the device. The start of `key` if there is none. */
   readonly device: string;
+  /** Set in `$heldBy` for a keeper, which has a copy but is not a person. */
+  readonly isKeeper?: true;
 }
 
 /** `key` and `device` are those of this device if it belongs to the person, and otherwise of the first in `devices`. */
@@ -72,6 +74,12 @@ export class People {
     const hex = typeof key === "string" ? key : toHex(key);
     if (!this.#byKey.has(hex)) this.#byKey.set(hex, personOf(hex, "", { id: hex, name: "", isMe: false }));
     return this.#byKey.get(hex)!;
+  }
+
+  addKeeper(key: string): void {
+    if (this.#byKey.get(key)?.isKeeper) return;
+    const name = `keeper ${key.slice(0, SHORT_KEY_LENGTH)}`;
+    this.#byKey.set(key, Object.freeze({ id: key, name, isMe: false, key, device: name, isKeeper: true }));
   }
 
   update(infos: readonly MemberInfo[]): void {

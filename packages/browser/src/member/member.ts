@@ -93,14 +93,18 @@ function pageHandlers(
     warnings: (globalThis.isSecureContext as boolean | undefined) === false ? [INSECURE] : [],
   };
   const common = handlersOf(host);
-  const join: Handlers["join"] = (request, signal) => {
-    if (lease.isReset) throw new LatticeError("unavailable", "the identity is being replaced: try again");
-    return common.join(request, signal);
-  };
+  const withIdentity =
+    <Request, Reply>(handler: (request: Request, signal: AbortSignal) => Reply) =>
+    (request: Request, signal: AbortSignal): Reply => {
+      if (lease.isReset) throw new LatticeError("unavailable", "the identity is being replaced: try again");
+      return handler(request, signal);
+    };
+  const join: Handlers["join"] = withIdentity((request, signal) => common.join(request, signal));
   return {
     ...common,
     join,
     joinWithPhrase: join,
+    createTeam: withIdentity((request, signal) => common.createTeam(request, signal)),
     async forget(request) {
       await common.forget(request);
       await disk.save();

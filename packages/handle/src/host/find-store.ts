@@ -13,7 +13,11 @@ import { waitUntil } from "./wait-until.ts";
 export function infoOf(node: Node, entry: Entry): StoreInfo {
   const { id, name, type, parentId, status } = toStore(node, entry);
   const info = { id: idText(id), name, type, parent: parentId.length > 0 ? idText(parentId) : undefined };
-  return status === "destroyed" ? { ...info, isDestroyed: true } : info;
+  return {
+    ...info,
+    ...(status === "destroyed" && { isDestroyed: true }),
+    ...(entry.row.isEncrypted === true && { isEncrypted: true }),
+  };
 }
 
 /** `store` is a name, a path, an id or the start of an id. Without it, finds the only root store of the type. */

@@ -12,10 +12,23 @@ export async function forgetAll(host: Host, force: boolean, signal: AbortSignal)
       "failed-precondition",
       `no member knows yet that ${words.self} leaves: wait until its membership is "left", or pass { force: true }`,
     );
+  if (!force && roots.some((root) => isOnlyReader(node, root)))
+    throw new LatticeError(
+      "failed-precondition",
+      `only ${words.self} has the keys of its team, so no keeper could bring it back: add a device, or pass { force: true }`,
+    );
   for (const root of roots) {
     await forget(host, root, force);
     signal.throwIfAborted();
   }
+}
+
+/** A keeper's copy is of no use without a member or a recovery phrase. */
+function isOnlyReader(node: Node, root: Entry): boolean {
+  const { row, store } = root;
+  if (row.isEncrypted !== true || store === undefined || node.lifecycle.isDestroyed(root)) return false;
+  const { system } = store;
+  return system.memberCount() === 1 && system.isMember(node.self) && !system.recoveryKeyOf(node.self);
 }
 
 export async function forget({ node, words }: Host, root: Entry, force: boolean): Promise<void> {
@@ -34,6 +47,6 @@ function whyUnconfirmed(node: Node, { store }: Entry): string {
     return "some stores are not open; pass their store types in the option types";
   if (node.departures.isOutside(store)) return "nobody confirms for a former member; save what you need";
   return node.livePeers(store).length === 0
-    ? "a member must be online to confirm its copy; try again then"
+    ? `a member${node.keepersOf(store).length > 0 ? " or a keeper" : ""} must be online to confirm its copy; try again then`
     : "stop all writing and await confirmed()";
 }

@@ -81,10 +81,11 @@ export function handlersOf(host: Host): Handlers {
       if (host.isPage === true)
         throw new LatticeError(
           "unimplemented",
-          "a page cannot create a root store: create it on a node, and invite the page",
+          "a page needs a keeper for a new store: call create({ name, token })",
         );
       return infoOf(node, await createRoot(node, request));
     },
+    createTeam: async (request, signal) => await (await memberCalls()).createTeam(host, request, signal),
     findChild: repeatable(async ({ parent, name, type }, signal) => {
       const entry = await findChild(node, opened(parent), name, signal);
       assertType(entry, type);
@@ -126,6 +127,9 @@ export function handlersOf(host: Host): Handlers {
     handOver: changing((calls) => calls.handOver),
     rename: renaming(false),
     renamePerson: renaming(true),
+    keepers: repeatable(async (request) => await (await memberCalls()).keepers(host, request)),
+    addKeeper: changing((calls) => calls.addKeeper),
+    removeKeeper: changing((calls) => calls.removeKeeper),
     link: repeatable((store) => node.link(opened(store))),
     upgrade: repeatable(async (store) => {
       await node.upgrade(node.rootOf(opened(writable({ store }).store)));

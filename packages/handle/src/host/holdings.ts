@@ -1,6 +1,6 @@
 /** Tells an app who holds its writes and files. The node's custody judges that, and this file only converts its answers. */
 import type { Store } from "@lattice/kernel";
-import { toHex, type FileRef } from "@lattice/model";
+import { equalBytes, toHex, type FileRef } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { Holding } from "../types.ts";
 import type { Host } from "./host.ts";
@@ -25,8 +25,10 @@ export async function fileHolders(node: Node, store: Store, files: readonly File
 function holdingsOf(node: Node, store: Store): Holding[] {
   if (isOutside(node, store)) return [];
   node.holdings.poll(store);
+  const keepers = node.keepersOf(store);
   return node.holdings.confirmed(store).map(({ member, seqs }) => ({
     member: toHex(member),
     seqs: Object.fromEntries(seqs.map(({ author, seq }) => [toHex(author), seq])),
+    ...(keepers.some((keeper) => equalBytes(keeper, member)) && { isKeeper: true }),
   }));
 }

@@ -2,7 +2,8 @@
  * Makes an invite that can be redeemed, or says why there is none.
  *
  * A token names its inviter and some other members, with their addresses. Nobody can connect to a page, so one of those
- * members admits the newcomer, which it can do only after the invite has reached its log.
+ * members or a keeper admits the newcomer, which it can do only after the invite has reached its log. A team has a keeper so that
+ * its devices need not be online, so all of those wait like a page.
  */
 import { parseRole, type Store } from "@lattice/kernel";
 import { advice, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
@@ -15,12 +16,13 @@ import type { Host } from "./host.ts";
 import { waitUntil } from "./wait-until.ts";
 
 export async function invite(host: Host, request: InviteRequest, signal: AbortSignal): Promise<string> {
-  const { node, isPage = false } = host;
+  const { node } = host;
   const store = openedStore(host, request.store);
   const role = parseRole(request.role);
   await node.noticeClock();
   // Others get the node's own error, which says more.
-  if (isPage && store.roster.can(node.self, "admin")) await untilOnline(host, store, signal);
+  if (needsHelper(host, store) && store.roster.can(node.self, "admin"))
+    await untilOnline(host, store, signal);
   const made = await node.invite(store, { role, expiresInMs: request.expiresMs });
   return await deliver(host, store, { made, request, signal });
 }
@@ -30,13 +32,17 @@ export async function addDevice(
   { store: id, isForPage }: Pick<InviteRequest, "store" | "isForPage">,
   signal: AbortSignal,
 ): Promise<string> {
-  const { node, isPage = false } = host;
+  const { node } = host;
   const root = node.rootOf(openedStore(host, id));
   await node.noticeClock();
   // A store without people gets the node's own error, which says more.
-  if (isPage && root.system.hasPeople()) await untilOnline(host, root, signal);
+  if (needsHelper(host, root) && root.system.hasPeople()) await untilOnline(host, root, signal);
   const made = await node.people.addDevice(root);
   return await deliver(host, root, { made, request: { role: "device", isForPage }, signal });
+}
+
+function needsHelper({ node, isPage }: Host, store: Store): boolean {
+  return isPage === true || node.keepersOf(store).length > 0;
 }
 
 interface Wanted {
@@ -53,7 +59,7 @@ async function deliver(
 ): Promise<string> {
   try {
     if (request.isForPage) assertPagesReach(host, made);
-    if (host.isPage === true)
+    if (needsHelper(host, store))
       await handOver(host, store, { admitters: admittersOf(host, made, request), signal });
     return made.token;
   } catch (error) {
@@ -78,7 +84,9 @@ async function untilOnline({ node, isOffline }: Host, store: Store, signal: Abor
   if (isOnline()) return;
   throw new LatticeError(
     "unavailable",
-    "a page invites through a node, and reaches none: try again when one is online",
+    node.keepersOf(store).length > 0
+      ? "an invite needs the team's keeper, which is unreachable: try again when it is online"
+      : "a page invites through a node, and reaches none: try again when one is online",
   );
 }
 
@@ -115,6 +123,6 @@ async function handOver(
   if (isEnough(await node.holdings.wait(store, isEnough, { timeoutMs: INVITE_WAIT_MS, signal }))) return;
   throw new LatticeError(
     "unavailable",
-    "no node that may admit the newcomer has confirmed the invite: try again when one is online",
+    `no ${node.keepersOf(store).length > 0 ? "keeper" : "node that may admit the newcomer"} has confirmed the invite: try again when one is online`,
   );
 }

@@ -10,8 +10,10 @@ import type {
   ForceOptions,
   JoinOptions,
   StoreHandle,
+  TeamOptions,
   TypeOptions,
 } from "../device.ts";
+import { createOver, creationOf } from "../create-over.ts";
 import { Handle } from "../handle.ts";
 import { checkJoin, joinOver } from "../join-over.ts";
 import { closedError, keeping, Share } from "../share.ts";
@@ -56,13 +58,12 @@ export class LocalDevice implements Device {
     return await this.#handle(options.type, (share) => joinOver(share, invite, options));
   }
 
-  async create<Client>(name: string, options: CreateOptions<Client>): Promise<StoreHandle<Client>> {
-    checkText("the name of the store", name);
-    checkOptions("create", options, { phrase: "string?" });
-    const { type, phrase, signal } = options;
-    return await this.#handle(type, ({ calls }) =>
-      calls.request("create", { name, type: type.type, phrase }, { signal, isWrite: true }),
-    );
+  async create<Client>(
+    first: string | TeamOptions<Client>,
+    options?: CreateOptions<Client>,
+  ): Promise<StoreHandle<Client>> {
+    const creation = creationOf(first, options);
+    return await this.#handle(creation.type, (share) => createOver(share, creation));
   }
 
   async newPhrase({ signal }: SignalOptions = {}): Promise<string> {

@@ -17,6 +17,9 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
   // Only a child can be stuck on a checkpoint, and apps watch the status of the root.
   const pruningOf = ({ store: part }: PartReport): string[] =>
     part === store ? [] : node.pruning.warnings(part).map((warning) => say(warning));
+  const keepers = node.keepersOf(store).length > 0 ? await node.keepers() : undefined;
+  const ofKeepers = (part: PartReport): string[] =>
+    keepers?.findings(part.store).map(({ reason }) => say(reason)) ?? [];
   const { parts, closed, unconfirmedCount, onlyHereFileCount } = await node.custody.report(store);
   return {
     isOnline: node.livePeers(store).length > 0,
@@ -29,7 +32,7 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
       ...node.storeWarnings(store).map((warning) => say(warning)),
       ...whyOffline(node, store),
       ...parts.flatMap((part) =>
-        [...problemsOf(host, part), ...pruningOf(part)].map((text) =>
+        [...problemsOf(host, part), ...pruningOf(part), ...ofKeepers(part)].map((text) =>
           part.store === store ? text : `${part.path}: ${text}`,
         ),
       ),
@@ -39,7 +42,7 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
           : `${part.path} does not sync, and may have unconfirmed writes: pass its store type in the option types`,
       ),
       ...(host.warnings ?? []),
-    ].filter((text) => text !== ""),
+    ].filter((text, at, all) => text !== "" && all.indexOf(text) === at),
   };
 }
 
@@ -53,6 +56,7 @@ function problemsOf({ words }: Host, { store, filesProblem, lostFileCount }: Par
   return [
     blocked("returning"),
     blocked("disk-full"),
+    blocked("locked"),
     filesProblem && `its files cannot be counted: ${say(filesProblem)}`,
     lostFileCount === 0
       ? ""

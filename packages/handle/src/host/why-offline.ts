@@ -1,13 +1,12 @@
 import type { Store } from "@lattice/kernel";
-import { say, toHex } from "@lattice/model";
+import { say } from "@lattice/model";
 import type { Node } from "@lattice/node";
 
-/** Says why a device reaches no member, one line each. It leaves out causes that pass by themselves. */
+/** Says why a device reaches no member and no keeper, one line each. It leaves out causes that pass by themselves. */
 export function whyOffline(node: Node, store: Store): string[] {
   if (node.livePeers(store).length > 0) return [];
-  const members = node.membersOf(store);
-  const lines = members.memberKeys().flatMap((peer) => {
-    const name = members.memberName(peer) || toHex(peer).slice(0, 8);
+  const lines = [...node.membersOf(store).memberKeys(), ...node.keepersOf(store)].flatMap((peer) => {
+    const name = node.labelOf(store, peer);
     const attempts = node.failedDials(store, peer);
     if (attempts.some(({ failure }) => failure === "other-identity"))
       return `cannot sync: another node answers at the address of "${name}"; ask a member for a new link`;

@@ -6,7 +6,7 @@ export async function createRoot(
   node: Node,
   { name, type, phrase }: { name: string; type: string; phrase?: string | undefined },
 ): Promise<Entry> {
-  await use(node, phrase);
+  await usePhrase(node, phrase);
   return await node.createStore({ name, type, parent: undefined });
 }
 
@@ -17,11 +17,11 @@ export async function* joinWithPhrase(
   { phrase, ...choices }: NonNullable<Parameters<Node["join"]>[1]>,
 ): AsyncIterable<JoinStep> {
   const isRecovery = decodeStoreLink(token) !== undefined;
-  if (!isRecovery) await use(node, phrase);
+  if (!isRecovery) await usePhrase(node, phrase);
   yield* node.join(token, isRecovery ? { ...choices, phrase } : choices);
 }
 
 /** The caller has chosen the phrase for this store, so it replaces an earlier one. Existing stores keep theirs. */
-async function use(node: Node, phrase: string | undefined): Promise<void> {
+export async function usePhrase(node: Node, phrase: string | undefined): Promise<void> {
   if (phrase !== undefined) await node.people.create({ phrase, force: true });
 }

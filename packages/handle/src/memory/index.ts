@@ -1,1 +1,2 @@
-export { memoryDevices, type MemoryDevices, type MemoryDevicesOptions } from "./memory-devices.ts";
+export type { MemoryDevices } from "./device-group.ts";
+export { memoryDevices, type MemoryDevicesOptions } from "./memory-devices.ts";

@@ -1,0 +1,33 @@
+import { checkOptions } from "@lattice/model/check-options";
+import type { Opened } from "./calls.ts";
+import { checkText } from "./check-arguments.ts";
+import type { CreateOptions, TeamOptions } from "./device.ts";
+import { TEAM_CHILD, TEAM_WINDOW } from "./limits.ts";
+import type { Share } from "./share.ts";
+import { showAdvice } from "./show-advice.ts";
+import { windowMsOf } from "./window.ts";
+
+/** Both forms of `Device.create` in one. */
+export type Creation<Client> = TeamOptions<Client> & { readonly isTeam: boolean };
+
+/** A name with a token means a team too, or a caller without types would get a store that is not encrypted. */
+export function creationOf<Client>(
+  first: string | TeamOptions<Client>,
+  second?: CreateOptions<Client>,
+): Creation<Client> {
+  const isObject = typeof first === "object" && second === undefined;
+  if (!isObject) checkText("the name of the store", first);
+  const given = (isObject ? first : second) as TeamOptions<Client>;
+  checkOptions("create", given, { phrase: "string?", token: "string?", keeper: "string?", child: "string?" });
+  const name = isObject ? given.name : (first as string);
+  checkText("the name of the team", name);
+  return { ...given, name, isTeam: isObject || "token" in given || "keeper" in given };
+}
+
+export async function createOver({ calls }: Share, creation: Creation<unknown>): Promise<Opened> {
+  const { name, phrase, token, keeper: address, child = TEAM_CHILD, window = TEAM_WINDOW, signal } = creation;
+  const root = { name, type: creation.type.type, phrase };
+  if (!creation.isTeam) return await calls.request("create", root, { signal, isWrite: true });
+  const team = { ...root, token, address, child, windowMs: windowMsOf(window) };
+  return showAdvice(await calls.request("createTeam", team, { signal }));
+}
