@@ -3,6 +3,7 @@ import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
+import { build } from "esbuild";
 import type { Page } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
 import { toHex } from "../../../packages/model/src/index.ts";
@@ -60,6 +61,19 @@ describeInBrowser("the vectors in a page", () => {
     expect(await inPage(bodies, "(body) => model.decodeIntention(bytes(body))")).toEqual(
       invalid.map(({ reason }) => reason),
     );
+  });
+
+  it("derives, wraps and encrypts to the bytes of Node", async () => {
+    const { outputFiles } = await build({
+      entryPoints: [join(import.meta.dirname, "../../vectors/keys.ts")],
+      conditions: ["@lattice/source"],
+      platform: "browser",
+      target: "es2022",
+      globalName: "vectors",
+      bundle: true,
+      write: false,
+    });
+    expect(await run(page, `${outputFiles[0]!.text}; return vectors.keys()`)).toEqual(read("keys"));
   });
 
   it("chains the hashes of a log", async () => {

@@ -1,0 +1,205 @@
+/** A team of pages that has only a keeper. Each test continues from the previous one. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { seedIn } from "../../../packages/browser/src/identity-text.ts";
+import { keeperToken, openKeeper, type RunningKeeper } from "../../../packages/runtime/src/keeper/index.ts";
+import { freePort } from "../../e2e/daemon.ts";
+import { describeInBrowser, expectSoon } from "../browser.ts";
+import { failure, Profile, run, Site } from "../site.ts";
+import { tapFrames } from "./frame-tap.ts";
+import { filesBelow, readableWith } from "./kept-logs.ts";
+
+const OPEN = `team = await lattice.open(); data = await team.child("data");`;
+const IN_SYNC = `for await (const { isInSync } of team.watchStatus()) if (isInSync) break;`;
+/** Large enough to be a file, in one chunk. */
+const fileOf = (word: string): string => `new Blob(["${word} ".repeat(${Math.ceil(600_000 / word.length)})])`;
+
+describeInBrowser("a team of pages with only a keeper", () => {
+  const [site, ann, ben] = [new Site(), new Profile({ canGoOffline: true }), new Profile()];
+  const received = tapFrames();
+  const logged: string[] = [];
+  const seeds: Uint8Array[] = [];
+  let dataDirectory = "";
+  let port = 0;
+  let keeper: RunningKeeper;
+  let page: Page;
+  let [token, invite, link, phrase, metrics] = ["", "", "", "", ""];
+
+  async function startKeeper(): Promise<void> {
+    keeper = await openKeeper({
+      dataDirectory,
+      listen: [{ host: "127.0.0.1", port: 0 }],
+      browsers: { port, carriers: ["websocket"] },
+      metrics: { port: 0 },
+      log: (...line) => void logged.push(JSON.stringify(line)),
+    });
+  }
+
+  async function noteSeed(): Promise<void> {
+    seeds.push(seedIn(await run(page, "return lattice.exportIdentity()"), undefined));
+  }
+
+  beforeAll(async () => {
+    dataDirectory = mkdtempSync(join(tmpdir(), "lattice-keeper-"));
+    port = await freePort();
+    await startKeeper();
+    token = keeperToken({ dataDirectory, account: "site" });
+  });
+  afterAll(async () => {
+    await keeper.close();
+    rmSync(dataDirectory, { recursive: true });
+  });
+
+  it("leaves nothing of a team that the keeper refuses, or whose page is reloaded before it answers", async () => {
+    page = await ann.open(site.url());
+    expect(await run(page, "return lattice.listStores()")).toEqual([]);
+    expect(site.requests.join()).not.toMatch(/encryption|history-code/);
+    const expired = keeperToken({ dataDirectory, account: "site", expiresInMs: 1 });
+    expect(await failure(page, `lattice.create({ name: "secret-team", token: "${expired}" })`)).toMatch(
+      /^permission-denied: the keeper refuses: the token has expired/,
+    );
+    expect(await run(page, "return lattice.listStores()")).toEqual([]);
+    // The page dials when its stores are on disk, and this socket never opens.
+    await run(
+      page,
+      `await new Promise((dialled) => {
+        WebSocket = class extends EventTarget { constructor() { super(); dialled(); } close() {} };
+        lattice.create({ name: "secret-team", token: "${token}" }).catch(() => undefined);
+      })`,
+    );
+    await page.reload();
+    expect(await run(page, "return lattice.listStores()")).toEqual([]);
+    expect(keeper.figures().teamCount).toBe(0);
+  });
+
+  it("Ann creates one team from two tabs at once", async () => {
+    const second = await ann.open(site.url());
+    phrase = await run(page, "return lattice.newPhrase()");
+    const create = `team = await lattice.create({ name: "secret-team", token: "${token}", phrase: "${phrase}" }); return team.id`;
+    const [id, again] = await Promise.all([run(page, create), run(second, create)]);
+    expect(again).toBe(id);
+    await run(second, "await team.close()");
+    await second.close();
+    expect(await run(page, "return lattice.listStores()")).toMatchObject([
+      { id, name: "secret-team", isEncrypted: true },
+      { parent: id, name: "data", isEncrypted: true },
+    ]);
+    expect(keeper.figures().teamCount).toBe(1);
+  });
+
+  it("she writes offline, and after a reload the keeper gets her file unasked", async () => {
+    await run(
+      page,
+      `data = await team.child("data"); await team.renamePerson("Annabel"); await team.rename("secret-laptop");
+      await data.put("secret-key", "secret-value"); await data.freeFiles(); await team.confirmed();
+      await data.close(); await team.close()`,
+    );
+    await ann.setOffline(true);
+    await run(page, `${OPEN} await data.putFile("secret-file", ${fileOf("secret-content")})`);
+    expect(await failure(page, "team.invite()")).toMatch(/^unavailable: an invite needs the team's keeper/);
+    await page.goto("about:blank");
+    await ann.setOffline(false);
+    await page.goto(site.url());
+    await run(page, OPEN);
+    await expectSoon(() => filesBelow(dataDirectory).some((bytes) => bytes.length > 600_000)).toBe(true);
+    await run(page, "await team.confirmed()");
+  });
+
+  it("she invites Ben and closes her browser, and he joins, reads and writes", async () => {
+    await noteSeed();
+    link = await run(page, "return team.link()");
+    invite = await run(page, "return team.invite({ page: location.href })");
+    await ann.close();
+    expect(invite).toContain("#lattice2");
+    page = await ben.open(invite);
+    const read = `team = await lattice.join(lattice.takeInvite(), { name: "Benedict" }); data = await team.child("data");
+      return [team.name, await data.get("secret-key"), (await (await data.getFile("secret-file")).text()).slice(0, 14),
+        (await team.people()).map(({ name }) => name).sort()]`;
+    expect(await run(page, read)).toEqual([
+      "secret-team",
+      "secret-value",
+      "secret-content",
+      ["Annabel", "Benedict"],
+    ]);
+    await run(page, `await data.put("secret-key-of-ben", "secret-value-of-ben"); await team.confirmed()`);
+    await noteSeed();
+    await page.close();
+  });
+
+  it("Ann comes back to her idle team, removes Ben and writes on", async ({ annotate }) => {
+    await keeper.close();
+    await startKeeper();
+    page = await ann.open(site.url());
+    expect(keeper.figures().openTeamCount).toBe(0);
+    const timed = `const at = [performance.now()]; team = await lattice.open(); at.push(performance.now());
+      for await (const { isOnline } of team.watchStatus()) if (isOnline) break; at.push(performance.now());
+      return [at[1] - at[0], at[2] - at[1]].map(Math.round)`;
+    const [openMs, reachMs] = await run<number[]>(page, timed);
+    await annotate(`the page opens its copy in ${openMs} ms, and reaches the keeper ${reachMs} ms later`);
+    await run(page, `data = await team.child("data"); ${IN_SYNC}`);
+    expect(await run(page, `return data.get("secret-key-of-ben")`)).toBe("secret-value-of-ben");
+    await run(
+      page,
+      `await team.remove("Benedict"); await data.put("secret-later-key", "secret-later-value");
+      await data.putFile("secret-later-file", ${fileOf("secret-later-content")}); await team.confirmed()`,
+    );
+    const bens = await ben.open(site.url());
+    await run(bens, OPEN);
+    await expectSoon(() => run(bens, "return (await team.status()).membership")).toBe("removed");
+    expect(await run(bens, `return data.has("secret-later-key")`)).toBe(false);
+    await bens.close();
+  });
+
+  it("Ben's seed opens nothing of that in the keeper's copy", async () => {
+    await run(page, "await data.close(); await team.close()");
+    metrics = await (await fetch(keeper.metricsUrl!)).text();
+    await keeper.close();
+    const [anns, bens] = [
+      await readableWith(seeds[0]!, dataDirectory),
+      await readableWith(seeds[1]!, dataDirectory),
+    ];
+    expect(anns).toMatchObject({
+      text: expect.stringContaining("secret-later-value"),
+      lockedWriteCount: 0,
+      chunkCount: 2,
+    });
+    expect(bens).toMatchObject({
+      text: expect.stringContaining("secret-value"),
+      lockedWriteCount: 2,
+      chunkCount: 1,
+    });
+    expect(bens.text).not.toContain("later");
+    await startKeeper();
+  });
+
+  it("Ann prunes, and a new browser recovers the team with her phrase", async () => {
+    await run(page, `${OPEN} ${IN_SYNC} await data.prune(); await team.confirmed()`);
+    expect(await run(page, "return (await team.status()).warnings")).toEqual([]);
+    await ann.close();
+    const recover = `team = await lattice.join("${link}", { phrase: "${phrase}", database: "new", name: "secret-tablet" });
+      data = await team.child("data"); await team.confirmed(); return data.get("secret-later-key")`;
+    expect(await run(await ben.open(site.url()), recover)).toBe("secret-later-value");
+    await ben.close();
+    expect([...ann.errors, ...ben.errors]).toEqual([]);
+  });
+
+  it("the keeper has seen no key, value, name or content", async () => {
+    await keeper.close();
+    const secrets = ["secret-", "Annabel", "Benedict", phrase, ...seeds.map((seed) => Buffer.from(seed))];
+    // Each place has one text that is no secret, which shows that the search works there.
+    const places = {
+      "encrypted:core:kvstore": Buffer.concat(filesBelow(dataDirectory)),
+      "team added": Buffer.from(logged.join()),
+      "lattice_keeper_teams 1": Buffer.from(metrics),
+      "core:kvstore": Buffer.concat(received),
+    };
+    for (const [known, bytes] of Object.entries(places))
+      expect([known, ...secrets].filter((text) => bytes.includes(text))).toEqual([known]);
+    // Both files have passed the tap.
+    expect(places["core:kvstore"].length).toBeGreaterThan(1_200_000);
+    expect(logged.filter((line) => !line.startsWith('["info"'))).toEqual([]);
+  });
+});
