@@ -88,14 +88,14 @@ export const STARTER: readonly Use[] = [
         const server = await createServer({ server: { port: 0 }, optimizeDeps: { noDiscovery: true } });
         await server.listen();
         await new Promise((resolve) => {
-          server.config.logger.info = server.config.logger.error = (line) => /Join|Lattice/.test(line) && resolve(console.log(line));
+          server.config.logger.info = server.config.logger.error = (line) => /Keeper|Lattice/.test(line) && resolve(console.log(line));
           server.printUrls();
         });
         await server.close();
       `,
     }),
-    command: ["sh", "-c", "cd app && node dev.js && npm run --silent lattice -- --embedded store list"],
-    expected: /Join as an admin: http[^]*core:rows/,
+    command: ["sh", "-c", "cd app && node dev.js && ls .lattice/keeper"],
+    expected: /Keeper: +runs; the page has its token[^]*keeper\.json/,
     inspect: (folder) => {
       const copies = globSync("app/node_modules/**/yjs/package.json", { cwd: folder }).filter(
         (path) => !path.includes("/types/"),

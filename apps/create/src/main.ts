@@ -38,7 +38,7 @@ try {
     if (values["no-install"]) steps.splice(1, 0, "npm install");
     else install(folder);
     process.stdout.write(
-      `\nThe app is ready. Start it, and open the link that it prints:\n\n  ${steps.join("\n  ")}\n\n`,
+      `\nThe app is ready. Start it, and open the address that it prints:\n\n  ${steps.join("\n  ")}\n\n`,
     );
   }
 } catch (error) {

@@ -16,6 +16,7 @@ export const app = defineApp({
     comments: table({ issue: ref("issues"), text: z.string().min(1) }),
   },
   presence: z.object({ viewing: z.string().optional() }),
+  window: "30d",
 });
 
 export type Issue = RowOf<typeof app, "issues">;

@@ -6,7 +6,7 @@ import { Online } from "./online.tsx";
 
 export function Header() {
   const team = useTeam(app);
-  const { id, name, role, canWrite } = useLive(team.me);
+  const { id, name, role, canWrite, hasPhrase, devices } = useLive(team.me);
   const { isOnline, warnings } = useLive(team.status);
   const { canUndo, canRedo } = useLive(team.history);
   return (
@@ -38,6 +38,11 @@ export function Header() {
       {!canWrite && (
         <p className="note">
           {role === "reader" ? "You can read, but not edit." : "You are no longer a member."}
+        </p>
+      )}
+      {role === "owner" && devices.length === 1 && !hasPhrase && (
+        <p className="note">
+          Browsers can delete their data. Add a device under Members, so that you cannot lose the team.
         </p>
       )}
       {warnings.map((warning) => (

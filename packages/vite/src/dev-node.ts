@@ -1,11 +1,11 @@
 /** The node of an app during development. If another process runs it already, this one calls it, and takes over when it stops. */
-import { existsSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { LatticeError } from "@lattice/model";
 import { rows } from "@lattice/rows";
 import { checkedSocketPath, connect, type LatticeClient } from "@lattice/rpc";
 import type { Runtime, RuntimeOptions } from "@lattice/runtime";
+import { isLocked, keepOutOfGit } from "./data-folder.ts";
 
 const TAKE_OVER_MS = 500;
 /** The other process may have locked the folder, but not yet created its socket or the team. */
@@ -118,15 +118,4 @@ export class DevNode {
     for (const warning of runtime.warnings) onWarning(warning);
     this.#runtime = runtime;
   }
-}
-
-/** A port that is taken has the same code. */
-function isLocked(error: unknown, folder: string): boolean {
-  const { code, message } = LatticeError.from(error);
-  return code === "in-use" && message.includes(`${folder} is in use`);
-}
-
-/** The folder has a secret key, and an app that adds the plugin later may not ignore it. */
-function keepOutOfGit(folder: string): void {
-  writeFileSync(join(folder, ".gitignore"), "*\n");
 }

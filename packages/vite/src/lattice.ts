@@ -1,33 +1,47 @@
 import { checkOptions } from "@lattice/model";
 import type { RuntimeOptions } from "@lattice/runtime";
+import type { OpenKeeperOptions } from "@lattice/runtime/keeper";
 import type { Plugin } from "vite";
+import { keeperPlugin } from "./keeper-plugin.ts";
 import { nodePlugin } from "./node-plugin.ts";
 import { offlinePlugin } from "./offline-plugin.ts";
 
 export interface LatticeOptions {
-  /** The data directory of the node, relative to the root of the app. Default: ".lattice". */
+  /**
+   * Runs a keeper instead of a node, for an app that creates its team in the page. The page finds the token in
+   * `import.meta.env.VITE_KEEPER_TOKEN`. An object has more options for the keeper. Default: false.
+   */
+  readonly keeper?: Omit<OpenKeeperOptions, "dataDirectory"> | boolean | undefined;
+  /** The data directory of the node or the keeper, relative to the root of the app. Default: ".lattice". */
   readonly folder?: string | undefined;
   /** The name of the store that the node creates at its first start. Default: "team". */
   readonly team?: string | undefined;
-  /** More options for the node, or false to run none. */
+  /** More options for the node, or false to run none. Default: false with a keeper. */
   readonly node?: Omit<RuntimeOptions, "dataDirectory"> | false | undefined;
   /** Whether a build gets a service worker. Default: true. */
   readonly offline?: boolean | undefined;
 }
 
-/** Runs a node beside `vite` and `vite preview`, and makes the result of `vite build` start offline. */
+/** Runs a node or a keeper beside `vite` and `vite preview`, and makes the result of `vite build` start offline. */
 export function lattice(options: LatticeOptions = {}): Plugin[] {
-  const { folder = ".lattice", team = "team", node = {}, offline = true } = options;
-  const given = { ...options, node: node === false ? undefined : node };
+  const { folder = ".lattice", team = "team", keeper = false, offline = true } = options;
+  const { node = keeper === false ? {} : false } = options;
+  const given = {
+    ...options,
+    node: node === false ? undefined : node,
+    keeper: typeof keeper === "boolean" ? undefined : keeper,
+  };
   checkOptions("lattice()", given, {
     folder: "string?",
     team: "string?",
     node: "object?",
+    keeper: "object?",
     offline: "boolean?",
   });
   return [
     bundlingPlugin(),
     ...(node === false ? [] : [nodePlugin({ folder, team, node })]),
+    ...(keeper === false ? [] : [keeperPlugin({ folder, keeper: given.keeper ?? {} })]),
     ...(offline ? [offlinePlugin()] : []),
   ];
 }

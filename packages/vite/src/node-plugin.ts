@@ -2,7 +2,8 @@
 import { resolve } from "node:path";
 import { LatticeError } from "@lattice/model";
 import type { RuntimeOptions } from "@lattice/runtime";
-import { normalizePath, resolveConfig, type Plugin, type PreviewServer, type ViteDevServer } from "vite";
+import type { Plugin, PreviewServer, ViteDevServer } from "vite";
+import { configToHide } from "./data-folder.ts";
 import { DevNode } from "./dev-node.ts";
 
 export interface NodePluginOptions {
@@ -24,21 +25,10 @@ export function nodePlugin(options: NodePluginOptions): Plugin {
   return {
     name: "lattice:node",
     apply: (_config, { command, mode }) => command === "serve" && mode !== "test",
-    // Vite serves all files of the app, and this folder has the node's secret key and the team's data.
-    async config({ root = ".", server }) {
-      const files = `${normalizePath(resolve(root, options.folder)).replace(/[^\w/. -]/g, "\\$&")}/**`;
-      // A list replaces Vite's own, which protects files such as `.env`.
-      const usual = server?.fs?.deny === undefined ? await deniedByDefault() : [];
-      return { server: { fs: { deny: [...usual, files] }, watch: { ignored: [files] } } };
-    },
+    config: (config) => configToHide(resolve(config.root ?? ".", options.folder), config),
     configureServer: (server) => attach(server, options),
     configurePreviewServer: (server) => attach(server, options),
   };
-}
-
-async function deniedByDefault(): Promise<string[]> {
-  return (await resolveConfig({ configFile: false, envDir: false, logLevel: "silent" }, "serve")).server.fs
-    .deny;
 }
 
 function attach(server: Server, { folder, team, node: given }: NodePluginOptions): void {

@@ -1,10 +1,10 @@
-/** Two people use the built tracker in all three engines. Each test continues from the previous one. */
+/** Two people use the built tracker in all three engines, with only a keeper. Each test continues from the previous one. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openRuntime, type Runtime } from "../../../packages/runtime/src/index.ts";
+import { keeperToken, openKeeper, type RunningKeeper } from "../../../packages/runtime/src/keeper/index.ts";
 import { freePort } from "../../e2e/daemon.ts";
 import { expectAccessible } from "../accessibility.ts";
 import { chromium } from "../engines/chromium.ts";
@@ -30,7 +30,7 @@ for (const engine of [chromium, firefox, webkit])
     const [annSite, benSite] = [new Site(BUILD), new Site(BUILD)];
     let home = "";
     let browser: RunningBrowser;
-    let node: Runtime;
+    let keeper: RunningKeeper;
     let benLine: Line;
     let ann: Person;
     let ben: Person;
@@ -53,27 +53,31 @@ for (const engine of [chromium, firefox, webkit])
       benLine = new Line(port);
       const address = await benLine.listen();
       benSite.policy = `connect-src 'self' ${address}`;
-      node = await openRuntime({
-        dataDirectory: join(home, "node"),
-        listen: [{ host: "127.0.0.1" }],
+      keeper = await openKeeper({
+        dataDirectory: join(home, "keeper"),
+        listen: [{ host: "127.0.0.1", port: 0 }],
         announce: [address],
         browsers: { port, carriers: ["websocket"] },
       });
       annSite.policy = `connect-src 'self' ws://127.0.0.1:${port}`;
-      await node.client.store.create({ name: "team", type: "core:rows" });
-      await node.client.store.upgrade({ store: "team" });
       browser = await engine.start(home);
     });
     afterAll(async () => {
       await browser.close();
       benLine.close();
-      await node.close();
+      await keeper.close();
       rmSync(home, { recursive: true, force: true, maxRetries: 5 });
     });
 
-    it("Ann joins and invites Ben, who sees her and her issue", async () => {
-      const { token } = await node.client.store.invite({ store: "team", role: "admin" });
-      ann = await arrive(`${annSite.url()}#${token}`, "Ann");
+    it("Ann creates a team and invites Ben, who sees her and her issue", async () => {
+      ann = new Person(await browser.newTab());
+      await ann.tab.goto(annSite.url());
+      await ann.fill(
+        "Keeper token",
+        keeperToken({ dataDirectory: join(home, "keeper"), account: "tracker" }),
+      );
+      await ann.submit("Team name", "Acme");
+      await ann.submit("Your name", "Ann");
       await ann.submit("New issue", "Login fails");
       await ann.write("end", "on phones");
       await ann.expectText("article").toContain("Saved with the team");
@@ -173,7 +177,7 @@ for (const engine of [chromium, firefox, webkit])
       await ben.expect(TITLE, "readOnly").toBe(true);
       await ben.expect(".tiptap", "isContentEditable").toBe(false);
       await ben.click("Add a device");
-      await ben.expect("dialog [readonly]", "value").toContain("#lattice1");
+      await ben.expect("dialog [readonly]", "value").toContain("#lattice2");
       await ann.with('[aria-label="Remove Ben"]', "confirm = () => true; found.click()");
       await ben.expectText("header").toContain("You are no longer a member.");
       expect(await run(ann.tab, `return document.getElementById("error").textContent`)).toBe("");

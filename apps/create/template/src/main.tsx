@@ -2,6 +2,7 @@ import { TeamProvider } from "@lattice/react";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { app } from "./app.ts";
+import { NewTeam } from "./new-team.tsx";
 import { Tasks } from "./tasks.tsx";
 import { TeamBar } from "./team-bar.tsx";
 
@@ -10,7 +11,12 @@ createRoot(document.getElementById("root")!).render(
     <main>
       <h1>my-app</h1>
       {/* Joins with the invite in the address, or opens the copy in this browser. */}
-      <TeamProvider app={app} fallback={<p role="status">Opening…</p>} onError={reportError}>
+      <TeamProvider
+        app={app}
+        fallback={<p role="status">Opening…</p>}
+        noTeam={<NewTeam />}
+        onError={reportError}
+      >
         <TeamBar />
         <Tasks />
       </TeamProvider>

@@ -4,7 +4,7 @@ import { app } from "./app.ts";
 
 export function TeamBar() {
   const team = useTeam(app);
-  const { role, isAdmin } = useLive(team.me);
+  const { role, isAdmin, hasPhrase, devices } = useLive(team.me);
   const { isOnline, isSaved, warnings } = useLive(team.status);
   const [shown, setShown] = useState<{ link: string; hint: string }>();
   const addDevice = async () =>
@@ -26,6 +26,9 @@ export function TeamBar() {
           <small>This link admits one browser. {shown.hint}</small>
           <input readOnly value={shown.link} onFocus={(event) => event.target.select()} />
         </label>
+      )}
+      {role === "owner" && devices.length === 1 && !hasPhrase && (
+        <small>Browsers can delete their data. Add a device, so that you cannot lose the team.</small>
       )}
       {warnings.map((warning) => (
         <small key={warning}>{warning}</small>
