@@ -22,7 +22,7 @@ const slow = [
   ...testsIn("packages/consensus/{raft-log,raft-net,raft-node,grpc-front,cluster}/test"),
   "packages/{testkit/test/{libp2p,lmdb-storage},rpc/test/{grpc-server,client}}.test.ts",
   "packages/{{*,types/*}/test/contract,testkit/test/{describe-store,readme},kernel/test/repair/damage}.test.ts",
-  "packages/handle/test/keepers.test.ts",
+  "packages/{app/test/keeper,vite/test/keeper-plugin}.test.ts",
   // Teams of nodes that stop and start again on their disks.
   "packages/node/test/{startup,features/{returns,members,life-cycle,copy-store}}.test.ts",
 ];

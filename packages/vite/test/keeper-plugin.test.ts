@@ -83,7 +83,9 @@ it("a second server has a token too, and takes over when the first stops", async
   const token = await tokenOf(await dev());
   await first.close();
   const device = folderDevice(join(root, "ann"), { listen: [] });
-  await vi.waitFor(async () => open.unshift(await device.create({ name: "team", type: rows, token })), WAIT);
+  const team = await vi.waitFor(() => device.create({ name: "team", type: rows, token }), WAIT);
+  open.unshift(team);
+  expect(await team.keepers()).toMatchObject([{ isOnline: true }]);
 });
 
 it("neither Vite nor git hands out the keeper's keys", async () => {

@@ -1,11 +1,12 @@
+/** Handles on devices in memory, with a keeper on their network. */
 import { rmSync } from "node:fs";
-import { kvstore } from "@lattice/kvstore";
+import { kvstore } from "../../packages/kvstore/src/index.ts";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { Hosting } from "../../keeper/test/hosting.ts";
-import { Keepers } from "../../node/src/features/keepers/keepers.ts";
-import { Activity } from "../src/memory/activity.ts";
-import { devicesOn } from "../src/memory/devices-on.ts";
-import { first, get, put, type } from "./team.ts";
+import { Hosting } from "../../packages/keeper/test/hosting.ts";
+import { Keepers } from "../../packages/node/src/features/keepers/keepers.ts";
+import { Activity } from "../../packages/handle/src/memory/activity.ts";
+import { devicesOn } from "../../packages/handle/src/memory/devices-on.ts";
+import { first, get, put, type } from "../../packages/handle/test/team.ts";
 
 function hosted() {
   const hosting = new Hosting();
