@@ -1,5 +1,5 @@
 /** Encrypts a root store and all stores below it, and writes the keys that this needs (encryption.md §3 to §5). Driver. */
-import { LatticeError, toHex, utf8, type Random } from "@lattice/model";
+import { equalBytes, LatticeError, toHex, utf8, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { keySourceOf, type Cipher, type Origin } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
@@ -8,7 +8,8 @@ import { hiddenPresence } from "./hidden-presence.ts";
 import { Keyring } from "./keyring.ts";
 import { NAMES_CACHED_MAX } from "./limits.ts";
 import { hasName, hideNames, openName } from "./names.ts";
-import { keyIdIn, type StoreKey } from "./store-key.ts";
+import { noncePool } from "./nonce-pool.ts";
+import { isSameOrigin, keyIdIn, type StoreKey } from "./store-key.ts";
 import type { Recipient, wrap } from "./wraps.ts";
 
 export interface RootCipherOptions {
@@ -26,10 +27,16 @@ export class RootCipher implements Cipher {
   readonly #options: RootCipherOptions;
   readonly #types = new WeakMap<StoreType, StoreType<any>>();
   readonly #names = new Map<string, string>();
+  readonly #nonces: Random;
   #keyring: Keyring | undefined;
+  /** A store applies its own write right after it has sealed it. */
+  #lastWrite:
+    | { readonly sealed: Uint8Array; readonly plain: Uint8Array; readonly origin: Origin }
+    | undefined;
 
   constructor(options: RootCipherOptions) {
     this.#options = options;
+    this.#nonces = noncePool(options.random);
   }
 
   get keyring(): Keyring {
@@ -71,7 +78,9 @@ export class RootCipher implements Cipher {
     const key = this.keyring.writingKey();
     if (key === undefined)
       throw new LatticeError("unavailable", "the members of the store have just changed: try again");
-    return key.seal(plain, origin, this.#options.random);
+    const sealed = key.seal(plain, origin, this.#nonces);
+    if (origin.purpose === undefined) this.#lastWrite = { sealed, plain, origin };
+    return sealed;
   }
 
   async sealWhenReady(plain: Uint8Array, origin: Origin): Promise<Uint8Array> {
@@ -84,6 +93,9 @@ export class RootCipher implements Cipher {
   }
 
   open(sealed: Uint8Array, origin: Origin): Uint8Array | undefined {
+    const last = this.#lastWrite;
+    if (last !== undefined && equalBytes(last.sealed, sealed) && isSameOrigin(last.origin, origin))
+      return last.plain;
     return this.#keyOf(sealed)?.open(sealed, origin);
   }
 

@@ -99,6 +99,14 @@ export function keyIdIn(sealed: Uint8Array): Uint8Array | undefined {
   return sealed.length < HEAD_BYTES + TAG_BYTES ? undefined : sealed.subarray(0, KEY_BYTES);
 }
 
+export function isSameOrigin(a: Origin, b: Origin): boolean {
+  return (
+    a.purpose === b.purpose &&
+    equalBytes(a.storeId, b.storeId) &&
+    equalBytes(a.author ?? NOTHING, b.author ?? NOTHING)
+  );
+}
+
 function nonceIn(sealed: Uint8Array): Uint8Array {
   return sealed.subarray(KEY_BYTES, HEAD_BYTES);
 }

@@ -199,3 +199,18 @@ it("still writes if a thief has made a wrong key with this identity", async () =
   await ann.put("k", "v");
   expect(keyCount(ann)).toBe(2);
 });
+
+it("opens its latest write only for its own author, store and purpose, and never repeats a nonce", async () => {
+  const { cipher, root, signer } = await Device.found("ann");
+  const origin = { storeId: root.id, author: signer.publicKey };
+  const all = [];
+  for (let count = 0; count < 200; count++) all.push(await cipher.sealWhenReady(utf8("same"), origin));
+  expect(new Set(all.map((sealed) => Buffer.from(sealed).toString("hex"))).size).toBe(200);
+  const others = [
+    { author: new Uint8Array(32) },
+    { storeId: new Uint8Array(16) },
+    { purpose: "name" },
+  ] as const;
+  for (const other of others) expect(cipher.open(all.at(-1)!, { ...origin, ...other })).toBeUndefined();
+  expect(cipher.open(all.at(-1)!, origin)).toEqual(utf8("same"));
+});

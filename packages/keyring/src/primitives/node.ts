@@ -5,7 +5,9 @@ import {
   createDecipheriv,
   createPrivateKey,
   createPublicKey,
+  createSecretKey,
   diffieHellman,
+  type KeyObject,
 } from "node:crypto";
 import { concatBytes } from "@lattice/model";
 import { TAG_BYTES, type Aead, type KeyPair } from "./primitives.ts";
@@ -15,6 +17,8 @@ const OPTIONS = { authTagLength: TAG_BYTES };
 const CURVE = { kty: "OKP", crv: "X25519" };
 /** PKCS #8 for an X25519 key, up to its 32 bytes (RFC 8410). A JWK would need the public key. */
 const SECRET_PREFIX = Buffer.from("302e020100300506032b656e04220420", "hex");
+/** With plain bytes as its key, a cipher takes several times as long to start. */
+const keyObjects = new WeakMap<Uint8Array, KeyObject>();
 
 export function x25519(secretKey: Uint8Array): KeyPair {
   const privateKey = createPrivateKey({
@@ -36,7 +40,7 @@ export function x25519(secretKey: Uint8Array): KeyPair {
 
 /** Returns the ciphertext, followed by its tag. */
 export function encrypt({ key, nonce, aad }: Aead, plain: Uint8Array): Uint8Array {
-  const cipher = createCipheriv(CIPHER, key, nonce, OPTIONS);
+  const cipher = createCipheriv(CIPHER, objectOf(key), nonce, OPTIONS);
   if (aad !== undefined) cipher.setAAD(aad, { plaintextLength: plain.length });
   return concatBytes(cipher.update(plain), cipher.final(), cipher.getAuthTag());
 }
@@ -45,7 +49,7 @@ export function encrypt({ key, nonce, aad }: Aead, plain: Uint8Array): Uint8Arra
 export function decrypt({ key, nonce, aad }: Aead, sealed: Uint8Array): Uint8Array | undefined {
   const length = sealed.length - TAG_BYTES;
   if (length < 0) return undefined;
-  const cipher = createDecipheriv(CIPHER, key, nonce, OPTIONS);
+  const cipher = createDecipheriv(CIPHER, objectOf(key), nonce, OPTIONS);
   if (aad !== undefined) cipher.setAAD(aad, { plaintextLength: length });
   cipher.setAuthTag(sealed.subarray(length));
   const plain = cipher.update(sealed.subarray(0, length));
@@ -55,4 +59,9 @@ export function decrypt({ key, nonce, aad }: Aead, sealed: Uint8Array): Uint8Arr
     return undefined;
   }
   return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
+}
+
+function objectOf(key: Uint8Array): KeyObject {
+  if (!keyObjects.has(key)) keyObjects.set(key, createSecretKey(key));
+  return keyObjects.get(key)!;
 }
