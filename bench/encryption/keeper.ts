@@ -28,7 +28,8 @@ export function benchKeeper(): Promise<void> {
   return withScratch(async (directory) => {
     const dataDirectory = join(directory, "keeper");
     const members: Runtime[] = [];
-    let [keeper, { port }] = await start(dataDirectory, 0);
+    const [first, { port }] = await start(dataDirectory, 0);
+    let keeper = first;
     try {
       const token = keeperToken({
         dataDirectory,

@@ -98,10 +98,7 @@ describe("a keeper", () => {
     await put(root, "a", "1");
     const token = await invite(ann, root);
     await ann.close();
-    await hosting.hurry(
-      IDLE_MS,
-      () => readRecords(hosting.directoryOf("keeper"), () => {})[0]!.isOpen === false,
-    );
+    await hosting.hurry(IDLE_MS, () => !readRecords(hosting.directoryOf("keeper"), () => {})[0]!.isOpen);
 
     const { openedCount } = keeper.figures();
     await using transport = hosting.network.transport(stranger.publicKey);
@@ -132,7 +129,8 @@ describe("a keeper", () => {
 
     hosting.keeper();
     const back = await hosting.node("ben");
-    await eventually(async () => (await get(back.open("child"), "a")) === "2");
+    await eventually(async () => (await get(back.open("child"), "a")) !== "1");
+    expect(await get(back.open("child"), "a")).toBe("2");
   });
 
   it("makes room for a team by closing an unused one, and tells no member that its team is gone", async () => {

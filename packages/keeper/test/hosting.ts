@@ -42,7 +42,11 @@ export class Hosting implements AsyncDisposable {
   readonly #keeperClock: Clock = {
     ...this.clock,
     after: (ms, callback) => {
-      const timer = { ms, fire: () => void (stop(), callback()) };
+      const fire = (): void => {
+        stop();
+        callback();
+      };
+      const timer = { ms, fire };
       const cancel = systemClock.after(ms, timer.fire);
       const stop = (): void => void (cancel(), this.#timers.delete(timer));
       this.#timers.add(timer);

@@ -25,7 +25,7 @@ export interface RootCipherOptions {
 
 export class RootCipher implements Cipher {
   readonly #options: RootCipherOptions;
-  readonly #types = new WeakMap<StoreType, StoreType<any>>();
+  readonly #types = new WeakMap<StoreType, StoreType>();
   readonly #names = new Map<string, string>();
   readonly #nonces: Random;
   #keyring: Keyring | undefined;
@@ -49,7 +49,7 @@ export class RootCipher implements Cipher {
   typeOf<Client>(plain: StoreType<Client>): StoreType<Client> {
     const sealable = this.#types.get(plain) ?? { ...plain, cipher: this };
     this.#types.set(plain, sealable);
-    return sealable;
+    return sealable as StoreType<Client>;
   }
 
   follow(root: Store): void {

@@ -32,7 +32,7 @@ import { isLevel, mayBeWitnessed, Newcomers, type RoleSource, type SystemState }
 import { checkTail } from "../log/check-tail.ts";
 import { encodeMessage } from "../base/encode-message.ts";
 import { FloatingBuffer } from "../ingest/floating.ts";
-import type { Origin, Sealable } from "../base/cipher.ts";
+import type { Sealable } from "../base/cipher.ts";
 import { parseGenesis } from "../base/genesis.ts";
 import { holdReason } from "../ingest/hold-reasons.ts";
 import type { IngestContext, Offered } from "../ingest/ingest-context.ts";

@@ -141,6 +141,7 @@ describe("an encrypted store", () => {
     for (const other of [ann, cara]) mesh.network.heal(other.self, ben.self);
     await ann.sync(root);
     await until([caras], async () => (await cara.sync(caras)).length > 0 && (await get(caras, "a")) === "1");
+    expect(caras.status().poisonCount).toBe(0);
   });
 
   it("gives a newcomer the keys of its invite although the first sync has broken off", async () => {

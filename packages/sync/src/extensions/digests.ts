@@ -2,7 +2,6 @@
  * Asks a peer for the digest of its state, and answers such requests. Equal sets must give equal states, so digests reveal
  * damage. A peer handles frames in order, so its answer also proves that it has handled everything sent before.
  */
-import type { SharedStore } from "@lattice/kernel/internal";
 import { equalBytes, HASH_BYTES, type Hash } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import { goneError } from "../channel.ts";

@@ -12,7 +12,7 @@ const SMALL_QUOTA_BYTES = 1;
 const TELLING_BYTES = 8;
 
 /** Adds the keeper, or gives it a new token. */
-export function addKeeper(team: Team, token = team.keeper!.token(LARGE_QUOTA_BYTES)): Promise<unknown> {
+function addKeeper(team: Team, token = team.keeper!.token(LARGE_QUOTA_BYTES)): Promise<unknown> {
   const { owner } = team;
   return team.ask(owner, "addKeeper", async () => {
     const root = rootOn(team, owner);
