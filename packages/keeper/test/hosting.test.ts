@@ -129,8 +129,8 @@ describe("a keeper", () => {
 
     hosting.keeper();
     const back = await hosting.node("ben");
-    await eventually(async () => (await get(back.open("child"), "a")) !== "1");
-    expect(await get(back.open("child"), "a")).toBe("2");
+    await eventually(async () => (await get(back.open("child"), "a")) === "2");
+    expect(back.open("child").status().poisonCount).toBe(0);
   });
 
   it("makes room for a team by closing an unused one, and tells no member that its team is gone", async () => {

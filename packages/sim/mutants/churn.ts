@@ -175,8 +175,8 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "last-batch-leaks",
     file: "packages/sync/src/session.ts",
-    find: '(frame.oneofKind === "batch" && !this.mayRead())',
-    replace: "false",
+    find: "return this.mayRead() && !this.#active",
+    replace: "return !this.#active",
     about: "a session sends what it has queued although the member is removed",
   },
   {

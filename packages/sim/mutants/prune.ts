@@ -179,15 +179,15 @@ export const pruneMutants: readonly Mutant[] = [
   {
     name: "window-by-date",
     file: END,
-    find: "if (wallMs > untilMs || isDisputed) break;",
-    replace: "if (Number(intention.timestamp >> 16n) > untilMs || isDisputed) break;",
+    find: "if (wallMs > untilMs || isDisputed ||",
+    replace: "if (Number(intention.timestamp >> 16n) > untilMs || isDisputed ||",
     about: "a checkpoint goes by the dates of writes, not by their arrival",
   },
   {
     name: "young-cut-final",
     file: END,
-    find: "if (wallMs > untilMs || isDisputed) break;",
-    replace: "if (wallMs > untilMs) break;",
+    find: "if (wallMs > untilMs || isDisputed ||",
+    replace: "if (wallMs > untilMs ||",
     about: "a checkpoint makes a cut from within the window final",
   },
   {

@@ -24,8 +24,8 @@ export const sceneMutants: readonly Mutant[] = [
   {
     name: "every-admin-prunes",
     file: CHECKPOINTER,
-    find: "|| !equalBytes(author, store.author)) return false;",
-    replace: ") return false;",
+    find: "const takesOver = !equalBytes(author, store.author);",
+    replace: "const takesOver = false;",
     about: "an admin that is not the checkpointer prunes unasked",
   },
   {

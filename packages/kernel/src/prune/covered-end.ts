@@ -19,8 +19,7 @@ export interface CoveredEnd {
 
 /**
  * Stops before the first write that has arrived after `untilMs`, that a cut which has arrived since then has judged, or whose key may
- * still come. With
- * `bytesMax`, it also stops when it has found that much. An erasure has an infinite `untilMs`.
+ * still come. With `bytesMax`, it also stops when it has found that much. An erasure has an infinite `untilMs`.
  */
 export async function coveredEnd(
   store: Store,
