@@ -5,7 +5,10 @@ import { failureOf, WAYS } from "./fake-node.ts";
 
 describe.each(WAYS)("a client $way", ({ clientOf }) => {
   test.each([
-    [5, "create: the request must be an object such as { name, type, parent, windowMs }, not a number"],
+    [
+      5,
+      "create: the request must be an object such as { name, type, parent, windowMs, encrypt }, not a number",
+    ],
     [{ name: 5 }, "create: name must be a string, not a number"],
     [{ name: ["a"] }, "create: name must be a string, not an Array"],
   ])("says what is wrong with the request %j", async (request, message) => {

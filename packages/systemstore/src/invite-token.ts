@@ -68,6 +68,7 @@ function encodeToken(token: InviteToken, addresses: string[], helpers: readonly 
     relays: entries.filter(({ admits }) => !admits),
     ...(token.membersAdmit === true && { membersAdmit: true }),
     ...(token.isKey === true && { isKey: true }),
+    ...(token.isEncrypted === true && { isEncrypted: true }),
   });
   return tokenText(token.isEncrypted === true ? ENCRYPTED_HEAD : HEAD, message);
 }
@@ -87,8 +88,8 @@ export function decodeInviteToken(text: string): InviteToken {
     "the invite is incomplete or damaged: copy all of it, or ask for a new one",
   );
   const message = tokenMessage(sync.InviteToken, body);
-  if (message === undefined) throw damaged;
-  return { ...checkFields(message, damaged), ...(encrypted !== undefined && { isEncrypted: true }) };
+  if (message === undefined || (message.isEncrypted === true) !== (encrypted !== undefined)) throw damaged;
+  return checkFields(message, damaged);
 }
 
 function checkFields(token: sync.InviteToken, damaged: LatticeError): InviteToken {
@@ -112,5 +113,6 @@ function checkFields(token: sync.InviteToken, damaged: LatticeError): InviteToke
     ...(helpers.length > 0 && { helpers }),
     ...(token.membersAdmit === true && { membersAdmit: true }),
     ...(token.isKey === true && { isKey: true }),
+    ...(token.isEncrypted === true && { isEncrypted: true }),
   };
 }

@@ -82,6 +82,12 @@ describe("an invite token", () => {
     expect(decodeInviteToken(text)).toEqual(token);
   });
 
+  it("of an encrypted store cannot pass for a plain one, whose newcomer would send its name", () => {
+    const encrypted = encodeInviteToken({ ...token, isEncrypted: true });
+    expect(decodeInviteToken(encrypted)).toEqual({ ...token, isEncrypted: true });
+    refused(encrypted.replace("lattice2", "lattice1"));
+  });
+
   it.each(["", "lattice1", "lattice", "lattice1a", "hello", `lattice1${"a".repeat(TOKEN_CHARS_MAX)}`])(
     'cannot be "%s"',
     (other) => {

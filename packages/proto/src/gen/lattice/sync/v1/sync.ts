@@ -1112,6 +1112,12 @@ export interface InviteToken {
      * @generated from protobuf field: optional bool is_key = 10
      */
     isKey?: boolean;
+    /**
+     * Repeats what the head says, which the checksum does not cover.
+     *
+     * @generated from protobuf field: optional bool is_encrypted = 11
+     */
+    isEncrypted?: boolean;
 }
 /**
  * The content of a link, `latticelink1…`.
@@ -4021,7 +4027,8 @@ class InviteToken$Type extends MessageType<InviteToken> {
             { no: 7, name: "admins", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
             { no: 8, name: "relays", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
             { no: 9, name: "members_admit", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 10, name: "is_key", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 10, name: "is_key", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 11, name: "is_encrypted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<InviteToken>): InviteToken {
@@ -4073,6 +4080,9 @@ class InviteToken$Type extends MessageType<InviteToken> {
                 case /* optional bool is_key */ 10:
                     message.isKey = reader.bool();
                     break;
+                case /* optional bool is_encrypted */ 11:
+                    message.isEncrypted = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -4115,6 +4125,9 @@ class InviteToken$Type extends MessageType<InviteToken> {
         /* optional bool is_key = 10; */
         if (message.isKey !== undefined)
             writer.tag(10, WireType.Varint).bool(message.isKey);
+        /* optional bool is_encrypted = 11; */
+        if (message.isEncrypted !== undefined)
+            writer.tag(11, WireType.Varint).bool(message.isEncrypted);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
