@@ -123,7 +123,9 @@ export class Keeper implements AsyncDisposable {
           });
         });
     }
-    if (!hasFailed && disk.backup !== undefined) this.#counts.backupMs = startMs;
+    if (hasFailed || disk.backup === undefined) return;
+    this.#counts.backupMs = startMs;
+    log?.("info", "backup complete", { teams: this.#registry.size });
   }
 
   /** Can be called twice. */

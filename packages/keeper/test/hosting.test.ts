@@ -202,7 +202,7 @@ describe("a full quota", () => {
     await using hosting = new Hosting();
     const { keeper, ann, ben, root, child } = await fill(hosting);
     expect(say(ann.storeWarnings(child)[0]!)).toMatch(
-      /^keeper \w{8} takes no more writes, because its quota is full/,
+      /^keeper \w{8} takes no more writes, because its quota is full .*larger token, or erase the past/,
     );
     await putFile(ann, child, "file", utf8("content"));
     const service = await ann.keepers();

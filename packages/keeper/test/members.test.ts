@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs";
+import { cpSync, renameSync, rmSync } from "node:fs";
 import { cipherOf, lockedWrites } from "@lattice/kernel/internal";
 import { CHUNK_BYTES, equalBytes, say, utf8 } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
@@ -260,5 +260,34 @@ describe("a team with only a keeper online", () => {
     await (await ann.keepers()).add(root, { token: hosting.token() });
     await kept(ann, root);
     expect(empty.figures().usedBytes).toBeGreaterThan(CONTENT.length);
+  });
+
+  it("tells a newcomer whom a restored keeper has forgotten to join again, which loses nothing", async () => {
+    await using hosting = new Hosting();
+    const [directory, backup] = [hosting.directoryOf("keeper"), hosting.directoryOf("backup")];
+    let keeper = hosting.keeper();
+    let ann = await hosting.node("ann");
+    const token = await invite(ann, await createTeam(ann, hosting.token()));
+    await Promise.all([ann.close(), keeper.close()]);
+    cpSync(directory, backup, { recursive: true });
+    keeper = hosting.keeper();
+    const ben = await hosting.node("ben");
+    const bens = await redeem(ben, token);
+    await put(bens, "a", "1");
+    await kept(ben, bens);
+    await keeper.close();
+    rmSync(directory, { recursive: true });
+    renameSync(backup, directory);
+    hosting.keeper();
+
+    await ben.sync(bens);
+    const advice = expect.stringContaining("join again with a new invite");
+    expect(ben.warnings().map((line) => say(line))).toContainEqual(advice);
+    const identity = (await ben.keepers()).identitiesOf(bens)[0]!;
+    expect(say((await ben.diagnosis.examine(bens, identity)).steps.at(-1)!.remedy)).toEqual(advice);
+    ann = await hosting.node("ann");
+    const root = ann.entries()[0]!.store!;
+    await redeem(ben, await invite(ann, root));
+    await eventually(async () => (await get(root, "a")) === "1");
   });
 });

@@ -1,6 +1,6 @@
 /** Explains how a member is connected, or why it is not. Pure. */
 import { REMOVED } from "@lattice/sync";
-import { advice, counted, durationText, reason, type PubKey } from "@lattice/model";
+import { advice, counted, durationText, reason, type PubKey, type Reason } from "@lattice/model";
 import { type DialAttempt, type DialFailure, parseEndpoint, scopeOf } from "@lattice/net";
 import type { PeeringFailure, PeeringStatus } from "../../sessions/peering.ts";
 import { ok, problem, warning, type Step } from "./step.ts";
@@ -10,6 +10,7 @@ export interface ConnectionFacts extends Omit<PeeringStatus, "session"> {
   readonly nameOf: (member: PubKey) => string;
   readonly isConnected: boolean;
   readonly isPage?: boolean;
+  readonly isKeeper?: boolean;
   /** The store is a child that the member does not have, although it syncs the root. */
   readonly lacksChild?: boolean;
   readonly hasDiscovery: boolean;
@@ -27,6 +28,8 @@ export interface ConnectionFacts extends Omit<PeeringStatus, "session"> {
 
 const CONNECT = reason`${advice("connect-to-address", "connect to")} an address from ${advice("show-its-node", "its status")}`;
 const ELSEWHERE = reason`forward its port and ${advice("connect", "connect to it")}, or add a member that both can reach`;
+/** A keeper that was restored from a backup lacks newer teams, and newer members whom only it had met. */
+export const RESTORED_KEEPER_ADVICE: Reason = reason`an admin can ${advice("add-keeper", "add it again")}; if the members refuse this node too, join again with a new invite`;
 
 export function routeText(facts: ConnectionFacts): string {
   const { isConnected, route, nextTryInMs, nameOf, neighbours, failure } = facts;
@@ -141,7 +144,9 @@ function failed(facts: ConnectionFacts, failure: PeeringFailure | undefined): St
         problem(
           "membership",
           "it does not have this store open, or does not know this node as a member yet",
-          reason`check ${advice("list-stores", "the list of stores")} on ${name}, and let it sync with an admin`,
+          facts.isKeeper === true
+            ? RESTORED_KEEPER_ADVICE
+            : reason`check ${advice("list-stores", "the list of stores")} on ${name}, and let it sync with an admin`,
         ),
       ];
     case "fault":

@@ -129,6 +129,7 @@ export class Diagnosis {
       nameOf: (member) => membership.labelOf(store, member),
       isConnected: session !== undefined,
       isPage: reach.book.isPage(peer),
+      isKeeper: membership.isKeeper(store, peer),
       hasDiscovery: transport.traversal?.hasDiscovery === true,
       isNearby: reach.book.nearby(peer).length > 0,
       neighbours: reach.directory.neighbours(peer),

@@ -27,6 +27,7 @@ import type { Reach } from "../../reach/reach.ts";
 import { syncWithPeer } from "../../sessions/peer-sync.ts";
 import { Rescue, type RescueOptions } from "../custody/rescue.ts";
 import { risksText } from "../custody/risk.ts";
+import { RESTORED_KEEPER_ADVICE } from "../diagnosis/connection-steps.ts";
 import { askKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
 import { KeeperList, keeperOp, type NamedKeeper } from "./keeper-list.ts";
 import { keeperStatus, type KeeperStatus } from "./keeper-status.ts";
@@ -205,7 +206,9 @@ export class Keepers implements NodeFeature {
       .filter(([session, { isRefusing }]) => isRefusing && session.store === store)
       .map(([{ peer }, { usedBytes, quotaBytes }]) => {
         const name = this.#options.membership.labelOf(store, peer);
-        return reason`${name} takes no more writes, because its quota is full (${sizeText(usedBytes)} of ${sizeText(quotaBytes)}): ${advice("erase", "erase the past")} to free space, or ask its operator for a larger token`;
+        const mayErase = store.history.windowMs !== undefined && store.roster.can(store.author, "admin");
+        const orErase = mayErase ? reason`, or ${advice("erase", "erase the past")} to free space` : "";
+        return reason`${name} takes no more writes, because its quota is full (${sizeText(usedBytes)} of ${sizeText(quotaBytes)}): ask its operator for a larger token${orErase}`;
       });
   }
 
@@ -215,7 +218,7 @@ export class Keepers implements NodeFeature {
       .filter(({ identity }) => receipts.isAbsent(store, identity))
       .map(
         ({ identity }) =>
-          reason`${membership.labelOf(store, identity)} does not have the store: an admin can ${advice("add-keeper", "add it again")}`,
+          reason`${membership.labelOf(store, identity)} does not have the store, or does not know this node: ${RESTORED_KEEPER_ADVICE}`,
       );
     const { list, partings } = this.#kept.get(store) ?? {};
     const cut = (partings?.recent() ?? [])
