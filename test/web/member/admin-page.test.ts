@@ -57,7 +57,11 @@ describeInBrowser("a page that is an admin", () => {
   it("removes a member, and keeps what that has written in a child", async () => {
     await run(ann, `await notes.remove("Ben"); await notes.confirmed()`);
     expect(await run(ann, ROLES)).toMatchObject({ ann: "admin", Ben: "former" });
-    await expectSoon(() => run(ben, "return (await notes.status()).membership")).toBe("removed");
+    // A refusal is no proof, so a page can write until the last member has ended its session.
+    await expectSoon(() => run(ben, "return notes.status()")).toMatchObject({
+      membership: "removed",
+      isOnline: false,
+    });
     expect(await failure(ben, `docs.put("late", "x")`)).toMatch(/^permission-denied: /);
     expect(await node.answer("get", "from", "--store", "docs")).toBe("ben");
     expect(await node.answer("store", "history", "--store", "docs")).toContain("cut off a revoked member");
