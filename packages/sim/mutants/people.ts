@@ -155,8 +155,8 @@ export const peopleMutants: readonly Mutant[] = [
   {
     name: "closing-keeps-nothing",
     file: INVITES,
-    find: "const tips = keptUse(root, key);",
-    replace: "const tips = [];",
+    find: "const use = keptUse(root, key);",
+    replace: "const use = [];",
     about: "closing an invite removes its newcomer",
   },
   {

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { keyActor, ownActor } from "../../src/features/people/actor.ts";
 import { admission } from "../../src/features/people/enrolment.ts";
 import { grantStep } from "../../src/features/people/grants.ts";
-import { signChain, systemStep, type Step } from "../../src/features/people/key-chain.ts";
+import { chainEndOf, signChain, systemStep, type Step } from "../../src/features/people/key-chain.ts";
 import { closingsOf, closingStep, needsClosing } from "../../src/features/people/key-invites.ts";
 import { createRoot, Mesh } from "../mesh.ts";
 
@@ -43,6 +43,21 @@ describe("the removal of a stolen device", () => {
     await write(invite, admission(phone, seat, {}));
     await remove();
     expect(root.system.roleNow(invite.publicKey)).toBe(Role.UNSPECIFIED);
+  });
+
+  it("keeps a chosen device, although the thief's use of the same invite has arrived first", async () => {
+    await using mesh = new Mesh();
+    const { ann, root, seat, phone, write, invite } = await theft(mesh);
+    const [extra, tablet] = [mesh.signer("extra"), mesh.signer("tablet")];
+    await ownActor(root).write([admission(phone, seat, {})]);
+    await write(phone, admission(invite, seat, INVITE));
+    const end = chainEndOf(root, invite.publicKey, 0);
+    for (const device of [extra, tablet])
+      await root.ingest(signChain(invite, [admission(device, seat, {})], { storeId: root.id, end }));
+    const keep = [tablet.publicKey];
+    await ann.roles.change(root, { member: phone.publicKey, role: Role.UNSPECIFIED, device: { keep } });
+    const roles = [phone, invite, extra, tablet].map(({ publicKey }) => root.system.roleNow(publicKey));
+    expect(roles).toEqual([Role.UNSPECIFIED, Role.UNSPECIFIED, Role.UNSPECIFIED, Role.OWNER]);
   });
 
   it("closes an invite that the thief has opened again", async () => {

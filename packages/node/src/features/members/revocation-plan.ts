@@ -35,6 +35,8 @@ export interface RevocationRequest {
   readonly keepsAdmitted?: boolean | undefined;
   /** The rest of their person stays. */
   readonly isOfDevice?: boolean;
+  /** Devices that stay, although they may have joined with an invite of a target. */
+  readonly spared?: readonly PubKey[];
 }
 
 /** A present key that has its role from one of the targets. With `isCut`, it loses it. */
@@ -135,7 +137,7 @@ export class RevocationPlan {
   }
 
   closings(random: Random): Step[] {
-    return this.#invitesToClose().map((key) => closingStep(this.#root, key, random));
+    return this.#invitesToClose().map((key) => closingStep(this.#root, key, random, this.#request.spared));
   }
 
   /** Devices that stay in the targets' own person are always admitted again. */

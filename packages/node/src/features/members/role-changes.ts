@@ -237,7 +237,8 @@ export class RoleChanges {
     const { system, roster, author } = root;
     const { member } = request;
     if (equalBytes(member, author)) throw cannotRemoveItself();
-    const findTargets = () => deviceAndOffspring(system, member, [author, ...keep]);
+    const spared = [author, ...keep];
+    const findTargets = () => deviceAndOffspring(system, member, spared);
     const targets = findTargets();
     const devices = devicesAmong(root, targets);
     const isLast =
@@ -253,6 +254,7 @@ export class RoleChanges {
       ...request,
       targets,
       findTargets,
+      spared,
       isOfDevice: system.hasPeople(),
     });
     const staying = request.isDryRun === true ? [] : targets.filter((key) => system.isMember(key));

@@ -1,6 +1,6 @@
 /** Makes and closes the invites that are keys (people.md §3). */
 import { cutTips, type Store } from "@lattice/kernel";
-import { revocationOp } from "@lattice/kernel/internal";
+import { isWithinCut, revocationOp } from "@lattice/kernel/internal";
 import { assert, compareBytes, equalBytes, type IntentionId, type PubKey, type Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import {
@@ -73,9 +73,16 @@ export function needsClosing(
   return system.standingOf(key)!.terms.some((term) => isOpen(term) && own.some((each) => ends(each, term)));
 }
 
-/** Keeps one use. A second one would be a device of the first one's person. */
-export function closingStep(root: Store, key: PubKey, random: Random): Step {
-  const tips = keptUse(root, key);
+/**
+ * Keeps one use. A second one would be a device of the first one's person. It also keeps the admissions of `spared`, because a
+ * thief's use may have arrived before them.
+ */
+export function closingStep(root: Store, key: PubKey, random: Random, spared: readonly PubKey[] = []): Step {
+  const use = keptUse(root, key);
+  const others = spared
+    .flatMap((device) => root.roster.grantsOf(device))
+    .filter(({ id, by }) => equalBytes(by, key) && !isWithinCut(root, id as IntentionId, use));
+  const tips = [...use, ...others.map(({ id }) => id.slice() as IntentionId)].sort(compareBytes);
   const revocation = { member: key, role: Role.UNSPECIFIED, nonce: random.bytes(NONCE_BYTES), children: [] };
   return systemStep(revocationOp(root, revocation, tips), tips);
 }
