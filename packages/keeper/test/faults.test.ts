@@ -1,8 +1,9 @@
 import { cpSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { admit, storePaths, type Store } from "@lattice/kernel";
-import { equalBytes, formatStoreId, say, systemRandom, toHex, utf8 } from "@lattice/model";
+import { equalBytes, formatStoreId, say, signerFromSeed, systemRandom, toHex, utf8 } from "@lattice/model";
 import type { Node } from "@lattice/node";
+import { keeperOp } from "@lattice/node/internal/keeper";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { readRecords } from "../src/index.ts";
@@ -163,6 +164,19 @@ describe("a keeper that is no longer named", () => {
     expect(ann.warnings().map((line) => say(line))).toContainEqual(
       expect.stringMatching(/cut the addition of keeper/),
     );
+  });
+
+  it("is owed that news, even if it was named for only a moment", async () => {
+    await using hosting = new Hosting();
+    const ann = await hosting.node("ann");
+    const root = (await ann.createStore({ name: "team", type: "", parent: undefined, isEncrypted: true }))
+      .store!;
+    const { publicKey: identity } = signerFromSeed(new Uint8Array(32));
+    const name = (isPresent: boolean) => root.submitNote(keeperOp({ identity, addresses: [], isPresent }));
+    const adding = name(true);
+    expect(ann.keepersOf(root)).toEqual([identity]);
+    await Promise.all([adding, name(false)]);
+    expect((await ann.keepers()).partingFrom(root)).toEqual([identity]);
   });
 
   it("hears of its removal when it is back, and then admits nobody", async () => {

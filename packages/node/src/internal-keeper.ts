@@ -2,8 +2,8 @@
 export { errorLog, type Logged } from "./error-log.ts";
 export type { NodeFeature } from "./feature.ts";
 export { KEEP_PROTOCOL } from "./features/keepers/ask-keeper.ts";
-export { KeeperList } from "./features/keepers/keeper-list.ts";
-export { encodeKeeperToken } from "./features/keepers/keeper-token.ts";
+export { KeeperList, keeperOp } from "./features/keepers/keeper-list.ts";
+export { decodeKeeperToken, encodeKeeperToken } from "./features/keepers/keeper-token.ts";
 export type { Keeping } from "./keeping.ts";
 export { KEEPER_PORT } from "./limits.ts";
 export type { NodeParts } from "./node-parts.ts";

@@ -8,7 +8,6 @@ import type { Store } from "@lattice/kernel";
 import { assertAdmin, cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
-  bytesKey,
   equalBytes,
   LatticeError,
   reason,
@@ -43,8 +42,8 @@ interface Kept {
   readonly partings: Partings;
   /** The last frame of each session with a keeper, in or below the root. */
   readonly quotas: Map<SessionPort, sync.Quota>;
-  /** The addresses that the address book has got. */
-  readonly trusted: Set<string>;
+  /** Those that `partings` and the address book have got. */
+  seen: readonly NamedKeeper[];
 }
 
 export class Keepers implements NodeFeature {
@@ -58,11 +57,7 @@ export class Keepers implements NodeFeature {
   }
 
   identitiesOf(store: Store): PubKey[] {
-    return (
-      this.#of(store)
-        ?.list.present()
-        .map(({ identity }) => identity) ?? []
-    );
+    return this.#present(this.#of(store)).map(({ identity }) => identity);
   }
 
   /** The former keepers of a root that have not heard of that yet; see `Partings`. Empty for a child. */
@@ -167,17 +162,12 @@ export class Keepers implements NodeFeature {
     const list = new KeeperList(store);
     const contact = this.#options.catalog.entryOf(store)?.row.inviter;
     const partings = new Partings(store, { list, contact }, this.#options);
-    this.#kept.set(store, { list, partings, quotas: new Map(), trusted: new Set() });
+    this.#kept.set(store, { list, partings, quotas: new Map(), seen: [] });
     this.onMembersChanged(store);
   }
 
   onMembersChanged(store: Store): void {
-    const kept = this.#kept.get(store);
-    for (const { identity, addresses } of kept?.list.present() ?? []) {
-      const name = bytesKey(identity) + addresses.join();
-      if (!kept!.trusted.has(name)) this.#options.reach.book.trust(identity, addresses);
-      kept!.trusted.add(name);
-    }
+    this.#present(this.#kept.get(store));
   }
 
   onSessionSame({ store, peer }: SyncSession): void {
@@ -228,6 +218,18 @@ export class Keepers implements NodeFeature {
           reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${advice("add-keeper", "add it again")}`,
       );
     return [...lost, ...cut, ...this.warnings(store)].map((line) => ({ reason: line }));
+  }
+
+  /** A keeper that this node has seen must hear of its removal, even if that comes before the next event. */
+  #present(kept: Kept | undefined): readonly NamedKeeper[] {
+    if (kept === undefined) return [];
+    const [present, before] = [kept.list.present(), kept.seen];
+    if (present === before) return present;
+    kept.seen = present;
+    kept.partings.review();
+    for (const keeper of present)
+      if (!before.includes(keeper)) this.#options.reach.book.trust(keeper.identity, keeper.addresses);
+    return present;
   }
 
   #of(store: Store): Kept | undefined {

@@ -44,7 +44,7 @@ export class Partings {
 
   /** Those that have gone lately. */
   recent(): { identity: PubKey; isTold: boolean }[] {
-    this.#review();
+    this.review();
     const nowMs = this.#options.clock.now();
     return Object.entries(this.#known).flatMap(([hex, { sinceMs, isTold = false }]) =>
       sinceMs !== undefined && Math.abs(nowMs - sinceMs) < PARTING_MS
@@ -55,7 +55,7 @@ export class Partings {
 
   /** To be called when a peer has the same root as this node. Returns whether that ends a parting. */
   noteSame(peer: PubKey): boolean {
-    this.#review();
+    this.review();
     const known = this.#known[toHex(peer)];
     if (known?.sinceMs === undefined || known.isTold === true) return false;
     known.isTold = true;
@@ -63,7 +63,8 @@ export class Partings {
     return true;
   }
 
-  #review(): void {
+  /** To be called whenever the present keepers are read. Otherwise one could come and go unnoticed. */
+  review(): void {
     const present = this.#list.present();
     if (present === this.#reviewed) return;
     this.#reviewed = present;
