@@ -28,6 +28,7 @@ export interface CatchUpOptions {
 export class CatchUp {
   readonly #options: CatchUpOptions;
   #running: Promise<void> | undefined;
+  #pause: PromiseWithResolvers<void> | undefined;
 
   constructor(options: CatchUpOptions) {
     this.#options = options;
@@ -73,8 +74,15 @@ export class CatchUp {
     });
   }
 
-  /** Resolves when no run is in progress. The caller that started the run gets its error. */
+  /** Runs wait until `work` has ended in any way. */
+  pauseFor(work: Promise<unknown>): void {
+    const pause = (this.#pause ??= Promise.withResolvers());
+    void Promise.allSettled([work]).then(() => pause.resolve());
+  }
+
+  /** Ends a pause, and resolves when no run is in progress. */
   async idle(): Promise<void> {
+    this.#pause?.resolve();
     // The caller that started the run gets its error.
     await this.#running?.catch(() => undefined);
   }
@@ -111,6 +119,8 @@ export class CatchUp {
     const { replica, clock, guard, onEnd } = this.#options;
     const pacer = new Pacer(clock);
     let systemChanged = false;
+    if (this.#pause !== undefined) await this.#pause.promise;
+    this.#pause = undefined;
     for (;;) {
       signal?.throwIfAborted();
       const { more, projected } = guard(() => replica.catchUp());

@@ -307,8 +307,9 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
     await this.#commits.commit();
   }
 
-  /** Computes the store type's part of the state again, in the background. */
-  async reproject(): Promise<void> {
+  /** Computes the store type's part of the state again, in the background. Until `after` has ended, only system ops are folded. */
+  async reproject({ after }: { after?: Promise<unknown> } = {}): Promise<void> {
+    if (after !== undefined) this.#catchUp.pauseFor(after);
     this.#guard(() =>
       this.#noteOutcome({ report: emptyReport(), projected: [this.#replica.projection.replace([])] }),
     );

@@ -126,7 +126,10 @@ export async function* joinStore(text: string, given: GivenOptions): AsyncIterab
   });
   if ("secret" in token || phrase !== undefined) yield { stage: "admitted", entry, intentionCount: 1 };
   connector.retryNow(store);
-  yield* firstSync(syncWithPeer(store, contact, { clock, connector, signal }), { clock, now });
+  const syncing = syncWithPeer(store, contact, { clock, connector, signal });
+  // A newcomer's key is at the end of the log, so all writes before it would have to be read twice.
+  if (arrive !== undefined && !store.roster.wasAdmitted(self)) await store.reproject({ after: syncing });
+  yield* firstSync(syncing, { clock, now });
   await arrive?.();
   const isReturn =
     entry.row.isReturning === true || catalog.subtree(entry).some(({ isDamaged }) => isDamaged);
