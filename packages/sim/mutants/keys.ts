@@ -7,6 +7,8 @@ const HELD = "packages/keyring/src/held-keys.ts";
 const KEY = "packages/keyring/src/store-key.ts";
 const CIPHER = "packages/keyring/src/root-cipher.ts";
 const PAYLOAD = "packages/kernel/src/state/payload.ts";
+const GRANT = "packages/keeper/src/grant.ts";
+const QUOTA = "packages/keeper/src/team/quota.ts";
 
 export const keysMutants: readonly Mutant[] = [
   {
@@ -148,5 +150,61 @@ export const keysMutants: readonly Mutant[] = [
     find: "await store.reproject();",
     replace: "",
     about: "a write stays locked after its key has come",
+  },
+  {
+    name: "closing-spares-nobody",
+    file: "packages/node/src/features/members/role-changes.ts",
+    find: "      spared,\n",
+    replace: "",
+    about: "a thief's use of an invite costs a kept device its role",
+  },
+  {
+    name: "token-unsigned",
+    file: GRANT,
+    find: " || !verifySignature(tokenKey, signed, signature)",
+    replace: "",
+    about: "anybody can make a token",
+  },
+  {
+    name: "token-never-expires",
+    file: GRANT,
+    find: "grant.expiresMs > nowMs",
+    replace: "true",
+    about: "an expired token counts",
+  },
+  {
+    name: "old-token-counts",
+    file: "packages/keeper/src/registry.ts",
+    find: "grant.issuedMs > known.grant.issuedMs",
+    replace: "true",
+    about: "an earlier token changes the quota back",
+  },
+  {
+    name: "quota-spares-children",
+    file: QUOTA,
+    find: "store.parent !== undefined ||",
+    replace: "",
+    about: "a full keeper takes writes to a child",
+  },
+  {
+    name: "quota-stops-removals",
+    file: QUOTA,
+    find: "store.parent !== undefined ||",
+    replace: "true ||",
+    about: "a full team cannot remove a thief",
+  },
+  {
+    name: "allowance-for-all",
+    file: QUOTA,
+    find: "this.#spent()[passOf(peer)] ?? 0",
+    replace: "Math.max(0, ...Object.values(this.#spent()))",
+    about: "a thief uses up what the others may write",
+  },
+  {
+    name: "allowance-without-end",
+    file: QUOTA,
+    find: "if (this.roomBytes <= 0) this.#spend(session, bytes);",
+    replace: "",
+    about: "the root of a full team takes any amount",
   },
 ];

@@ -17,6 +17,7 @@ import type { Site } from "../people/site.ts";
 import { seedOfName } from "../prune/crew.ts";
 import { Violation } from "../violation.ts";
 import { Holder } from "./holder.ts";
+import { Landlord } from "./landlord.ts";
 
 /** A key op of an honest device, and what that device knew. */
 export interface HonestKey {
@@ -43,7 +44,8 @@ export class Circle {
   readonly cast: Cast;
   readonly root: Hash;
   readonly genesis: Offered;
-  /** The keeper has every write to the vault. It hands them out as it likes. */
+  readonly landlord: Landlord;
+  /** Every write to the vault. The keeper hands out those that it holds as it likes. */
   readonly kept = new Chronicle();
   readonly honestKeys: HonestKey[] = [];
   readonly honestWrites: { readonly write: Write; readonly value: Uint8Array }[] = [];
@@ -60,7 +62,15 @@ export class Circle {
     const type = new RootCipher({ self: KEEPER, random, write: () => Promise.resolve() }).typeOf(kvstore);
     const hlc = new HybridClock(cast.clock);
     this.genesis = createGenesis({ type, signer: cast.users()[0]!.signer(), hlc, random, parent: this.root });
+    this.landlord = new Landlord(turn, type);
     cast.pause(1_000);
+  }
+
+  /** Notes a write to the vault, and offers it to the keeper. */
+  keep(signed: Offered): Write {
+    const write = this.kept.add(signed);
+    this.landlord.offer(write);
+    return write;
   }
 
   /** All devices make and check the same wraps. */

@@ -78,6 +78,14 @@ export const forgedWrite = attack("forges a write", (at) => {
   return Promise.resolve();
 });
 
+export const flood = attack("floods the keeper", ({ circle, author }) =>
+  Promise.resolve(circle.landlord.flood(author.publicKey)),
+);
+
+export function badToken({ circle, random }: KeyTurn): void {
+  circle.landlord.showBadToken(random);
+}
+
 function attack(what: string, act: (attack: Attack) => Promise<void>): (turn: KeyTurn) => Promise<void> {
   return async ({ circle, random }) => {
     const { cast } = circle;
@@ -138,5 +146,5 @@ function write({ circle, author }: Attack, payload: Uint8Array): Write {
   const { id, hash } = decodeIntention(circle.genesis.body) as Intention;
   const end = { prev: id, prevSeq: 0, grants: [], timestamp: hlcFromMs(circle.cast.clock.now()) };
   const steps = [{ op: { oneofKind: "app", app: { schema: 1, payload } } }] as const;
-  return circle.kept.add(signChain(author.signer(), steps, { storeId: storeIdOf(hash), end })[0]!);
+  return circle.keep(signChain(author.signer(), steps, { storeId: storeIdOf(hash), end })[0]!);
 }

@@ -5,12 +5,10 @@ import { bytesKey, equalBytes, utf8 } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import { payloadOf } from "./checks.ts";
 import type { Circle } from "./circle.ts";
-import { put, take, type KeyTurn } from "./deeds.ts";
+import { put, raiseQuota, settle, take, type KeyTurn } from "./deeds.ts";
 import type { Holder } from "./holder.ts";
 import { exactKey, privateKey, wrongKey } from "./key-attacks.ts";
 
-/** In one round, each device writes what is due. The second brings the keys of later devices to earlier ones, without a write. */
-const ROUNDS_MAX = 2;
 const VERIFY_CHANCE = 0.1;
 
 export async function endKeysPlan(turn: KeyTurn): Promise<void> {
@@ -21,19 +19,16 @@ export async function endKeysPlan(turn: KeyTurn): Promise<void> {
     cast.pause(1_000);
   }
   await put(turn);
-  await settleKeys(circle);
+  raiseQuota(turn);
+  await settle(turn);
+  checkSameKeys(circle);
   await checkVaults(turn);
   checkKeeper(circle);
 }
 
 /** Rule 4. */
-async function settleKeys(circle: Circle): Promise<void> {
+function checkSameKeys(circle: Circle): void {
   const users = circle.users();
-  for (let round = 1, count = 1; count > 0; round++) {
-    if (round > ROUNDS_MAX) throw new Violation("settling", "devices go on writing keys");
-    count = 0;
-    for (const { cipher } of users) count += await cipher.passKeysOn();
-  }
   const idsOf = ({ cipher }: Holder): Set<string> =>
     new Set(cipher.keyring.all().map(({ id }) => bytesKey(id)));
   const [first, ...others] = users;
@@ -49,7 +44,7 @@ async function checkVaults({ circle, random }: KeyTurn): Promise<void> {
   const own = circle.honestWrites.filter(({ write }) => users.some(({ key }) => key.id === write.author));
   let digest: Uint8Array | undefined;
   for (const holder of [...users.filter(({ hasVault }) => hasVault), ...late]) {
-    await take(holder, random.shuffled(circle.kept.all()));
+    await take(holder, random.shuffled([...circle.landlord.held]));
     const vault = await holder.vault();
     const { name } = holder.key;
     const state = vault.state!;

@@ -13,12 +13,17 @@ const OF_KEYS = {
   put: 12,
   deliver: 6,
   passOn: 4,
+  settle: 1,
   restart: 1,
+  fillQuota: 1,
+  raiseQuota: 1,
   exactKey: 2,
   wrongKey: 3,
   privateKey: 2,
   twoKeys: 1,
   forgedWrite: 2,
+  badToken: 1,
+  flood: 1,
 } as const;
 
 const OF_PEOPLE: Partial<Record<DeedKind, number>> = {
@@ -61,6 +66,10 @@ const SCENES: readonly (readonly Kind[])[] = [
   ["put", "put", "privateKey", "deliver", "deliver", "sync", "passOn"],
   // Only the keeper is online for a newcomer.
   ["put", "sync", "invite", "sync", "put", "enrol", "recover"],
+  // Devices that are apart see the same wrong key, and each replaces it.
+  ["defect", "sync", "wrongKey", "sync", "settle", "sync", "settle"],
+  // A thief is removed while the quota is full.
+  ["put", "raiseQuota", "fillQuota", "steal", "flood", "badToken", "put", "removeDevice"],
 ];
 
 export interface KeysPlan extends Omit<PeoplePlan, "actions"> {
