@@ -30,8 +30,8 @@ export interface Answers {
   readonly held: FileRef[];
   readonly lacked: FileRef[];
   heldBytes: number;
-  /** Whether it was asked to keep a file and has no room for it. */
-  isFull: boolean;
+  /** Those that it was asked to keep, and has no room for. */
+  readonly unfit: FileRef[];
 }
 
 export interface ConfirmOptions {
@@ -142,7 +142,7 @@ export class Copies {
     { keep = false, attest = false } = {},
   ): Promise<Answers> {
     const { blobs, notes, peers, isReleasing } = this.#options;
-    const answers: Answers = { held: [], lacked: [], heldBytes: 0, isFull: false };
+    const answers: Answers = { held: [], lacked: [], heldBytes: 0, unfit: [] };
     const askOne = async (file: FileRef): Promise<boolean> => {
       const holds = (await blobs.isComplete(file)) && !isReleasing(keyOf(file));
       const answer = await peers.client(peer)?.status({ file, holds, keep, attest });
@@ -150,7 +150,7 @@ export class Copies {
       const isHeld = answer.bytes === Number(file.size);
       (isHeld ? answers.held : answers.lacked).push(file);
       answers.heldBytes += answer.bytes ?? 0;
-      answers.isFull ||= answer.isFull;
+      if (answer.isFull) answers.unfit.push(file);
       notes.noteHolder(keyOf(file), toHex(peer), isHeld);
       return true;
     };

@@ -47,6 +47,11 @@ export interface FilesHost {
     mayRead(store: Store, peer: PubKey): boolean;
     isKeeper?(store: Store, peer: PubKey): boolean;
   };
+  readonly encryption?: {
+    readonly loaded:
+      | { keepers: { quotas: { noteUnfitFiles(store: Store, keeper: PubKey, count: number): void } } }
+      | undefined;
+  };
   readonly connector: {
     sessions(store: Store): readonly { readonly peer: PubKey }[];
     retryNow(store: Store): void;
@@ -160,7 +165,7 @@ export class NodeFiles {
   }
 
   #hostOf(store: Store): StoreHost {
-    const { clock, catalog, membership, receipts, fetchModes, connector, reach } = this.#host;
+    const { clock, catalog, membership, receipts, fetchModes, connector, reach, encryption } = this.#host;
     return {
       clock,
       genesisHash: store.genesisHash,
@@ -192,6 +197,8 @@ export class NodeFiles {
               .sessions(store)
               .flatMap(({ peer }) => (membership.isKeeper?.(store, peer) ? [peer] : []))
           : [],
+      isCarrier: () => store.isOpen && store.roster.can(store.author, "admin"),
+      onUnfit: (keeper, count) => encryption?.loaded?.keepers.quotas.noteUnfitFiles(store, keeper, count),
       ...this.#adapt?.(store),
     };
   }

@@ -83,9 +83,9 @@ export class Replicator {
 
   async #askToKeep(peer: PubKey, files: readonly FileRef[], { replication, progress }: Round): Promise<void> {
     const { host, copies } = this.#options;
-    const { held, lacked, heldBytes: bytes, isFull } = await copies.ask(peer, files, { keep: true });
+    const { held, lacked, heldBytes: bytes, unfit } = await copies.ask(peer, files, { keep: true });
     if (held.length === files.length) replication.holders.push(peer);
-    else if (isFull) replication.full.push(peer);
+    else if (unfit.length > 0) replication.full.push(peer);
     else if (held.length + lacked.length < files.length)
       progress.set(toHex(peer), { bytes: -1, sinceMs: -Infinity });
     else if (bytes > (progress.get(toHex(peer))?.bytes ?? -1))

@@ -90,7 +90,10 @@ export class StoreFiles {
     this.#host = host;
     this.#notes = notes;
     this.#blobs = new Blobs(storage, sizes, {
-      onLost: () => this.#prefetcher.retry(),
+      onLost: () => {
+        host.onDamage?.();
+        this.#prefetcher.retry();
+      },
       extraBytes: host.cipher?.extraBytes ?? 0,
     });
     this.#peers = new Peers(host);
@@ -118,7 +121,7 @@ export class StoreFiles {
     }));
     const prefetcher = (this.#prefetcher = new Prefetcher({ ...parts, fetcher }));
     this.replicator = new Replicator({ ...parts, copies });
-    this.#depositor = new Depositor({ ...parts, copies });
+    this.#depositor = new Depositor({ ...parts, copies, prefetcher });
     this.audit = new Audit({ ...parts, copies, fetcher });
     this.responder = new Responder({ ...parts, prefetcher, onNoted: () => this.noteWrite() });
     this.#dropper = new Dropper({

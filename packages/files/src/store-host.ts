@@ -41,6 +41,12 @@ export interface StoreHost {
   readonly cipher?: ChunkCipher | undefined;
   /** The keepers that are connected, if this node may ask them to keep files. */
   keepers?(): readonly PubKey[];
+  /** Whether this node fetches the files that one keeper has and another lacks. */
+  isCarrier?(): boolean;
+  /** Called with the number of files that a keeper has no room for. */
+  onUnfit?(keeper: PubKey, count: number): void;
+  /** Called when a blob turns out to be damaged or gone. */
+  onDamage?(): void;
   /** Set on a keeper, which cannot read what the state refers to. Adds a file to the references, or refuses. */
   take?(peer: PubKey, file: FileRef): Promise<boolean>;
   /** Whether a keeper still has a file, by `keyOf`, but is about to free it. */

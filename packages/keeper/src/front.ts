@@ -1,6 +1,6 @@
 /** Reads the first frame of each channel, and passes the channel to the team that it names. Strangers cannot tell which teams are here. */
 import { FILES_PROTOCOL } from "@lattice/files";
-import { LatticeError, toHex, type Clock } from "@lattice/model";
+import { decodeIntention, LatticeError, toHex, type Clock } from "@lattice/model";
 import { continueChannel, type Channel, type Transport } from "@lattice/net";
 import { refuse, RELAY_PROTOCOL } from "@lattice/node/internal/keeper";
 import { decodeBounded, sync } from "@lattice/proto";
@@ -34,7 +34,8 @@ function routesTo(teams: Teams, clock: Clock): Record<string, Route> {
     [SYNC_PROTOCOL]: {
       find: (first, { peer }) => {
         const frame = decodeFrame(first);
-        return frame.oneofKind === "hello" ? teams.find(toHex(frame.hello.genesisHash), [peer]) : undefined;
+        if (frame.oneofKind !== "hello") return undefined;
+        return teams.find(toHex(frame.hello.genesisHash), [peer, ...authorsIn(frame.hello.appeal)]);
       },
       refuse: (channel) => acceptSession(channel, { clock, admit: () => false }),
     },
@@ -72,6 +73,14 @@ function routesTo(teams: Teams, clock: Clock): Record<string, Route> {
         ),
     },
   };
+}
+
+/** A member whom the keeper has forgotten appeals with ops of keys that it knows. The team checks their signatures. */
+function authorsIn(appeal: sync.Batch | undefined): Uint8Array[] {
+  return (appeal?.bodies ?? []).flatMap((body) => {
+    const intention = decodeIntention(body);
+    return typeof intention === "string" ? [] : [intention.author];
+  });
 }
 
 async function pass(given: Channel, route: Route, clock: Clock): Promise<void> {

@@ -14,6 +14,9 @@ export const STORES_PER_TEAM_MAX = 64;
 export const FIRST_FRAME_WAIT_MS = 10_000;
 export const FIRST_FRAME_FIELDS_MAX = 256;
 
+/** The record of an open team is saved when its size has changed by this share. */
+export const SIZE_TOLERANCE = 0.05;
+
 /** What each device may add to the root in a day while the quota is full, so that a thief can still be removed. */
 export const ROOT_ALLOWANCE_BYTES: number = 1 << 20;
 /** An account that has this much more than twice its quota gets nothing in by any way. */
@@ -25,6 +28,9 @@ export const FILE_EXTRA_BYTES: number = 8 << 10;
 export const RELEASED_KEEP_MS: number = 30 * DAY_MS;
 /** How long a write may take to follow its file, or a file the request to keep it. */
 export const FILE_GRACE_MS: number = 7 * DAY_MS;
+
+/** The files of a store are read this often while it is in use, so that members can replace damaged ones. */
+export const SCRUB_MS: number = 7 * DAY_MS;
 
 /** The interval at which stores and files are dropped, and changed teams are backed up. */
 export const SWEEP_MS: number = HOUR_MS;

@@ -219,6 +219,22 @@ describe("a keeper that is no longer named", () => {
 });
 
 describe("the quota", () => {
+  it("is named in a warning if only a file does not fit, and is on disk while the team is open", async () => {
+    await using hosting = new Hosting();
+    hosting.keeper();
+    const ann = await hosting.node("ann");
+    const root = await createTeam(ann, hosting.token({ quotaBytes: 1 << 20 }));
+    await putFile(ann, root, "large", new Uint8Array(1 << 20));
+    await eventually(() => ann.warnings().some((line) => /has no room for 1 file \(/.test(say(line))));
+    await (await ann.keepers()).add(root, { token: hosting.token() });
+    await kept(ann, root);
+    await eventually(() => ann.warnings().length === 0);
+    await hosting.hurry(
+      TICK_MS,
+      () => readRecords(hosting.directoryOf("keeper"), () => {})[0]!.bytes > 1 << 20,
+    );
+  });
+
   it("counts a write once, however many members send it", async () => {
     await using hosting = new Hosting();
     const keeper = hosting.keeper();

@@ -1,6 +1,7 @@
-import { cpSync, renameSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { cipherOf, lockedWrites } from "@lattice/kernel/internal";
-import { CHUNK_BYTES, equalBytes, say, utf8 } from "@lattice/model";
+import { CHUNK_BYTES, equalBytes, utf8 } from "@lattice/model";
+import { digests } from "@lattice/sync";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import {
@@ -135,6 +136,10 @@ describe("a team with only a keeper online", () => {
     const [waited] = await ann.custody.wait(root, { shortfall, scope: "family", timeoutMs: 60_000 });
     expect(waited).toMatchObject({ short: undefined, holders: [ann.self, ...ann.keepersOf(root)] });
     expect(await ann.sync(root)).toMatchObject([{ same: true, error: "" }]);
+    const sent: unknown[] = [];
+    const session = { store: root, peer: ann.keepersOf(root)[0], send: (frame: unknown) => sent.push(frame) };
+    digests(session as never).receive.digestRequest!({});
+    expect(sent).toMatchObject([{ digest: { stateDigest: new Uint8Array(32), partial: true } }]);
     expect(Buffer.concat(hosting.overheard).includes(Buffer.from(root.state!.digest()))).toBe(false);
 
     // That copy is then destroyed, and the keeper's is enough.
@@ -213,6 +218,8 @@ describe("a team with only a keeper online", () => {
     hosting.aheadMs = 8 * DAY_MS;
     child = await ann.pruning.prune(child, { isErasure: true });
     await eventually(async () => (await ann.sync(child))[0]!.same);
+    await putFile(ann, child, "later", utf8("later"));
+    await kept(ann, root);
     expect(keeper.figures().usedBytes).toBeGreaterThan(2 * CONTENT.length);
     hosting.aheadMs = 10 * DAY_MS;
     const token = await invite(ann, root);
@@ -226,8 +233,34 @@ describe("a team with only a keeper online", () => {
     expect(ben.open("child").history.snapshot).toBeDefined();
     await hosting.hurry(TICK_MS, () => keeper.figures().usedBytes < usedBytes - CONTENT.length / 2);
     expect(equalBytes(await getFile(ben, ben.open("child"), "stays"), CONTENT)).toBe(true);
+    expect(await getFile(ben, ben.open("child"), "later")).toEqual(utf8("later"));
     expect(hosting.leaked(["that-stays"])).toEqual([]);
     expect(hosting.warnings).toEqual([]);
+  });
+
+  it("has another admin prune, if the checkpointer stays away for a further window", async () => {
+    await using hosting = new Hosting();
+    hosting.keeper();
+    const [ann, ben] = [await hosting.node("ann"), await hosting.node("ben")];
+    const root = await createTeam(ann, hosting.token());
+    await createChild(ann, root, "child", 1_000);
+    await redeem(ben, await invite(ann, root, Role.ADMIN));
+    await kept(ann, root);
+    await ann.close();
+    await eventually(() => put(ben.open("child"), "a", new Uint8Array(100_000)));
+    await eventually(() => ben.open("child").history.snapshot !== undefined);
+  });
+
+  it("takes no file from a reader", async () => {
+    await using hosting = new Hosting();
+    hosting.keeper();
+    const [ann, ben] = [await hosting.node("ann"), await hosting.node("ben")];
+    const root = await createTeam(ann, hosting.token());
+    const bens = await redeem(ben, await invite(ann, root, Role.READER));
+    await ben.sync(bens);
+    const file = { hash: new Uint8Array(32), size: 1n };
+    const { copies } = await ben.files!.of(bens);
+    expect((await copies.ask(ann.keepersOf(root)[0]!, [file], { keep: true })).unfit).toEqual([file]);
   });
 
   it("lets only admins of encrypted stores add one", async () => {
@@ -242,52 +275,23 @@ describe("a team with only a keeper online", () => {
     await expect((await ben.keepers()).add(bens, { token: hosting.token() })).rejects.toThrow(/admin/);
   });
 
-  it("says so if the keeper has lost the store, and fills it again", async () => {
+  it("gets the files of one keeper to a second one through an admin", async () => {
     await using hosting = new Hosting();
-    const keeper = hosting.keeper();
-    const ann = await hosting.node("ann");
+    const first = hosting.keeper();
+    hosting.keeper("second");
+    const [ann, ben] = [await hosting.node("ann"), await hosting.node("ben")];
     const root = await createTeam(ann, hosting.token());
-    await putFile(ann, root, "file", CONTENT);
-    await kept(ann, root);
-    await keeper.close();
-    rmSync(hosting.directoryOf("keeper"), { recursive: true });
-    const empty = hosting.keeper();
-    await ann.sync(root);
-    expect(ann.warnings().map((line) => say(line))).toContainEqual(
-      expect.stringMatching(/keeper \w{8} does not have the store/),
-    );
-    expect(await ann.custody.report(root)).toMatchObject({ onlyHereFileCount: 1 });
-    await (await ann.keepers()).add(root, { token: hosting.token() });
-    await kept(ann, root);
-    expect(empty.figures().usedBytes).toBeGreaterThan(CONTENT.length);
-  });
-
-  it("tells a newcomer whom a restored keeper has forgotten to join again, which loses nothing", async () => {
-    await using hosting = new Hosting();
-    const [directory, backup] = [hosting.directoryOf("keeper"), hosting.directoryOf("backup")];
-    let keeper = hosting.keeper();
-    let ann = await hosting.node("ann");
-    const token = await invite(ann, await createTeam(ann, hosting.token()));
-    await Promise.all([ann.close(), keeper.close()]);
-    cpSync(directory, backup, { recursive: true });
-    keeper = hosting.keeper();
-    const ben = await hosting.node("ben");
-    const bens = await redeem(ben, token);
-    await put(bens, "a", "1");
+    const bens = await redeem(ben, await invite(ann, root));
+    await putFile(ben, bens, "file", CONTENT);
     await kept(ben, bens);
-    await keeper.close();
-    rmSync(directory, { recursive: true });
-    renameSync(backup, directory);
-    hosting.keeper();
+    await ben.close();
+    await ann.sync(root);
 
-    await ben.sync(bens);
-    const advice = expect.stringContaining("join again with a new invite");
-    expect(ben.warnings().map((line) => say(line))).toContainEqual(advice);
-    const identity = (await ben.keepers()).identitiesOf(bens)[0]!;
-    expect(say((await ben.diagnosis.examine(bens, identity)).steps.at(-1)!.remedy)).toEqual(advice);
-    ann = await hosting.node("ann");
-    const root = ann.entries()[0]!.store!;
-    await redeem(ben, await invite(ann, root));
-    await eventually(async () => (await get(root, "a")) === "1");
+    await (await ann.keepers()).add(root, { token: hosting.token({}, { keeper: "second" }) });
+    const token = await invite(ann, root);
+    await kept(ann, root);
+    await Promise.all([ann.close(), first.close()]);
+    const cara = await hosting.node("cara");
+    expect(equalBytes(await getFile(cara, await redeem(cara, token), "file"), CONTENT)).toBe(true);
   });
 });

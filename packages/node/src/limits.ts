@@ -140,6 +140,8 @@ export const KEEPERS_MAX = 4;
 
 /** How long a node tries to tell a keeper that it is none any more. */
 export const PARTING_MS = 7 * 86_400_000;
+/** A keeper that goes on refusing a root is shown its token only this often. */
+export const RENEWAL_PAUSE_MS = 60_000;
 
 /** How long a call waits for a keeper that it can do without. */
 export const KEEPER_WAIT_MS = 5_000;

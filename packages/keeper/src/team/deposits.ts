@@ -14,13 +14,15 @@ import {
   hlcToMs,
   idTimestamp,
   readSeqBe,
+  toHex,
   type FileRef,
+  type Log,
   type PubKey,
   type StoreId,
 } from "@lattice/model";
 import type { NodeFeature, NodeParts } from "@lattice/node/internal/keeper";
 import type { Storage } from "@lattice/storage";
-import { FILE_GRACE_MS, SWEEP_MS } from "../limits.ts";
+import { FILE_GRACE_MS, SCRUB_MS, SWEEP_MS } from "../limits.ts";
 import type { Quota } from "./quota.ts";
 import { bytesOf, Shelf, type Deposit } from "./shelf.ts";
 
@@ -30,11 +32,16 @@ export class Deposits implements NodeFeature {
   readonly #parts: NodeParts;
   readonly #storage: Storage;
   readonly #quota: Quota;
+  readonly #log: Log | undefined;
   /** They outlast a switch, which opens a new `Store`. */
   readonly #shelves = new Map<string, Shelf>();
   readonly #tendedMs = new WeakMap<Store, number>();
 
-  constructor(parts: NodeParts, { storage, quota }: { storage: Storage; quota: Quota }) {
+  constructor(
+    parts: NodeParts,
+    { storage, quota, log }: { storage: Storage; quota: Quota; log: Log | undefined },
+  ) {
+    this.#log = log;
     this.#parts = parts;
     this.#storage = storage;
     this.#quota = quota;
@@ -49,6 +56,7 @@ export class Deposits implements NodeFeature {
       take: (peer, file) => this.#take(store, peer, file),
       // A member that still needs the file then asks again.
       isFreeing: (key) => shelf.files.get(key)?.unlistedMs !== undefined,
+      onDamage: () => this.#log?.("warn", "a part of a file is damaged or gone", { store: toHex(store.id) }),
     };
   }
 
@@ -91,6 +99,17 @@ export class Deposits implements NodeFeature {
     this.#quota.setFileBytes(store.id, shelf.bytes);
     await shelf.flush();
     if (over.length > 0) await files.free();
+    await this.#scrub(store, shelf);
+  }
+
+  /** Reads all files, so that the keeper stops claiming the damaged ones and fetches them again. */
+  async #scrub(store: Store, shelf: Shelf): Promise<void> {
+    const { clock, inventory, files } = this.#parts;
+    const setting = `scrubbed/${toHex(store.id)}`;
+    const firstMs = shelf.files.values().reduce((ms, { askedMs }) => Math.min(ms, askedMs), clock.now());
+    if (Math.abs(clock.now() - Number(inventory.setting(setting) ?? firstMs)) < SCRUB_MS) return;
+    await (await files!.of(store)).audit.check(new AbortController().signal);
+    await inventory.putSetting(setting, String(clock.now()));
   }
 
   #markUnlisted(store: Store, shelf: Shelf): void {

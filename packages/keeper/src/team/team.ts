@@ -21,7 +21,7 @@ import { KeeperList, type NodeFeature, type NodeParts } from "@lattice/node/inte
 import { weaver, type sync } from "@lattice/proto";
 import { JOIN_PROTOCOL } from "@lattice/sync";
 import type { KeeperDisk } from "../keeper-disk.ts";
-import { RELEASED_KEEP_MS, STORES_PER_TEAM_MAX } from "../limits.ts";
+import { RELEASED_KEEP_MS, SIZE_TOLERANCE, STORES_PER_TEAM_MAX } from "../limits.ts";
 import type { Registry } from "../registry.ts";
 import { passOf, type TeamRecord } from "../team-record.ts";
 import { Deposits } from "./deposits.ts";
@@ -43,7 +43,7 @@ export interface TeamOptions {
   readonly registry: Registry;
   readonly idleMs: number;
   readonly onIdle: () => void;
-  /** The record has a change that a crash must not lose. */
+  /** The record has a change that must not wait until the team closes. */
   readonly onStanding: () => void;
 }
 
@@ -56,6 +56,7 @@ export class Team {
   #node!: Node;
   #parts!: NodeParts;
   #cancelTimer: (() => void) | undefined;
+  #savedBytes: number;
   #isClosed = false;
 
   private constructor(id: string, options: TeamOptions) {
@@ -63,6 +64,7 @@ export class Team {
     this.#options = options;
     this.#transport = new TeamTransport(options.transport);
     this.#quota = new Quota(id, options);
+    this.#savedBytes = this.#record.bytes;
   }
 
   static async open(id: string, options: TeamOptions): Promise<Team> {
@@ -164,13 +166,14 @@ export class Team {
   }
 
   async #start(): Promise<void> {
-    const { disk, signer, clock, random, version, relayQuotaBytes, log } = this.#options;
+    const { disk, signer, clock, random, version, relayQuotaBytes, log: shared } = this.#options;
+    const log: Log | undefined =
+      shared && ((level, text, fields) => shared(level, text, { team: this.#id, ...fields }));
     const { inventory, placeOf, blobsOf } = disk.open(this.#id);
     let deposits: Deposits;
     try {
       this.#node = await Node.start({
-        ...{ inventory, placeOf, signer, clock, random, version, relayQuotaBytes },
-        log: log && ((level, text, fields) => log(level, text, { team: this.#id, ...fields })),
+        ...{ inventory, placeOf, signer, clock, random, version, relayQuotaBytes, log },
         transport: this.#transport,
         types: [],
         keeping: {
@@ -181,7 +184,7 @@ export class Team {
         openFiles: (host) => new NodeFiles(host, blobsOf, (store) => deposits.hostOf(store)),
         lastFeature: (parts) => {
           this.#parts = parts;
-          deposits = new Deposits(parts, { storage: inventory, quota: this.#quota });
+          deposits = new Deposits(parts, { storage: inventory, quota: this.#quota, log });
           return [this.#feature(), this.#quota, deposits];
         },
       });
@@ -209,6 +212,7 @@ export class Team {
         // Writes that have floated arrive without a batch, and other teams of the account may have grown or shrunk.
         for (const { id, place } of this.#parts.catalog.open())
           this.#quota.measure(id, place!, { isOpen: true });
+        this.#noteSize();
         return this.#dropDestroyed();
       },
     };
@@ -227,6 +231,14 @@ export class Team {
     const releasedMs = isWanted || registrant !== undefined ? undefined : (before.releasedMs ?? clock.now());
     if (registrant === before.registrant && releasedMs === before.releasedMs) return;
     this.#change({ registrant, releasedMs });
+    this.#options.onStanding();
+  }
+
+  /** The operator reads the sizes from the records on disk. */
+  #noteSize(): void {
+    const { bytes } = this.#record;
+    if (Math.abs(bytes - this.#savedBytes) <= this.#savedBytes * SIZE_TOLERANCE) return;
+    this.#savedBytes = bytes;
     this.#options.onStanding();
   }
 

@@ -32,7 +32,9 @@ export class AppealSessions {
   begin(store: Store, { channel, hello, frames, first }: Greeted): boolean {
     const key = peeringKey(store, channel.peer);
     if (hello.appeal === undefined || this.#open.has(key)) return false;
-    if (store.parent !== undefined || !store.system.isFormerMember(channel.peer)) return false;
+    // A keeper has no role. It also hears strangers, because a backup may lack an enrolment that only it had.
+    const isHeard = store.system.isFormerMember(channel.peer) || !store.roster.wasAdmitted(store.author);
+    if (store.parent !== undefined || !isHeard) return false;
     if (!sessionCode().verifyAppeal(store, hello.appeal)) return false;
     const clock = this.#clock;
     const extend = (port: SessionPort) => [

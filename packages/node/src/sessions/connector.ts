@@ -28,7 +28,6 @@ import {
 } from "../limits.ts";
 import {
   errorOf,
-  isRefused,
   isRelayed,
   disconnect,
   type Peering,
@@ -45,6 +44,7 @@ import type { Features } from "../feature.ts";
 export interface SyncPolicy extends PeeringsOptions, AcceptPolicy {
   /** See `SessionOptions.mayRead`. */
   readonly mayRead?: (store: Store, peer: PubKey) => boolean;
+  readonly isKeeper?: (store: Store, peer: PubKey) => boolean;
 }
 
 export interface ConnectorOptions extends SyncPolicy {
@@ -297,10 +297,7 @@ export class Connector {
       clock,
       version: this.#options.version,
       mayRead: () => this.#options.mayRead?.(peering.store, peering.peer) ?? true,
-      appeal:
-        peering.store.parent === undefined && isRefused(peering, REMOVED)
-          ? sessionCode().makeAppeal(peering.store)
-          : undefined,
+      appeal: this.#appeals(peering) ? sessionCode().makeAppeal(peering.store) : undefined,
       extend: (port) => features.extend(port, channel.route),
       onHello: () => void features.emit("onHello", session),
       onSame: () => void features.emit("onSessionSame", session),
@@ -315,6 +312,13 @@ export class Connector {
     peering.run = Promise.allSettled([peering.run, run]);
     this.#track(run);
     if (peering.store.parent === undefined) this.#dialChildren(peering);
+  }
+
+  /** A keeper that was restored from a backup may have forgotten this node's enrolment, which nobody else has. */
+  #appeals(peering: Peering): boolean {
+    const { store, peer, failure } = peering;
+    if (store.parent !== undefined || failure?.kind !== "refused") return false;
+    return failure.code === REMOVED || this.#options.isKeeper?.(store, peer) === true;
   }
 
   #dialChildren(inRoot: Peering): void {

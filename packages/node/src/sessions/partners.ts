@@ -43,6 +43,7 @@ export function partnersOf({
     rootOf: (store) => store.parent && catalog.rootOf(store)?.store,
     below: (root) => catalog.below(root),
     mayRead: (store, peer) => membership.mayRead(store, peer),
+    isKeeper: (store, peer) => membership.isKeeper(store, peer),
     whyRemoved: (store, peer) => membership.whyRemoved(store, peer),
     whenOpen: (genesisHash, peer) => {
       const entry = catalog.byGenesis(genesisHash);

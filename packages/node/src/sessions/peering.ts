@@ -69,10 +69,6 @@ export function isRelayed({ session, route }: Peering): boolean {
   return session?.isClosed === false && route?.kind === "relayed";
 }
 
-export function isRefused({ failure }: Peering, code: string): boolean {
-  return failure?.kind === "refused" && failure.code === code;
-}
-
 export function errorOf(peering: Peering | undefined): Reason {
   return peering?.failure === undefined ? "" : (peering.failure.message ?? "the connection was closed");
 }

@@ -146,7 +146,7 @@ export class Inventory {
     this.#storage.transaction((table) => {
       const settings = table("settings");
       for (const id of ids) {
-        for (const gte of [receiptsKey(id), refusalsKey(id)].map(utf8))
+        for (const gte of [receiptsKey(id), refusalsKey(id), keeperKey(id)].map(utf8))
           for (const [key] of [...settings.range({ gte, lt: prefixEnd(gte)! })]) settings.delete(key);
         settings.put(utf8(deletedKey(id)), new Uint8Array(0));
         settings.delete(utf8(nameKey(id)));
@@ -313,6 +313,11 @@ function deletedKey(store: StoreId): string {
 
 function nameKey(store: StoreId): string {
   return `store-name/${toHex(store)}`;
+}
+
+/** The start of the settings about the keepers of a root. They go with the store. */
+export function keeperKey(id: StoreId): string {
+  return `keepers/${toHex(id)}/`;
 }
 
 function unlistedKey(id: StoreId): string {

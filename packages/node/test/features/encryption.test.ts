@@ -3,6 +3,7 @@ import { NodeFiles } from "@lattice/files";
 import { DirectoryStorage } from "@lattice/files/directory";
 import { createGenesis, type Store } from "@lattice/kernel";
 import { cipherOf, lockedWrites, stateOf } from "@lattice/kernel/internal";
+import { coveredEnd } from "@lattice/kernel/internal/pruning";
 import { kvstore } from "@lattice/kvstore";
 import {
   concatBytes,
@@ -17,6 +18,7 @@ import {
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import type { Node } from "../../src/index.ts";
+import { keyScreen } from "../../src/features/encryption/key-screen.ts";
 import { keyActor } from "../../src/features/people/actor.ts";
 import { exported, imported } from "../backups.ts";
 import { derivedGenesis } from "../../src/stores/derived-genesis.ts";
@@ -122,10 +124,50 @@ describe("an encrypted store", () => {
     await expect(ben.pruning.prune(bensChild, { isErasure: true, force: true })).rejects.toThrow(
       /lacks the key/,
     );
+    const { lastWseq } = await coveredEnd(bensChild, { untilMs: Date.now() + 60_000 });
+    expect(bensChild.log.at(lastWseq + 1).intention).toEqual([...lockedWrites(bensChild)][0]);
 
     await pass(root, bens);
     await eventually(() => ben.storeWarnings(ben.open("child")).length === 0);
     expect(await get(ben.open("child"), "a")).toBe("1");
+  });
+
+  it("syncs the root before a child takes a write with an unknown key, once for each key", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
+    const root = await createEncrypted(ann);
+    const child = await createChild(ann, root);
+    const bens = await join2(ann, root, ben);
+    const store = await childOn(ben);
+    await ben.sync(bens);
+    mesh.network.cut(ann.self, ben.self);
+    await ann.invite(root, { role: Role.READER, expiresInMs: 0 });
+    await put(child, "a", "1");
+
+    let syncCount = 0;
+    const syncNow = () => (syncCount++, pass(root, bens));
+    const ports = {
+      catalog: { rootOf: () => ({ store: bens }) },
+      connector: { session: () => ({ syncNow }) },
+    };
+    const [screen] = keyScreen({ store, peer: ann.self } as never, { ...ports, clock: systemClock } as never);
+    const bodies = [child.log.at(child.log.head.wseq).intention.body];
+    for (const _ of [1, 2]) expect(await screen!.screen!({ bodies, signatures: [] })).toBe(true);
+    await pass(child, store);
+    expect([syncCount, [...lockedWrites(store)], await get(store, "a")]).toEqual([1, [], "1"]);
+  });
+
+  it("applies each write of a root only once at a newcomer, although its key comes last", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
+    const root = await createEncrypted(ann);
+    await Promise.all(Array.from({ length: 600 }, (_, at) => put(root, `${at}`, "v".repeat(1_000))));
+    const { token } = await ann.invite(root, { role: Role.WRITER, expiresInMs: 0 });
+    let lockedCount = 0;
+    for await (const { stage, entry } of ben.join(token))
+      if (stage === "admitted")
+        entry!.store!.listen({ witnessed: () => (lockedCount += [...lockedWrites(entry!.store!)].length) });
+    expect([lockedCount, await get(ben.open("team"), "0")]).toEqual([0, "v".repeat(1_000)]);
   });
 
   it("gets a key to a member that was admitted while another admin made it", async () => {

@@ -5,7 +5,7 @@ export interface KeptTeam {
   /** The genesis hash of its root, which names its directory. */
   readonly id: string;
   readonly account: string;
-  /** As of the last time that it closed. */
+  /** While it is open, these two can be a little behind. */
   readonly storeCount: number;
   readonly bytes: number;
   /** When it was last open. */

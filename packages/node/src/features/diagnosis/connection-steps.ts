@@ -28,7 +28,7 @@ export interface ConnectionFacts extends Omit<PeeringStatus, "session"> {
 
 const CONNECT = reason`${advice("connect-to-address", "connect to")} an address from ${advice("show-its-node", "its status")}`;
 const ELSEWHERE = reason`forward its port and ${advice("connect", "connect to it")}, or add a member that both can reach`;
-/** A keeper that was restored from a backup lacks newer teams, and newer members whom only it had met. */
+/** A keeper that was restored from a backup lacks newer teams and members. This is for when renewals and appeals have failed. */
 export const RESTORED_KEEPER_ADVICE: Reason = reason`an admin can ${advice("add-keeper", "add it again")}; if the members refuse this node too, join again with a new invite`;
 
 export function routeText(facts: ConnectionFacts): string {

@@ -67,7 +67,8 @@ export class Encryption {
       this.#duties,
       this.#locks,
       this.keepers,
-      this.founder,
+      this.keepers.quotas,
+      this.keepers.renewals,
       { extend: (session) => keyScreen(session, options), detach: (store) => this.#forget(store) },
       { onSessionSame: ({ store }) => this.#arriveLate(store) },
       // A newcomer may meet only a keeper, which must then have a key for the invite.

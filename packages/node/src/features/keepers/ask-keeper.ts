@@ -8,7 +8,7 @@ import { sourceOf } from "../../reach/address-book.ts";
 import type { Reach } from "../../reach/reach.ts";
 import { readFirst } from "../../reach/requests.ts";
 import type { NamedKeeper } from "./keeper-list.ts";
-import { decodeKeeperToken, type KeeperToken } from "./keeper-token.ts";
+import { decodeKeeperToken, encodeKeeperToken, type KeeperToken } from "./keeper-token.ts";
 
 export const KEEP_PROTOCOL = "/lattice/keep/1";
 
@@ -21,7 +21,7 @@ export interface KeeperChoice {
   readonly signal?: AbortSignal | undefined;
 }
 
-interface Ports {
+export interface AskPorts {
   readonly clock: Clock;
   readonly transport: Transport;
   readonly reach: Reach;
@@ -49,8 +49,12 @@ interface NamedAddresses {
   readonly addresses: string[];
 }
 
-/** Resolves with the addresses to publish. Throws the keeper's reason if it refuses. */
-export async function askKeeper(root: Store, choice: KeeperChoice, ports: Ports): Promise<NamedKeeper> {
+/** Resolves with the addresses to publish, and a token that is enough to ask again. Throws the keeper's reason if it refuses. */
+export async function askKeeper(
+  root: Store,
+  choice: KeeperChoice,
+  ports: AskPorts,
+): Promise<NamedKeeper & { readonly token: string }> {
   const { grant = NOTHING, signature = NOTHING, addresses, ...given } = parseKeeperChoice(choice);
   const identity = given.identity ?? (await identify(addresses, choice, ports));
   const channel = await dial({ identity, addresses }, choice, ports);
@@ -62,7 +66,11 @@ export async function askKeeper(root: Store, choice: KeeperChoice, ports: Ports)
     if (reply.oneofKind !== "accepted") throw refusal(reply.oneofKind && reply.refused);
     const all = [...new Set([...addresses, ...reply.accepted.split(" ")])].filter((each) => each !== "");
     ports.reach.book.learn(identity, all, sourceOf(channel));
-    return { identity, addresses: all };
+    return {
+      identity,
+      addresses: all,
+      token: encodeKeeperToken({ identity, addresses: all, grant, signature }),
+    };
   } finally {
     channel.abort();
   }
@@ -71,7 +79,7 @@ export async function askKeeper(root: Store, choice: KeeperChoice, ports: Ports)
 async function identify(
   addresses: readonly string[],
   { signal }: KeeperChoice,
-  { transport: { traversal } }: Ports,
+  { transport: { traversal } }: AskPorts,
 ): Promise<NamedKeeper["identity"]> {
   if (traversal !== undefined) return (await traversal.identify(addresses, signal).catch(unreachable)).peer;
   throw new LatticeError("invalid-argument", "this device needs the keeper's token, not only its address");
@@ -80,7 +88,7 @@ async function identify(
 function dial(
   { identity, addresses }: NamedKeeper,
   { signal }: KeeperChoice,
-  ports: Ports,
+  ports: AskPorts,
 ): Promise<Channel> {
   const keeper = { peer: identity, addresses, nameScope: "machine" } as const;
   return withTimeout({ clock: ports.clock, timeoutMs: DIAL_WAIT_MS, signal }, (over) =>

@@ -11,18 +11,14 @@ import {
   equalBytes,
   LatticeError,
   reason,
-  sizeText,
   withOutcome,
   withTimeout,
   type PubKey,
   type Reason,
 } from "@lattice/model";
-import type { Transport } from "@lattice/net";
-import type { sync } from "@lattice/proto";
-import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
+import type { SyncSession } from "@lattice/sync";
 import type { Finding, NodeFeature } from "../../feature.ts";
 import { KEEPER_WAIT_MS, KEEPERS_MAX } from "../../limits.ts";
-import type { Reach } from "../../reach/reach.ts";
 import { syncWithPeer } from "../../sessions/peer-sync.ts";
 import { Rescue, type RescueOptions } from "../custody/rescue.ts";
 import { risksText } from "../custody/risk.ts";
@@ -31,17 +27,14 @@ import { askKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts
 import { KeeperList, keeperOp, type NamedKeeper } from "./keeper-list.ts";
 import { keeperStatus, type KeeperStatus } from "./keeper-status.ts";
 import { Partings, type PartingsOptions } from "./partings.ts";
+import { Quotas } from "./quotas.ts";
+import { Renewals, type RenewalsOptions } from "./renewals.ts";
 
-export interface KeepersOptions extends RescueOptions, PartingsOptions {
-  readonly transport: Transport;
-  readonly reach: Reach;
-}
+export type KeepersOptions = RescueOptions & PartingsOptions & RenewalsOptions;
 
 interface Kept {
   readonly list: KeeperList;
   readonly partings: Partings;
-  /** The last frame of each session with a keeper, in or below the root. */
-  readonly quotas: Map<SessionPort, sync.Quota>;
   /** Those that `partings` and the address book have got. */
   seen: readonly NamedKeeper[];
 }
@@ -51,9 +44,14 @@ export class Keepers implements NodeFeature {
   readonly #kept = new WeakMap<Store, Kept>();
   readonly #rescue: Rescue;
 
+  readonly quotas: Quotas;
+  readonly renewals: Renewals;
+
   constructor(options: KeepersOptions) {
     this.#options = options;
     this.#rescue = new Rescue(options);
+    this.quotas = new Quotas(options);
+    this.renewals = new Renewals(options);
   }
 
   identitiesOf(store: Store): PubKey[] {
@@ -77,12 +75,10 @@ export class Keepers implements NodeFeature {
   /** Asks the connected keepers what they hold of a store's root, and of all stores below it. */
   async status(store: Store): Promise<KeeperStatus[]> {
     const root = this.#options.catalog.openRootOf(store);
-    const { list, quotas } = this.#of(root) ?? {};
-    const quotasOf = (keeper: PubKey): sync.Quota[] =>
-      [...quotas!].flatMap(([{ peer }, quota]) => (equalBytes(peer, keeper) ? quota : []));
+    const quotasOf = (keeper: PubKey) => this.quotas.of([root, ...this.#options.catalog.below(root)], keeper);
     const statusOf = (keeper: NamedKeeper) =>
       keeperStatus(root, { ...keeper, quotas: () => quotasOf(keeper.identity) }, this.#options);
-    return await Promise.all(list?.present().map(statusOf) ?? []);
+    return await Promise.all(this.#present(this.#of(root)).map(statusOf));
   }
 
   /** Throws `invalid-argument` if `add` would. */
@@ -117,6 +113,7 @@ export class Keepers implements NodeFeature {
         "failed-precondition",
         `a store can have ${KEEPERS_MAX} keepers: remove one first`,
       );
+    await this.renewals.remember(root, identity, keeper.token);
     if (known?.addresses.join() !== addresses.join())
       await root.submitNote(keeperOp({ ...keeper, isPresent: true }));
     return identity;
@@ -137,6 +134,7 @@ export class Keepers implements NodeFeature {
       );
     const write = async (): Promise<void> => {
       await root.submitNote(keeperOp({ identity, addresses: [], isPresent: false }));
+      await this.renewals.remember(root, identity, "");
     };
     await this.#syncBriefly(root, identity);
     if (force) await write();
@@ -162,7 +160,7 @@ export class Keepers implements NodeFeature {
     const list = new KeeperList(store);
     const contact = this.#options.catalog.entryOf(store)?.row.inviter;
     const partings = new Partings(store, { list, contact }, this.#options);
-    this.#kept.set(store, { list, partings, quotas: new Map(), seen: [] });
+    this.#kept.set(store, { list, partings, seen: [] });
     this.onMembersChanged(store);
   }
 
@@ -172,34 +170,6 @@ export class Keepers implements NodeFeature {
 
   onSessionSame({ store, peer }: SyncSession): void {
     if (this.#kept.get(store)?.partings.noteSame(peer) === true) this.#options.reach.evaluate();
-  }
-
-  /** A newcomer begins this session before it knows that the peer is a keeper. */
-  extend(session: SessionPort): SessionExtension[] {
-    const quotas = this.#of(session.store)?.quotas;
-    if (quotas === undefined || session.store.roster.can(session.peer, "read")) return [];
-    return [
-      {
-        flag: "quota",
-        isIndependent: true,
-        receive: { quota: (quota) => void quotas.set(session, quota) },
-        get holdsBack() {
-          return quotas.get(session)?.isRefusing === true;
-        },
-        close: () => void quotas.delete(session),
-      },
-    ];
-  }
-
-  warnings(store: Store): Reason[] {
-    return [...(this.#of(store)?.quotas ?? [])]
-      .filter(([session, { isRefusing }]) => isRefusing && session.store === store)
-      .map(([{ peer }, { usedBytes, quotaBytes }]) => {
-        const name = this.#options.membership.labelOf(store, peer);
-        const mayErase = store.history.windowMs !== undefined && store.roster.can(store.author, "admin");
-        const orErase = mayErase ? reason`, or ${advice("erase", "erase the past")} to free space` : "";
-        return reason`${name} takes no more writes, because its quota is full (${sizeText(usedBytes)} of ${sizeText(quotaBytes)}): ask its operator for a larger token${orErase}`;
-      });
   }
 
   findings(store: Store): Finding[] {
@@ -217,7 +187,7 @@ export class Keepers implements NodeFeature {
         ({ identity }) =>
           reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${advice("add-keeper", "add it again")}`,
       );
-    return [...lost, ...cut, ...this.warnings(store)].map((line) => ({ reason: line }));
+    return [...lost, ...cut, ...this.quotas.warnings(store)].map((line) => ({ reason: line }));
   }
 
   /** A keeper that this node has seen must hear of its removal, even if that comes before the next event. */
@@ -259,6 +229,6 @@ export class Keepers implements NodeFeature {
     const { clock, connector } = this.#options;
     connector.retryNow(root);
     const { error, same } = await syncWithPeer(root, keeper, { clock, connector, signal });
-    return error !== "" || same ? error : (this.warnings(root)[0] ?? "it has not taken all writes");
+    return error !== "" || same ? error : (this.quotas.warnings(root)[0] ?? "it has not taken all writes");
   }
 }

@@ -7,7 +7,7 @@ import type { Store } from "@lattice/kernel";
 import { fromHex, toHex, type Clock, type PubKey } from "@lattice/model";
 import type { Logged } from "../../error-log.ts";
 import { PARTING_MS } from "../../limits.ts";
-import type { Inventory } from "../../stores/inventory.ts";
+import { keeperKey, type Inventory } from "../../stores/inventory.ts";
 import type { KeeperList, NamedKeeper } from "./keeper-list.ts";
 
 export interface PartingsOptions {
@@ -34,7 +34,7 @@ export class Partings {
   ) {
     this.#options = options;
     this.#list = list;
-    this.#setting = `keepers/${toHex(root.id)}`;
+    this.#setting = keeperKey(root.id);
     const isNew = contact !== undefined && !root.roster.wasAdmitted(root.author);
     this.#known = {
       ...(isNew && { [toHex(contact)]: {} }),
