@@ -19,6 +19,7 @@ import {
   SEEDS_MAX,
   type Mutant,
 } from "./mutant.ts";
+import { keeperMutants } from "./keepers.ts";
 import { keysMutants } from "./keys.ts";
 import { lifeMutants } from "./life.ts";
 import { mutants } from "./mutants.ts";
@@ -29,7 +30,7 @@ import { rowsMutants } from "./rows.ts";
 import { sceneMutants } from "./scenes.ts";
 
 interface Kind {
-  readonly entry: Entry;
+  readonly entry: Entry | "keepers";
   readonly mutants: readonly Mutant[];
   readonly soundSeeds: number;
   readonly seedsMax: number;
@@ -54,6 +55,7 @@ const PEOPLE: Kind = { entry: "people", mutants: peopleMutants, soundSeeds: 20, 
 const KEYS: Kind = { entry: "keys", mutants: keysMutants, soundSeeds: 20, seedsMax: PEOPLE_SEEDS_MAX };
 /** It always plays all scenes. */
 const SCENES: Kind = { entry: "scenes", mutants: sceneMutants, soundSeeds: 1, seedsMax: 1 };
+const KEEPERS: Kind = { entry: "keepers", mutants: keeperMutants, soundSeeds: 1, seedsMax: 1 };
 const RAFT: Kind = { entry: "raft", mutants: raftMutants, soundSeeds: 50, seedsMax: RAFT_SEEDS_MAX };
 const CLUSTER: Kind = {
   entry: "cluster",
@@ -69,20 +71,23 @@ const KINDS: Readonly<Record<string, Kind>> = {
   scenes: SCENES,
   people: PEOPLE,
   keys: KEYS,
+  keepers: KEEPERS,
   raft: RAFT,
   cluster: CLUSTER,
 };
 
-const HELP = `Usage: pnpm mutants [churn | rows | life | prune | scenes | people | keys | raft | cluster] [NAME ...] [options]
+const HELP = `Usage: pnpm mutants [churn | rows | life | prune | scenes | people | keys | keepers | raft | cluster] [NAME ...] [options]
 
 Puts one deliberate bug (a mutant) at a time into the product and checks that the simulator finds it.
 Without names it tries all mutants of replicated stores, of membership (churn), of rows (rows), of custody (life),
-of pruning in the kernel (prune) and in a node (scenes), of devices (people), of encrypted stores (keys), of Raft (raft) or of cluster servers (cluster).
+of pruning in the kernel (prune) and in a node (scenes), of devices (people), of encrypted stores (keys),
+of keepers (keepers), of Raft (raft) or of cluster servers (cluster).
 
   --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn and rows ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, prune ${PRUNE_SEEDS_MAX}, people and keys ${PEOPLE_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
   --jobs N    mutants to try at a time (default: 1)
   --verbose   also print the message of the broken rule`;
 
+const FROM_SOURCES = ["--conditions=@lattice/source", "--experimental-transform-types"];
 const HEAP_MB_MAX = 1500;
 /** The time limit for one seed. A simulation in an endless loop cannot stop itself. */
 const SEED_MS_MAX = 15 * 60_000;
@@ -99,11 +104,25 @@ interface Search {
 
 const scratch = mkdtempSync(join(tmpdir(), "lattice-mutants-"));
 
-async function search(entry: Entry, mutant: Mutant | undefined, seedsMax: number): Promise<Search> {
+/** The arguments for Node. */
+async function programOf(
+  entry: Kind["entry"],
+  mutant: Mutant | undefined,
+  seedsMax: number,
+): Promise<string[]> {
+  if (entry === "keepers")
+    return [...FROM_SOURCES, join(import.meta.dirname, "entries/keepers.ts"), mutant?.name ?? ""];
   const file = join(scratch, `${mutant?.name ?? "sound"}.mjs`);
   writeFileSync(file, await bundleSearch(entry, mutant));
+  return [file, "1", String(seedsMax)];
+}
+
+async function search(entry: Kind["entry"], mutant: Mutant | undefined, seedsMax: number): Promise<Search> {
+  const program = await programOf(entry, mutant, seedsMax);
   const start = performance.now();
-  const child = spawn(process.execPath, [`--max-old-space-size=${HEAP_MB_MAX}`, file, "1", String(seedsMax)]);
+  const child = spawn(process.execPath, [`--max-old-space-size=${HEAP_MB_MAX}`, ...program], {
+    env: { ...process.env, TMPDIR: scratch },
+  });
   const ended = new Promise<number | null>((resolve) => child.on("close", resolve));
   let stderr = "";
   child.stderr.on("data", (text) => (stderr = `${stderr}${text}`.slice(-4000)));
@@ -157,7 +176,9 @@ async function main(): Promise<boolean> {
   );
   const sound = await search(kind.entry, undefined, kind.soundSeeds);
   if (sound.found !== undefined || sound.trouble !== "") {
-    print(`unchanged product: ${sound.found?.message ?? sound.trouble}`);
+    print(
+      `unchanged product: ${sound.found ? `${sound.found.seed}: ${sound.found.message}` : sound.trouble}`,
+    );
     return false;
   }
   print(`unchanged product: ${sound.seedCount} seeds in ${sound.seconds.toFixed(0)} s, no rule was broken\n`);

@@ -8,6 +8,7 @@ import { churnMutants } from "../mutants/churn.ts";
 import { clusterMutants } from "../mutants/cluster.ts";
 import { lifeMutants } from "../mutants/life.ts";
 import { mutants as meshMutants } from "../mutants/mutants.ts";
+import { keeperMutants } from "../mutants/keepers.ts";
 import { keysMutants } from "../mutants/keys.ts";
 import { peopleMutants } from "../mutants/people.ts";
 import { pruneMutants } from "../mutants/prune.ts";
@@ -24,6 +25,7 @@ const mutants = [
   ...sceneMutants,
   ...peopleMutants,
   ...keysMutants,
+  ...keeperMutants,
   ...raftMutants,
   ...clusterMutants,
 ];

@@ -1,8 +1,34 @@
-/** Stands in for `vitest` in a bundle, so that it can play the scenes of a test file by itself. */
+/** Stands in for `vitest`, so that a process with a mutant can play the scenes of a test file by itself. */
+import { setTimeout } from "node:timers/promises";
+import type { SeedLine } from "./seed-lines.ts";
+
 export { expect } from "vitest";
 
-export const scenes = new Map<string, () => Promise<void>>();
+const scenes = new Map<string, () => Promise<void>>();
 
 export function it(title: string, play: () => Promise<void>): void {
   scenes.set(title, play);
+}
+
+export function describe(_title: string, list: () => void): void {
+  list();
+}
+
+/** Plays those whose title contains `only`, until one fails. Each counts as one seed. */
+export async function playScenes({
+  only = "",
+  msMax = 2 ** 30,
+}: { only?: string | undefined; msMax?: number } = {}): Promise<never> {
+  for (const [title, play] of scenes) {
+    if (!title.includes(only)) continue;
+    const tooLong = setTimeout(msMax).then(() => Promise.reject(new Error("it does not end")));
+    const line: SeedLine = await Promise.race([play(), tooLong]).then(
+      () => ({ seed: title }),
+      (error: unknown) => ({ seed: title, check: title, message: String(error) }),
+    );
+    process.stdout.write(`${JSON.stringify(line)}\n`);
+    if (line.check !== undefined) break;
+  }
+  // Pending work of a scene must not keep the process alive.
+  process.exit();
 }
