@@ -12,7 +12,7 @@ const aeads = fc.record({
 });
 
 it("nodes and pages encrypt alike, and open each other's bytes", () => {
-  const property = fc.property(aeads, fc.uint8Array({ maxLength: 300 }), (aead, plain) => {
+  const property = fc.property(aeads, fc.uint8Array({ maxLength: 2_000, size: "max" }), (aead, plain) => {
     const sealed = inNode.encrypt(aead, plain);
     expect(inPage.encrypt(aead, plain)).toEqual(sealed);
     expect([inNode.decrypt(aead, sealed), inPage.decrypt(aead, sealed)]).toEqual([plain, plain]);

@@ -316,7 +316,14 @@ export class State<Client = unknown> {
       await this.#options.catchUp.whenReadable(withoutStale(options));
       return isHeld;
     };
-    return { ...this.#commandContext, submit, holdFile };
+    // Copying an object with a getter is slow.
+    return {
+      ...this.#queryContext,
+      author: this.#replica.self,
+      role: ownRole(this.#replica),
+      submit,
+      holdFile,
+    };
   }
 
   #at(wseq: number): Pick<Projected, "wseq" | "chainHash" | "cuts"> {

@@ -35,20 +35,19 @@ const LONG_BYTES = SHORT_BYTES + 8;
 
 export function encodeCursor(cursor: Cursor): Uint8Array {
   const { wseq, systemWseq, chainHash, latestOp, code, isGuarded = false } = cursor;
-  const short = newBytes(SHORT_BYTES);
-  writeU64be(short, wseq, 0);
-  writeU64be(short, systemWseq, 8);
-  short.set(chainHash, 16);
-  short.set(latestOp, 48);
-  writeU64be(short, code.schema, 48 + ID_BYTES);
   const isWhole = wseq > 0 || systemWseq === 0;
-  if (code.systemLayout === 1 && code.typeLayout === 1 && isWhole && !isGuarded) return short;
-  const long = new Uint8Array(LONG_BYTES);
-  long.set(short);
-  const view = new DataView(long.buffer);
+  const isShort = code.systemLayout === 1 && code.typeLayout === 1 && isWhole && !isGuarded;
+  const row = newBytes(isShort ? SHORT_BYTES : LONG_BYTES);
+  writeU64be(row, wseq, 0);
+  writeU64be(row, systemWseq, 8);
+  row.set(chainHash, 16);
+  row.set(latestOp, 48);
+  writeU64be(row, code.schema, 48 + ID_BYTES);
+  if (isShort) return row;
+  const view = new DataView(row.buffer, row.byteOffset, row.byteLength);
   view.setUint32(SHORT_BYTES, code.systemLayout);
   view.setUint32(SHORT_BYTES + 4, code.typeLayout);
-  return long;
+  return row;
 }
 
 /** Returns undefined if the row is not a valid cursor. */

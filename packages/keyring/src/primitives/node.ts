@@ -10,10 +10,13 @@ import {
   type KeyObject,
 } from "node:crypto";
 import { concatBytes } from "@lattice/model";
+import * as noble from "./noble.ts";
 import { TAG_BYTES, type Aead, type KeyPair } from "./primitives.ts";
 
 const CIPHER = "chacha20-poly1305";
 const OPTIONS = { authTagLength: TAG_BYTES };
+/** Between other work, starting a native cipher takes longer than encrypting this much in JavaScript. */
+const SMALL_BYTES_MAX = 512;
 const CURVE = { kty: "OKP", crv: "X25519" };
 /** PKCS #8 for an X25519 key, up to its 32 bytes (RFC 8410). A JWK would need the public key. */
 const SECRET_PREFIX = Buffer.from("302e020100300506032b656e04220420", "hex");
@@ -40,6 +43,7 @@ export function x25519(secretKey: Uint8Array): KeyPair {
 
 /** Returns the ciphertext, followed by its tag. */
 export function encrypt({ key, nonce, aad }: Aead, plain: Uint8Array): Uint8Array {
+  if (plain.length <= SMALL_BYTES_MAX) return noble.encrypt({ key, nonce, aad }, plain);
   const cipher = createCipheriv(CIPHER, objectOf(key), nonce, OPTIONS);
   if (aad !== undefined) cipher.setAAD(aad, { plaintextLength: plain.length });
   return concatBytes(cipher.update(plain), cipher.final(), cipher.getAuthTag());
