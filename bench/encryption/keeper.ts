@@ -1,64 +1,83 @@
-/** One keeper with many small teams. The active ones are real. A closed team costs only its record, so the others are only that. */
-import { fork, type ChildProcess } from "node:child_process";
+/** `lattice keeper` with many small teams. The active ones are real. A closed team costs only its record, so the others are only that. */
+import { spawn, type ChildProcess } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { sizeText, utf8 } from "@lattice/model";
 import type { Runtime } from "@lattice/runtime";
 import { keeperToken } from "@lattice/runtime/keeper";
+import type { Page } from "playwright-core";
+import { timedIn, withPage } from "../member-page.ts";
 import { median, report, timed } from "../report.ts";
 import { withScratch } from "../scratch.ts";
 import { openMember } from "./open-member.ts";
 
+const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
 const TEAM_COUNT = 10_000;
 const ACTIVE_COUNT = Number(process.env["BENCH_ACTIVE_TEAMS"] ?? 200);
 /** A connection has at most 256 sessions. */
 const TEAMS_PER_MEMBER = 50;
+const PAGE_TEAM_COUNT = 5;
 const PUT_COUNT = 20;
 const WINDOW_MS = 30 * 86_400_000;
 
-interface Figures {
-  readonly teamCount: number;
-  readonly sessionCount: number;
+interface Running {
+  readonly process: ChildProcess;
   readonly port: number;
+  readonly metrics: string;
 }
 
 export function benchKeeper(): Promise<void> {
-  return withScratch(async (directory) => {
-    const dataDirectory = join(directory, "keeper");
-    const members: Runtime[] = [];
-    const [first, { port }] = await start(dataDirectory, 0);
-    let keeper = first;
-    try {
-      const token = keeperToken({
-        dataDirectory,
-        account: "bench",
-        teamCountMax: TEAM_COUNT,
-        quotaBytes: 2 ** 40,
-      });
-      for (let at = 0; at < ACTIVE_COUNT; at++) {
-        if (at % TEAMS_PER_MEMBER === 0) members.push(await openMember(join(directory, `member-${at}`)));
-        await addTeam(members.at(-1)!, token);
-      }
-      await stop(keeper);
-      report(
-        "disk for a team with 20 small writes",
-        sizeText(Math.round(diskBytes(dataDirectory) / ACTIVE_COUNT)),
-        "-",
-      );
-      addClosedTeams(join(dataDirectory, "teams"));
-      const readyMs = await timed(async () => ([keeper] = await start(dataDirectory, port)));
-      report(`start with ${TEAM_COUNT.toLocaleString("en")} teams`, `${readyMs.toFixed(0)} ms`, "≤ 2,000 ms");
-      report("  its memory", memoryOf(keeper), "-");
-      await reportActive(keeper, members);
-    } finally {
-      await Promise.all([stop(keeper), ...members.map((member) => member.close())]);
-    }
-  });
+  return withScratch((directory) => withPage(join(directory, "browser"), (page) => measure(directory, page)));
 }
 
-async function reportActive(keeper: ChildProcess, members: readonly Runtime[]): Promise<void> {
+async function measure(directory: string, page: Page): Promise<void> {
+  const dataDirectory = join(directory, "keeper");
+  const members: Runtime[] = [];
+  let keeper = await start(dataDirectory, 0);
+  try {
+    const limits = { teamCountMax: TEAM_COUNT, quotaBytes: 2 ** 40 };
+    const token = keeperToken({ dataDirectory, account: "bench", ...limits });
+    for (let at = 0; at < ACTIVE_COUNT; at++) {
+      if (at % TEAMS_PER_MEMBER === 0) members.push(await openMember(join(directory, `member-${at}`)));
+      await addTeam(members.at(-1)!, token);
+    }
+    for (let at = 0; at < PAGE_TEAM_COUNT; at++) {
+      const options = `{ name: "team", token: "${token}", database: "${at}" }`;
+      await timedIn(page, `await (await lattice.create(${options})).confirmed()`);
+      await page.reload();
+    }
+    await stop(keeper);
+    const teamBytes = Math.round(diskBytes(dataDirectory) / (ACTIVE_COUNT + PAGE_TEAM_COUNT));
+    report("disk for a team with 20 small writes", sizeText(teamBytes), "-");
+    addClosedTeams(join(dataDirectory, "teams"));
+    const readyMs = await timed(async () => (keeper = await start(dataDirectory, keeper.port)));
+    report(`start with ${TEAM_COUNT.toLocaleString("en")} teams`, `${readyMs.toFixed(0)} ms`, "≤ 2,000 ms");
+    report("  its memory", memoryOf(keeper), "-");
+    await reportActive(keeper, members);
+    await reportPage(page);
+  } finally {
+    await Promise.all([stop(keeper), ...members.map((member) => member.close())]);
+  }
+}
+
+/** Each of the page's teams has been closed since the keeper's start. */
+async function reportPage(page: Page): Promise<void> {
+  const [opens, reaches]: [number[], number[]] = [[], []];
+  for (let at = 0; at < PAGE_TEAM_COUNT; at++) {
+    await page.reload();
+    opens.push(await timedIn(page, `team = await lattice.open("team", { database: "${at}" })`));
+    reaches.push(
+      await timedIn(page, "for await (const { isOnline } of team.watchStatus()) if (isOnline) break"),
+    );
+  }
+  report("a page opens its own copy", `${median(opens).toFixed(0)} ms`, "-");
+  report("  and then reaches its closed team", `${median(reaches).toFixed(0)} ms`, "≤ 300 ms");
+}
+
+async function reportActive(keeper: Running, members: readonly Runtime[]): Promise<void> {
   const syncMs: number[] = [];
   for (const { node } of members) node.redial();
   for (const { node } of members)
@@ -70,11 +89,10 @@ async function reportActive(keeper: ChildProcess, members: readonly Runtime[]): 
         }),
       );
     }
-  keeper.send("figures");
-  const [{ teamCount, sessionCount }] = (await once(keeper, "message")) as [Figures];
+  const [teamCount, sessionCount] = [await metricOf(keeper, "teams"), await metricOf(keeper, "sessions")];
   if (teamCount !== TEAM_COUNT || sessionCount < 2 * ACTIVE_COUNT) throw new Error("some teams are missing");
   report(`memory with ${ACTIVE_COUNT} of them active`, memoryOf(keeper), "≤ 500 MB");
-  report("  open files", String(readdirSync(`/proc/${keeper.pid}/fd`).length), "-");
+  report("  open files", String(readdirSync(`/proc/${keeper.process.pid}/fd`).length), "-");
   report("  sync of one write", `${median(syncMs).toFixed(0)} ms`, "-");
 }
 
@@ -94,7 +112,7 @@ async function addTeam({ node }: Runtime, token: string): Promise<void> {
 
 function addClosedTeams(teams: string): void {
   const record = JSON.parse(readFileSync(join(teams, readdirSync(teams)[0]!, "team.json"), "utf8")) as object;
-  for (let count = ACTIVE_COUNT; count < TEAM_COUNT; count++) {
+  for (let count = ACTIVE_COUNT + PAGE_TEAM_COUNT; count < TEAM_COUNT; count++) {
     const stores = [randomBytes(32), randomBytes(32)].map((hash) => hash.toString("hex"));
     const passes = Array.from({ length: 15 }, () => randomBytes(8).toString("hex"));
     mkdirSync(join(teams, stores[0]!));
@@ -105,19 +123,29 @@ function addClosedTeams(teams: string): void {
   }
 }
 
-async function start(dataDirectory: string, port: number): Promise<[ChildProcess, Figures]> {
-  const child = fork(join(import.meta.dirname, "keeper-process.ts"), [dataDirectory, String(port)]);
-  return [child, ((await once(child, "message")) as [Figures])[0]];
+async function start(dataDirectory: string, port: number): Promise<Running> {
+  const flags = ["--data", dataDirectory, "--listen", `127.0.0.1:${port}`, "--metrics", "0"];
+  const child = spawn(process.execPath, [LATTICE, "keeper", ...flags, "--json"], {
+    stdio: ["ignore", "pipe", "ignore"],
+  });
+  for await (const line of createInterface(child.stdout)) {
+    const { addresses, metrics } = JSON.parse(line) as { addresses: string[]; metrics: string };
+    return { process: child, port: Number(addresses[0]!.split("/")[4]), metrics };
+  }
+  throw new Error("the keeper has not started: run pnpm build, and free the ports 7421 and 7422");
 }
 
-async function stop(child: ChildProcess): Promise<void> {
-  if (!child.connected) return;
-  child.disconnect();
-  await once(child, "exit");
+async function stop({ process: child }: Running): Promise<void> {
+  if (child.kill()) await once(child, "exit");
+}
+
+async function metricOf({ metrics }: Running, name: string): Promise<number> {
+  const text = await (await fetch(metrics)).text();
+  return Number(new RegExp(`^lattice_keeper_${name} (\\d+)`, "m").exec(text)![1]);
 }
 
 /** Mapped databases are in the second figure only. The system takes those pages back when it needs them. */
-function memoryOf({ pid }: ChildProcess): string {
+function memoryOf({ process: { pid } }: Running): string {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   const megabytes = (name: string): number =>
     Math.round((Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)![1]) * 1024) / 1e6);

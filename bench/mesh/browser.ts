@@ -1,13 +1,10 @@
 /** Measures a page that is a member, in Chromium: its size, its first sync, its start and its writes. */
-import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { openMap } from "@lattice/runtime";
-import { build } from "esbuild";
-import { chromium, type Page } from "playwright-core";
+import type { Page } from "playwright-core";
 import { CHROMIUM } from "../chromium.ts";
+import { timedIn, withPage } from "../member-page.ts";
 import { pageSize } from "../page-size.ts";
 import { median, perSecond, rate, report } from "../report.ts";
 import { withScratch } from "../scratch.ts";
@@ -25,7 +22,6 @@ export async function benchBrowser(): Promise<void> {
   report("  connections and files, on demand", `${(onDemand / 1000).toFixed(1)} kB`, "none");
   if (!existsSync(CHROMIUM)) return console.log(`there is no Chromium at ${CHROMIUM}: set LATTICE_CHROMIUM`);
   await withScratch(async (directory) => {
-    await using server = await servePage();
     await using map = await openMap(join(directory, "node"), {
       listen: [{ host: "127.0.0.1" }],
       browsers: { carriers: ["websocket"] },
@@ -36,54 +32,26 @@ export async function benchBrowser(): Promise<void> {
       await Promise.all(
         Array.from({ length: GROUP_COUNT }, (_, at) => map.set(`key/${from + at}`, "v".repeat(100))),
       );
-    await using browser = await chromium.launchPersistentContext(join(directory, "browser"), {
-      executablePath: CHROMIUM,
-      args: ["--no-sandbox", "--disable-gpu"],
-    });
-    const url = `http://localhost:${(server.address() as AddressInfo).port}/`;
-    await measure(await browser.newPage(), { url, invite: await map.invite() });
+    const invite = await map.invite();
+    await withPage(join(directory, "browser"), (page) => measure(page, invite));
   });
 }
 
-async function measure(page: Page, { url, invite }: { url: string; invite: string }): Promise<void> {
+async function measure(page: Page, invite: string): Promise<void> {
   const count = COUNT.toLocaleString("en");
-  await page.goto(url);
-  const joinMs = await timed(page, `notes = await lattice.join("${invite}")`);
+  const joinMs = await timedIn(page, `notes = await lattice.join("${invite}")`);
   report(`join a store of ${count} writes`, `${joinMs.toFixed(0)} ms`, "none");
   const opens: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     await page.evaluate("notes.close()");
     await page.reload();
     const read = `if (!(await notes.has("key/${COUNT - 1}"))) throw new Error("a write is missing")`;
-    opens.push(await timed(page, `notes = await lattice.open(); ${read}`));
+    opens.push(await timedIn(page, `notes = await lattice.open(); ${read}`));
   }
   report(`open ${count} writes after a reload, and read`, `${median(opens).toFixed(0)} ms`, "≤ 300 ms");
-  const putMs = await timed(page, `for (let n = 0; n < ${PUT_COUNT}; n++) await notes.put("own/" + n, "v")`);
-  report("durable puts in the page, one at a time", rate(perSecond(PUT_COUNT, putMs)), "none");
-}
-
-function timed(page: Page, code: string): Promise<number> {
-  return page.evaluate(
-    `(async () => { const from = performance.now(); ${code}; return performance.now() - from; })()`,
+  const putMs = await timedIn(
+    page,
+    `for (let n = 0; n < ${PUT_COUNT}; n++) await notes.put("own/" + n, "v")`,
   );
-}
-
-async function servePage(): Promise<Server> {
-  const { outputFiles } = await build({
-    stdin: { contents: 'export * from "@lattice/browser";', resolveDir: import.meta.dirname },
-    bundle: true,
-    minify: true,
-    globalName: "lattice",
-    write: false,
-  });
-  const server = createServer(({ url }, response) => {
-    if (url === "/page.js")
-      response.setHeader("content-type", "text/javascript").end(outputFiles[0]!.contents);
-    else
-      response
-        .setHeader("content-type", "text/html")
-        .end('<meta charset="utf-8"><script src="/page.js"></script>');
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  return server;
+  report("durable puts in the page, one at a time", rate(perSecond(PUT_COUNT, putMs)), "none");
 }
