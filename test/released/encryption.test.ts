@@ -1,9 +1,9 @@
-/** An encrypted store, and a release that knows none. */
+/** An encrypted store, and the releases that know none. */
 import { describe, expect, it } from "vitest";
 import { expectRefusal, expectVerified, newNode } from "../e2e/daemon.ts";
 import { isReleasedMissing, releasedCommand } from "./released-command.ts";
 
-describe.skipIf(isReleasedMissing)("release 0.2", () => {
+describe.skipIf(isReleasedMissing).each(["0.1", "0.2"] as const)("release %s", (release) => {
   it("refuses the invite of an encrypted store, and leaves such a store closed and whole", async () => {
     const ann = newNode();
     await ann.start();
@@ -12,7 +12,7 @@ describe.skipIf(isReleasedMissing)("release 0.2", () => {
     const invite = await ann.answer("peer", "invite");
     await ann.stop();
 
-    const old = newNode(ann.dataDirectory, {}, releasedCommand("0.2"));
+    const old = newNode(ann.dataDirectory, {}, releasedCommand(release));
     await old.start();
     expectRefusal(await old.run(["join", invite]), /invite/);
     expectRefusal(await old.run(["put", "color", "blue"]), "encrypted:core:kvstore");

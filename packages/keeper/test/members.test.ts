@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { cipherOf, lockedWrites } from "@lattice/kernel/internal";
-import { CHUNK_BYTES, equalBytes, utf8 } from "@lattice/model";
+import { CHUNK_BYTES, equalBytes, toHex, utf8 } from "@lattice/model";
 import { digests } from "@lattice/sync";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
@@ -249,6 +249,39 @@ describe("a team with only a keeper online", () => {
     await ann.close();
     await eventually(() => put(ben.open("child"), "a", new Uint8Array(100_000)));
     await eventually(() => ben.open("child").history.snapshot !== undefined);
+  });
+
+  it("lets newcomers and members dial a keeper's name inside a private network", async () => {
+    await using hosting = new Hosting();
+    hosting.keeper();
+    hosting.keeper("second");
+    const ann = await hosting.node("ann");
+    const root = await createTeam(ann, hosting.token());
+    const [token, link] = [await invite(ann, root), ann.link(root)];
+    await (await ann.keepers()).add(root, { token: hosting.token({}, { keeper: "second" }) });
+    const keepers = ann.keepersOf(root).map(toHex);
+    await kept(ann, root);
+    await ann.close();
+
+    const { network } = hosting;
+    const [transportOf, scopes] = [network.transport.bind(network), new Map<string, string | undefined>()];
+    network.transport = (self) => {
+      const transport = transportOf(self);
+      const open = transport.open.bind(transport);
+      transport.open = (peer, protocol, how) => {
+        // Later dials use the connection of the first.
+        const pair = toHex(self) + toHex(peer);
+        if (keepers.includes(toHex(peer)) && !scopes.has(pair)) scopes.set(pair, how?.nameScope);
+        return open(peer, protocol, how);
+      };
+      return transport;
+    };
+    const ben = await hosting.node("ben");
+    const bens = await redeem(ben, token);
+    await eventually(() => ben.livePeers(bens).length === 2);
+    rmSync(hosting.directoryOf("ann"), { recursive: true });
+    await redeem(await hosting.node("ann"), link);
+    expect(new Set(scopes.values())).toEqual(new Set(["private"]));
   });
 
   it("takes no file from a reader", async () => {

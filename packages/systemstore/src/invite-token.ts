@@ -38,6 +38,7 @@ export interface InviteHelper {
   readonly addresses: readonly string[];
   /** An admin can admit. Other members relay, and admit only with `membersAdmit`. */
   readonly admits: boolean;
+  readonly isKeeper?: boolean;
 }
 
 /** Includes as many helpers and addresses as fit. */
@@ -98,10 +99,10 @@ function checkFields(token: sync.InviteToken, damaged: LatticeError): InviteToke
   if (!isHash(genesisHash) || !isIdentityKey(inviter) || secret.length !== SECRET_BYTES) throw damaged;
   if (roleName(role) === "" || token.addresses.length > TOKEN_ADDRESSES_MAX) throw damaged;
   if (expiresMs > EXPIRES_MS_MAX) throw damaged;
-  const helpers = [...token.admins, ...token.relays].map(({ peer, addresses }, at) => {
+  const helpers = [...token.admins, ...token.relays].map(({ peer, addresses, isKeeper }, at) => {
     if (at >= TOKEN_HELPERS_MAX || !isIdentityKey(peer) || addresses.length > TOKEN_ADDRESSES_MAX)
       throw damaged;
-    return { peer, addresses, admits: at < token.admins.length };
+    return { peer, addresses, admits: at < token.admins.length, ...(isKeeper && { isKeeper }) };
   });
   return {
     genesisHash,

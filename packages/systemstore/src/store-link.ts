@@ -24,14 +24,18 @@ const MEMBERS_MAX = 1 + TOKEN_HELPERS_MAX;
 export interface StoreLink {
   readonly genesis: { readonly body: Uint8Array; readonly signature: Uint8Array };
   /** The member that made the link, then others, best first. */
-  readonly members: readonly { readonly peer: PubKey; readonly addresses: readonly string[] }[];
+  readonly members: readonly {
+    readonly peer: PubKey;
+    readonly addresses: readonly string[];
+    readonly isKeeper?: boolean;
+  }[];
 }
 
 /** Includes as many members and addresses as fit. */
 export function encodeStoreLink({ genesis, members: all }: StoreLink): string {
   const members = all
     .slice(0, MEMBERS_MAX)
-    .map(({ peer, addresses }) => ({ peer, addresses: addresses.slice(0, TOKEN_ADDRESSES_MAX) }));
+    .map((member) => ({ ...member, addresses: member.addresses.slice(0, TOKEN_ADDRESSES_MAX) }));
   const message = { genesisBody: genesis.body, genesisSignature: genesis.signature, members };
   for (;;) {
     const text = tokenText(HEAD, sync.StoreLink.toBinary(message));
@@ -54,9 +58,9 @@ export function decodeStoreLink(text: string): (StoreLink & { genesisHash: Hash 
   const genesis = decodeIntention(body);
   if (typeof genesis === "string" || !isGenesis(genesis) || !isIdentityKey(genesis.author)) throw damaged;
   if (!verifyIntention(genesis.author, genesis.hash, signature)) throw damaged;
-  const members = link.members.map(({ peer, addresses }) => {
+  const members = link.members.map(({ peer, addresses, isKeeper }) => {
     if (!isIdentityKey(peer) || addresses.length > TOKEN_ADDRESSES_MAX) throw damaged;
-    return { peer, addresses };
+    return { peer, addresses, ...(isKeeper && { isKeeper }) };
   });
   return { genesis: { body, signature }, genesisHash: genesis.hash, members };
 }

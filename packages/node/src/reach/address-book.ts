@@ -58,6 +58,7 @@ export function sourceOf({ peer, route }: { peer: PubKey; route?: Route | undefi
 export class AddressBook {
   readonly #options: AddressBookOptions;
   readonly #contacts = new Map<string, Contact>();
+  readonly #keepers = new Set<string>();
   readonly #nearby = new Map<string, { addresses: readonly string[]; atMs: number }>();
   readonly #unproven = new Map<string, { addresses: Set<string>; atMs: number }>();
 
@@ -129,6 +130,17 @@ export class AddressBook {
   /** Takes the addresses of an invite. The private ones may be those of a VPN. */
   trust(peer: PubKey, addresses: readonly string[]): void {
     this.#accept(peer, [...new Set([...addresses, ...this.addresses(peer)])], "private");
+  }
+
+  /** Like `trust`, for addresses that an admin has chosen. Their names may lead into a private network too. */
+  trustKeeper(peer: PubKey, addresses: readonly string[]): void {
+    this.#keepers.add(bytesKey(peer));
+    this.trust(peer, addresses);
+  }
+
+  /** How near the host names in a peer's addresses may lead. */
+  nameScopeOf(peer: PubKey): Scope {
+    return this.contact(peer).isLocal || this.#keepers.has(bytesKey(peer)) ? "private" : "public";
   }
 
   /** Takes addresses without a signature. Those from a third party count only if nothing is known. */

@@ -45,6 +45,8 @@ export interface Named {
   readonly addresses: readonly string[];
   /** How near the host names in these addresses may lead. Default: public, since the inviter has only passed them on. */
   readonly nameScope?: Scope;
+  /** An admin has chosen its names, so the default for them is private. */
+  readonly isKeeper?: boolean;
 }
 
 export class Dialler {
@@ -96,8 +98,8 @@ export class Dialler {
     invite: { relays: readonly Named[]; secretHash?: Hash; signal: AbortSignal },
   ): Promise<Channel> {
     const { relays, signal, ...proof } = invite;
-    const routesTo = ({ peer, addresses, nameScope = "public" }: Named): OpenOptions => ({
-      nameScope,
+    const routesTo = ({ peer, addresses, nameScope, isKeeper }: Named): OpenOptions => ({
+      nameScope: nameScope ?? (isKeeper === true ? "private" : "public"),
       addresses: [...new Set([...addresses, ...this.#options.book.contact(peer).proven])],
     });
     const tunnels = relays.map((relay) =>
@@ -151,7 +153,7 @@ export class Dialler {
     const { book } = this.#options;
     return {
       addresses: book.withinBudget(peer, book.candidates(peer)),
-      nameScope: book.contact(peer).isLocal ? "private" : "public",
+      nameScope: book.nameScopeOf(peer),
     };
   }
 

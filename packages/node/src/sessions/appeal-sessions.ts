@@ -1,5 +1,5 @@
 /**
- * One-way sessions with former members whose appeal shows that this node has missed a change of the members (weaver.md §7).
+ * One-way sessions with refused members whose appeal shows that this node has missed a change of the members (weaver.md §7).
  *
  * The peer gets nothing but the frontier. If it is a member after all, an ordinary session follows.
  */

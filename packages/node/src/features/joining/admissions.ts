@@ -66,7 +66,7 @@ export class Admissions implements NodeFeature {
   }
 
   invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
-    const { transport, reach, membership, features } = this.#options;
+    const { transport, reach, features } = this.#options;
     return createInvite(store, invite, {
       ...this.#options,
       contacts: async ({ membersAdmit }) => {
@@ -76,8 +76,7 @@ export class Admissions implements NodeFeature {
           .filter(({ peer }) => !reach.book.isPage(peer))
           .map((contact) => ({
             ...contact,
-            admits:
-              membership.isKeeper(store, contact.peer) || store.roster.canGrant(contact.peer, invite.role),
+            admits: contact.isKeeper === true || store.roster.canGrant(contact.peer, invite.role),
           }))
           .filter(
             ({ admits, peer }, at) =>
@@ -122,7 +121,7 @@ export class Admissions implements NodeFeature {
           Number(b.isPublic) - Number(a.isPublic) ||
           b.seenMs - a.seenMs,
       )
-      .map(({ peer }) => {
+      .map(({ peer, isKeeper }) => {
         const all = [...book.candidates(peer), ...book.addresses(peer)].sort(
           (a, b) => nearness(a) - nearness(b),
         );
@@ -130,6 +129,7 @@ export class Admissions implements NodeFeature {
         const forNodes = best.filter((address) => !isForBrowsers(address)).slice(0, INVITE_ADDRESSES_MAX);
         return {
           peer,
+          ...(isKeeper && { isKeeper }),
           addresses: [...forNodes, ...best.filter(isLasting).slice(0, INVITE_BROWSER_ADDRESSES_MAX)],
         };
       });

@@ -198,7 +198,7 @@ export class Keepers implements NodeFeature {
     kept.seen = present;
     kept.partings.review();
     for (const keeper of present)
-      if (!before.includes(keeper)) this.#options.reach.book.trust(keeper.identity, keeper.addresses);
+      if (!before.includes(keeper)) this.#options.reach.book.trustKeeper(keeper.identity, keeper.addresses);
     return present;
   }
 

@@ -433,6 +433,12 @@ export interface PeerAddresses {
      * @generated from protobuf field: repeated string addresses = 2
      */
     addresses: string[];
+    /**
+     * Only in invites and links. An admin has chosen its addresses, so their names may lead into a private network.
+     *
+     * @generated from protobuf field: optional bool is_keeper = 3
+     */
+    isKeeper?: boolean;
 }
 /**
  * Helps the other side to reach members. Each one replaces the one before, except for its records.
@@ -2182,7 +2188,8 @@ class PeerAddresses$Type extends MessageType<PeerAddresses> {
     constructor() {
         super("lattice.sync.v1.PeerAddresses", [
             { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 2, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "addresses", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "is_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<PeerAddresses>): PeerAddresses {
@@ -2204,6 +2211,9 @@ class PeerAddresses$Type extends MessageType<PeerAddresses> {
                 case /* repeated string addresses */ 2:
                     message.addresses.push(reader.string());
                     break;
+                case /* optional bool is_keeper */ 3:
+                    message.isKeeper = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2222,6 +2232,9 @@ class PeerAddresses$Type extends MessageType<PeerAddresses> {
         /* repeated string addresses = 2; */
         for (let i = 0; i < message.addresses.length; i++)
             writer.tag(2, WireType.LengthDelimited).string(message.addresses[i]);
+        /* optional bool is_keeper = 3; */
+        if (message.isKeeper !== undefined)
+            writer.tag(3, WireType.Varint).bool(message.isKeeper);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
