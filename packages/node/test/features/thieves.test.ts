@@ -137,13 +137,15 @@ describe("an invite", () => {
     expect(closers.map((closer) => needsClosing(root.system, { key, closer }))).toEqual([true, false]);
   });
 
-  it("cannot hide a person that has only a recovery key", async () => {
+  it("cannot hide a person that has only a recovery key, even if that steps down", async () => {
     await using mesh = new Mesh();
     const { root, seat, write, invite } = await theft(mesh);
     const [hidden, own] = [mesh.signer("hidden"), { ...seat, person: invite.publicKey }];
     await ownActor(root).write([admission(invite, own, INVITE)]);
     await write(invite, admission(hidden, own, { kind: KeyKind.RECOVERY }));
     expect(root.system.isMember(hidden.publicKey)).toBe(true);
+    await stepDownAtOnce(root, hidden);
+    expect(root.system.formerMembers().map(({ key }) => key)).toEqual([hidden.publicKey]);
   });
 });
 

@@ -35,7 +35,7 @@ import {
 import { Prng } from "../prng.ts";
 import { refusal } from "../prune/crew.ts";
 import { Violation } from "../violation.ts";
-import { anyOf, namesOf, type Cast, type Key, type Turn } from "./cast.ts";
+import { anyOf, isDevice, namesOf, type Cast, type Key, type Turn } from "./cast.ts";
 import type { Write } from "./chronicle.ts";
 import type { Site } from "./site.ts";
 
@@ -298,8 +298,14 @@ function openRoleOf(cast: Cast, site: Site, invite: Key): Role | undefined {
   const { op } = cast.chronicle.heldBy(site.root).find(({ id }) => id === grant.id)!;
   if (other !== undefined || grant.by !== invite.by || op?.oneofKind !== "admit") return undefined;
   const { role, expiresMs } = op.admit;
+  // A part of an enrolment may have arrived, without its step down.
+  const isUsed = cast.keys.some(
+    (key) => isDevice(key) && roles.grantsOf(key.id).some(({ by }) => by === invite.id),
+  );
   const isOpen =
-    [invite.id, invite.by].every((key) => roles.roleOf(key) >= role) && cast.clock.now() < expiresMs!;
+    !isUsed &&
+    [invite.id, invite.by].every((key) => roles.roleOf(key) >= role) &&
+    cast.clock.now() < expiresMs!;
   return isOpen ? role : Role.UNSPECIFIED;
 }
 

@@ -48,7 +48,7 @@ export class People {
     const devices = placesByKey.flat().filter(isDevice);
     const withDevices = new Set(devices.map(({ person }) => bytesKey(person)));
     const all = source.keys.flatMap((known, at) => {
-      // An admin could otherwise hide a person that has only a recovery key.
+      // An admin could otherwise hide a person that has only a recovery key, even one that has stepped down.
       const places = placesByKey[at]!.map((place) =>
         isAdmittedRecoveryKey(place) && !withDevices.has(bytesKey(place.person))
           ? { ...place, kind: KeyKind.UNSPECIFIED }
@@ -199,8 +199,8 @@ function termsIn({ key, standing }: KnownKey, person: Uint8Array): weaver.Term[]
 }
 
 /** The key that signs a genesis is alone until it has admitted a device. No other key has its first grant from itself. */
-function isAdmittedRecoveryKey({ kind, isPresent, known }: Place): boolean {
-  return kind === KeyKind.RECOVERY && isPresent && !equalBytes(known.grants[0]!.by, known.key);
+function isAdmittedRecoveryKey({ kind, isUnbound, known }: Place): boolean {
+  return kind === KeyKind.RECOVERY && isUnbound && !equalBytes(known.grants[0]!.by, known.key);
 }
 
 function isDevice({ kind }: Place): boolean {
