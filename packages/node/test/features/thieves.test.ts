@@ -60,6 +60,21 @@ describe("the removal of a stolen device", () => {
     expect(roles).toEqual([Role.UNSPECIFIED, Role.UNSPECIFIED, Role.UNSPECIFIED, Role.OWNER]);
   });
 
+  it("keeps no use of the thief because it admits a chosen device again", async () => {
+    await using mesh = new Mesh();
+    const { ann, root, seat, phone, write, invite } = await theft(mesh);
+    const [extra, tablet] = [mesh.signer("extra"), mesh.signer("tablet")];
+    await ownActor(root).write([admission(tablet, seat, {}), admission(invite, seat, INVITE)]);
+    const end = chainEndOf(root, invite.publicKey, 0);
+    await write(invite, admission(phone, seat, {}));
+    const steps = [extra, tablet].map((device) => admission(device, seat, {}));
+    await root.ingest(signChain(invite, steps, { storeId: root.id, end }));
+    const keep = [tablet.publicKey];
+    await ann.roles.change(root, { member: phone.publicKey, role: Role.UNSPECIFIED, device: { keep } });
+    const roles = [extra, tablet].map(({ publicKey }) => root.system.roleNow(publicKey));
+    expect(roles).toEqual([Role.UNSPECIFIED, Role.OWNER]);
+  });
+
   it("closes an invite that the thief has opened again", async () => {
     await using mesh = new Mesh();
     const { root, seat, phone, write, remove, invite } = await theft(mesh);

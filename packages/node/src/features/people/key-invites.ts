@@ -5,6 +5,7 @@ import { assert, compareBytes, equalBytes, type IntentionId, type PubKey, type R
 import type { weaver } from "@lattice/proto";
 import {
   compareRanks,
+  CUT_TIPS_MAX,
   inviteSigner,
   KeyKind,
   mayAdminister,
@@ -79,10 +80,10 @@ export function needsClosing(
  */
 export function closingStep(root: Store, key: PubKey, random: Random, spared: readonly PubKey[] = []): Step {
   const use = keptUse(root, key);
-  const others = spared
-    .flatMap((device) => root.roster.grantsOf(device))
-    .filter(({ id, by }) => equalBytes(by, key) && !isWithinCut(root, id as IntentionId, use));
-  const tips = [...use, ...others.map(({ id }) => id.slice() as IntentionId)].sort(compareBytes);
+  const others = spared.flatMap((device) => loneAdmission(root, { invite: key, device }) ?? []);
+  const tips = [...use, ...others.filter((id) => !isWithinCut(root, id, use))]
+    .slice(0, CUT_TIPS_MAX)
+    .sort(compareBytes);
   const revocation = { member: key, role: Role.UNSPECIFIED, nonce: random.bytes(NONCE_BYTES), children: [] };
   return systemStep(revocationOp(root, revocation, tips), tips);
 }
@@ -100,6 +101,21 @@ export function dueInvites({ system, roster, author }: Store, nowMs: number): Pu
     const isDue = isOwn ? isUsed || isLate : isLate && (isUsed || !roster.can(inviter as PubKey, "read"));
     return isDue && needsClosing(system, { key, closer: author }) ? key : [];
   });
+}
+
+/**
+ * The admission of a device that has its role only from this invite. It must begin its chain, because a thief can copy a consent,
+ * and put that after other admissions.
+ */
+function loneAdmission(
+  { roster, history }: Store,
+  { invite, device }: { invite: PubKey; device: PubKey },
+): IntentionId | undefined {
+  const grants = roster.grantsOf(device);
+  if (!grants.every(({ by }) => equalBytes(by, invite))) return undefined;
+  const isFirst = (id: IntentionId): boolean =>
+    equalBytes(history.local.get(id)!.intention.storePrev, history.genesis.intention.id);
+  return grants.map(({ id }) => id.slice() as IntentionId).find(isFirst);
 }
 
 /** The use that an earlier closing has kept, or else the first that has arrived here. Its dates could be false. */
