@@ -1,4 +1,5 @@
 /** Compares the content that a node should have with what is on its disk. */
+import type { FileRef } from "@lattice/model";
 import type { Blobs } from "./disk/blobs.ts";
 import { keyOf } from "./disk/chunk-list.ts";
 import type { Copies } from "./copies.ts";
@@ -63,6 +64,11 @@ export class Audit {
       else ((await fetcher.tryFetch(file, { signal, isPassive: true })) ? repaired : damaged).push(reference);
     }
     return { intactCount, repaired, damaged, ...(await this.#locate(absent, signal)) };
+  }
+
+  /** Reads one file, which removes its damaged parts. */
+  async reread(file: FileRef): Promise<void> {
+    for await (const _ of this.#options.blobs.reread(file));
   }
 
   async #locate(

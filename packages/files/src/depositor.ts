@@ -17,11 +17,13 @@ export class Depositor {
   readonly #options: DepositorOptions;
   readonly #timer: Timer;
   #pauseMs = POLL_MS;
+  #isRunning = false;
+  #isDue = false;
 
   constructor(options: DepositorOptions) {
     this.#options = options;
     // An error means that the store has closed or failed, which it reports itself.
-    this.#timer = new Timer(options.host.clock, () => void this.#deposit().catch(() => undefined));
+    this.#timer = new Timer(options.host.clock, () => void this.#run().catch(() => undefined));
     options.closing.addEventListener("abort", () => this.#timer.stop());
   }
 
@@ -30,12 +32,22 @@ export class Depositor {
     const { host, closing } = this.#options;
     if (closing.aborted || !host.keepers?.().length) return;
     this.#pauseMs = POLL_MS;
-    this.#timer.restart(0);
+    if (this.#isRunning) this.#isDue = true;
+    else this.#timer.restart(0);
   }
 
-  /** Asks again, ever more rarely, until each keeper says that it has them all. */
-  async #deposit(): Promise<void> {
-    const { host, copies, closing } = this.#options;
+  /** Each file that arrives wakes this, and each round asks about all the others. So rounds never overlap, and get ever rarer. */
+  async #run(): Promise<void> {
+    [this.#isRunning, this.#isDue] = [true, false];
+    const isDone = await this.#deposit().finally(() => (this.#isRunning = false));
+    if ((isDone && !this.#isDue) || this.#options.closing.aborted) return;
+    this.#timer.start(this.#pauseMs);
+    this.#pauseMs = Math.min(RETRY_MS_MAX, 1.5 * this.#pauseMs);
+  }
+
+  /** Returns whether each keeper has said that it has them all. */
+  async #deposit(): Promise<boolean> {
+    const { host, copies } = this.#options;
     // The order of the state would tell that of the keys.
     const files = [...host.references()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, { file }]) => file);
     const asking = host.keepers!().map(async (keeper) => {
@@ -51,9 +63,7 @@ export class Depositor {
       );
       return false;
     });
-    if (!(await Promise.all(asking)).includes(false) || closing.aborted) return;
-    this.#timer.start(this.#pauseMs);
-    this.#pauseMs = Math.min(RETRY_MS_MAX, 1.5 * this.#pauseMs);
+    return !(await Promise.all(asking)).includes(false);
   }
 
   /** Keepers never talk to each other. So this fetches the files that only another keeper can supply now. */

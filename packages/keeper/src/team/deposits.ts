@@ -102,14 +102,16 @@ export class Deposits implements NodeFeature {
     await this.#scrub(store, shelf);
   }
 
-  /** Reads all files, so that the keeper stops claiming the damaged ones and fetches them again. */
+  /** Reads the files that are due, so that the keeper stops claiming the damaged ones and fetches them again. */
   async #scrub(store: Store, shelf: Shelf): Promise<void> {
-    const { clock, inventory, files } = this.#parts;
-    const setting = `scrubbed/${toHex(store.id)}`;
-    const firstMs = shelf.files.values().reduce((ms, { askedMs }) => Math.min(ms, askedMs), clock.now());
-    if (Math.abs(clock.now() - Number(inventory.setting(setting) ?? firstMs)) < SCRUB_MS) return;
-    await (await files!.of(store)).audit.check(new AbortController().signal);
-    await inventory.putSetting(setting, String(clock.now()));
+    const { clock, files } = this.#parts;
+    for (const [key, { file, askedMs, readMs = askedMs }] of [...shelf.files]) {
+      if (clock.now() - readMs < SCRUB_MS) continue;
+      await (await files!.of(store)).audit.reread(file);
+      const deposit = shelf.files.get(key);
+      if (deposit !== undefined && store.isOpen) shelf.put({ ...deposit, readMs: clock.now() });
+    }
+    await shelf.flush();
   }
 
   #markUnlisted(store: Store, shelf: Shelf): void {

@@ -1,7 +1,7 @@
 /**
  * The deposits of one store, in memory and in the team's `meta.db`.
  *
- *   deposits:  store id ‖ reference to the file → [askedMs, unlistedMs or null] as JSON
+ *   deposits:  store id ‖ reference to the file → [askedMs, unlistedMs or null, readMs or null] as JSON
  */
 import { fileKeyOf, type Reference } from "@lattice/files";
 import {
@@ -22,6 +22,8 @@ export interface Deposit extends Reference {
   readonly askedMs: number;
   /** Since when a snapshot frees it. */
   readonly unlistedMs?: number | undefined;
+  /** When it was last checked for damage. */
+  readonly readMs?: number | undefined;
 }
 
 export class Shelf {
@@ -36,12 +38,16 @@ export class Shelf {
     this.#id = id;
     const lt = prefixEnd(id);
     for (const [key, row] of storage.table(DEPOSITS_TABLE).range({ gte: id, ...(lt && { lt }) })) {
-      const [askedMs, unlistedMs] = JSON.parse(new TextDecoder().decode(row)) as [number, number | null];
+      const [askedMs, unlistedMs, readMs] = JSON.parse(new TextDecoder().decode(row)) as [
+        number,
+        ...(number | null)[],
+      ];
       this.#note({
         file: decodeFileRef(key.slice(id.length)),
         names: [],
         askedMs,
         unlistedMs: unlistedMs ?? undefined,
+        readMs: readMs ?? undefined,
       });
     }
   }
@@ -61,7 +67,7 @@ export class Shelf {
   }
 
   put(deposit: Deposit): void {
-    const row = utf8(JSON.stringify([deposit.askedMs, deposit.unlistedMs]));
+    const row = utf8(JSON.stringify([deposit.askedMs, deposit.unlistedMs, deposit.readMs]));
     this.#storage.transaction((table) => table(DEPOSITS_TABLE).put(this.#keyOf(deposit.file), row));
     this.#note(deposit);
   }

@@ -89,7 +89,11 @@ export class Keepers implements NodeFeature {
   /** Resolves when the keeper has the root. The children and the files follow. For a present keeper, this renews its token and addresses. */
   async add(store: Store, choice: KeeperChoice): Promise<PubKey> {
     const identity = await this.name(store, choice);
-    const error = await this.#sync(this.#options.catalog.openRootOf(store), identity, choice.signal);
+    const { catalog, files } = this.#options;
+    const root = catalog.openRootOf(store);
+    // With a larger token, files may fit that did not before.
+    for (const each of [root, ...catalog.below(root)]) files?.wake(each, identity);
+    const error = await this.#sync(root, identity, choice.signal);
     if (error === "") return identity;
     const text = reason`the keeper is added, but the first sync has failed: ${error}; it continues automatically`;
     throw withOutcome(new LatticeError("unavailable", error), "written", text);
