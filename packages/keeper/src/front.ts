@@ -1,10 +1,17 @@
 /** Reads the first frame of each channel, and passes the channel to the team that it names. Strangers cannot tell which teams are here. */
 import { FILES_PROTOCOL } from "@lattice/files";
-import { decodeIntention, LatticeError, toHex, type Clock } from "@lattice/model";
+import { LatticeError, storeIdOf, toHex, type Clock, type Hash } from "@lattice/model";
 import { continueChannel, type Channel, type Transport } from "@lattice/net";
 import { refuse, RELAY_PROTOCOL } from "@lattice/node/internal/keeper";
 import { decodeBounded, sync } from "@lattice/proto";
-import { acceptSession, decodeFrame, JOIN_PROTOCOL, serveJoin, SYNC_PROTOCOL } from "@lattice/sync";
+import {
+  acceptSession,
+  changesIn,
+  decodeFrame,
+  JOIN_PROTOCOL,
+  serveJoin,
+  SYNC_PROTOCOL,
+} from "@lattice/sync";
 import { FIRST_FRAME_FIELDS_MAX, FIRST_FRAME_WAIT_MS } from "./limits.ts";
 import type { Team } from "./team/team.ts";
 
@@ -35,7 +42,7 @@ function routesTo(teams: Teams, clock: Clock): Record<string, Route> {
       find: (first, { peer }) => {
         const frame = decodeFrame(first);
         if (frame.oneofKind !== "hello") return undefined;
-        return teams.find(toHex(frame.hello.genesisHash), [peer, ...authorsIn(frame.hello.appeal)]);
+        return teams.find(toHex(frame.hello.genesisHash), [peer, ...authorsIn(frame.hello)]);
       },
       refuse: (channel) => acceptSession(channel, { clock, admit: () => false }),
     },
@@ -75,12 +82,11 @@ function routesTo(teams: Teams, clock: Clock): Record<string, Route> {
   };
 }
 
-/** A member whom the keeper has forgotten appeals with ops of keys that it knows. The team checks their signatures. */
-function authorsIn(appeal: sync.Batch | undefined): Uint8Array[] {
-  return (appeal?.bodies ?? []).flatMap((body) => {
-    const intention = decodeIntention(body);
-    return typeof intention === "string" ? [] : [intention.author];
-  });
+/** A member whom the keeper has forgotten appeals with ops of keys that it knows. */
+function authorsIn({ appeal, genesisHash }: sync.Hello): Uint8Array[] {
+  return appeal === undefined
+    ? []
+    : Array.from(changesIn(appeal, storeIdOf(genesisHash as Hash)), ({ author }) => author);
 }
 
 async function pass(given: Channel, route: Route, clock: Clock): Promise<void> {

@@ -63,6 +63,11 @@ export class Hosting implements AsyncDisposable {
     });
   }
 
+  /** Other timers have the length of a tick too, so this must be called while no file is in transit. */
+  tick(): void {
+    for (const timer of [...this.#timers]) if (timer.ms === TICK_MS) timer.fire();
+  }
+
   directoryOf(name: string): string {
     return join(this.#directory, name);
   }

@@ -23,7 +23,6 @@ import {
   put,
   putFile,
   redeem,
-  TICK_MS,
 } from "./hosting.ts";
 
 const CONTENT = utf8("the content of a file. ".repeat(CHUNK_BYTES / 16));
@@ -69,11 +68,17 @@ describe("a keeper that is restored from a backup", () => {
   it("hears again of a newcomer that only it has met", () => forgetNewcomer({ hasInvite: true }));
   it("does so too if it has forgotten the invite", () => forgetNewcomer({ hasInvite: false }));
 
-  async function forgetNewcomer({ hasInvite }: { hasInvite: boolean }) {
+  it("lets nobody in with an expired invite", async () => {
     await using hosting = new Hosting();
+    const { ben, bens } = await restore(hosting, { hasInvite: true, aheadMs: 8 * DAY_MS });
+    // All but the first have an appeal.
+    for (const _ of [1, 2, 3, 4]) expect((await ben.sync(bens)).map(({ same }) => same)).not.toContain(true);
+  });
+
+  async function restore(hosting: Hosting, { hasInvite = true, aheadMs = 0 }) {
     const [directory, backup] = [hosting.directoryOf("keeper"), hosting.directoryOf("backup")];
     let keeper = hosting.keeper();
-    let ann = await hosting.node("ann");
+    const ann = await hosting.node("ann");
     const root = await createTeam(ann, hosting.token());
     const early = hasInvite ? await invite(ann, root) : undefined;
     await keeper.close();
@@ -88,12 +93,18 @@ describe("a keeper that is restored from a backup", () => {
     await keeper.close();
     rmSync(directory, { recursive: true });
     renameSync(backup, directory);
+    hosting.aheadMs = aheadMs;
     hosting.keeper();
+    return { ben, bens };
+  }
 
+  async function forgetNewcomer(how: { hasInvite: boolean }) {
+    await using hosting = new Hosting();
+    const { ben, bens } = await restore(hosting, how);
     await eventually(async () => (await ben.sync(bens)).some(({ same }) => same));
     expect(ben.warnings()).toEqual([]);
     await ben.close();
-    ann = await hosting.node("ann");
+    const ann = await hosting.node("ann");
     await eventually(async () => (await get(ann.open("team"), "a")) === "1");
     expect(ann.open("team").status().forkCount).toBe(0);
   }
@@ -117,7 +128,8 @@ describe("a keeper with a damaged file", () => {
     writeFileSync(chunk, new Uint8Array(sound.length));
 
     hosting.aheadMs = 8 * DAY_MS;
-    await hosting.hurry(TICK_MS, () => existsSync(chunk) && readFileSync(chunk).equals(sound));
+    hosting.tick();
+    await eventually(() => existsSync(chunk) && readFileSync(chunk).equals(sound));
     expect(hosting.warnings).toEqual([expect.stringContaining("damaged")]);
     const token = await invite(ann, root);
     await ann.close();

@@ -7,6 +7,8 @@ export interface Keeping {
   typeOf(name: string): StoreType;
   /** Whether the team may have one more store. */
   mayAdopt(): boolean;
+  /** Whether it takes the appeal of an unknown device. A backup may lack an enrolment that only the keeper had. */
+  hearsStrangers(): boolean;
   /** The size of the largest snapshot that the store may switch to now. */
   snapshotBytesMax(store: Store): number;
 }

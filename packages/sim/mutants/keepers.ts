@@ -225,10 +225,18 @@ export const keeperMutants: readonly (Mutant & { readonly test: string })[] = [
   {
     name: "no-appeal",
     file: `${KEEPER}/front.ts`,
-    find: "[peer, ...authorsIn(frame.hello.appeal)]",
+    find: "[peer, ...authorsIn(frame.hello)]",
     replace: "[peer]",
     about: "a restored keeper refuses a newcomer for good",
     test: "a newcomer that only",
+  },
+  {
+    name: "expired-invite-appeals",
+    file: `${NODE}/sessions/appeal-sessions.ts`,
+    find: " && Number(invite.expiresMs) > nowMs",
+    replace: "",
+    about: "an expired invite gets a stranger in",
+    test: "with an expired invite",
   },
   {
     name: "no-scrub",

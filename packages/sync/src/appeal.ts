@@ -4,7 +4,15 @@
  * Whatever makes a former member a member again starts with an op by somebody who may change the members in the refusing node's view. The
  * appeal therefore holds the latest such op of each author.
  */
-import { compareBytes, decodeIntention, equalBytes, verifyIntention, type Intention } from "@lattice/model";
+import {
+  compareBytes,
+  decodeIntention,
+  equalBytes,
+  verifyIntention,
+  type Intention,
+  type PubKey,
+  type StoreId,
+} from "@lattice/model";
 import type { Offered } from "@lattice/kernel";
 import { changesMembers, type SharedStore } from "@lattice/kernel/internal";
 import { decodeBounded, weaver, type sync } from "@lattice/proto";
@@ -26,13 +34,21 @@ export function makeAppeal({ roster, history }: SharedStore): sync.Batch {
   return toBatchMessage(items);
 }
 
-/** Whether an appeal holds a change of the members that such a key has signed and this node lacks. */
-export function verifyAppeal({ roster, history, id: storeId }: SharedStore, appeal: sync.Batch): boolean {
-  for (const intention of authentic(fromBatchFrame(appeal))) {
-    if (!equalBytes(intention.storeId, storeId) || history.has(intention.id)) continue;
-    if (roster.mayChangeMembers(intention.author) && isChangeOfMembers(intention)) return true;
-  }
+/** Whether an appeal holds a change of the members that such a key has signed and this node lacks. `counts` can rule keys out. */
+export function verifyAppeal(
+  { roster, history, id: storeId }: SharedStore,
+  appeal: sync.Batch,
+  counts: (author: PubKey) => boolean = () => true,
+): boolean {
+  for (const { id, author } of changesIn(appeal, storeId))
+    if (!history.has(id) && roster.mayChangeMembers(author) && counts(author)) return true;
   return false;
+}
+
+/** The changes of one store's members that an appeal holds with valid signatures. */
+export function* changesIn(appeal: sync.Batch, storeId: StoreId): Iterable<Intention> {
+  for (const intention of authentic(fromBatchFrame(appeal)))
+    if (equalBytes(intention.storeId, storeId) && isChangeOfMembers(intention)) yield intention;
 }
 
 /** Reads from the end, because a signature covers the unsigned intentions before it. Stops at the first forgery. */

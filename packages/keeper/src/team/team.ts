@@ -179,6 +179,7 @@ export class Team {
         keeping: {
           typeOf: keptTypeOf,
           mayAdopt: () => this.#parts.catalog.entries().length < STORES_PER_TEAM_MAX,
+          hearsStrangers: () => !this.isReleased,
           snapshotBytesMax: (store) => this.#quota.snapshotBytesMax(store),
         },
         openFiles: (host) => new NodeFiles(host, blobsOf, (store) => deposits.hostOf(store)),

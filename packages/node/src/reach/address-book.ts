@@ -132,7 +132,7 @@ export class AddressBook {
     this.#accept(peer, [...new Set([...addresses, ...this.addresses(peer)])], "private");
   }
 
-  /** Like `trust`, for addresses that an admin has chosen. Their names may lead into a private network too. */
+  /** Like `trust`, for addresses that an admin has published. Their names may lead into a private network too. */
   trustKeeper(peer: PubKey, addresses: readonly string[]): void {
     this.#keepers.add(bytesKey(peer));
     this.trust(peer, addresses);

@@ -45,7 +45,7 @@ export interface Named {
   readonly addresses: readonly string[];
   /** How near the host names in these addresses may lead. Default: public, since the inviter has only passed them on. */
   readonly nameScope?: Scope;
-  /** An admin has chosen its names, so the default for them is private. */
+  /** An admin has published its names, so the default for them is private. */
   readonly isKeeper?: boolean;
 }
 

@@ -7,10 +7,11 @@ import type { Store } from "@lattice/kernel";
 import type { Channel } from "@lattice/net";
 import type { sync } from "@lattice/proto";
 import { acceptSession } from "@lattice/sync";
-import { AppealSessions, type Greeted } from "./appeal-sessions.ts";
+import { AppealSessions, type AppealOptions, type Greeted } from "./appeal-sessions.ts";
 import type { PeeringsOptions } from "./peerings.ts";
 
-export interface AcceptPolicy extends Pick<PeeringsOptions, "stores" | "peersOf"> {
+export interface AcceptPolicy
+  extends Pick<PeeringsOptions, "stores" | "peersOf">, Pick<AppealOptions, "hearsStrangers"> {
   /** See `AcceptOptions.whyRemoved`. */
   readonly whyRemoved?: (store: Store, peer: PubKey) => string;
   /** Returns a promise if the peer's session should wait for a store that is opening, or whose files are being switched. */
@@ -26,7 +27,7 @@ export class Acceptor {
 
   constructor(options: AcceptPolicy & { readonly clock: Clock }) {
     this.#options = options;
-    this.#appeals = new AppealSessions(options.clock);
+    this.#appeals = new AppealSessions(options);
   }
 
   /** Calls `start` if the peer is a member of the store that its hello names. */

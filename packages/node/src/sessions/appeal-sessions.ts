@@ -9,6 +9,7 @@ import type { Channel } from "@lattice/net";
 import type { sync } from "@lattice/proto";
 import type { Frame, SessionPort, SyncSession } from "@lattice/sync";
 import { sessionCode } from "#session-code";
+import { keyInviteId, KeyKind } from "@lattice/systemstore";
 import { APPEAL_SESSION_MS } from "../limits.ts";
 import { peeringKey } from "./peering.ts";
 
@@ -20,11 +21,19 @@ export interface Greeted {
   readonly first: Frame;
 }
 
+export interface AppealOptions {
+  readonly clock: Clock;
+  /** See `Keeping`. */
+  readonly hearsStrangers?: (() => boolean) | undefined;
+}
+
 export class AppealSessions {
   readonly #clock: Clock;
+  readonly #hearsStrangers: AppealOptions["hearsStrangers"];
   readonly #open = new Map<string, { session: SyncSession; run: Promise<void> }>();
 
-  constructor(clock: Clock) {
+  constructor({ clock, hearsStrangers }: AppealOptions) {
+    this.#hearsStrangers = hearsStrangers;
     this.#clock = clock;
   }
 
@@ -32,10 +41,10 @@ export class AppealSessions {
   begin(store: Store, { channel, hello, frames, first }: Greeted): boolean {
     const key = peeringKey(store, channel.peer);
     if (hello.appeal === undefined || this.#open.has(key)) return false;
-    // A keeper has no role. It also hears strangers, because a backup may lack an enrolment that only it had.
-    const isHeard = store.system.isFormerMember(channel.peer) || !store.roster.wasAdmitted(store.author);
+    const isHeard = store.system.isFormerMember(channel.peer) || this.#hearsStrangers?.() === true;
     if (store.parent !== undefined || !isHeard) return false;
-    if (!sessionCode().verifyAppeal(store, hello.appeal)) return false;
+    const counts = (author: PubKey): boolean => isInForce(store, author, this.#clock.now());
+    if (!sessionCode().verifyAppeal(store, hello.appeal, counts)) return false;
     const clock = this.#clock;
     const extend = (port: SessionPort) => [
       sessionCode().addresses(port, { list: () => [], learn: () => {} }),
@@ -57,4 +66,11 @@ export class AppealSessions {
     // An error of such a session does not matter, because the peer appeals again.
     await Promise.allSettled(over.map(({ run }) => run));
   }
+}
+
+/** The key of an invite keeps its role until it is closed. An appeal must not get around what a join checks. */
+function isInForce({ system }: Store, key: PubKey, nowMs: number): boolean {
+  if (system.kindOf(key) !== KeyKind.INVITE) return true;
+  const invite = system.invite(keyInviteId(key));
+  return invite?.revoked === false && invite.usedBy.length === 0 && Number(invite.expiresMs) > nowMs;
 }

@@ -2,6 +2,7 @@
 import { equalBytes, LatticeError, toHex, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Logged } from "../error-log.ts";
+import type { Keeping } from "../keeping.ts";
 import type { RootStores } from "../reach/root-stores.ts";
 import type { Membership } from "../stores/membership.ts";
 import type { Repairs } from "../stores/repairs.ts";
@@ -17,6 +18,7 @@ interface PartnersOptions {
   readonly startup: Startup;
   readonly repairs: Repairs;
   readonly logged: Logged;
+  readonly keeping?: Keeping | undefined;
 }
 
 export function partnersOf({
@@ -26,6 +28,7 @@ export function partnersOf({
   startup,
   repairs,
   logged,
+  keeping,
 }: PartnersOptions): SyncPolicy & RootStores {
   const peersOf = (store: Store): PubKey[] => {
     try {
@@ -44,6 +47,7 @@ export function partnersOf({
     below: (root) => catalog.below(root),
     mayRead: (store, peer) => membership.mayRead(store, peer),
     isKeeper: (store, peer) => membership.isKeeper(store, peer),
+    hearsStrangers: () => keeping?.hearsStrangers() === true,
     whyRemoved: (store, peer) => membership.whyRemoved(store, peer),
     whenOpen: (genesisHash, peer) => {
       const entry = catalog.byGenesis(genesisHash);

@@ -434,7 +434,7 @@ export interface PeerAddresses {
      */
     addresses: string[];
     /**
-     * Only in invites and links. An admin has chosen its addresses, so their names may lead into a private network.
+     * Only in invites and links. An admin has published its addresses, so their names may lead into a private network.
      *
      * @generated from protobuf field: optional bool is_keeper = 3
      */
