@@ -225,7 +225,10 @@ describe("the quota", () => {
     const ann = await hosting.node("ann");
     const root = await createTeam(ann, hosting.token({ quotaBytes: 1 << 20 }));
     await putFile(ann, root, "large", new Uint8Array(1 << 20));
-    await eventually(() => ann.warnings().some((line) => /has no room for 1 file \(/.test(say(line))));
+    await eventually(() => ann.warnings().some((line) => say(line).includes("keeper")));
+    expect(ann.warnings().map((line) => say(line))).toContainEqual(
+      expect.stringMatching(/has no room for 1 file \(.* of 1.0 MiB\)/),
+    );
     await (await ann.keepers()).add(root, { token: hosting.token() });
     await kept(ann, root);
     await eventually(() => ann.warnings().length === 0);

@@ -249,6 +249,7 @@ describe("a team with only a keeper online", () => {
     await ann.close();
     await eventually(() => put(ben.open("child"), "a", new Uint8Array(100_000)));
     await eventually(() => ben.open("child").history.snapshot !== undefined);
+    expect(hosting.warnings).toEqual([]);
   });
 
   it("lets newcomers and members dial a keeper's name inside a private network", async () => {

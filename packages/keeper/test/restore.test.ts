@@ -65,8 +65,10 @@ describe("a keeper that has lost a team", () => {
 });
 
 describe("a keeper that is restored from a backup", () => {
-  it("hears again of a newcomer that only it has met", () => forgetNewcomer({ hasInvite: true }));
-  it("does so too if it has forgotten the invite", () => forgetNewcomer({ hasInvite: false }));
+  it("hears again of a newcomer that only it has met", async () =>
+    expect(await forksAfterRestore({ hasInvite: true })).toBe(0));
+  it("does so too if it has forgotten the invite", async () =>
+    expect(await forksAfterRestore({ hasInvite: false })).toBe(0));
 
   it("lets nobody in with an expired invite", async () => {
     await using hosting = new Hosting();
@@ -98,7 +100,8 @@ describe("a keeper that is restored from a backup", () => {
     return { ben, bens };
   }
 
-  async function forgetNewcomer(how: { hasInvite: boolean }) {
+  /** Resolves when Ann has the write of the newcomer. */
+  async function forksAfterRestore(how: { hasInvite: boolean }) {
     await using hosting = new Hosting();
     const { ben, bens } = await restore(hosting, how);
     await eventually(async () => (await ben.sync(bens)).some(({ same }) => same));
@@ -106,7 +109,7 @@ describe("a keeper that is restored from a backup", () => {
     await ben.close();
     const ann = await hosting.node("ann");
     await eventually(async () => (await get(ann.open("team"), "a")) === "1");
-    expect(ann.open("team").status().forkCount).toBe(0);
+    return ann.open("team").status().forkCount;
   }
 });
 

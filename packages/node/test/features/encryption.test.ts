@@ -145,7 +145,7 @@ describe("an encrypted store", () => {
     await put(child, "a", "1");
 
     let syncCount = 0;
-    const syncNow = () => (syncCount++, pass(root, bens));
+    const syncNow = () => pass(root, bens).then(() => (syncCount += 1));
     const ports = {
       catalog: { rootOf: () => ({ store: bens }) },
       connector: { session: () => ({ syncNow }) },
