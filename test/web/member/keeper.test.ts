@@ -129,17 +129,12 @@ describeInBrowser("a team of pages with only a keeper", () => {
     await page.close();
   });
 
-  it("Ann comes back to her idle team, removes Ben and writes on", async ({ annotate }) => {
+  it("Ann comes back to her idle team, removes Ben and writes on", async () => {
     await keeper.close();
     await startKeeper();
     page = await ann.open(site.url());
     expect(keeper.figures().openTeamCount).toBe(0);
-    const timed = `const at = [performance.now()]; team = await lattice.open(); at.push(performance.now());
-      for await (const { isOnline } of team.watchStatus()) if (isOnline) break; at.push(performance.now());
-      return [at[1] - at[0], at[2] - at[1]].map(Math.round)`;
-    const [openMs, reachMs] = await run<number[]>(page, timed);
-    await annotate(`the page opens its copy in ${openMs} ms, and reaches the keeper ${reachMs} ms later`);
-    await run(page, `data = await team.child("data"); ${IN_SYNC}`);
+    await run(page, `${OPEN} ${IN_SYNC}`);
     expect(await run(page, `return data.get("secret-key-of-ben")`)).toBe("secret-value-of-ben");
     await run(
       page,
