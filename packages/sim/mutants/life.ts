@@ -77,8 +77,8 @@ export const lifeMutants: readonly Mutant[] = [
   {
     name: "verify-reads-nothing",
     file: "packages/files/src/audit.ts",
-    find: "blobs.reread(file)",
-    replace: "[true]",
+    find: "of blobs.reread(file)",
+    replace: "of [true]",
     about: "a verification passes with a damaged chunk",
   },
   {
