@@ -4,7 +4,7 @@ import { inviteSigner, KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { keyActor, ownActor } from "../../src/features/people/actor.ts";
 import { admission } from "../../src/features/people/enrolment.ts";
-import { grantStep } from "../../src/features/people/grants.ts";
+import { grantStep, keysToReadmit } from "../../src/features/people/grants.ts";
 import { chainEndOf, signChain, systemStep, type Step } from "../../src/features/people/key-chain.ts";
 import { closingsOf, closingStep, needsClosing } from "../../src/features/people/key-invites.ts";
 import { createRoot, Mesh } from "../mesh.ts";
@@ -162,6 +162,18 @@ describe("an invite", () => {
     await stepDownAtOnce(root, hidden);
     expect(root.system.formerMembers().map(({ key }) => key)).toEqual([hidden.publicKey]);
   });
+});
+
+it("a readmission leaves out a device that was removed after its person", async () => {
+  await using mesh = new Mesh();
+  const { ann, root, write } = await theft(mesh);
+  const [laptop, phone] = [mesh.signer("ben's laptop"), mesh.signer("ben's phone")];
+  const seat = { genesisHash: root.genesisHash, person: laptop.publicKey, role: Role.WRITER };
+  await ownActor(root).write([admission(laptop, seat, {})]);
+  await write(laptop, admission(phone, seat, {}));
+  await ann.roles.change(root, { member: laptop.publicKey, role: Role.UNSPECIFIED });
+  await ann.roles.change(root, { member: phone.publicKey, role: Role.UNSPECIFIED, device: { keep: [] } });
+  expect(keysToReadmit(root.system, laptop.publicKey)).toEqual([laptop.publicKey]);
 });
 
 it("a readmission names a device that its own person has removed meanwhile, and a second one lets it in", async () => {
