@@ -52,6 +52,9 @@ export async function restore(team: Team, person: Person, { files, items }: Back
     const reply = await team.ask(person, "import", (client) => importExport(client, streamOf(file)));
     const hasNoKeys = rootOn(team, person)?.gate.find("locked")?.authors.length === 0;
     if (hasNoKeys && advises(reply, "recover")) return;
+    // A removed member must not get the keys of later snapshots.
+    const isLocked = reply instanceof LatticeError && reply.message.includes("lacks the key of the snapshot");
+    if (isLocked && team.outsiders.has(person)) return;
     if (reply instanceof LatticeError) throw new Violation("import", `${person.name}: ${reply.message}`);
     if (reply === undefined) return;
   }

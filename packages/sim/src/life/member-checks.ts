@@ -55,6 +55,11 @@ async function assertVoid(
     machine.stores().some(({ id }) => equalBytes(id, store.id));
   // Only an admin that holds a child can cut there.
   if (!person.hasWrite(write) || (store.parent !== undefined && !fellows.some(canCut))) return;
+  // The verdict on a covered write is final, and a dishonest keeper can hold a removal back for longer than a window.
+  const isCovered = person.machine
+    .stores()
+    .some(({ id, log }) => equalBytes(id, store.id) && log.snapshot !== undefined && !log.has(write.id));
+  if (isCovered && team.keeper !== undefined) return;
   if (await showsValue(person, write).catch((error: unknown) => !isClosedStore(error)))
     throw new Violation("theft", `${person.name} still shows ${labelOf(write)}`);
   if (overwritten === undefined || team.replaced.some((item) => item.key === key)) return;
