@@ -84,13 +84,14 @@ test("a member that lost its directory cannot continue, but can join as a new on
   await using members = await Members.start(3);
   const follower = await members.follower();
   const { id } = follower.member;
-  await until(async () => {
-    const { members: all } = await askCluster<{ members: { id: bigint; clientURLs: string[] }[] }>(
-      follower,
-      "MemberList",
-    );
-    return all.find((each) => each.id === BigInt(id) && each.clientURLs.length > 0);
-  });
+  const others = ["m1", "m2", "m3"].filter((name) => name !== follower.name).map((name) => members.get(name));
+  // A member that starts takes the first answer, which may come from a follower.
+  const allList = (isRight: (all: etcdserverpb.Member[]) => boolean) =>
+    until(async () => {
+      const lists = others.map((other) => askCluster<etcdserverpb.MemberListResponse>(other, "MemberList"));
+      return (await Promise.all(lists)).every(({ members: all }) => isRight(all));
+    });
+  await allList((all) => all.some((each) => each.id === BigInt(id) && each.clientURLs.length > 0));
   await members.stop(follower.name);
   rmSync(members.directoryOf(follower.name), { recursive: true });
   expect(await failure(members.start(follower.name))).toMatch(
@@ -101,6 +102,7 @@ test("a member that lost its directory cannot continue, but can join as a new on
     await failure(members.start(follower.name, { join: [await members.addressOf(leader.name)] })),
   ).toMatch(`is empty: run "lattice cluster member remove ${id.toString(16)}"`);
   await askCluster(leader, "MemberRemove", { id: BigInt(id) });
+  await allList(({ length }) => length === 2);
   const address = await members.addressOf(follower.name);
   expect(
     await failure(members.start(follower.name, { join: [await members.addressOf(leader.name)] })),
@@ -116,6 +118,7 @@ test("a member that lost its directory cannot continue, but can join as a new on
       },
     ),
   );
+  await allList(({ length }) => length === 3);
   expect(await failure(members.start(follower.name))).toMatch(
     /is empty: it was added again, so start it with --join http:\S+ and without --initial$/,
   );
