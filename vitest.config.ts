@@ -63,7 +63,6 @@ const shared = {
     "--initial-old-space-size=512",
     "--external-memory-accounted-in-global-limit",
   ],
-  setupFiles: ["test/set-up-worker.ts"],
 };
 
 export default defineConfig({
@@ -73,6 +72,7 @@ export default defineConfig({
     // A guard against tests that hang, not a limit of speed: machines are shared and sometimes slow.
     testTimeout: 300_000,
     hookTimeout: 300_000,
+    setupFiles: ["test/set-up-worker.ts"],
     // Many tests wait for processes and elections, so a core has time for more than one file.
     maxWorkers: Math.max(4, availableParallelism()),
     projects: [

@@ -8,6 +8,7 @@
  *  3. Packages are imported only through their `exports`.
  *  4. Only a store type's own package, `runtime` and `sim` know its name.
  *  5. Tests may use every package in their own layer or below, and the testkit unless it depends on the tested package.
+ *     They may also use test/harness.
  *  6. Test doubles that the testkit cannot hold are in `src/testing`, behind the entry `/testing`. The product imports neither.
  *  7. Only the edges name commands and flags of `lattice`.
  *  8. Outside the kernel, the product sees the log of a store only through `store.history`.
@@ -349,6 +350,8 @@ function checkRelative({ root, place }: Context, path: string, specifier: string
   const folder = join(root, place.folder);
   const target = relative(folder, resolve(folder, dirname(path), specifier));
   if (path === "build.ts" && target.startsWith("../../scripts/")) return undefined;
+  const isHarness = toSlashes(relative(root, resolve(folder, target))).startsWith("test/harness/");
+  if (isHarness && (place.isFree || !path.startsWith("src/"))) return undefined;
   if (target.startsWith(".."))
     return `"${specifier}" is outside the package; import the other package by its name`;
   if (path.startsWith("src/") && !toSlashes(target).startsWith("src/") && target !== "package.json") {

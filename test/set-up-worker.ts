@@ -1,6 +1,10 @@
-/** Runs before the tests of a worker. It only saves time: no assertion gets another result. */
+/** Runs before each test file. It fixes the seed of properties; the rest only saves time. */
 import { flushCompileCache, setSourceMapsSupport } from "node:module";
+import fc from "fast-check";
 import { afterAll, chai, expect } from "vitest";
+import { SEED } from "./harness/effort.ts";
+
+fc.configureGlobal({ seed: SEED });
 
 // Failures need the lines of our own files only.
 setSourceMapsSupport(true, { nodeModules: false });

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { until } from "../harness/until.ts";
 import { lattice, TestCluster, type MemberProcess } from "../../packages/testkit/src/clusters/index.ts";
 
 const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
@@ -22,9 +23,9 @@ it("a member with a damaged log waits for the others to come back", { timeout: 1
   writeFileSync(segment, bytes);
 
   damaged.start();
-  await expect.poll(() => damaged.output, { timeout: 60_000 }).toContain("asking the cluster to replace");
+  await until(() => expect(damaged.output).toContain("asking the cluster to replace"));
   for (const member of others) member.start();
   const outcome = () => (damaged.isRunning ? damaged.output : `exit ${damaged.ending}`);
-  await expect.poll(outcome, { timeout: 100_000 }).toMatch(/continues as the new member|^exit/);
+  await until(() => expect(outcome()).toMatch(/continues as the new member|^exit/));
   expect(outcome()).toContain("continues as the new member");
 });

@@ -18,6 +18,7 @@ import { join } from "node:path";
 import { connect, type ConnectionOptions, type TLSSocket } from "node:tls";
 import { parseEnv } from "node:util";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { until } from "../harness/until.ts";
 import {
   calls,
   EtcdClient,
@@ -46,9 +47,7 @@ class Process {
   }
 
   async prints(pattern: RegExp): Promise<this> {
-    await expect
-      .poll(() => pattern.test(this.text) || this.#child.exitCode !== null, { timeout: 120_000 })
-      .toBe(true);
+    await until(() => expect(pattern.test(this.text) || this.#child.exitCode !== null).toBe(true));
     expect(this.text).toMatch(pattern);
     return this;
   }
@@ -299,7 +298,7 @@ print("bound", flush=True); print(s.recv(99).decode(), flush=True)`;
       for (const _ of ["join", "restart"]) {
         const member = await host.member(flags(b, peerB), env);
         const listed = () => host.run("etcdctl", `--endpoints=${a}`, "member", "list");
-        await expect.poll(listed, { timeout: 120_000 }).toContain(`started, b, ${peerB}, ${b}, false`);
+        await until(() => expect(listed()).toContain(`started, b, ${peerB}, ${b}, false`));
         expect(host.run("etcdctl", `--endpoints=${b}`, "get", "k", "--print-value-only")).toBe("v\n");
         expect(await member.end("SIGTERM")).toBe(0);
       }

@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { until } from "../harness/until.ts";
 import {
   calls,
   EtcdClient,
@@ -15,7 +16,6 @@ import {
 import { canDelayDisks, delayDisk, FOREVER_MS, SYNCS, WRITES } from "./chaos/delay-disk.ts";
 
 const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
-const PATIENCE = { timeout: 100_000, interval: 200 };
 const CALL = { deadlineMs: 60_000 };
 
 describe.skipIf(!canDelayDisks)("a member's disk", { timeout: 240_000 }, () => {
@@ -44,18 +44,16 @@ describe.skipIf(!canDelayDisks)("a member's disk", { timeout: 240_000 }, () => {
     const restore = await delayDisk(sick.pid, { calls: `${WRITES},${SYNCS}`, ms: FOREVER_MS });
     try {
       const leaderAfterPut = () => put(healthy, 1).then(async () => (await cluster.leader()).name);
-      await expect.poll(leaderAfterPut, PATIENCE).not.toBe(sick.name);
-      await expect.poll(renewEverywhere, PATIENCE).toEqual([600n, 600n, 600n]);
-      await expect
-        .poll(() => sick.output, PATIENCE)
-        .toContain("slow disk: writes to the log take more than 1000 ms");
+      await until(async () => expect(await leaderAfterPut()).not.toBe(sick.name));
+      await until(async () => expect(await renewEverywhere()).toEqual([600n, 600n, 600n]));
+      await until(() => expect(sick.output).toContain("slow disk: writes to the log take more than 1000 ms"));
       const metrics = await (await fetch(`http://${sick.address}/metrics`)).text();
       expect(metrics).toContain('lattice_disk_slow{part="log"} 1');
     } finally {
       await restore();
     }
     await cluster.untilServing(sick);
-    await expect.poll(renewEverywhere, PATIENCE).toEqual([600n, 600n, 600n]);
+    await until(async () => expect(await renewEverywhere()).toEqual([600n, 600n, 600n]));
   });
 
   it("is never synced by the main thread, not even for a snapshot from the leader or a defragmentation", async () => {
@@ -63,11 +61,12 @@ describe.skipIf(!canDelayDisks)("a member's disk", { timeout: 240_000 }, () => {
     const behind = cluster.members.find((member) => member !== leader)!;
     await behind.end("SIGKILL");
     // More than the log keeps for followers.
-    for (let left = 20; left > 0; left--) await expect.poll(() => put(leader, 1 << 20), PATIENCE).toBe(true);
+    for (let left = 20; left > 0; left--)
+      await until(async () => expect(await put(leader, 1 << 20)).toBe(true));
     for (const member of cluster.members) member.pause();
     behind.start();
     using client = new EtcdClient(behind.address);
-    await expect.poll(() => client.call(calls.status, {}, CALL), PATIENCE).toBeDefined();
+    await until(async () => expect(await client.call(calls.status, {}, CALL)).toBeDefined());
 
     const record = join(directory, "syncs");
     const strace = spawn("strace", ["-f", "-o", record, "-e", `trace=${SYNCS}`, "-p", `${behind.pid}`]);
@@ -76,7 +75,7 @@ describe.skipIf(!canDelayDisks)("a member's disk", { timeout: 240_000 }, () => {
       await once(strace.stderr, "data");
       for (const member of cluster.members) member.resume();
       await cluster.untilServing(behind);
-      await expect.poll(() => put(behind, 1), PATIENCE).toBe(true);
+      await until(async () => expect(await put(behind, 1)).toBe(true));
       const { header } = await client.call(calls.range, { key: Buffer.from("none") }, CALL);
       await client.call(calls.compact, { revision: header!.revision, physical: true }, CALL);
       await client.call(calls.defragment, {}, CALL);

@@ -1,11 +1,12 @@
 /** A few kills in each scenario. `pnpm crash` does many more. */
 import { expect, it } from "vitest";
+import { effort } from "../harness/effort.ts";
 import { runScenario } from "./run-scenario.ts";
 import { fullDisk } from "./scenarios/full-disk.ts";
 import { scenarios } from "./scenarios/all.ts";
 
 const SEED = 20_261_122;
-const KILLS = process.env["LATTICE_LONG_TESTS"] === undefined ? 1 : 4;
+const KILLS = effort(1, 4);
 /** For a busy machine. */
 const TIMEOUT_MS = 240_000;
 

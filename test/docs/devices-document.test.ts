@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { until } from "../harness/until.ts";
 import { expectSame, expectVerified, newNode, temporaryDirectory } from "../e2e/daemon.ts";
 import { blocksOf, runBlock } from "./team-transcript.ts";
 
@@ -22,7 +23,7 @@ it("an owner loses both devices, one to a thief, and returns with her phrase, as
   await runBlock(before!, nodes, { "words.txt": file });
   // The theft must be later than all writes so far.
   const theftMs = Date.now() + 1;
-  await expect.poll(() => Date.now(), { interval: 1 }).toBeGreaterThan(theftMs);
+  await until(() => expect(Date.now()).toBeGreaterThan(theftMs));
   const meanings = { "words.txt": file, "2026-03-14T09:30": new Date(theftMs).toISOString() };
   for (const block of after) await runBlock(block, nodes, meanings);
 

@@ -1,6 +1,7 @@
 /** A daemon that listens for pages. test/web has the pages. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { until } from "../harness/until.ts";
 import { isForBrowsers, parseBrowserEndpoint } from "../../packages/net/src/index.ts";
 import { isReleasedMissing, releasedCommand } from "../released/released-command.ts";
 import { expectSame, json, newNode, type NodeProcess } from "./daemon.ts";
@@ -32,7 +33,7 @@ it.skipIf(process.platform !== "linux")("its gateways die with it, and its ports
   const gateways = childrenOf(node);
   expect(gateways).toHaveLength(2);
   await node.kill();
-  await expect.poll(() => gateways.filter(isRunning), { timeout: 60_000 }).toEqual([]);
+  await until(() => expect(gateways.filter(isRunning)).toEqual([]));
   await node.start("--browsers");
   expect(await withoutHashes()).toEqual(before);
   await node.stop();

@@ -2,7 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
+import { until } from "../harness/until.ts";
 import { httpClient } from "../../packages/http-client/src/index.ts";
 import { methodsOfStore } from "../../packages/api/src/index.ts";
 import { KvStoreClient } from "../../packages/kvstore/src/index.ts";
@@ -21,10 +22,7 @@ import {
 /** Returns the time of the last change, once the clock has passed it. */
 async function now(node: NodeProcess): Promise<string> {
   const time = (await node.answer("store", "activity", "--limit", "1")).split(" ")[0]!;
-  await vi.waitFor(() => expect(Date.now()).toBeGreaterThan(Date.parse(time)), {
-    interval: 5,
-    timeout: 20_000,
-  });
+  await until(() => expect(Date.now()).toBeGreaterThan(Date.parse(time)));
   return time;
 }
 

@@ -1,5 +1,6 @@
 /** One node's copy of a root store with a child and a grandchild. */
-import { expect, vi } from "vitest";
+import { expect } from "vitest";
+import { until } from "../harness/until.ts";
 import type { Answer, NodeProcess } from "./daemon.ts";
 
 export class SharedStore {
@@ -45,5 +46,5 @@ export class SharedStore {
 
 /** Repeats `attempt` until it does not throw. */
 export async function eventually(attempt: () => Promise<unknown>): Promise<void> {
-  await vi.waitFor(attempt, { timeout: 120_000, interval: 200 });
+  await until(attempt);
 }

@@ -2,12 +2,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "../harness/until.ts";
 import type { LatticeClient } from "../../packages/api/src/index.ts";
 import { startClusterMember, type ClusterMember } from "../../packages/consensus/cluster/src/index.ts";
 import { openClusterClient, openLatticeClient } from "../../packages/consensus/cluster/src/client/index.ts";
 import { LatticeError, utf8 } from "../../packages/model/src/index.ts";
 import { openRuntime, shippedStoreTypes } from "../../packages/runtime/src/index.ts";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { counter } from "../../examples/counter-store/src/index.ts";
 import { set } from "../../packages/types/set/src/index.ts";
 import { freePorts } from "../../packages/testkit/src/clusters/index.ts";
@@ -251,17 +252,14 @@ describe("on a cluster", () => {
     for (let round = 0; round < 3; round++) {
       const counting = Array.from({ length: 40 }, count);
       // On a busy machine, a transfer can time out.
-      await vi.waitFor(
-        async () => {
-          const leader = members.find((member) => member.status().leader === member.id);
-          const others = members.filter((member) => member !== leader);
-          const admin = await openClusterClient({ endpoints: [`127.0.0.1:${leader!.ports.client}`] });
-          await admin.maintenance
-            .moveLeader({ targetID: BigInt(others[round % 2]!.id) })
-            .finally(() => void admin.close());
-        },
-        { timeout: 120_000 },
-      );
+      await until(async () => {
+        const leader = members.find((member) => member.status().leader === member.id);
+        const others = members.filter((member) => member !== leader);
+        const admin = await openClusterClient({ endpoints: [`127.0.0.1:${leader!.ports.client}`] });
+        await admin.maintenance
+          .moveLeader({ targetID: BigInt(others[round % 2]!.id) })
+          .finally(() => void admin.close());
+      });
       await Promise.all(counting);
     }
     const { value } = await counters.call("get", { name: "page" });

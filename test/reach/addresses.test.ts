@@ -1,8 +1,8 @@
 import { describe, expect } from "vitest";
 import { expectRefusal } from "../e2e/daemon.ts";
+import { until } from "../harness/until.ts";
 import { IS_MEASURING, stopwatch } from "./figure.ts";
 import { test } from "./internet.ts";
-import { eventually } from "./member.ts";
 import { twoHomes } from "./two-homes.ts";
 
 describe("a node", { concurrent: !IS_MEASURING }, () => {
@@ -21,7 +21,7 @@ describe("a node", { concurrent: !IS_MEASURING }, () => {
     const sent = await ann.machine.recordSent("th dport 7000-7999");
     await liar.stop();
     await liar.start(...[...inside, ...outside].flatMap((address) => ["--announce", address]));
-    await eventually(async () =>
+    await until(async () =>
       expect((await ann.run(["peer", "why", "liar"])).out).toContain(
         "/ip4/192.168.5.1/tcp/7002: not dialled",
       ),
@@ -118,7 +118,7 @@ describe("a node", { concurrent: !IS_MEASURING }, () => {
     );
     await other.forward(4000, ben);
     expect(await ann.answer("peer", "connect", `${other.outside}:4000`)).toBe("connected to ben");
-    await eventually(async () => expect(await ben.addresses()).toContain(`/ip4/${other.outside}/tcp/4000`));
+    await until(async () => expect(await ben.addresses()).toContain(`/ip4/${other.outside}/tcp/4000`));
     await ann.stop();
     await ann.start();
     expect(await ann.answer("store", "why")).toMatch(/ok +ben +in sync, direct/);

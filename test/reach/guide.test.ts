@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect } from "vitest";
+import { until } from "../harness/until.ts";
 import { test } from "./internet.ts";
-import { eventually } from "./member.ts";
 import { twoHomes } from "./two-homes.ts";
 
 const guide = readFileSync(new URL("../../docs/guide.md", import.meta.url), "utf8");
@@ -17,6 +17,6 @@ test("two laptops at two homes work as the guide shows", async ({ internet }) =>
     const words = command!.replace(/lattice1\S*…/, last).split(" ");
     const pattern = new RegExp(shown!.replace(/[.()]/g, "\\$&").replaceAll("…", "[^]*"));
     const run = async () => expect((last = await members[name as "ann"].answer(...words))).toMatch(pattern);
-    await (words.includes("why") ? eventually(run) : run());
+    await (words.includes("why") ? until(run) : run());
   }
 });

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { expect } from "vitest";
+import { until } from "../harness/until.ts";
 import { test } from "./internet.ts";
-import { eventually } from "./member.ts";
 import type { Namespace } from "./namespace.ts";
 
 test.concurrent("multicast DNS has a TTL of 255, and leaves unicast to the system's responder", async ({
@@ -19,7 +19,7 @@ test.concurrent("multicast DNS has a TTL of 255, and leaves unicast to the syste
     .sh(`nft 'table ip record { set seen { typeof ip saddr . udp sport . ip ttl; flags dynamic; };
     chain arriving { type filter hook prerouting priority 0; ip daddr 224.0.0.251 add @seen { ip saddr . udp sport . ip ttl }; }; }'`);
   await ann.share(ben);
-  await eventually(async () =>
+  await until(async () =>
     expect(await home.router.sh("nft -n list set ip record seen")).toContain(`{ ${ann.host} . 5353 . 255 }`),
   );
 
@@ -48,13 +48,13 @@ test.concurrent("a node announces stable IPv6 addresses before temporary ones, a
     ip address add 2001:db8:2::5/64 dev eth0 nodad preferred_lft 0
     ip address add 2001:db8:1::bad/64 dev eth0`);
   const temporary = expect.stringMatching(/^2001:db8:1:0:\w+:\w+:\w+:\w+$|^2001:db8:1::\w+:/);
-  await eventually(async () => expect(await hosts()).toEqual(["2001:db8:1::5", temporary]));
+  await until(async () => expect(await hosts()).toEqual(["2001:db8:1::5", temporary]));
 
   // The provider takes the prefix away. Only the states of the addresses change.
   await ann.machine.sh(`
     ip address change 2001:db8:2::5/64 dev eth0 nodad preferred_lft forever
     ip address change 2001:db8:1::5/64 dev eth0 nodad mngtmpaddr preferred_lft 0`);
-  await eventually(async () => expect(await hosts()).toEqual(["2001:db8:2::5"]));
+  await until(async () => expect(await hosts()).toEqual(["2001:db8:2::5"]));
 });
 
 /** Takes the port of multicast DNS as Avahi does, and answers the question "who". */

@@ -1,8 +1,8 @@
 import { describe, expect } from "vitest";
 import { expectSame, KeyValues } from "../e2e/daemon.ts";
+import { until } from "../harness/until.ts";
 import { IS_MEASURING, stopwatch } from "./figure.ts";
 import { test } from "./internet.ts";
-import { eventually } from "./member.ts";
 import { twoHomes } from "./two-homes.ts";
 
 describe("two members meet", { concurrent: !IS_MEASURING }, () => {
@@ -99,7 +99,7 @@ describe("two members meet", { concurrent: !IS_MEASURING }, () => {
       const lap = stopwatch();
       await write();
       const latest = [`k${count - 2}`, `k${count - 1}`];
-      await eventually(async () => {
+      await until(async () => {
         await write();
         expect([await ben.answer("get", latest[0]!), await ann.answer("get", latest[1]!)]).toEqual([
           "ann",
@@ -109,7 +109,7 @@ describe("two members meet", { concurrent: !IS_MEASURING }, () => {
       });
       lap(`a member moves ${place}, direct again`);
     }
-    await eventually(async () =>
+    await until(async () =>
       expect([(await first.all()).size, (await second.all()).size]).toEqual([count, count]),
     );
     await expectSame(ann, ben);
@@ -121,7 +121,7 @@ describe("two members meet", { concurrent: !IS_MEASURING }, () => {
     for (const [at, { machine }] of [ann, ben].entries())
       await machine.sh(`ip -4 address flush eth0; ip address add 2001:db8::${at + 1}/64 dev eth0 nodad`);
     const port = await ann.port();
-    await eventually(async () =>
+    await until(async () =>
       expect(await ann.addresses()).toEqual(
         expect.arrayContaining([`/ip6/2001:db8::1/udp/${port}/quic-v1`, `/ip6/2001:db8::1/tcp/${port}`]),
       ),

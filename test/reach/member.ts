@@ -2,7 +2,8 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, vi } from "vitest";
+import { expect } from "vitest";
+import { until } from "../harness/until.ts";
 import { json } from "../e2e/daemon.ts";
 import { QuickNode } from "../e2e/quick-node.ts";
 import type { Namespace, Network } from "./namespace.ts";
@@ -77,23 +78,18 @@ export class Member extends QuickNode {
 
   /** Waits until `peer list` shows this route. */
   reaches(other: Member, route: string | RegExp): Promise<void> {
-    return eventually(async () =>
+    return until(async () =>
       expect((await this.peer(other))?.route, `${this.name} to ${other.name}`).toMatch(route),
     );
   }
 
   /** Waits until a value has arrived. */
   shows(key: string, value: string): Promise<void> {
-    return eventually(async () => expect(await this.answer("get", key)).toBe(value));
+    return until(async () => expect(await this.answer("get", key)).toBe(value));
   }
 
   /** With all headers. */
   receivedBytes(): number {
     return Number(/eth0:\s*(\d+)/.exec(readFileSync(`/proc/${this.machine.pid}/net/dev`, "utf8"))![1]);
   }
-}
-
-/** The timeout only guards against tests that hang. */
-export function eventually<T>(check: () => Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: 120_000, interval: 200 });
 }

@@ -3,9 +3,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { setInterval, setTimeout } from "node:timers/promises";
 import { expect } from "vitest";
 import { KeyValues } from "../e2e/daemon.ts";
+import { until } from "../harness/until.ts";
 import { figure, IS_MEASURING } from "./figure.ts";
 import { test } from "./internet.ts";
-import { eventually, type Member } from "./member.ts";
+import type { Member } from "./member.ts";
 
 const OFFICE_COUNT = IS_MEASURING ? 30 : 6;
 const IDLE_PEER_COUNT = 20;
@@ -48,7 +49,7 @@ async function gather(server: Member, members: Member[]): Promise<Member[]> {
     await member.answer("join", await server.answer("peer", "invite"));
   const routes = ["direct", ...Array<string>(members.length - 1).fill("same network")];
   for (const member of members)
-    await eventually(async () =>
+    await until(async () =>
       expect((await member.peers()).map(({ route }) => route).toSorted()).toEqual(routes),
     );
   return members;
@@ -65,8 +66,7 @@ async function bytesPerWrite(writers: Member[], readers: Member[], count: number
     await stores[at % stores.length]!.put(`${total}/${at}`, "x".repeat(256));
     if (++at === count) break;
   }
-  for (const reader of readers)
-    await eventually(async () => expect(await reader.answer("count")).toBe(total));
+  for (const reader of readers) await until(async () => expect(await reader.answer("count")).toBe(total));
   for (const store of stores) await store.client.close();
   return (received() - before) / readers.length / count;
 }

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
+import { until } from "../harness/until.ts";
 import { test, type Home } from "./internet.ts";
-import { eventually } from "./member.ts";
 import { works } from "./namespace.ts";
 
 /** miniupnpd refuses addresses that are reserved for documentation. No packet leaves the namespaces. */
@@ -50,7 +50,7 @@ test.concurrent.for([
       await once(daemon, "exit");
       await home.router.sh("nft 'flush chain inet mapped before; flush chain inet mapped through'");
       await startRouter(home, config);
-      await eventually(async () => expect(await forwarded()).toEqual([inside, inside]));
+      await until(async () => expect(await forwarded()).toEqual([inside, inside]));
     }
     await ann.stop();
     expect(await forwarded()).toEqual([]);
@@ -60,7 +60,7 @@ test.concurrent.for([
       "the router 192.168.5.1 does not answer requests to forward a port",
       "turn on UPnP",
     ];
-    await eventually(async () =>
+    await until(async () =>
       expect(await ben.answer("node", "doctor")).toMatch(
         new RegExp(`warning +port mapping +${text}\n +→ ${remedy}`),
       ),
@@ -79,6 +79,6 @@ async function startRouter(
   writeFileSync(file, `${lines.split(/\s+/).join("\n")}\n`);
   const daemon = router.spawn(["miniupnpd", "-d", "-4", "-f", file, "-P", `${file}.pid`]);
   daemon.stderr.resume();
-  await eventually(async () => expect(await router.sh("ss -lun")).toMatch(/:(1900|5351) /));
+  await until(async () => expect(await router.sh("ss -lun")).toMatch(/:(1900|5351) /));
   return daemon;
 }

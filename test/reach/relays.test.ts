@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { describe, expect } from "vitest";
 import { expectVerified, KeyValues } from "../e2e/daemon.ts";
+import { until } from "../harness/until.ts";
 import { IS_MEASURING, stopwatch } from "./figure.ts";
 import { test } from "./internet.ts";
-import { eventually, type Member } from "./member.ts";
+import type { Member } from "./member.ts";
 import { twoHomes } from "./two-homes.ts";
 
 describe("a relay", { concurrent: !IS_MEASURING }, () => {
@@ -12,21 +13,21 @@ describe("a relay", { concurrent: !IS_MEASURING }, () => {
   }) => {
     const { ann, ben, server } = await twoHomes(internet, { isSymmetric: true, serverFlags: ["--no-relay"] });
     await server.share(ann, ben);
-    await eventually(async () =>
+    await until(async () =>
       expect((await ann.run(["peer", "why", "ben"])).out).toContain("start server without --no-relay"),
     );
 
     await server.kill();
     await server.start("--relay-quota", "1");
     await ann.reaches(ben, "through server");
-    await eventually(async () =>
+    await until(async () =>
       expect((await ann.answer("peer", "why", "ben")) + (await ben.answer("peer", "why", "ann"))).toContain(
         "symmetric NAT",
       ),
     );
     expect((await ben.peer(ann))!.route).toBe("through server");
 
-    await eventually(async () => {
+    await until(async () => {
       await fill(ann, 3);
       expect((await ann.run(["peer", "why", "ben"])).out).toContain(
         "through server: the quota for today is used up",
@@ -44,8 +45,8 @@ describe("a relay", { concurrent: !IS_MEASURING }, () => {
     await ann.reaches(ben, "through server");
     await server.answer("store", "upgrade", "--yes");
     const content = randomBytes(1 << 20).toString("hex");
-    await eventually(async () => expect((await ann.run(["put", "photo", "-"], content)).err).toBe(""));
-    await eventually(async () => expect((await ben.answer("get", "photo")) === content).toBe(true));
+    await until(async () => expect((await ann.run(["put", "photo", "-"], content)).err).toBe(""));
+    await until(async () => expect((await ben.answer("get", "photo")) === content).toBe(true));
     expect(await server.answer("store", "files")).toContain("1 file, 0 here");
   });
 
@@ -55,7 +56,7 @@ describe("a relay", { concurrent: !IS_MEASURING }, () => {
     await server.share(ann, ben);
     await ann.reaches(ben, "through server");
     expect(await ann.answer("peer", "why", "server")).toContain(`direct, at /ip4/${server.host}/tcp/`);
-    await eventually(async () =>
+    await until(async () =>
       expect((await ann.answer("peer", "why", "ben")) + (await ben.answer("peer", "why", "ann"))).toContain(
         "UDP seems to be blocked",
       ),
@@ -70,7 +71,7 @@ describe("a relay", { concurrent: !IS_MEASURING }, () => {
     await ann.reaches(ben, "through server");
     await homes[0].router.sh("tc qdisc add dev eth0 root tbf rate 1mbit burst 32k latency 200ms");
     await fill(ann, 24);
-    await eventually(async () => expect(await server.relayed()).toMatch(/^(\d{3,}\.\d KiB|[\d.]+ MiB)/m));
+    await until(async () => expect(await server.relayed()).toMatch(/^(\d{3,}\.\d KiB|[\d.]+ MiB)/m));
     await server.unplug();
     const lap = stopwatch();
     expect((await ben.run(["get", "last"])).code).not.toBe(0);

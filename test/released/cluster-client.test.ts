@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
+import { until } from "../harness/until.ts";
 import { LATTICE } from "../../apps/cli/demo/node-process.ts";
 import { GrpcClient } from "../../packages/consensus/cluster/test/etcd/grpc-client.ts";
 import { etcdserverpb, lattice, TestCluster } from "../../packages/testkit/src/clusters/index.ts";
@@ -23,7 +24,7 @@ it.skipIf(isReleasedMissing)(
     await client.ask(Auth, "UserGrantRole", { user: "root", role: "root" });
     await client.ask(Auth, "AuthEnable", {});
     const anonymous = (): Promise<unknown> => client.ask(Maintenance, "Status", {}).catch(String);
-    await expect.poll(anonymous, { timeout: 60_000 }).toContain("user name is empty");
+    await until(async () => expect(await anonymous()).toContain("user name is empty"));
     const env = { ...process.env, LATTICE_ENDPOINTS: cluster.addresses[0], LATTICE_USER: "ann:secret" };
     for (const command of [releasedCommand("0.1"), LATTICE]) {
       const { stdout } = await promisify(execFile)(process.execPath, [command, "cluster", "status"], { env });

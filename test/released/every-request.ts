@@ -1,6 +1,7 @@
 /** Sends every kind of request that changes the state of a cluster, each to the next member. */
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
+import { effort } from "../harness/effort.ts";
 import { playTranscript } from "../../packages/consensus/cluster/test/etcd/transcript.ts";
 import { batches, type Command } from "../../packages/consensus/mvcc/test/commands.ts";
 import { CallFailure, calls, EtcdClient } from "../../packages/testkit/src/clusters/index.ts";
@@ -8,7 +9,7 @@ import { CallFailure, calls, EtcdClient } from "../../packages/testkit/src/clust
 /** The outcome of such a call is unknown. */
 const UNAVAILABLE = 14;
 /** A sample has about 25 requests. Twelve samples contain each kind at least ten times. */
-const SAMPLE_COUNT = process.env["LATTICE_LONG_TESTS"] === undefined ? 12 : 40;
+const SAMPLE_COUNT = effort(12, 40);
 
 /**
  * Returns how many requests succeeded. Each has a session, so its answer, which may be an error, becomes part

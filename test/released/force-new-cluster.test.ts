@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { Etcd3 } from "etcd3";
 import { expect, onTestFinished, test } from "vitest";
+import { until } from "../harness/until.ts";
 import { LATTICE } from "../../apps/cli/demo/node-process.ts";
 import {
   calls,
@@ -65,9 +66,7 @@ test.skipIf(isReleasedMissing)("--force-new-cluster keeps every write, user, lea
   });
   program = today(["--force-new-cluster"]);
   survivor.start();
-  await expect
-    .poll(() => survivor.output, { timeout: 120_000 })
-    .toMatch(/is now the only member[^]*is the leader/);
+  await until(() => expect(survivor.output).toMatch(/is now the only member[^]*is the leader/));
   program = released;
   for (const old of [leader, third]) old.start();
   for (const old of [leader, third]) {
@@ -79,7 +78,7 @@ test.skipIf(isReleasedMissing)("--force-new-cluster keeps every write, user, lea
   rmSync(third.dataDirectory, { recursive: true });
   program = today([], true);
   third.start();
-  await expect.poll(() => third.output, { timeout: 120_000 }).toContain("Z note: follows");
+  await until(() => expect(third.output).toContain("Z note: follows"));
   expect(await answer(third, "store", "notes", "get", "note")).toBe("kept");
   const root = open(third, asRoot);
   expect(await root.get("last").string()).toBe("acknowledged");

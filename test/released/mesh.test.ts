@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { until } from "../harness/until.ts";
 import { makeContribution } from "../e2e/types/contributed-type.ts";
 import { digestOf, expectRefusal, newNode, type NodeProcess, withIdentityOf } from "../e2e/daemon.ts";
 import { eventually } from "../e2e/shared-store.ts";
@@ -54,7 +55,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     // The last invite names further members, in fields that release 0.1 does not know.
     for (const guest of [...others, fay]) await join2(ann, guest);
     await Promise.all(all.map((node, at) => node.answer("put", `k${at}`, "v")));
-    for (const node of all) await expect.poll(() => node.answer("count"), { timeout: 120_000 }).toBe("7");
+    for (const node of all) await until(async () => expect(await node.answer("count")).toBe("7"));
     expect((await ann.answer("store", "why")).match(/in sync/g)).toHaveLength(6);
     const versionsAt = async (node: typeof ann): Promise<string[]> => {
       const { peers } = JSON.parse(await node.answer("peer", "list", "--json")) as {
@@ -177,7 +178,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     const right = "KEY    VALUE\nkept   1\nlater  1";
     await ann.stop();
     await ben.start();
-    await expect.poll(() => ben.answer("list"), { timeout: 120_000 }).toBe(right);
+    await until(async () => expect(await ben.answer("list")).toBe(right));
     await eve.stop();
     const updated = newNode(eve.dataDirectory);
     await updated.start();

@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { folderDevice } from "@lattice/runtime";
 import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { tracker } from "./tracker.ts";
 
 it("creates an encrypted team with a window, and names the keeper among the holders of a row", async () => {
@@ -23,12 +24,7 @@ it("creates an encrypted team with a window, and names the keeper among the hold
     const id = await team.tables.issues.insert({ title: "Fix the roof" });
     await team.confirmed();
     const holder = { key: keeper.identity, name: `keeper ${keeper.identity.slice(0, 8)}`, isKeeper: true };
-    await vi.waitFor(
-      async () => expect((await team.tables.issues.get(id))!.$heldBy).toMatchObject([holder]),
-      {
-        timeout: 120_000,
-      },
-    );
+    await until(async () => expect((await team.tables.issues.get(id))!.$heldBy).toMatchObject([holder]));
     expect(await team.members.ready()).toHaveLength(1);
     await team.tablesStore.prune();
   } finally {

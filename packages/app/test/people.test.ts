@@ -1,6 +1,7 @@
 import { memoryDevices } from "@lattice/handle/memory";
 import { rows } from "@lattice/rows";
 import { expect, it } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { inMemory } from "../src/memory.ts";
 import { tracker } from "./tracker.ts";
 
@@ -26,13 +27,13 @@ it("two devices are one person in members, authors, conflicts and presence", asy
   expect(authors.toSorted()).toEqual([`${id} ben`, `${id} phone`]);
 
   for (const team of [ben, phone]) team.setPresence({ viewing: issue });
-  await expect
-    .poll(async () => (await ann.presence.ready()).map(({ member }) => member.id))
-    .toEqual([id, id]);
+  await until(async () =>
+    expect((await ann.presence.ready()).map(({ member }) => member.id)).toEqual([id, id]),
+  );
 
   await ben.removeDevice((await ben.me.ready()).devices.find(({ isThisDevice }) => !isThisDevice)!);
   await network.settled();
-  await expect.poll(async () => (await phone.me.ready()).role).toBeUndefined();
+  await until(async () => expect((await phone.me.ready()).role).toBeUndefined());
   expect((await ann.members.ready()).find((member) => member.id === id)!.devices).toHaveLength(1);
 });
 
@@ -49,7 +50,7 @@ it("an owner returns with the phrase, and hands the team over", async () => {
   const ann = await tracker.join(await ben.link(), { device: tablet, phrase });
   expect(await ann.me.ready()).toMatchObject({ id, name: "ann", role: "owner", hasPhrase: true });
   await ann.handOver("ben", { phrase });
-  await expect.poll(async () => (await ben.me.ready()).role).toBe("owner");
+  await until(async () => expect((await ben.me.ready()).role).toBe("owner"));
   await Promise.all([ann.close(), ben.close()]);
 });
 

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { describe, expect, expectTypeOf, it, onTestFinished } from "vitest";
 import { z } from "zod";
+import { until } from "../../../test/harness/until.ts";
 import { defineApp, ref, setOf, table, type RichText, type RowOf, type StoredFile } from "../src/index.ts";
 import { inMemory } from "../src/memory.ts";
 import { alone, titles, tracker, watched } from "./tracker.ts";
@@ -166,7 +167,7 @@ describe("rows of another version of the app", () => {
     await settled();
     await settled();
     expect(titles(await ours.list({ limit: 2 }))).toEqual(["b", "c"]);
-    await expect.poll(() => titles(list.now())).toEqual(["b", "c"]);
+    await until(() => expect(titles(list.now())).toEqual(["b", "c"]));
     const { invalid } = live.getSnapshot();
     expect(invalid).toHaveLength(40);
     expect(invalid[1]!.problem).toBe("labels: expected a set");

@@ -5,6 +5,7 @@ import { idText, signerFromSeed, toHex, utf8, type FileRef, type LatticeError } 
 import { MemoryNetwork } from "@lattice/testkit";
 import { IDBKeyRange, indexedDB } from "fake-indexeddb";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { startMember, type Handlers, type Member } from "../src/member/member.ts";
 import { Lease } from "../src/storage/lease.ts";
 
@@ -157,7 +158,7 @@ describe("the invite of a page", () => {
       "make a node an admin",
     );
     await host.close();
-    await vi.waitUntil(() => page.node.livePeers().length === 0, { timeout: 60_000 });
+    await until(() => page.node.livePeers().length === 0);
     await expect(page.page.invite({ ...request, store }, signal)).rejects.toMatchObject({
       code: "unavailable",
     });

@@ -3,6 +3,7 @@ import type { StorePlace } from "@lattice/kernel";
 import { formatStoreId, utf8, type StoreId } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import { describe, expect, it } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { PageDisk } from "../src/storage/page-disk.ts";
 import { fake, fullDisk, newDatabase, take, useFakeBrowser } from "./fake-browser.ts";
 
@@ -149,7 +150,7 @@ describe("a switch", () => {
     tab.place.archives!.remove(5);
     expect(await storedWords(tab)).toEqual(["old", "new"]);
     fake.onPut = () => {};
-    await expect.poll(() => storedWords(tab), { timeout: 20_000 }).toEqual(["new"]);
+    await until(async () => expect(await storedWords(tab)).toEqual(["new"]));
   });
 
   it("leaves no copy of a run that was being saved when its state was removed", async () => {

@@ -20,6 +20,7 @@ import {
   type RegisterOp,
   type RegisterResult,
 } from "@lattice/check";
+import { effort } from "../../../test/harness/effort.ts";
 import { historyUntil, isLinearizable } from "./brute-force.ts";
 import { EtcdStore, newMap, newRegister } from "./objects.ts";
 import { performPlans, type Plan } from "./simulated.ts";
@@ -164,7 +165,7 @@ function sorted(result: EtcdResult): readonly unknown[] {
 }
 
 const runs = (long: number) => ({
-  numRuns: process.env["LATTICE_LONG_TESTS"] === undefined ? long / 4 : long,
+  numRuns: effort(long / 4, long),
 });
 
 /** Removes the functions that only save time. */

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { effort } from "../../../test/harness/effort.ts";
 import { Hasher, EMPTY_TEXT, extendText } from "../src/hasher.ts";
 import { VisitedSet } from "../src/visited-set.ts";
 import { Random } from "./random.ts";
 
-const ROUNDS = process.env["LATTICE_LONG_TESTS"] === undefined ? 10_000 : 60_000;
+const ROUNDS = effort(10_000, 60_000);
 
 describe("the set of visited configurations", () => {
   it("contains the same pairs as a Set while it grows", () => {

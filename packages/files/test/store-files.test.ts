@@ -3,6 +3,7 @@ import { mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHUNK_BYTES, FILE_BYTES_MAX, say, sha256, toHex, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import {
   GRACE_MS,
   PIECE_BYTES,
@@ -158,7 +159,7 @@ describe("fetching", () => {
     expect((await ben.files.status()).files).toMatchObject([{ isHere: false }]);
     team.network.heal(ann.key, ben.key);
     await team.during(
-      Promise.resolve(expect.poll(() => ann.files.copies.onlyHere()).toEqual([])),
+      Promise.resolve(until(async () => expect(await ann.files.copies.onlyHere()).toEqual([]))),
       RETRY_MS_MIN / 10,
     );
     expect((await ben.files.status()).files).toMatchObject([{ isHere: true }]);
@@ -270,7 +271,7 @@ describe("the reserve", () => {
     await Promise.all([ben.read(file), ben.read(second)]);
     expect(await ben.files.copies.here()).toHaveLength(2);
     await ben.files.drop(() => true, NEVER);
-    await expect.poll(async () => (await ben.files.status()).problem).toBeUndefined();
+    await until(async () => expect((await ben.files.status()).problem).toBeUndefined());
   });
 
   it("is not announced to a sender that would take the answer for a fault", async () => {
@@ -364,10 +365,10 @@ describe("freeing", () => {
     team.clock.jump(GRACE_MS - SWEEP_MS / 2);
     await ann.start();
     team.clock.advance(SETTLE_MS);
-    await expect.poll(() => team.clock.timerCount).toBe(1);
-    await expect.poll(() => ann.blobNames()).toHaveLength(5);
+    await until(() => expect(team.clock.timerCount).toBe(1));
+    await until(() => expect(ann.blobNames()).toHaveLength(5));
     team.clock.advance(SWEEP_MS);
-    await expect.poll(() => ann.blobNames().toSorted()).toEqual([FIRST!, toHex(part.hash)].toSorted());
+    await until(() => expect(ann.blobNames().toSorted()).toEqual([FIRST!, toHex(part.hash)].toSorted()));
     expect(team.clock.timerCount).toBe(0);
   });
 

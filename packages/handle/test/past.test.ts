@@ -1,12 +1,13 @@
 import { mapOf } from "@lattice/kvstore";
 import { hlcToMs, utf8 } from "@lattice/model";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { first, get, put, team, type Notes } from "./team.ts";
 
 /** Returns the time of the last write of a key, once the clock has passed it. */
 async function timeOf({ client }: Notes, key: string): Promise<number> {
   const ms = hlcToMs((await client.inspect({ key: utf8(key) })).heads[0]!.timestamp);
-  await vi.waitFor(() => expect(Date.now()).toBeGreaterThan(ms), { interval: 1, timeout: 60_000 });
+  await until(() => expect(Date.now()).toBeGreaterThan(ms));
   return ms;
 }
 

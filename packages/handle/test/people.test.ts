@@ -1,5 +1,6 @@
 import { kvstore } from "@lattice/kvstore";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { memoryDevices } from "../src/memory/index.ts";
 import { withPerson } from "../src/people-of.ts";
 import { get, keyOf, put, type, type Notes } from "./team.ts";
@@ -56,7 +57,7 @@ describe("a person", () => {
     await put(phone, "before");
     await settled();
     const last = Date.now();
-    await vi.waitUntil(() => Date.now() > last + 1, { interval: 1 });
+    await until(() => Date.now() > last + 1);
     await put(phone, "after");
     await settled();
     await ben.removeDevice("phone", { since: new Date(last + 1), keep: ["tablet"] });

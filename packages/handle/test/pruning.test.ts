@@ -2,6 +2,7 @@
 import { mapOf } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { first, get, put, team, type } from "./team.ts";
 
 const create = { ...type, create: true, window: "30d" };
@@ -119,7 +120,7 @@ describe("during switches", () => {
     const changes = record(mapOf(bens.client).watch());
     const [members, holdings] = [record(bens.watchMembers()), record(bens.watchHoldings())];
     const statuses = record(bens.watchStatus());
-    await expect.poll(() => changes.values).toMatchObject([{ key: "secret", value: "v" }]);
+    await until(() => expect(changes.values).toMatchObject([{ key: "secret", value: "v" }]));
     part("ben");
     await mapOf(anns.client).delete("secret");
     await anns.erase({ force: true });
@@ -127,15 +128,15 @@ describe("during switches", () => {
     await settled();
     await put(bens, "after");
     await anns.rename("anna");
-    await expect
-      .poll(() => changes.values.slice(1))
-      .toMatchObject([
+    await until(() =>
+      expect(changes.values.slice(1)).toMatchObject([
         { key: "secret", value: undefined },
         { key: "after", value: "v" },
-      ]);
-    await expect.poll(() => members.values.at(-1)!.map(({ name }) => name)).toContain("anna");
+      ]),
+    );
+    await until(() => expect(members.values.at(-1)!.map(({ name }) => name)).toContain("anna"));
     await settled();
-    await expect.poll(() => holdings.values.at(-1)).toEqual(await first(bens.watchHoldings()));
+    await until(async () => expect(holdings.values.at(-1)).toEqual(await first(bens.watchHoldings())));
     expect(statuses.values.flatMap(({ warnings }) => warnings).join()).not.toContain("rebuilt");
     expect([changes, members, holdings, statuses].map(({ end }) => end)).toEqual(Array(4).fill(undefined));
   });

@@ -4,6 +4,7 @@ import { LatticeError } from "@lattice/model";
 import { NodeServiceClient, StoreServiceClient } from "@lattice/proto";
 import { tracedHandlers, type Tracing } from "@lattice/rpc";
 import { serviceInfoOf } from "@lattice/store";
+import { until } from "../../../test/harness/until.ts";
 import { fakeNode, serve, TOKEN } from "./fake-node.ts";
 
 const PHRASE = "legal winner thank year wave sausage worth useful legal winner thank yellow";
@@ -43,6 +44,6 @@ test("neither a phrase nor an error that quotes it is cached, logged or traced",
     expect(answer.text).toContain(PHRASE);
     expect(answer.headers["cache-control"]).toBe("no-store");
   }
-  await expect.poll(() => JSON.stringify(logged)).toMatch(/"route":"[^"]*CreatePerson/);
+  await until(() => expect(JSON.stringify(logged)).toMatch(/"route":"[^"]*CreatePerson/));
   expect(JSON.stringify(logged)).not.toContain("sausage");
 });

@@ -19,6 +19,7 @@ import { weaver } from "@lattice/proto";
 import { MemoryStorage } from "@lattice/storage";
 import { encodeFrame, SYNC_PROTOCOL } from "@lattice/sync";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { Connector } from "../src/sessions/connector.ts";
 import { FakeClock, MemoryNetwork } from "@lattice/testkit";
 import { put, turns } from "./mesh.ts";
@@ -514,6 +515,6 @@ it.each(["dial", "session"])("the advice of a failed %s is kept", async (phase) 
   };
   vi.spyOn(end.transport, "open").mockImplementation(phase === "dial" ? fail : async () => broken);
   end.connector.retryNow(end.store);
-  await expect.poll(() => end.connector.lastError(end.store, peer)).toEqual(remedy);
+  await until(() => expect(end.connector.lastError(end.store, peer)).toEqual(remedy));
   await end.close();
 });

@@ -8,6 +8,7 @@ import { MessageType } from "@protobuf-ts/runtime";
 import { ServiceType, type ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import { LatticeError } from "@lattice/model";
 import { daemon, descriptor, health, reflection } from "@lattice/proto";
+import { effort } from "../../../test/harness/effort.ts";
 import { describeService, messageTypesOf } from "../src/index.ts";
 import { DESCRIPTORS_BYTES_MAX } from "../src/limits.ts";
 import { kvstoreV1 } from "@lattice/kvstore";
@@ -16,7 +17,7 @@ import { everything } from "./everything.ts";
 import { scratchDirectory } from "./fake-node.ts";
 import { messageArbitrary, shapeOf } from "./reflected.ts";
 
-const RUNS_PER_TYPE = process.env["LATTICE_LONG_TESTS"] === undefined ? 4 : 15;
+const RUNS_PER_TYPE = effort(4, 15);
 
 const { KvStore } = kvstoreV1;
 const { LogStore } = logstoreV1;

@@ -4,11 +4,11 @@ import { KvStoreClient } from "@lattice/kvstore";
 import { LogStoreClient } from "@lattice/logstore";
 import { CHUNK_BYTES, hlcFromMs, utf8 } from "@lattice/model";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { openRuntime, type Runtime } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
 
 const store = "team";
-const SOON = { timeout: 60_000 };
 
 type StoreCalls = Runtime["client"]["store"];
 type Request = NonNullable<Parameters<StoreCalls["activity"]>[0]>;
@@ -124,7 +124,7 @@ describe("activity", () => {
     await put(ann, "late");
     const { position } = await read(ann);
     await (await open("ben", bens)).client.store.sync({ store });
-    await expect.poll(() => linesOf(ann, { since: position }), SOON).toEqual(["ben added early"]);
+    await until(async () => expect(await linesOf(ann, { since: position })).toEqual(["ben added early"]));
     expect((await linesOf(ann)).slice(0, 2)).toEqual(["ann added late", "ben added early"]);
     await ann.client.store.revoke({ store, member: "ben", sinceMs: 1n });
     expect(await linesOf(ann, { since: position })).toEqual(["ann removed ben", "ben added early (cut)"]);
@@ -197,9 +197,9 @@ describe("the holders of a write", () => {
       const { have, lack } = await client.store.holders({ store, hash, ...request });
       return [have.toSorted(), lack];
     };
-    await expect.poll(() => holders(ann), SOON).toEqual([["ann", "ben"], []]);
+    await until(async () => expect(await holders(ann)).toEqual([["ann", "ben"], []]));
     for (const node of [ann, ben])
-      await expect.poll(() => holders(node, { file }), SOON).toEqual([["ann"], ["ben"]]);
+      await until(async () => expect(await holders(node, { file })).toEqual([["ann"], ["ben"]]));
     await drain(downloadFile(ben.client, { store, file }));
     const { timestamp } = (await ann.client.store.history({ store, limit: 1 })).intentions[0]!;
     expect(await holders(ann, { file, timestamp })).toEqual([["ann", "ben"], []]);

@@ -4,10 +4,9 @@ import { methodsOfStore, uploadFile } from "@lattice/api";
 import { KvStoreClient } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import { expect, it, onTestFinished } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { openRuntime, type Runtime } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
-
-const SOON = { timeout: 60_000 };
 
 async function open(directory = dataDirectory()): Promise<Runtime> {
   const runtime = await openRuntime({
@@ -28,7 +27,7 @@ async function team() {
   await ann.client.store.create({ name: "docs", parent: "team" });
   const { token } = await ann.client.store.invite({ store: "team" });
   for await (const _ of ben.client.node.join({ token }));
-  for (const each of [ann, ben]) await expect.poll(() => isInSync(each), SOON).toBe(true);
+  for (const each of [ann, ben]) await until(async () => expect(await isInSync(each)).toBe(true));
   return { ann, ben, directories };
 }
 
@@ -65,17 +64,17 @@ it.each(["team", "docs"])("is not in sync while a member lacks a write to %s", a
     const key = utf8(`key ${count}`);
     await keysOf(ann, store).put({ key, value: utf8("1") });
     expect(await needs(ann)).toEqual([]);
-    await expect.poll(() => isInSync(ann), { ...SOON, interval: 1 }).toBe(true);
+    await until(async () => expect(await isInSync(ann)).toBe(true));
     expect((await keysOf(ben, store).get({ key })).value).toBeDefined();
   }
   await ben.close();
   await keysOf(ann, store).put({ key: utf8("late"), value: utf8("1") });
   expect(await isInSync(ann)).toBe(false);
-  await expect
-    .poll(() => needs(ann), SOON)
-    .toEqual([
+  await until(async () =>
+    expect(await needs(ann)).toEqual([
       expect.stringMatching(/^ben lacks 1 change, offline for .*; 1 change may exist only on this node$/),
-    ]);
+    ]),
+  );
   const { concerns } = await ann.client.node.attention({});
   expect(concerns.filter(({ peer }) => peer.length > 0)).toHaveLength(1);
 });
@@ -88,14 +87,14 @@ it.each(["team", "docs"])("is not in sync while a file of %s exists only here", 
     (await ben.client.node.attention({})).concerns.flatMap(({ kind, count }) =>
       kind === "files-elsewhere" ? count : [],
     );
-  await expect.poll(elsewhere, SOON).toEqual([1n]);
-  await expect.poll(() => isInSync(ben), SOON).toBe(true);
+  await until(async () => expect(await elsewhere()).toEqual([1n]));
+  await until(async () => expect(await isInSync(ben)).toBe(true));
   await ann.client.store.receipts({ store: "team", refresh: true });
   expect(await needs(ann)).toEqual(["1 file may exist only on this node"]);
   expect(await isInSync(ann)).toBe(false);
   await ann.client.store.wait({ store, members: ["2"] });
   expect(await elsewhere()).toEqual([]);
-  await expect.poll(() => isInSync(ann), SOON).toBe(true);
+  await until(async () => expect(await isInSync(ann)).toBe(true));
 });
 
 it("is not in sync while no other member keeps a child store", async () => {
@@ -104,7 +103,7 @@ it("is not in sync while no other member keeps a child store", async () => {
   await ann.client.store.create({ name: "private", parent: "team" });
   expect(await isInSync(ann)).toBe(false);
   await keysOf(ann, "private").put({ key: utf8("a"), value: utf8("1") });
-  await expect.poll(() => needs(ann), SOON).toEqual(["no other member keeps this store"]);
+  await until(async () => expect(await needs(ann)).toEqual(["no other member keeps this store"]));
   expect([await isInSync(ann), await isInSync(ben)]).toEqual([false, false]);
 });
 
@@ -121,7 +120,7 @@ it("counts conflicts up to a bound, until they are resolved", async () => {
   const annAgain = await open(directories.ann);
   const { addresses } = await benAgain.client.node.getStatus({});
   await annAgain.client.node.connectPeer({ address: addresses[0]! });
-  await expect.poll(() => needs(annAgain), SOON).toEqual(["at least 100 conflicts"]);
+  await until(async () => expect(await needs(annAgain)).toEqual(["at least 100 conflicts"]));
   await annAgain.client.store.sync({ store: "docs" });
   await write(annAgain, "both", keys.slice(2));
   expect(await needs(annAgain)).toEqual(["2 conflicts"]);

@@ -15,12 +15,12 @@ import {
   type FileRef,
 } from "@lattice/model";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { openRuntime, type Runtime, type RuntimeOptions } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
 
 const store = "s";
 const CONTENT = randomBytes(CHUNK_BYTES + 1000);
-const SOON = { timeout: 60_000 };
 
 async function open(options: Partial<RuntimeOptions> = {}): Promise<Runtime> {
   const listen = [{ host: "127.0.0.1" }];
@@ -76,14 +76,12 @@ describe("files between members", () => {
       "1 file may exist only on this node",
     );
     expect(await read(ben, file)).toBe(hashOf(CONTENT));
-    await expect
-      .poll(async () => (await ann.client.store.receipts({ store })).onlyHereFileCount, SOON)
-      .toBe(0);
+    await until(async () => expect((await ann.client.store.receipts({ store })).onlyHereFileCount).toBe(0));
     await expect(put(ben, "b")).rejects.toThrow("may only read");
 
     await ben.client.store.setFileFetching({ store, fetch: "always" });
     await put(ann, "b", utf8("second"));
-    await expect.poll(async () => (await ben.client.store.listFiles({ store })).hereCount, SOON).toBe(2);
+    await until(async () => expect((await ben.client.store.listFiles({ store })).hereCount).toBe(2));
 
     await ann.client.store.create({ name: "private" });
     const secret = await uploadFile(ann.client, { store: "private", content: [utf8("secret")] });
@@ -106,7 +104,7 @@ describe("files between members", () => {
 
     const last = await put(ben, "b", utf8("last"));
     await ben.client.store.leave({ store });
-    await expect.poll(async () => (await ben.client.store.resolve({ store })).status, SOON).toBe("left");
+    await until(async () => expect((await ben.client.store.resolve({ store })).status).toBe("left"));
     await ben.client.store.delete({ store });
     expect(readdirSync(join(ben.dataDirectory, "stores"))).toEqual([]);
     expect(await read(ann, last)).toBe(hashOf(utf8("last")));
@@ -120,7 +118,7 @@ describe("files between members", () => {
       timeoutMs: 60_000,
     });
     await ann.client.store.revoke({ store, member: toHex(ben.node.self), force: true });
-    await expect.poll(async () => (await ben.client.store.resolve({ store })).status, SOON).toBe("removed");
+    await until(async () => expect((await ben.client.store.resolve({ store })).status).toBe("removed"));
     await expect(ben.client.store.delete({ store })).rejects.toThrow(
       '1 file in "s" (a) may exist only on this node',
     );

@@ -3,6 +3,7 @@ import { methodsOfStore } from "@lattice/api";
 import { kvstore, KvStoreClient } from "@lattice/kvstore";
 import { LatticeError, utf8 } from "@lattice/model";
 import { expect, it, onTestFinished } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { openRuntime, type Runtime } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
 
@@ -79,7 +80,9 @@ it("keeps the position of a store that needs an update, and lists its changes af
   expect(paused.changes).toEqual([]);
   await old.close();
   const { client } = await open(newer, bens);
-  await expect
-    .poll(async () => (await client.store.activity({ ...request, since: paused.position })).changes)
-    .toMatchObject([{ text: "added a" }]);
+  await until(async () =>
+    expect((await client.store.activity({ ...request, since: paused.position })).changes).toMatchObject([
+      { text: "added a" },
+    ]),
+  );
 });

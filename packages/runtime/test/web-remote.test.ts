@@ -7,6 +7,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { openRuntime, type RuntimeOptions } from "../src/index.ts";
 import { loadOwnCertificate } from "../src/web-certificate.ts";
 import { dataDirectory } from "./data-directories.ts";
@@ -217,10 +218,7 @@ describe("the certificate", () => {
     expect(Date.parse(certificate.validTo) - Date.parse(certificate.validFrom)).toBeLessThan(825 * DAY_MS);
     vi.setSystemTime(Date.parse(certificate.validTo) - DAY_MS);
     vi.advanceTimersByTime(60 * 60_000);
-    await vi.waitFor(
-      async () => expect((await node.listDevices({})).fingerprint).not.toBe(fingerprint),
-      30_000,
-    );
+    await until(async () => expect((await node.listDevices({})).fingerprint).not.toBe(fingerprint));
   });
 
   test("can be the owner's, whose names then count as the node's", async () => {

@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
+import { effort } from "../../../test/harness/effort.ts";
 import { Regressions } from "../src/cli/regressions.ts";
 import { simulateCluster } from "../src/cluster/simulate-cluster.ts";
 import type { RaftPlan } from "../src/raft/action.ts";
 import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 
-const SEEDS = process.env["LATTICE_LONG_TESTS"] === undefined ? 4 : 8;
+const SEEDS = effort(4, 8);
 const RARE_SEEDS_MAX = 100;
 
 const planOf = (seed: number): RaftPlan => makeRaftPlan(seedOf(BigInt(seed)));

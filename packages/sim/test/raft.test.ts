@@ -1,5 +1,6 @@
 import { checkHistory, registerModel, type RegisterOp, type RegisterResult } from "@lattice/check";
 import { describe, expect, it } from "vitest";
+import { effort } from "../../../test/harness/effort.ts";
 import { Regressions } from "../src/cli/regressions.ts";
 import type { RaftPlan } from "../src/raft/action.ts";
 import type { ToldOp } from "../src/raft/clients.ts";
@@ -7,7 +8,7 @@ import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
 import { simulateRaft } from "../src/raft/simulate-raft.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 
-const SEEDS = process.env["LATTICE_LONG_TESTS"] === undefined ? 10 : 30;
+const SEEDS = effort(10, 30);
 
 const planOf = (seed: number): RaftPlan => makeRaftPlan(seedOf(BigInt(seed)));
 

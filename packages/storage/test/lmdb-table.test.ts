@@ -4,11 +4,12 @@ import fc from "fast-check";
 import { open } from "lmdb";
 import { expect, it } from "vitest";
 import { bytesKey } from "@lattice/model";
+import { effort } from "../../../test/harness/effort.ts";
 import { MemoryStorage, type Range } from "../src/index.ts";
 import { LmdbFile } from "../src/lmdb/lmdb-file.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
-const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 15 : 60;
+const RUNS = effort(15, 60);
 
 /** Lengths near each cut, with long common prefixes. */
 const longKey = fc

@@ -1,10 +1,11 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { bytesKey, utf8 } from "@lattice/model";
+import { effort } from "../../../test/harness/effort.ts";
 import { NONE } from "../src/lmdb/overlay/change-buffer.ts";
 import { Memtable } from "../src/lmdb/overlay/memtable.ts";
 
-const SQUASH_RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 25 : 100;
+const SQUASH_RUNS = effort(25, 100);
 
 it("a memtable has the latest change of each key, in order, whatever was undone", () => {
   const keys = Array.from({ length: 150 }, (_, at) => String(at));

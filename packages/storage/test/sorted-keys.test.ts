@@ -1,8 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { effort } from "../../../test/harness/effort.ts";
 import { SortedMap } from "../src/sorted-map.ts";
 
-const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 6 : 20;
+const RUNS = effort(6, 20);
 
 const EVERYTHING = {
   lower: undefined,

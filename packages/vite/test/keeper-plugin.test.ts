@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { rows } from "@lattice/rows";
 import { folderDevice } from "@lattice/runtime";
 import { createLogger, createServer, preview, type InlineConfig, type ViteDevServer } from "vite";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { lattice, type LatticeOptions } from "../src/index.ts";
 
-const WAIT = { timeout: 120_000 };
 let root = "";
 let lines: string[] = [];
 let open: { close(): Promise<void> }[] = [];
@@ -72,9 +72,9 @@ it("gives the page a token that creates a team, which finds the keeper after a r
   const previewing = await preview(configOf());
   open.push(previewing);
   previewing.printUrls();
-  await vi.waitFor(() => expect(lines.join("\n")).toContain("into the page: latticekeeper1"), WAIT);
+  await until(() => expect(lines.join("\n")).toContain("into the page: latticekeeper1"));
   expect(pagesAddresses()).toEqual(addresses);
-  await vi.waitFor(async () => expect(await team.keepers()).toMatchObject([{ isOnline: true }]), WAIT);
+  await until(async () => expect(await team.keepers()).toMatchObject([{ isOnline: true }]));
 });
 
 it("a second server has a token too, and takes over when the first stops", async () => {
@@ -83,7 +83,7 @@ it("a second server has a token too, and takes over when the first stops", async
   const token = await tokenOf(await dev());
   await first.close();
   const device = folderDevice(join(root, "ann"), { listen: [] });
-  const team = await vi.waitFor(() => device.create({ name: "team", type: rows, token }), WAIT);
+  const team = await until(() => device.create({ name: "team", type: rows, token }));
   open.unshift(team);
   expect(await team.keepers()).toMatchObject([{ isOnline: true }]);
 });

@@ -11,10 +11,10 @@ import {
   type PreviewServer,
   type ViteDevServer,
 } from "vite";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { lattice, type LatticeOptions } from "../src/index.ts";
 
-const WAIT = { timeout: 120_000 };
 let root = "";
 let lines: string[] = [];
 let servers: (ViteDevServer | PreviewServer)[] = [];
@@ -53,9 +53,8 @@ async function dev(options?: LatticeOptions): Promise<ViteDevServer> {
 async function expectLink(server: ViteDevServer | PreviewServer): Promise<void> {
   lines = [];
   server.printUrls();
-  await vi.waitFor(
-    () => expect(lines.join("\n")).toContain(`Join as an admin: ${server.resolvedUrls!.local[0]}#`),
-    WAIT,
+  await until(() =>
+    expect(lines.join("\n")).toContain(`Join as an admin: ${server.resolvedUrls!.local[0]}#`),
   );
 }
 
@@ -94,7 +93,7 @@ it("creates the team once, keeps its port through a restart and for a preview, a
 it("creates no team on a node that is being restored, which has only its identity", async () => {
   await (await openRuntime({ dataDirectory: join(root, ".lattice"), listen: [] })).close();
   await dev();
-  await vi.waitFor(() => expect(lines.join("\n")).toContain('has no store "team": import a backup'), WAIT);
+  await until(() => expect(lines.join("\n")).toContain('has no store "team": import a backup'));
   await using client = await connect(join(root, ".lattice/lattice.sock"));
   expect((await client.store.list({})).stores).toEqual([]);
 });
@@ -105,7 +104,7 @@ it("a second server uses the node of the first, and takes over when that stops",
   await expectLink(await dev());
   const before = await state();
   await first.close();
-  await vi.waitFor(async () => expect(await state()).toEqual(before), WAIT);
+  await until(async () => expect(await state()).toEqual(before));
 });
 
 it("neither Vite nor git hands out the node's folder, and Vite's own rules stay", async () => {
@@ -128,7 +127,7 @@ it("neither Vite nor git hands out the node's folder, and Vite's own rules stay"
 
 it("says why the node cannot start, and serves the page anyway", async () => {
   const server = await dev({ folder: "index.html" });
-  await vi.waitFor(() => expect(lines.join("\n")).toMatch(/Lattice: cannot use .*index.html/), WAIT);
+  await until(() => expect(lines.join("\n")).toMatch(/Lattice: cannot use .*index.html/));
   expect(server.httpServer!.listening).toBe(true);
 });
 

@@ -3,12 +3,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { effort } from "../../harness/effort.ts";
 import { lattice } from "../../../packages/testkit/src/clusters/index.ts";
 import { allFaults } from "./faults/all.ts";
 import { runChaos } from "./run-chaos.ts";
 
 const LATTICE = join(import.meta.dirname, "../../../apps/cli/dist/lattice.js");
-const SECONDS = process.env["LATTICE_LONG_TESTS"] === undefined ? 5 : 30;
+const SECONDS = effort(5, 30);
 
 it("a cluster under load that is killed, stopped and cut off keeps its promises", async () => {
   const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));

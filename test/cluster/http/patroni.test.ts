@@ -1,11 +1,10 @@
 /** Needs Debian's `patroni`, `python3-etcd` and `postgresql`. */
-import { expect, onTestFailed, test, vi } from "vitest";
+import { expect, onTestFailed, test } from "vitest";
+import { until } from "../../harness/until.ts";
 import { hasPatroni, PatroniNode } from "./patroni-node.ts";
 import { startCluster } from "./start-cluster.ts";
 
 const LOGIN = { username: "patroni", password: "secret" };
-/** A guard against a hang, not a measure of speed. */
-const PATIENCE = { timeout: 120_000, interval: 200 };
 
 test.skipIf(!hasPatroni)(
   "patroni forms a cluster, switches over, and fails over after the loss of a member",
@@ -22,30 +21,26 @@ test.skipIf(!hasPatroni)(
     await first.sql("create table t as select 1 as n");
     await untilRows(second, "1");
 
-    await vi.waitUntil(async () => {
+    await until(async () => {
       await first.ask("/switchover", { leader: first.name, candidate: second.name });
       return second.is("primary");
-    }, PATIENCE);
-    await vi.waitFor(() => second.sql("insert into t values (2)"), PATIENCE);
+    });
+    await until(() => second.sql("insert into t values (2)"));
     await untilRows(first, "1,2");
 
     await known.end("SIGKILL");
     // Both nodes must still write to the cluster and see its changes.
-    await vi.waitUntil(
+    await until(
       async () =>
         (await one.ask("/config", { maximum_lag_on_failover: 123_456_789 }, "PATCH").catch(() => undefined))
           ?.ok,
-      PATIENCE,
     );
-    await vi.waitUntil(
-      async () => (await two.ask("/config").catch(() => undefined))?.text.includes("123456789"),
-      PATIENCE,
-    );
+    await until(async () => (await two.ask("/config").catch(() => undefined))?.text.includes("123456789"));
 
     const [primary, replica] = await roles(one, two);
     await primary.kill("SIGKILL");
-    await vi.waitUntil(() => replica.is("primary"), PATIENCE);
-    await vi.waitFor(() => replica.sql("insert into t values (3)"), PATIENCE);
+    await until(() => replica.is("primary"));
+    await until(() => replica.sql("insert into t values (3)"));
     expect(await replica.sql(ROWS)).toBe("1,2,3");
   },
 );
@@ -57,27 +52,27 @@ test.skipIf(!hasPatroni)("patroni logs in with a password, and holds its lock wi
   // Otherwise patroni 3.0 lists the members before it logs in, which current versions of etcd refuse as well.
   await using node = await PatroniNode.start("one", { hosts: [address], use_proxies: true, ...LOGIN });
   onTestFailed(() => console.error(node.output));
-  await vi.waitUntil(() => node.is("primary"), PATIENCE);
+  await until(() => node.is("primary"));
   const metrics = async (): Promise<string> => (await fetch(`http://${address}/metrics`)).text();
   const renewed = /^grpc_server_handled_total{grpc_code="OK",grpc_method="LeaseKeepAlive".*} [1-9]/m;
-  await vi.waitUntil(async () => renewed.test(await metrics()), PATIENCE);
+  await until(async () => renewed.test(await metrics()));
   expect(await metrics()).toContain("\netcd_debugging_mvcc_watcher_total 1\n");
 });
 
 const ROWS = "select string_agg(n::text, ',' order by n) from t";
 
 function untilRows(node: PatroniNode, rows: string): Promise<void> {
-  return vi.waitFor(async () => expect(await node.sql(ROWS)).toBe(rows), PATIENCE);
+  return until(async () => expect(await node.sql(ROWS)).toBe(rows));
 }
 
 function roles(
   one: PatroniNode,
   two: PatroniNode,
 ): Promise<readonly [primary: PatroniNode, replica: PatroniNode]> {
-  return vi.waitUntil(async () => {
+  return until(async () => {
     const [primary, replica] = (await one.is("primary")) ? [one, two] : [two, one];
     return (await primary.is("primary")) && (await replica.is("replica")) && ([primary, replica] as const);
-  }, PATIENCE);
+  });
 }
 
 /** The user may use only patroni's keys. */

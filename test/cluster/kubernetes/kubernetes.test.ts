@@ -5,14 +5,13 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { until } from "../../harness/until.ts";
 import { ControlPlane, versionOf } from "../../../packages/testkit/src/clusters/index.ts";
 import { hasContainers } from "../../container.ts";
 
 const ENTRY = join(import.meta.dirname, "../../../apps/cli/dist/lattice.js");
 const MAPS = "/api/v1/namespaces/kube-system/configmaps";
 const SECRETS = "/api/v1/namespaces/kube-system/secrets";
-/** Only prevents the test from hanging. */
-const PATIENCE = { timeout: 120_000, interval: 200 };
 
 interface Item {
   readonly metadata: { readonly name: string; readonly resourceVersion: string };
@@ -92,7 +91,7 @@ describe.skipIf(!hasPrograms || !hasContainers)("kube-apiserver", () => {
   test("compacts the history", async () => {
     const { resourceVersion } = (await create(SECRETS, "old")).metadata;
     const path = `${SECRETS}?resourceVersion=${resourceVersion}&resourceVersionMatch=Exact`;
-    await expect.poll(async () => (await server.send("GET", path)).status, PATIENCE).toBe(410);
+    await until(async () => expect((await server.send("GET", path)).status).toBe(410));
   });
 
   test("serves consistent lists from its cache, which needs progress reports", async () => {
@@ -144,7 +143,7 @@ describe.skipIf(!hasPrograms || !hasContainers)("kube-apiserver", () => {
       }
     });
     const untilMore = () =>
-      expect.poll(() => acknowledged.length, PATIENCE).toBeGreaterThan(acknowledged.length + 20);
+      until(() => expect(acknowledged.length).toBeGreaterThan(acknowledged.length + 20));
     await untilMore();
     const leader = await plane.leader();
     await leader.end("SIGKILL");
@@ -155,11 +154,9 @@ describe.skipIf(!hasPrograms || !hasContainers)("kube-apiserver", () => {
     await plane.restart(leader);
     await plane.members.find((member) => member !== leader)!.end("SIGKILL");
     const last = { metadata: { name: "last", labels: { group: "failover" } } };
-    await expect
-      .poll(async () => (await server.send("POST", MAPS, last)).status, PATIENCE)
-      .toBeOneOf([201, 409]);
+    await until(async () => expect((await server.send("POST", MAPS, last)).status).toBeOneOf([201, 409]));
     // On a slow machine, a compaction can overtake the API server's own watch. It then ends ours, as it would with etcd.
-    await expect.poll(() => watched.includes("last") || watch.readableEnded, PATIENCE).toBe(true);
+    await until(() => expect(watched.includes("last") || watch.readableEnded).toBe(true));
     watch.destroy();
     const { items } = await ask<List>("GET", selected);
     const listed = items

@@ -1,5 +1,6 @@
 /** Members that have only their identity left get their stores back. */
 import { expect, it } from "vitest";
+import { until } from "../../harness/until.ts";
 import { expectSame, json, startNode, startPair, withIdentityOf } from "../daemon.ts";
 
 it("the only owner returns with the link of a reader, and is the owner again", async () => {
@@ -39,9 +40,9 @@ it("a node says so if the old one with its identity still writes", async () => {
   await expectSame(clone, ben);
   expect(await clone.answer("node", "status")).not.toContain("identity");
   await ann.start();
-  await expect.poll(() => ann.answer("get", "a"), { timeout: 120_000 }).toBe("1");
+  await until(async () => expect(await ann.answer("get", "a")).toBe("1"));
   await ann.answer("put", "b", "2");
-  await expect
-    .poll(() => clone.answer("node", "status"), { timeout: 120_000 })
-    .toContain("another running node has written");
+  await until(async () =>
+    expect(await clone.answer("node", "status")).toContain("another running node has written"),
+  );
 });

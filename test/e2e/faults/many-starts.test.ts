@@ -7,6 +7,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
+import { effort } from "../../harness/effort.ts";
 import { freePort, newNode, temporaryDirectory } from "../daemon.ts";
 
 /** Returns "ready", or the error of a process that ended. */
@@ -38,7 +39,7 @@ const owners = {
   },
 };
 
-const COUNT = process.env["LATTICE_LONG_TESTS"] === undefined ? 8 : 20;
+const COUNT = effort(8, 20);
 
 it.each(["node", "member"] as const)("only one %s of many gets the directory", async (kind) => {
   const { words, files } = owners[kind];

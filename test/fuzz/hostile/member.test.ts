@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { until } from "../../harness/until.ts";
 import { LATTICE } from "../../../apps/cli/demo/node-process.ts";
 import { daemon } from "../../../packages/proto/src/index.ts";
 import {
@@ -97,9 +98,7 @@ describe("a member", () => {
   refusesOverGrpc(client);
 
   // The member creates its store after it has begun to serve.
-  beforeAll(() =>
-    vi.waitFor(() => client().channel.unary("/lattice.kvstore.v1.KvStore/List", new Uint8Array(0)), 60_000),
-  );
+  beforeAll(() => until(() => client().channel.unary("/lattice.kvstore.v1.KvStore/List", new Uint8Array(0))));
 
   const call = daemon.CallRequest.create({ store: "kvstore", method: "Batch", message: emptyItems(LARGE) });
   it.each<[string, Uint8Array, string]>([

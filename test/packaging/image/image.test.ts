@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
+import { until } from "../../harness/until.ts";
 import { runKubeadm, versionOf } from "../../../packages/testkit/src/clusters/index.ts";
 import { latticeImage } from "../../../scripts/image/lattice-image.ts";
 import { ociArchive } from "../../../scripts/image/oci-archive.ts";
@@ -11,7 +12,7 @@ import { whyNoLibraries } from "../../../scripts/image/system-libraries.ts";
 import { hasContainers } from "../../container.ts";
 import { test } from "../../reach/internet.ts";
 import { Container } from "./container.ts";
-import { PATIENCE, Pod, type PodSpec } from "./pod.ts";
+import { Pod, type PodSpec } from "./pod.ts";
 import { Site } from "./site.ts";
 import { unpackImage, type UnpackedImage } from "./unpacked-image.ts";
 
@@ -114,7 +115,7 @@ describe.skipIf(!hasContainers || whyNoLibraries() !== undefined)("the image", (
     rmSync(site.volume(nameOf(2)), { recursive: true });
     await first.exec(...CLUSTER, "member", "remove", nameOf(2), TIMEOUT);
     const add = () => first.exec(...CLUSTER, "member", "add", `${hostOf(2)}:2380`, TIMEOUT);
-    await expect.poll(add, PATIENCE).toBeDefined();
+    await until(async () => expect(await add()).toBeDefined());
     const replaced = await start(2, { ETCD_INITIAL_CLUSTER_STATE: "existing" });
     publish(replaced, 2);
     await replaced.until("readinessProbe");
@@ -139,8 +140,8 @@ describe.skipIf(!hasContainers || whyNoLibraries() !== undefined)("the image", (
         ...{ image, network: place.network, args: command, env: environment, user: Number.parseInt(user) },
         mounts: { "/etc/resolv.conf": site.resolver, ...Object.fromEntries(mounts) },
       });
-      await expect.poll(() => container.output, PATIENCE).toMatch(/serves clients|ready/);
-      await expect.poll(() => container.exec(...healthcheck.test.slice(1)), PATIENCE).toBeDefined();
+      await until(() => expect(container.output).toMatch(/serves clients|ready/));
+      await until(async () => expect(await container.exec(...healthcheck.test.slice(1))).toBeDefined());
       return container;
     }
 
@@ -161,9 +162,9 @@ describe.skipIf(!hasContainers || whyNoLibraries() !== undefined)("the image", (
       const { token } = JSON.parse(await node.exec("lattice", "peer", "invite", "--json")) as {
         token: string;
       };
-      await expect.poll(() => other.output, PATIENCE).toContain("ready");
+      await until(() => expect(other.output).toContain("ready"));
       await other.exec("lattice", "join", token);
-      await expect.poll(() => other.exec("lattice", "get", "color"), PATIENCE).toBe("red");
+      await until(async () => expect(await other.exec("lattice", "get", "color")).toBe("red"));
       expect([await node.stop(), await other.stop()]).toEqual([0, 0]);
     });
   });
@@ -171,7 +172,7 @@ describe.skipIf(!hasContainers || whyNoLibraries() !== undefined)("the image", (
   test("runs a keeper in its volume", async ({ internet }) => {
     const mounts = { "/var/lib/lattice": internet.directory };
     const keeper = new Container({ image, network: internet.core, args: ["keeper"], mounts });
-    await expect.poll(() => keeper.output, PATIENCE).toContain("ready, data /var/lib/lattice/keeper");
+    await until(() => expect(keeper.output).toContain("ready, data /var/lib/lattice/keeper"));
     expect(await keeper.exec("lattice", "keeper", "token", "acme")).toMatch(/^latticekeeper1/);
     expect(await keeper.stop()).toBe(0);
   });
@@ -187,12 +188,12 @@ describe.skipIf(!hasContainers || whyNoLibraries() !== undefined)("the image", (
       },
       mounts: { "/tmp": internet.directory },
     });
-    await expect.poll(() => container.output, PATIENCE).toContain("loading");
+    await until(() => expect(container.output).toContain("loading"));
     const isEnded = (): boolean => {
       void container.stop();
       return !container.isRunning;
     };
-    await expect.poll(isEnded, PATIENCE).toBe(true);
+    await until(() => expect(isEnded()).toBe(true));
     expect(await container.ended).toBe(143);
   });
 

@@ -1,5 +1,6 @@
 /** Runs the container of a pod's manifest, and probes it, as the kubelet would. */
 import { expect } from "vitest";
+import { until } from "../../harness/until.ts";
 import { Container } from "./container.ts";
 import type { Place, Site } from "./site.ts";
 import type { UnpackedImage } from "./unpacked-image.ts";
@@ -35,8 +36,6 @@ export interface PodOptions {
 }
 
 /** Only prevents the tests from hanging. */
-export const PATIENCE = { timeout: 120_000, interval: 200 };
-
 export class Pod extends Container {
   readonly place: Place;
   readonly #spec: ContainerSpec;
@@ -69,7 +68,7 @@ export class Pod extends Container {
   }
 
   async until(name: ProbeName): Promise<void> {
-    await expect.poll(async () => !this.isRunning || (await this.probe(name)) === 200, PATIENCE).toBe(true);
+    await until(async () => expect(!this.isRunning || (await this.probe(name)) === 200).toBe(true));
     expect(this.isRunning, this.output).toBe(true);
   }
 }

@@ -1,7 +1,7 @@
 /** Controls WebKitGTK, the engine of Safari, over WebDriver. It has no headless mode, so it gets a display of its own. */
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { vi } from "vitest";
+import { until } from "../../harness/until.ts";
 import { freePort } from "../../e2e/daemon.ts";
 import { awaitLine, endGroup, type Engine, type Tab } from "./engine.ts";
 
@@ -24,7 +24,7 @@ export const webkit: Engine = {
       detached: true,
     });
     const server = sender(`http://127.0.0.1:${port}`);
-    await vi.waitFor(() => server("GET", "/status"), { timeout: 60_000 });
+    await until(() => server("GET", "/status"));
     const capabilities = { alwaysMatch: { timeouts: { script: 300_000 } } };
     const { sessionId } = await server<{ sessionId: string }>("POST", "/session", { capabilities });
     const send = sender(`http://127.0.0.1:${port}/session/${sessionId}`);

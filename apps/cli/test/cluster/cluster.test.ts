@@ -1,7 +1,8 @@
 /** Tests `lattice cluster` with members in this process. */
 import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
+import { until } from "../../../../test/harness/until.ts";
 import { start } from "../harness.ts";
 import { ClusterUnderTest } from "./cluster-harness.ts";
 
@@ -101,7 +102,7 @@ test("a search and the advice of a store type are the same as on a node", async 
   const cluster = await ClusterUnderTest.make("n1");
   await cluster.begin("n1", ["--initial", cluster.initial("n1"), "--store", "notes=core:kvstore"]);
   // The member creates its stores once it has a leader.
-  await vi.waitFor(() => cluster.answer("store", "notes", "put", "color", "blue"), { timeout: 30_000 });
+  await until(() => cluster.answer("store", "notes", "put", "color", "blue"));
   expect((await cluster.run("store", "notes", "search", "BLU")).out).toBe("color  blue\n");
   const { err } = await cluster.run("store", "notes", "delete-prefix", "col");
   expect(err).toMatch(/^error: this would delete 1 key .*: --yes continues\n$/);

@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { until } from "../../../../test/harness/until.ts";
 import { readInvocation } from "../../src/line/invocation.ts";
 import { run, start, temporaryDirectory } from "../harness.ts";
 import { TeamNode } from "./team-node.ts";
@@ -44,9 +45,7 @@ test("a keeper runs in its own directory until a signal, and its tokens have the
     );
     const larger = (await operator("keeper token acme --quota 2G")).out.trim();
     await ann.answer(`keeper add ${larger} --store one`);
-    await expect
-      .poll(() => ann.answer("keeper list --store one"), { timeout: 30_000 })
-      .toContain("of 2.0 GiB");
+    await until(async () => expect(await ann.answer("keeper list --store one")).toContain("of 2.0 GiB"));
     await ann.answer("store wait keeper --store one");
     expect((await run(["keeper", "--data", ann.runtime.dataDirectory, ...LOCAL])).err).toMatch(
       /its own: choose another directory with --data\n$/,

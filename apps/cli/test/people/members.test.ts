@@ -5,6 +5,7 @@ import { toHex } from "@lattice/model";
 import { openRuntime, type Runtime } from "@lattice/runtime";
 import { putIdentity } from "@lattice/runtime/identity";
 import { expect, onTestFinished, test } from "vitest";
+import { until } from "../../../../test/harness/until.ts";
 import { systemNodeAccess } from "../../src/node-access.ts";
 import { COMMAND_WORDING } from "../../src/print/wording.ts";
 import { run, temporaryDirectory, type Result } from "../harness.ts";
@@ -128,7 +129,7 @@ test("the doctor says that a first owner without a phrase cannot remove her olde
     /store team +laptop is the oldest device of a first owner without a recovery phrase.*\n.*"person create".*"peer hand-over/,
   );
   await answer(laptop, "store wait all");
-  await expect.poll(async () => (await laptop.client.node.attention({})).inSync).toBe(true);
+  await until(async () => expect((await laptop.client.node.attention({})).inSync).toBe(true));
   await answer(next, "person create ann --phrase");
   await answer(next, `join ${await answer(laptop, "peer invite")}`);
   await answer(laptop, "peer role ann owner");

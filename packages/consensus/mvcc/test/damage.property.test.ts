@@ -6,9 +6,10 @@ import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError, utf8 } from "@lattice/model";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { effort } from "../../../../test/harness/effort.ts";
 import { World } from "./world.ts";
 
-const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 75 : 300;
+const RUNS = effort(75, 300);
 
 const ALL = { key: utf8("\0"), rangeEnd: utf8("\0") };
 

@@ -4,6 +4,7 @@ import { KeySpace, MVCC_TABLES, type KeySpaceWriter, type RangeResult } from "@l
 import { MemoryStorage, type TableReader } from "@lattice/storage";
 import fc from "fast-check";
 import { expect, it, vi } from "vitest";
+import { effort } from "../../../../test/harness/effort.ts";
 import { KEYS_TABLE } from "../src/tables.ts";
 
 // Small sections and steps let few keys reach every case.
@@ -133,7 +134,7 @@ it("counts equal the number of keys in a list, whatever happens before and betwe
       expect(step.value).toMatchObject({ count: length, keyValues, more: limit > 0 && length > limit });
     }
   });
-  await fc.assert(property, { numRuns: process.env["LATTICE_LONG_TESTS"] === undefined ? 60 : 600 });
+  await fc.assert(property, { numRuns: effort(60, 600) });
 });
 
 const ALL = { key: keyAt(0), rangeEnd: utf8("a") };

@@ -5,12 +5,13 @@ import { dumpTables, finish, KeySpace, MVCC_TABLES, type KeySpaceWriter, type St
 import { MemoryStorage } from "@lattice/storage";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { effort } from "../../../../test/harness/effort.ts";
 import type { Forecast } from "../src/write/forecast.ts";
 import { sortInSteps } from "../src/read/sort-in-steps.ts";
 import { batches, type Command } from "./commands.ts";
 import { World } from "./world.ts";
 
-const RUNS = { numRuns: process.env["LATTICE_LONG_TESTS"] === undefined ? 60 : 300 };
+const RUNS = { numRuns: effort(60, 300) };
 const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 const { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } = etcdserverpb;
 

@@ -12,11 +12,12 @@ import {
 } from "@lattice/mvcc";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { effort } from "../../../../test/harness/effort.ts";
 import { crc32c } from "../src/format/crc32c.ts";
 import { batches, rangeRequest, type Command } from "./commands.ts";
 import { NaiveKeySpace, refusalOr } from "./naive-key-space.ts";
 
-const RUNS = { numRuns: process.env["LATTICE_LONG_TESTS"] === undefined ? 60 : 300 };
+const RUNS = { numRuns: effort(60, 300) };
 
 class World {
   readonly storage = new MemoryStorage({ tables: MVCC_TABLES });

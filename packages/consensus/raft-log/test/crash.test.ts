@@ -1,11 +1,12 @@
 /** Kills a process while it writes. Everything that it reported as durable must be in the log afterwards. */
 import { expect, it } from "vitest";
+import { effort } from "../../../../test/harness/effort.ts";
 import { openRaftLog } from "../src/index.ts";
 import { entry } from "./sample-log.ts";
 import { startChild } from "./child.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
-const LIVES = process.env["LATTICE_LONG_TESTS"] === undefined ? 2 : 6;
+const LIVES = effort(2, 6);
 
 it("a log keeps every acknowledged write when its process is killed", async () => {
   const directory = temporaryDirectory();

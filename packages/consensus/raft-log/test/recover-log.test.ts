@@ -4,6 +4,7 @@
  */
 import { LatticeError } from "@lattice/model";
 import { describe, expect, it } from "vitest";
+import { effort } from "../../../../test/harness/effort.ts";
 import { recoverLog, SECTOR_BYTES } from "../src/index.ts";
 import {
   entries,
@@ -109,7 +110,7 @@ describe("a log cut off at any byte", () => {
 
 describe("a single flipped bit", () => {
   /** Every fifth bit also reaches each of the eight positions in a byte. */
-  const STEP = process.env["LATTICE_LONG_TESTS"] === undefined ? 5 : 1;
+  const STEP = effort(5, 1);
 
   /**
    * Flips bits one by one. Counts how often the log was recovered unchanged, and how often it was refused.

@@ -5,9 +5,10 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { logIndex, memberId, Raft } from "@lattice/raft";
+import { effort } from "../../../../test/harness/effort.ts";
 import { World } from "./harness/world.ts";
 
-const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 50 : 150;
+const RUNS = effort(50, 150);
 
 /**
  * Members that time out in the same tick split the vote. A timeout falls on one of ten ticks, so this happens in at most one

@@ -2,6 +2,7 @@
 import { LatticeError } from "@lattice/model";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { effort } from "../../../../test/harness/effort.ts";
 import {
   decodeEntry,
   decodeHardState,
@@ -23,7 +24,7 @@ import {
   type SnapshotMeta,
 } from "../src/index.ts";
 
-const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 500 : 2_000;
+const RUNS = effort(500, 2_000);
 
 function written(write: (to: PackWriter) => void): string {
   const to = new PackWriter();

@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { kvstore } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { until } from "../../../../test/harness/until.ts";
 import { PAST_KEPT_MS, PAST_STATE_COUNT_MAX } from "../../src/base/limits.ts";
 import { directoryPlace, openStoreAt, type StorePlace } from "../../src/index.ts";
 import { Past } from "../../src/internal.ts";
@@ -14,7 +15,6 @@ import { at } from "./timeline.ts";
 /** From the third write on, the log is too large to replay in memory. */
 const VALUE = new Uint8Array(400_000);
 const WRITE_COUNT = 12;
-const PATIENCE = { timeout: 60_000 };
 
 class ExpiringClock extends FakeClock {
   readonly expiries = new Set<() => void>();
@@ -71,7 +71,7 @@ describe("a scratch state", () => {
     expect(await countAt(5)).toBe(5);
     expect([drafts.openedCount, clock.expiries.size]).toEqual([1, 1]);
     for (const expire of clock.expiries) expire();
-    await vi.waitFor(() => expect(files()).toEqual([]), PATIENCE);
+    await until(() => expect(files()).toEqual([]));
   });
 
   it("is one of a bounded number, and only the last one is kept", async () => {
@@ -79,7 +79,7 @@ describe("a scratch state", () => {
     const times = [3, 4, 5, 6, 7, 8, 9, 10];
     expect(await Promise.all(times.map((time) => countAt(time)))).toEqual(times);
     expect(drafts.openCountMax).toBe(PAST_STATE_COUNT_MAX);
-    await vi.waitFor(() => expect(drafts.openCount).toBe(1), PATIENCE);
+    await until(() => expect(drafts.openCount).toBe(1));
   });
 
   it("is removed when its only call is cancelled, but not while another one waits", async () => {
@@ -87,7 +87,7 @@ describe("a scratch state", () => {
     const [first, second] = [new AbortController(), new AbortController()];
     drafts.onOpen = () => first.abort(new Error("cancelled"));
     await expect(countAt(9, first.signal)).rejects.toThrow("cancelled");
-    await vi.waitFor(() => expect(files()).toEqual([]), PATIENCE);
+    await until(() => expect(files()).toEqual([]));
     drafts.onOpen = () => second.abort(new Error("cancelled"));
     const outcomes = await Promise.allSettled([countAt(9, second.signal), countAt(9)]);
     expect(outcomes).toMatchObject([{ status: "rejected" }, { value: 9 }]);

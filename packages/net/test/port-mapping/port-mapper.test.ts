@@ -1,5 +1,6 @@
 import { createSocket } from "node:dgram";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { until } from "../../../../test/harness/until.ts";
 import { watchAnnouncements } from "../../src/port-mapping/announcements.ts";
 import type { Gateway } from "../../src/port-mapping/gateway.ts";
 import type { NotForwarded } from "../../src/port-mapping/outcome.ts";
@@ -109,7 +110,5 @@ it("an announcement is news if the router's epoch or address has changed", async
   using _watch = watchAnnouncements(onNews, { host, port });
   for (const hex of ["00", first, first, restarted, restarted, moved, pcp, moved, pcp])
     sender.send(Buffer.from(hex, "hex"), port, host);
-  await vi.waitFor(() => expect(onNews.mock.calls).toEqual([[host], [host], [host], [host]]), {
-    timeout: 60_000,
-  });
+  await until(() => expect(onNews.mock.calls).toEqual([[host], [host], [host], [host]]));
 });

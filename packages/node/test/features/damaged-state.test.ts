@@ -4,10 +4,10 @@ import { formatStoreId } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { openLmdbStorage } from "@lattice/storage";
 import { expect, it } from "vitest";
+import { until } from "../../../../test/harness/until.ts";
 import { Inventory, INVENTORY_TABLES } from "../../src/stores/inventory.ts";
 import { codeOf, createRoot, get, Mesh, put } from "../mesh.ts";
 
-const PATIENCE = { timeout: 30_000 };
 const NAME = "a very particular name";
 const VALUE = "a very particular value";
 
@@ -43,7 +43,7 @@ it.each([true, false])(
     await using mesh = new Mesh();
     await damaged(mesh, "child", { hasChild });
     const node = await mesh.node("alice");
-    await expect.poll(() => node.entries().map(({ problem }) => problem), PATIENCE).toEqual(["", ""]);
+    await until(() => expect(node.entries().map(({ problem }) => problem)).toEqual(["", ""]));
     await put(node.open(NAME), "k", "v");
   },
 );

@@ -5,12 +5,13 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { readSeqBe } from "@lattice/model";
+import { effort } from "../../../../test/harness/effort.ts";
 import { openLmdbStorage } from "../../src/index.ts";
 import { startChild } from "../child.ts";
 import { bytesOf, CRASH_TABLES, KEPT, numberAt } from "./crash-tables.ts";
 import { temporaryDirectory } from "../temporary-directory.ts";
 
-const LIVES = process.env["LATTICE_LONG_TESTS"] === undefined ? 2 : 5;
+const LIVES = effort(2, 5);
 
 it.each(["journal", "background", "checkpoint"] as const)(
   "no durable write is lost when the process is killed: %s",

@@ -1,7 +1,8 @@
 import { MemoryReplica } from "@lattice/testkit";
 import { LatticeProvider } from "@lattice/yjs/provider";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
+import { until } from "../../../../test/harness/until.ts";
 import { rows } from "../src/index.ts";
 import { textClient } from "../src/text-client.ts";
 import { DELETE, fieldsOf, INSERT, pair, RESTORE, rowOf, sync, write, type Replica } from "./replicas.ts";
@@ -33,14 +34,14 @@ test("editors merge their letters and see cursors, and an edit beside a deletion
   const [first, second] = [await open(ann), await open(ann)];
   await type(first, "Hello");
   first.awareness.setLocalState({ name: "Ann" });
-  await vi.waitFor(() =>
+  await until(() =>
     expect(second.awareness.getStates().get(first.doc.clientID)).toMatchObject({ name: "Ann" }),
   );
   await write(ben, { kind: DELETE });
   sync(ann, ben);
   await type(await open(ben), " world");
   ann.pull(ben);
-  await vi.waitFor(() => expect(second.doc.getText("text").toJSON()).toBe("Hello world"));
+  await until(() => expect(second.doc.getText("text").toJSON()).toBe("Hello world"));
   expect(await fieldsOf(ben)).toEqual({ title: "a" });
   expect((await ben.methods.tables({})).tables[0]!.fields).toContainEqual({
     name: "body",
@@ -56,7 +57,7 @@ test("a restored row has its text, but a new one of the same id has not, and sto
   await write(ann, { kind: DELETE });
   const waiting = await open(ann);
   await write(ann, { kind: RESTORE });
-  await vi.waitFor(() => expect(waiting.doc.getText("text").toJSON()).toBe("old"));
+  await until(() => expect(waiting.doc.getText("text").toJSON()).toBe("old"));
   const stopped = new Promise((resolve) => provider.on("error", resolve));
   await write(ann, { kind: DELETE }, { kind: INSERT });
   expect(await stopped).toMatchObject({ code: "not-found" });

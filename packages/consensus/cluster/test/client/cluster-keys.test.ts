@@ -2,6 +2,7 @@ import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { expect, onTestFinished, test } from "vitest";
+import { until } from "../../../../../test/harness/until.ts";
 import { openClusterClient, openClusterView, type OpenClusterView } from "../../src/client/index.ts";
 import { Members } from "../server/members.ts";
 
@@ -102,9 +103,9 @@ test("keys are read as the configured user, also after the configured member has
   await expect(searchAll(await view([members]), { clusterId })).rejects.toThrow();
   const clusters = await view([members], root);
   expect(await searchAll(clusters, { clusterId })).toEqual(["k v"]);
-  await expect
-    .poll(() => clusters.members(), { timeout: 20_000 })
-    .toMatchObject([{ away: "" }, { away: "" }, { away: "" }]);
+  await until(async () =>
+    expect(await clusters.members()).toMatchObject([{ away: "" }, { away: "" }, { away: "" }]),
+  );
   await members.stop("a");
-  await expect.poll(() => searchAll(clusters, { clusterId }), { timeout: 20_000 }).toEqual(["k v"]);
+  await until(async () => expect(await searchAll(clusters, { clusterId })).toEqual(["k v"]));
 });

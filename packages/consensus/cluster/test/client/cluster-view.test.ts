@@ -3,6 +3,7 @@ import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { expect, onTestFinished, test } from "vitest";
+import { until } from "../../../../../test/harness/until.ts";
 import { openClusterView, type ClusterViewOptions, type OpenClusterView } from "../../src/client/index.ts";
 import { Members } from "../server/members.ts";
 import { ScriptedMember } from "./scripted-member.ts";
@@ -102,9 +103,11 @@ test("a cluster with authentication shows its members only to its users", async 
   const known = await view({ endpoints, user });
   expect((await settled(known, 2)).map(({ name }) => name).toSorted()).toEqual(["a", "b"]);
   const stranger = await view({ endpoints });
-  await expect
-    .poll(() => stranger.members())
-    .toMatchObject([{ name: "", away: "its status needs a login: configure a user of this cluster" }]);
+  await until(async () =>
+    expect(await stranger.members()).toMatchObject([
+      { name: "", away: "its status needs a login: configure a user of this cluster" },
+    ]),
+  );
   const mistaken = await view({ endpoints, user: { name: "root", password: "wrong" } });
   expect((await mistaken.members())[0]!.away).toContain("invalid user ID or password");
   // A change of the password revokes all tokens.

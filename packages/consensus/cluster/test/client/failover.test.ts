@@ -3,6 +3,7 @@ import { EtcdError } from "@lattice/etcd-proto";
 import { GrpcCode, GrpcError } from "@lattice/grpc-front";
 import { utf8 } from "@lattice/model";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { until } from "../../../../../test/harness/until.ts";
 import { openClusterClient, type ClusterClient, type ClusterClientOptions } from "../../src/client/index.ts";
 import { ScriptedMember } from "./scripted-member.ts";
 
@@ -122,7 +123,7 @@ describe("a write", () => {
     first!.script.set("Put", ["hang"]);
     const { kv } = await client([first!, second!], { timeoutMs: 2_000 });
     const failure = kv.put(KEY).catch((error: unknown) => error);
-    await expect.poll(() => first!.asked.length, { timeout: 30_000 }).toBe(1);
+    await until(() => expect(first!.asked.length).toBe(1));
     await first!.stop();
     expect(await failure).toMatchObject({ retry: false, details: { outcome: "unknown" } });
   });

@@ -3,6 +3,7 @@ import { authpb, etcdserverpb, mvccpb } from "@lattice/etcd-proto";
 import { concatBytes, u64be, utf8 } from "@lattice/model";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { effort } from "../../../../../test/harness/effort.ts";
 import {
   StagedRow_Kind as Kind,
   type Change,
@@ -12,7 +13,7 @@ import { encodeLease } from "../../src/restore/etcd-buckets.ts";
 import { ALL_KEYS } from "../restore/sample-data.ts";
 import { BEGIN, StepBench, type Action } from "./step-bench.ts";
 
-const RUNS = process.env["LATTICE_LONG_TESTS"] === undefined ? 500 : 3_000;
+const RUNS = effort(500, 3_000);
 const NAMES = [utf8("a"), utf8("root"), utf8("x".repeat(4_096))];
 
 const number = fc.oneof(

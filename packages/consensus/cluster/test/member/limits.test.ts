@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import { expect, test } from "vitest";
+import { until } from "../../../../../test/harness/until.ts";
 import { LIMIT_LOG_MS } from "../../src/limits.ts";
 import { RequestKind } from "../../src/machine/request.ts";
 import { RaftMemberPort, type RaftMemberPortOptions } from "../../src/member/raft-member-port.ts";
@@ -12,7 +13,6 @@ import { base64, HttpClient } from "../http/http-client.ts";
 import { startOneMember } from "../server/one-member.ts";
 import { freePort } from "./members.ts";
 
-const PATIENCE = { timeout: 30_000 };
 const FULL = "all 3 are in use, so new clients are refused";
 
 test.each(["own", "native"] as const)(
@@ -28,7 +28,7 @@ test.each(["own", "native"] as const)(
     });
     one.client.close();
     const [http, monitor] = [new HttpClient(one.member), new HttpClient(one.member, { port })];
-    await expect.poll(() => monitor.metrics(), PATIENCE).toMatchObject({ lattice_client_connections: 0 });
+    await until(async () => expect(await monitor.metrics()).toMatchObject({ lattice_client_connections: 0 }));
     const watches = [1, 2, 3].map(() => http.stream("watch"));
     for (const watch of watches) watch.send({ create_request: { key: base64("k") } });
     await Promise.all(watches.map((watch) => watch.next()));
@@ -54,7 +54,7 @@ test.each(["own", "native"] as const)(
     ]);
 
     for (const watch of watches) watch[Symbol.dispose]();
-    await expect.poll(async () => (await http.ask("/health")).status, PATIENCE).toBe(200);
+    await until(async () => expect((await http.ask("/health")).status).toBe(200));
   },
 );
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { until } from "../../../../../test/harness/until.ts";
 import type { WatcherOptions } from "../../src/watch/watcher.ts";
 import { ALL, settle, turnsUntil, WatchWorld, type Change, type WatchClient } from "./watch-world.ts";
 
-const PATIENCE = { timeout: 30_000 };
 const HISTORY = 20_000;
 /** Three scans move in a turn. */
 const READS_PER_TURN_MAX = 3_100;
@@ -119,7 +119,7 @@ describe("lagging watches", () => {
     world.isOpen = true;
     world.replace(Array.from({ length: 5_000 }, (_, at) => [{ key: `idle/${at}/`, value: "1" }]));
     client.stream.reportProgress();
-    await expect.poll(() => client.of(-1n), PATIENCE).toHaveLength(1);
+    await until(() => expect(client.of(-1n)).toHaveLength(1));
     expect(client.responses.at(-1)).toMatchObject({ watchId: -1n, header: { revision: 5_011n } });
     expect(eventCount([client])).toBe(500);
     expect(world.readCount).toBeLessThan(2 * 5_000);

@@ -2,12 +2,11 @@ import { once } from "node:events";
 import { connect, constants, type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
 import { connect as connectTcp } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { until } from "../../../../../test/harness/until.ts";
 import { FrontLimits, type FrontLimit, type FrontLimitsOptions, type OpenFront } from "../../src/index.ts";
 import { CONNECTION_CALLS_SHARE, SPARE_SOCKET_COUNT } from "../../src/limits.ts";
 import { message } from "../raw-frames.ts";
 import { opened, STREAM } from "./opened.ts";
-
-const PATIENCE = { timeout: 30_000 };
 
 /** Resolves with the stream when it has had an answer, or with its code if it was closed instead. */
 function begin(session: ClientHttp2Session): Promise<ClientHttp2Stream | number> {
@@ -47,17 +46,17 @@ export function describeLimits(open: OpenFront): void {
       expect(limits.connections.isRefusing).toBe(true);
       expect(await isServed(dial())).toBe(false);
       expect(met).toEqual(["idle-connections", "connections"]);
-      await expect.poll(() => idle.destroyed, PATIENCE).toBe(true);
+      await until(() => expect(idle.destroyed).toBe(true));
       expect(await isServed(busy)).toBe(true);
       busy.destroy();
-      await expect.poll(() => limits.connections.count, PATIENCE).toBe(1);
+      await until(() => expect(limits.connections.count).toBe(1));
       expect(await isServed(dial())).toBe(true);
     });
 
     it("of sockets, silent ones do not keep a client out", async () => {
       const { met, limits, dial, port } = await limited({ connectionsMax: 1 });
       for (let at = 0; at <= SPARE_SOCKET_COUNT; at++) connectTcp(port, "127.0.0.1").on("error", () => {});
-      await expect.poll(() => limits.connections.hasSpareSocket, PATIENCE).toBe(false);
+      await until(() => expect(limits.connections.hasSpareSocket).toBe(false));
       expect(await isServed(dial())).toBe(true);
       expect(met).toEqual(["idle-connections"]);
     });
@@ -84,7 +83,7 @@ export function describeLimits(open: OpenFront): void {
       expect(met).toEqual(["calls"]);
       expect(await isServed(dial())).toBe(true);
       b.destroy();
-      await expect.poll(() => isServed(a), PATIENCE).toBe(true);
+      await until(async () => expect(await isServed(a)).toBe(true));
     });
   });
 }
