@@ -63,8 +63,8 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
       };
       return [...new Set(peers.map(({ software, outdated }) => software + (outdated ? " outdated" : "")))];
     };
-    expect((await versionsAt(ann)).toSorted()).toEqual(["0.1 outdated", "0.2", "0.3.0"]);
-    expect(await versionsAt(of02)).toContain("0.3.0");
+    expect((await versionsAt(ann)).toSorted()).toEqual(["0.1 outdated", "0.2", "0.4.0"]);
+    expect(await versionsAt(of02)).toContain("0.4.0");
   });
 
   it.each(["link", "invite"])("bring the creator back after a lost disk, by %s", async (way) => {
