@@ -63,9 +63,9 @@ const checks: readonly (readonly Step[])[] = [
 ];
 
 const simulations: readonly (readonly Step[])[] = [
-  [{ name: "simulation", run: () => verifySimulation([], (2 * searchSeconds) / 3) }],
-  [{ name: "simulation of rows", run: () => verifySimulation(["--rows"], searchSeconds / 3) }],
-  [{ name: "simulation of churn", run: () => verifySimulation(["--churn"], searchSeconds / 2) }],
+  [{ name: "simulation", run: () => verifySimulation(["mesh"], (2 * searchSeconds) / 3) }],
+  [{ name: "simulation of rows", run: () => verifySimulation(["rows"], searchSeconds / 3) }],
+  [{ name: "simulation of churn", run: () => verifySimulation(["churn"], searchSeconds / 2) }],
   [{ name: "simulation of a team", run: () => verifySimulation(["life"], (2 * searchSeconds) / 3) }],
   [
     {

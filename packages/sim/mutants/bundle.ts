@@ -42,18 +42,8 @@ function patch(mutant: Mutant): Plugin {
   };
 }
 
-/** The entry points for stores, churn, rows, a team's life, pruning, its scenes, people, Raft members and cluster servers. */
-export type Entry =
-  | "mesh"
-  | "churn"
-  | "rows"
-  | "life"
-  | "prune"
-  | "scenes"
-  | "people"
-  | "keys"
-  | "raft"
-  | "cluster";
+/** The seeds of any world, or the scenes of pruning. */
+export type Entry = "seeds" | "scenes";
 
 /** Returns a module that runs seeds. Throws if the mutant is out of date. */
 export async function bundleSearch(entry: Entry, mutant?: Mutant): Promise<string> {

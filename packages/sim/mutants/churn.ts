@@ -1,4 +1,4 @@
-/** Mutants of revocations, cuts, leaving and archives (weaver.md §7). They run with the plans of `pnpm sim --churn`. */
+/** Mutants of revocations, cuts, leaving and archives (weaver.md §7). They run with the plans of `pnpm sim churn`. */
 import type { Mutant } from "./mutant.ts";
 
 const STANDING = "packages/systemstore/src/standing.ts";

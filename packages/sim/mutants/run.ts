@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { parseArgs } from "node:util";
-import { bundleSearch, type Entry } from "./bundle.ts";
+import { Regressions } from "../src/cli/regressions.ts";
+import { bundleSearch } from "./bundle.ts";
 import type { SeedLine } from "./entries/seed-lines.ts";
 import { churnMutants } from "./churn.ts";
 import { clusterMutants } from "./cluster.ts";
@@ -30,7 +31,8 @@ import { rowsMutants } from "./rows.ts";
 import { sceneMutants } from "./scenes.ts";
 
 interface Kind {
-  readonly entry: Entry | "keepers";
+  /** A simulated world, or the tests `scenes` or `keepers`. */
+  readonly entry: string;
   readonly mutants: readonly Mutant[];
   readonly soundSeeds: number;
   readonly seedsMax: number;
@@ -113,8 +115,8 @@ async function programOf(
   if (entry === "keepers")
     return [...FROM_SOURCES, join(import.meta.dirname, "entries/keepers.ts"), mutant?.name ?? ""];
   const file = join(scratch, `${mutant?.name ?? "sound"}.mjs`);
-  writeFileSync(file, await bundleSearch(entry, mutant));
-  return [file, "1", String(seedsMax)];
+  writeFileSync(file, await bundleSearch(entry === "scenes" ? entry : "seeds", mutant));
+  return [file, entry, String(seedsMax)];
 }
 
 async function search(entry: Kind["entry"], mutant: Mutant | undefined, seedsMax: number): Promise<Search> {
@@ -123,6 +125,7 @@ async function search(entry: Kind["entry"], mutant: Mutant | undefined, seedsMax
   const child = spawn(process.execPath, [`--max-old-space-size=${HEAP_MB_MAX}`, ...program], {
     env: { ...process.env, TMPDIR: scratch },
   });
+  child.stdin.end(JSON.stringify(new Regressions(entry).all()));
   const ended = new Promise<number | null>((resolve) => child.on("close", resolve));
   let stderr = "";
   child.stderr.on("data", (text) => (stderr = `${stderr}${text}`.slice(-4000)));

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { hasChurn } from "../src/plan/action.ts";
-import { Regressions } from "../src/cli/regressions.ts";
 import { makeChurnPlan, makePlan, simulate, type Plan } from "../src/index.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 import { shippedWorkloads as workloads } from "../src/workloads/shipped.ts";
@@ -62,10 +61,5 @@ describe("churn", { timeout: 300_000 }, () => {
     const plans = [...seedsFrom(seedOf(1n), 200)].map((seed) => makePlan({ seed, workloadCount }));
     expect(plans.filter(hasChurn).length).toBeGreaterThan(15);
     expect(plans.filter(hasChurn).length).toBeLessThan(50);
-  });
-
-  it("passes in all plans that once failed", async () => {
-    for (const { about, plan } of new Regressions<Plan>("churn-regressions.json").all())
-      expect([about, (await simulate({ plan, workloads })).violation]).toEqual([about, undefined]);
   });
 });

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { effort } from "../../../test/harness/effort.ts";
-import { Regressions } from "../src/cli/regressions.ts";
 import { simulateCluster } from "../src/cluster/simulate-cluster.ts";
 import type { RaftPlan } from "../src/raft/action.ts";
 import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
@@ -40,10 +39,5 @@ describe("a simulated cluster of whole servers", () => {
     // In each simulation, some servers were upgraded during the faults, and all reached the latest version.
     expect(total.get("action restart as current")).toBeGreaterThan((5 * SEEDS) / 8);
     expect(total.get("version raised")).toBeGreaterThanOrEqual(SEEDS);
-  });
-
-  it("passes all plans that once failed", async () => {
-    for (const { plan } of new Regressions<RaftPlan>("cluster-regressions.json").all())
-      expect((await simulateCluster(plan)).violation).toBeUndefined();
   });
 });

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { Regressions } from "../src/cli/regressions.ts";
 import { makeEncryptedPlan, makeLifePlan, type LifePlan } from "../src/life/life-plan.ts";
 import { simulateLife } from "../src/life/simulate-life.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
@@ -83,10 +82,5 @@ describe("the life of a team", () => {
       if (missing.size === 0) break;
     }
     expect([...missing]).toEqual([]);
-  });
-
-  it("passes in all plans that once failed", async () => {
-    for (const { about, plan } of new Regressions<LifePlan>("life-regressions.json").all())
-      expect([about, (await simulateLife(plan)).violation]).toEqual([about, undefined]);
   });
 });

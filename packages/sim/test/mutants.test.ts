@@ -51,7 +51,7 @@ describe("the mutants", () => {
 
   it("change only the bundle that runs", async () => {
     const [mutant] = mutants;
-    const [sound, mutated] = await Promise.all([bundleSearch("mesh"), bundleSearch("mesh", mutant)]);
+    const [sound, mutated] = await Promise.all([bundleSearch("seeds"), bundleSearch("seeds", mutant)]);
     expect(mutated).not.toBe(sound);
     expect(Math.abs(mutated.length - sound.length)).toBeLessThan(1000);
   });

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { Regressions } from "../src/cli/regressions.ts";
 import { makePeoplePlan, type PeoplePlan } from "../src/people/people-plan.ts";
 import { simulatePeople } from "../src/people/simulate-people.ts";
 import { seedOf } from "../src/seed.ts";
@@ -12,9 +11,4 @@ describe("people on the kernel's stores", () => {
     expect(counts.get("plans that end without attackers")).toBe(1);
     expect((await simulatePeople(JSON.parse(JSON.stringify(plan)) as PeoplePlan)).traceHash).toBe(traceHash);
   });
-
-  it.each(new Regressions<PeoplePlan>("people-regressions.json").all())(
-    "pass in a plan that once failed: $about",
-    async ({ plan }) => expect((await simulatePeople(plan)).violation).toBeUndefined(),
-  );
 });

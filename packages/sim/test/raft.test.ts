@@ -1,7 +1,6 @@
 import { checkHistory, registerModel, type RegisterOp, type RegisterResult } from "@lattice/check";
 import { describe, expect, it } from "vitest";
 import { effort } from "../../../test/harness/effort.ts";
-import { Regressions } from "../src/cli/regressions.ts";
 import type { RaftPlan } from "../src/raft/action.ts";
 import type { ToldOp } from "../src/raft/clients.ts";
 import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
@@ -26,11 +25,6 @@ describe("a simulated cluster", () => {
     for (const what of ["answers", "action crash", "action change", "action isolate", "messages lost"]) {
       expect(count(what), what).toBeGreaterThan(SEEDS);
     }
-  });
-
-  it("passes all plans that once failed", () => {
-    const plans = new Regressions<RaftPlan>("raft-regressions.json").all();
-    expect(plans.flatMap(({ plan }) => simulateRaft(plan).violation ?? [])).toEqual([]);
   });
 });
 

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Regressions } from "../src/cli/regressions.ts";
-import { simulate, type Plan } from "../src/index.ts";
+import { simulate } from "../src/index.ts";
 import { makeLifePlan } from "../src/life/life-plan.ts";
 import { simulateLife } from "../src/life/simulate-life.ts";
 import { seedOf } from "../src/seed.ts";
@@ -14,14 +13,6 @@ describe("stores of rows", { timeout: 300_000 }, () => {
     expect(first.violation).toBeUndefined();
     expect(first.counts.get("writes acknowledged")).toBeGreaterThan(0);
     expect((await simulate({ plan, workloads: workloadsOf(plan) })).traceHash).toBe(first.traceHash);
-  });
-
-  it("pass in all plans that once failed", async () => {
-    for (const { about, plan } of new Regressions<Plan>("rows-regressions.json").all())
-      expect([about, (await simulate({ plan, workloads: workloadsOf(plan) })).violation]).toEqual([
-        about,
-        undefined,
-      ]);
   });
 
   it("last through a team's life", async () => {

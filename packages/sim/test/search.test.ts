@@ -41,7 +41,8 @@ async function outcomesOf(
   const outcomes: string[] = [];
   await search({
     ...options,
-    module: new URL(`data:text/javascript,${encodeURIComponent(WORKER)}`),
+    stopsAt: (result) => options.stopsAtFailure && (result === undefined || result.check !== undefined),
+    worker: { module: new URL(`data:text/javascript,${encodeURIComponent(WORKER)}`) },
     plans,
     jobs: 1,
     onResult: ({ seed, check }) => outcomes.push(`${seed}: ${check ?? "ok"}`),
@@ -52,7 +53,7 @@ async function outcomesOf(
 
 function figuresOf(...args: readonly string[]): string {
   const options = ["--experimental-transform-types", "--no-warnings", "--conditions=@lattice/source"];
-  const { stdout, stderr } = spawnSync(process.execPath, [...options, main, "--no-record", ...args], {
+  const { stdout, stderr } = spawnSync(process.execPath, [...options, main, "mesh", "--no-record", ...args], {
     encoding: "utf8",
   });
   expect(stderr).toBe("");

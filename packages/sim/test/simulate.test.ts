@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { Regressions } from "../src/cli/regressions.ts";
 import { findViolation, makePlan, simulate, type Plan, type Workload } from "../src/index.ts";
 import { seedOf } from "../src/seed.ts";
 import { shippedWorkloads as workloads } from "../src/workloads/shipped.ts";
@@ -35,12 +34,6 @@ describe("a simulation", { timeout: 300_000 }, () => {
     expect(found!.plan.actions.length).toBeLessThan(20);
     expect(found!.lines.at(-1)).toContain("VIOLATION");
   });
-});
-
-it("all simulation plans that once failed pass", { timeout: 300_000 }, async () => {
-  for (const { about, plan } of new Regressions<Plan>("regressions.json").all()) {
-    expect([about, (await simulate({ plan, workloads })).violation]).toEqual([about, undefined]);
-  }
 });
 
 /** Ignores some operations depending on the number of rows, and so on their order. */

@@ -5,7 +5,9 @@ import { parseSeed } from "../seed.ts";
 
 export interface Arguments {
   readonly seed: string | undefined;
+  readonly saved: number | undefined;
   readonly timeline: boolean;
+  readonly pairs: boolean;
   readonly seeds: number;
   readonly start: string;
   readonly seconds: number;
@@ -26,6 +28,8 @@ export function readArguments(args: readonly string[], own: ParseArgsConfig["opt
     options: {
       ...own,
       seed: { type: "string" },
+      saved: { type: "string" },
+      pairs: { type: "boolean", default: false },
       timeline: { type: "boolean", default: false },
       seeds: { type: "string" },
       start: { type: "string", default: "1" },
@@ -39,22 +43,28 @@ export function readArguments(args: readonly string[], own: ParseArgsConfig["opt
   const seconds = wholeNumber("seconds", given["seconds"]) ?? Infinity;
   return {
     seed: typeof given["seed"] === "string" ? parseSeed(given["seed"]) : undefined,
+    saved: wholeNumber("saved", given["saved"]),
     timeline: given["timeline"] === true,
+    pairs: given["pairs"] === true,
     seeds: wholeNumber("seeds", given["seeds"]) ?? (seconds === Infinity ? DEFAULT_SEEDS : 1e9),
     start: parseSeed(String(given["start"])),
     seconds,
     keep: given["keep"] === true,
     record: given["record"] === true,
     jobs: wholeNumber("jobs", given["jobs"]),
-    own: given,
+    own: Object.fromEntries(Object.entries(given).filter(([name]) => name in own)),
   };
 }
 
-export function wholeNumber(name: string, text: string | boolean | undefined): number | undefined {
+export function wholeNumber(
+  name: string,
+  text: string | boolean | undefined,
+  { min = 1, max = 999_999_999 } = {},
+): number | undefined {
   if (typeof text !== "string") return undefined;
-  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
   throw new LatticeError(
     "invalid-argument",
-    `invalid --${name} "${text}": use a whole number from 1 to 999999999`,
+    `invalid --${name} "${text}": use a whole number from ${min} to ${max}`,
   );
 }

@@ -8,24 +8,15 @@ export interface SeedAnswer {
   readonly check: string | undefined;
 }
 
-export type WorkerName =
-  | "worker"
-  | "keys-worker"
-  | "raft-worker"
-  | "cluster-worker"
-  | "life-worker"
-  | "prune-worker"
-  | "people-worker";
-
 export interface SearchOptions<P, R extends SeedAnswer> {
-  readonly module: URL;
+  readonly worker: { readonly module: URL; readonly data?: string };
   /** Made one by one, when a worker is free. */
   readonly plans: Iterable<P>;
   /** No plan starts after this time. */
   readonly seconds?: number;
-  readonly jobs?: number;
-  /** Whether to stop when a plan breaks a rule. */
-  readonly stopsAtFailure: boolean;
+  readonly jobs?: number | undefined;
+  /** Whether to stop after this result. A plan that crashes its worker has none. */
+  readonly stopsAt: (result: R | undefined) => boolean;
   /** A plan that takes longer in real time counts as stuck. Default: 15 minutes. */
   readonly planTimeoutMs?: number;
   readonly onResult: (result: R) => void;
@@ -36,12 +27,6 @@ export interface SearchOptions<P, R extends SeedAnswer> {
 const PLAN_TIMEOUT_MS = 15 * 60_000;
 /** Most of a simulated world then dies before it is copied. */
 const YOUNG_GENERATION_MB = 384;
-
-export function workerModule(name: WorkerName): URL {
-  // The built package runs JavaScript, the sources run TypeScript.
-  const extension = import.meta.url.endsWith(".ts") ? "ts" : "js";
-  return new URL(`./${name}.${extension}`, import.meta.url);
-}
 
 export async function search<P, R extends SeedAnswer>(options: SearchOptions<P, R>): Promise<void> {
   const { seconds = Infinity, jobs = availableParallelism(), planTimeoutMs = PLAN_TIMEOUT_MS } = options;
@@ -56,12 +41,13 @@ export async function search<P, R extends SeedAnswer>(options: SearchOptions<P, 
   const work = async (): Promise<void> => {
     let worker: Worker | undefined;
     for (let plan = next(); plan !== undefined; plan = next()) {
-      worker ??= new Worker(options.module, {
+      worker ??= new Worker(options.worker.module, {
+        workerData: options.worker.data,
         resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
       });
       const answer = await ask<R>(worker, plan, planTimeoutMs);
       const hasCrashed = typeof answer === "string";
-      if (options.stopsAtFailure && (hasCrashed || answer.check !== undefined)) isOver = true;
+      isOver ||= options.stopsAt(hasCrashed ? undefined : answer);
       if (hasCrashed) {
         options.onCrash(plan, answer);
         await worker.terminate();

@@ -1,38 +1,17 @@
-/** Worker thread: simulates a mesh for each plan it receives, and posts the result. */
-import { parentPort } from "node:worker_threads";
-import type { Plan } from "../plan/action.ts";
-import { simulate } from "../simulate.ts";
-import { workloadsOf } from "../workloads/shipped.ts";
+/** Worker thread: simulates each plan that it receives, and posts the result. */
+import { parentPort, workerData } from "node:worker_threads";
+import type { SeededPlan } from "./simulation.ts";
+import { SIMULATIONS } from "./simulations.ts";
 
-export interface SeedResult {
-  readonly seed: string;
-  readonly traceHash: string;
-  readonly stepCount: number;
-  readonly simulatedMs: number;
-  readonly rounds: number;
-  readonly counts: ReadonlyMap<string, number>;
-  readonly check: string | undefined;
-  readonly message: string | undefined;
-}
+const simulation = SIMULATIONS[workerData as string]!;
 
 // Nodes create many expected errors. Repeating a seed shows the stack of an unexpected one.
-if (parentPort !== null) Error.stackTraceLimit = 0;
+Error.stackTraceLimit = 0;
 
-async function runPlan(plan: Plan): Promise<SeedResult> {
-  const outcome = await simulate({ plan, workloads: workloadsOf(plan) });
-  const { traceHash, stepCount, simulatedMs, rounds, counts, violation } = outcome;
-  return {
-    seed: plan.seed,
-    traceHash,
-    stepCount,
-    simulatedMs,
-    rounds,
-    counts,
-    check: violation?.check,
-    message: violation?.message,
-  };
+parentPort!.on("message", (plan: SeededPlan) => void answer(plan));
+
+async function answer(plan: SeededPlan): Promise<void> {
+  const { violation, ...outcome } = await simulation.simulate(plan, { keepsTimeline: false });
+  const verdict = { seed: plan.seed, check: violation?.check, message: violation?.message };
+  parentPort!.postMessage({ ...outcome, plan: undefined, ...verdict });
 }
-
-parentPort?.on("message", (plan: Plan) => {
-  void runPlan(plan).then((result) => parentPort!.postMessage(result));
-});

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { Regressions } from "../../src/cli/regressions.ts";
 import { makePrunePlan, type Deed, type PrunePlan } from "../../src/prune/prune-plan.ts";
 import { simulatePrune } from "../../src/prune/simulate-prune.ts";
 import { seedOf } from "../../src/seed.ts";
@@ -15,11 +14,6 @@ describe("pruning on the kernel's stores", () => {
     const { traceHash, violation } = await simulatePrune(plan);
     expect(violation).toBeUndefined();
     expect((await simulatePrune(JSON.parse(JSON.stringify(plan)) as PrunePlan)).traceHash).toBe(traceHash);
-  });
-
-  it("passes in all plans that once failed", async () => {
-    for (const { about, plan } of new Regressions<PrunePlan>("prune-regressions.json").all())
-      expect([about, (await simulatePrune(plan)).violation]).toEqual([about, undefined]);
   });
 
   it.each(["power", "full", "write"] as const)("survives %s at every step of a switch", async (upset) => {

@@ -1,0 +1,102 @@
+/** All simulated worlds, by the name that `pnpm sim` takes. */
+import { makeChurnPlan } from "../churn/make-churn-plan.ts";
+import { simulateCluster } from "../cluster/simulate-cluster.ts";
+import { makeKeysPlan } from "../keys/keys-plan.ts";
+import { simulateKeys } from "../keys/simulate-keys.ts";
+import { makeEncryptedPlan, makeLifePlan } from "../life/life-plan.ts";
+import { simulateLife } from "../life/simulate-life.ts";
+import { makePeoplePlan } from "../people/people-plan.ts";
+import { simulatePeople } from "../people/simulate-people.ts";
+import type { Plan } from "../plan/action.ts";
+import { makeLargePlan } from "../plan/large-plan.ts";
+import { makePlan, type PlanOptions } from "../plan/make-plan.ts";
+import { makePrunePlan } from "../prune/prune-plan.ts";
+import { simulatePrune } from "../prune/simulate-prune.ts";
+import type { RaftPlan } from "../raft/action.ts";
+import { makeRaftPlan } from "../raft/make-raft-plan.ts";
+import { simulateRaft } from "../raft/simulate-raft.ts";
+import { simulate, type Outcome } from "../simulate.ts";
+import { makeRowsPlan } from "../workloads/rows/make-rows-plan.ts";
+import { shippedWorkloads, workloadsOf } from "../workloads/shipped.ts";
+import { wholeNumber } from "./arguments.ts";
+import { lifeReport } from "./life-report.ts";
+import { meshReport } from "./mesh-report.ts";
+import { raftReport } from "./raft-report.ts";
+import type { Simulation } from "./simulation.ts";
+
+const FLAG = { type: "boolean" } as const;
+const MACHINE_COUNTS = { min: 2, max: 50 };
+
+export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
+  life: {
+    about: "a team's whole life through the API; --rows and --encrypted force these features",
+    vital: "writes acknowledged",
+    options: { rows: FLAG, encrypted: FLAG },
+    planOf: (seed, { rows, encrypted }) => ({
+      ...(encrypted === true ? makeEncryptedPlan(seed) : makeLifePlan(seed)),
+      ...(rows === true && { hasRows: true }),
+    }),
+    simulate: simulateLife,
+    report: lifeReport,
+  },
+  prune: {
+    about: "checkpoints, switches and erasures on the kernel's stores",
+    vital: "switches",
+    planOf: (seed) => makePrunePlan(seed),
+    simulate: simulatePrune,
+  },
+  people: {
+    about: "devices, invites, phrases and thieves on the kernel's stores",
+    vital: "plans that end without attackers",
+    planOf: (seed) => makePeoplePlan(seed),
+    simulate: simulatePeople,
+  },
+  keys: {
+    about: "the keys of encrypted stores",
+    vital: "writes that attackers cannot open",
+    planOf: (seed) => makeKeysPlan(seed),
+    simulate: simulateKeys,
+  },
+  mesh: meshOf(makePlan, "nodes on bad networks and disks; --machines N sets their number"),
+  churn: meshOf(makeChurnPlan, "short plans of a mesh in which members come and go"),
+  rows: meshOf(makeRowsPlan, "plans of both kinds on tables of rows"),
+  large: {
+    ...meshOf(
+      ({ seed }) => ({ ...makeLargePlan({ machineCount: 25, writeCount: 10_000 }), seed }),
+      "a mesh of 25 machines with 10,000 writes, three partitions and 5 % packet loss",
+    ),
+    shrinkTriesMax: 0,
+  },
+  raft: {
+    about: "Raft members without their servers",
+    vital: "answers",
+    shrinkTriesMax: 1000,
+    planOf: (seed) => makeRaftPlan(seed),
+    simulate: async (plan: RaftPlan, options) => {
+      const { history: _history, ...outcome } = simulateRaft(plan, options);
+      return outcome;
+    },
+    report: raftReport,
+  },
+  cluster: {
+    about: "whole cluster members with clients",
+    vital: "answers",
+    planOf: (seed) => makeRaftPlan(seed),
+    simulate: simulateCluster,
+    report: raftReport,
+  },
+};
+
+function meshOf(make: (options: PlanOptions) => Plan, about: string): Simulation<Plan, Outcome> {
+  return {
+    about,
+    vital: "writes acknowledged",
+    options: { machines: { type: "string" } },
+    planOf: (seed, { machines }) => {
+      const machineCount = wholeNumber("machines", machines, MACHINE_COUNTS);
+      return make({ seed, workloadCount: shippedWorkloads.length, ...(machineCount && { machineCount }) });
+    },
+    simulate: (plan, options) => simulate({ plan, workloads: workloadsOf(plan), ...options }),
+    report: meshReport,
+  };
+}
