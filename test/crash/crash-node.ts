@@ -1,7 +1,6 @@
-/** A daemon that can be killed. */
-import { join } from "node:path";
-import { NodeProcess } from "../../apps/cli/demo/node-process.ts";
-import { connect, type LatticeClient } from "../../packages/api/src/index.ts";
+/** A daemon in a round of a scenario: its kills are counted, and whatever else goes wrong with it is a fault. */
+import type { LatticeClient } from "../../packages/api/src/index.ts";
+import { Daemon } from "../harness/daemons/daemon.ts";
 import { CrashFault } from "./fault.ts";
 import type { Figures } from "./figures.ts";
 import { KillSwitch, type Account, type Moment } from "./kill-switch.ts";
@@ -14,17 +13,12 @@ interface World extends Account {
 const ANSWER_MS_MAX = 180_000;
 const KIND_FORK = 6;
 
-const running = new Set<NodeProcess>();
-process.once("exit", () => {
-  for (const node of running) void node.kill();
-});
-
 export class CrashNode {
   readonly name: string;
   readonly directory: string;
   readonly forksTold: string[] = [];
   readonly #world: World;
-  readonly #process: NodeProcess;
+  readonly #process: Daemon;
   #client: LatticeClient | undefined;
   #ending: Promise<void> | undefined;
 
@@ -32,7 +26,7 @@ export class CrashNode {
     this.name = name;
     this.directory = directory;
     this.#world = world;
-    this.#process = new NodeProcess(directory);
+    this.#process = new Daemon({ directory });
   }
 
   get isRunning(): boolean {
@@ -46,10 +40,9 @@ export class CrashNode {
 
   async start(): Promise<void> {
     await this.#ending;
-    running.add(this.#process);
     try {
       await inTime(`${this.name} does not become ready`, this.#process.start());
-      this.#client = await connect(join(this.directory, "lattice.sock"));
+      this.#client = await this.#process.connect();
     } catch (error) {
       throw new CrashFault(`${this.name} does not start`, [String(error)]);
     }
@@ -59,7 +52,6 @@ export class CrashNode {
   /** Kills the node during or right after its start. */
   async startKilled(moment: Moment): Promise<void> {
     await this.#ending;
-    running.add(this.#process);
     const kill = new KillSwitch(this.#world, { victims: [this], moment, what: "its start" });
     const starting = this.#process.start();
     kill.arm();
@@ -82,7 +74,6 @@ export class CrashNode {
     await this.#client?.close();
     this.#client = undefined;
     await inTime(`${this.name} does not stop`, this.#process.stop());
-    running.delete(this.#process);
   }
 
   /** Works in any state, and does not count as a kill. */
@@ -91,7 +82,6 @@ export class CrashNode {
     await this.#client?.close();
     this.#client = undefined;
     await this.#process.kill();
-    running.delete(this.#process);
   }
 
   /** It is a fault if there is no answer. */
@@ -109,7 +99,6 @@ export class CrashNode {
     }
     this.#world.figures.kills += 1;
     await this.#process.kill();
-    running.delete(this.#process);
     await this.#client?.close();
     this.#client = undefined;
     const errors = await this.#process.errors;

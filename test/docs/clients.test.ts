@@ -9,13 +9,12 @@ import { basename, dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { answersOf, consoleBlocks, SHELL } from "./console-blocks.ts";
-import { freePort } from "../e2e/daemon.ts";
-import { QuickNode } from "../e2e/quick-node.ts";
+import { Daemon, freePort } from "../harness/daemons/index.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const page = readFileSync(join(ROOT, "docs/clients.md"), "utf8");
 const directory = mkdtempSync(join(tmpdir(), "lattice-clients-"));
-const node = new QuickNode(join(directory, "data"), { LATTICE_WEB: "0" });
+const node = new Daemon({ directory: join(directory, "data"), env: { LATTICE_WEB: "0" } });
 let port = "";
 let env: NodeJS.ProcessEnv = {};
 

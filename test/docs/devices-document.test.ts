@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { until } from "../harness/until.ts";
-import { expectSame, expectVerified, newNode, temporaryDirectory } from "../e2e/daemon.ts";
+import { expectSame, expectVerified, newNode, temporaryDirectory } from "../harness/daemons/index.ts";
 import { blocksOf, runBlock } from "./team-transcript.ts";
 
 it("an owner loses both devices, one to a thief, and returns with her phrase, as the example shows", async () => {

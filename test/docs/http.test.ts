@@ -1,11 +1,10 @@
 /** Runs every command of docs/http.md against a node. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { HTTP_STATUS_OF_CODE } from "../../packages/api/src/index.ts";
-import { describe, expect, it, onTestFinished } from "vitest";
-import { NodeProcess } from "../../apps/cli/demo/node-process.ts";
+import { describe, expect, it } from "vitest";
+import { newNode } from "../harness/daemons/index.ts";
 import { answersOf, consoleBlocks, patternOf, SHELL } from "./console-blocks.ts";
 
 const [page, reference] = ["http.md", "http-reference.md"].map((file) =>
@@ -15,12 +14,8 @@ const hasTools = ["curl", "jq"].every((tool) => spawnSync(tool, ["--version"]).s
 
 describe("the documentation of HTTP", () => {
   it.skipIf(!hasTools)("shows the actual output of its commands", async () => {
-    const data = mkdtempSync(join(tmpdir(), "lattice-http-"));
-    const node = new NodeProcess(data, { LATTICE_WEB: "0" });
-    onTestFinished(async () => {
-      await node.kill();
-      rmSync(data, { recursive: true, force: true });
-    });
+    const node = newNode({ env: { LATTICE_WEB: "0" } });
+    const data = node.dataDirectory;
     const [, port] = /localhost:(\d+)/.exec(await node.start("--json"))!;
     const blocks = consoleBlocks(page, SHELL);
     expect(blocks.length).toBeGreaterThan(4);

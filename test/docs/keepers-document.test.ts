@@ -1,7 +1,7 @@
 /** Runs the examples for a team in docs/keepers.md. */
 import { it, onTestFinished } from "vitest";
 import { keeperToken, openKeeper } from "../../packages/runtime/src/keeper/index.ts";
-import { newNode, temporaryDirectory } from "../e2e/daemon.ts";
+import { newNode, temporaryDirectory } from "../harness/daemons/index.ts";
 import { blocksOf, runBlock } from "./team-transcript.ts";
 
 async function startKeeper(): Promise<{ key: string; token: string }> {

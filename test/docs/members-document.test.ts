@@ -1,8 +1,8 @@
 /** Runs the example of docs/members.md. */
 import { expect, it } from "vitest";
 import { blocksOf, runBlock } from "./team-transcript.ts";
-import { digestOf, expectRefusal, newNode, startNode } from "../e2e/daemon.ts";
-import { eventually } from "../e2e/shared-store.ts";
+import { expectRefusal, newNode, startNode } from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 
 it("a member that is removed while offline gets nothing past the cut, as the example shows", async () => {
   const nodes = { ann: newNode(), ben: newNode(), cara: newNode(), dan: newNode() };
@@ -15,7 +15,7 @@ it("a member that is removed while offline gets nothing past the cut, as the exa
 
   for (const block of blocksOf("docs/members.md")) await runBlock(block, nodes);
 
-  await eventually(async () => expect(await ann.answer("node", "doctor")).toContain("cara admitted dan"));
+  await until(async () => expect(await ann.answer("node", "doctor")).toContain("cara admitted dan"));
   expect(await cara.answer("node", "doctor")).toContain("ann has removed this node");
   const why = await cara.run(["store", "why"]);
   expect(why.out).toMatch(/^problem +membership .*ann has removed this node[^]*\nok +clock/);
@@ -25,6 +25,6 @@ it("a member that is removed while offline gets nothing past the cut, as the exa
   await newcomer.answer("join", await ann.answer("peer", "invite"));
   await newcomer.answer("store", "sync");
   expect(await newcomer.answer("list")).toBe("KEY    VALUE\nplan   secret\nprice  10");
-  await eventually(async () => expect(await digestOf(newcomer)).toBe(await digestOf(ben)));
+  await until(async () => expect(await newcomer.digest()).toBe(await ben.digest()));
   for (const node of [cara, dan]) expect(await node.answer("list")).not.toContain("secret");
 });

@@ -1,22 +1,17 @@
 /** Runs every command of docs/tables.md against a node. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
-import { NodeProcess } from "../../apps/cli/demo/node-process.ts";
+import { expect, it } from "vitest";
+import { newNode } from "../harness/daemons/index.ts";
 import { answersOf, consoleBlocks, patternOf, SHELL } from "./console-blocks.ts";
 
 const root = join(import.meta.dirname, "../..");
 const blocks = consoleBlocks(readFileSync(join(root, "docs/tables.md"), "utf8"), SHELL);
 
 it("the documentation of tables shows the actual output, and Connect keeps JSON in strings", async () => {
-  const data = mkdtempSync(join(tmpdir(), "lattice-tables-"));
-  const node = new NodeProcess(data, { LATTICE_WEB: "0" });
-  onTestFinished(async () => {
-    await node.kill();
-    rmSync(data, { recursive: true, force: true });
-  });
+  const node = newNode({ env: { LATTICE_WEB: "0" } });
+  const data = node.dataDirectory;
   const [host] = /localhost:\d+/.exec(await node.start("--json"))!;
   const commands = blocks.flatMap(({ steps }) =>
     steps.map(({ command }) => command.replace("localhost:8123", host)),

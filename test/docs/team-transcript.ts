@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { expect } from "vitest";
 import { tokenize } from "../../apps/cli/src/line/tokenizer.ts";
-import type { NodeProcess } from "../e2e/daemon.ts";
-import { eventually } from "../e2e/shared-store.ts";
+import type { Daemon } from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 import { consoleBlocks, patternOf, type ConsoleBlock, type Step } from "./console-blocks.ts";
 
 export function blocksOf(path: string): ConsoleBlock[] {
@@ -14,7 +14,7 @@ export function blocksOf(path: string): ConsoleBlock[] {
 /** `meanings` replaces words of the commands. An invite or a link stands for the last output before it. */
 export async function runBlock(
   { steps }: ConsoleBlock,
-  nodes: Readonly<Record<string, NodeProcess>>,
+  nodes: Readonly<Record<string, Daemon>>,
   meanings: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   let last = "";
@@ -29,7 +29,7 @@ export async function runBlock(
 }
 
 async function runStep(
-  node: NodeProcess,
+  node: Daemon,
   { command, answer }: Step,
   meanings: Readonly<Record<string, string>>,
 ): Promise<string> {
@@ -47,6 +47,6 @@ async function runStep(
     expect(code === 0, `${command}: ${shown}`).toBe(answer[0]?.startsWith("error: ") !== true);
   };
   // A reader of the example would wait a moment for the sync.
-  await (words.includes("list") ? eventually(attempt) : attempt());
+  await (words.includes("list") ? until(attempt) : attempt());
   return shown;
 }

@@ -3,14 +3,13 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { until } from "../harness/until.ts";
 import { isForBrowsers, parseBrowserEndpoint } from "../../packages/net/src/index.ts";
-import { isReleasedMissing, releasedCommand } from "../released/released-command.ts";
-import { expectSame, json, newNode, type NodeProcess } from "./daemon.ts";
+import { expectSame, isReleasedMissing, newNode, type Daemon } from "../harness/daemons/index.ts";
 
-async function addressesForPages(node: NodeProcess): Promise<string[]> {
-  return (await json<{ addresses: string[] }>(node, "node", "status")).addresses.filter(isForBrowsers);
+async function addressesForPages(node: Daemon): Promise<string[]> {
+  return (await node.json<{ addresses: string[] }>("node", "status")).addresses.filter(isForBrowsers);
 }
 
-function childrenOf({ pid }: NodeProcess): string[] {
+function childrenOf({ pid }: Daemon): string[] {
   return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
 }
 
@@ -43,7 +42,7 @@ it.skipIf(process.platform !== "linux")("its gateways die with it, and its ports
 it.skipIf(isReleasedMissing)(
   "a node of release 0.1 joins by an invite with addresses for pages",
   async () => {
-    const [node, old] = [newNode(), newNode(undefined, {}, releasedCommand("0.1"))];
+    const [node, old] = [newNode(), newNode({ release: "0.1" })];
     await Promise.all([node.start("--browsers", "--announce", "wss://localhost:1/sync"), old.start()]);
     expect((await addressesForPages(node)).map((address) => parseBrowserEndpoint(address)!.isTls)).toContain(
       true,

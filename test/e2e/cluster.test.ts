@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { beforeAll, describe, expect, it } from "vitest";
-import { digestOf, expectRefusal, expectVerified, json, sharedNode, type NodeProcess } from "./daemon.ts";
+import { expectRefusal, expectVerified, sharedNode, type Daemon } from "../harness/daemons/index.ts";
 
 const alice = sharedNode();
 const bob = sharedNode();
@@ -20,7 +20,7 @@ beforeAll(async () => {
 });
 
 /** Twice, so that what the first gets from the last also reaches the others. */
-async function syncAll(...nodes: readonly NodeProcess[]): Promise<void> {
+async function syncAll(...nodes: readonly Daemon[]): Promise<void> {
   for (const node of [...nodes, ...nodes]) await node.answer("store", "sync", "--store", store);
 }
 
@@ -37,7 +37,7 @@ it("all three nodes list all members by name and role", async () => {
     [bob, "bob"],
     [carol, "carol"],
   ] as const) {
-    const { peers } = await json<{ peers: Peer[] }>(node, "peer", "list");
+    const { peers } = await node.json<{ peers: Peer[] }>("peer", "list");
     expect(Object.fromEntries(peers.map(({ name, role }) => [name, role]))).toEqual({
       alice: "owner",
       bob: "writer",
@@ -60,12 +60,12 @@ it("two nodes exchange their writes while their inviter is offline", async () =>
   await alice.start();
   await syncAll(alice, bob, carol);
   expect(await alice.answer("get", "from-bob")).toBe("hello carol");
-  const digests = await Promise.all([alice, bob, carol].map(digestOf));
+  const digests = await Promise.all([alice, bob, carol].map((node) => node.digest()));
   expect(new Set(digests).size).toBe(1);
 });
 
 /** Waits until the node has a value for the key. */
-async function seen(node: NodeProcess, key: string): Promise<string> {
+async function seen(node: Daemon, key: string): Promise<string> {
   const watching = node.spawn("watch", `key=${key}`, "--json");
   for await (const line of createInterface({ input: watching.stdout })) {
     const event = JSON.parse(line) as { kind: string; value: string };
@@ -112,7 +112,7 @@ describe("after two concurrent writes", () => {
   });
 
   it("a conflict is reported until a new value resolves it", async () => {
-    const { heads } = await json<{ heads: { value: string }[] }>(alice, "inspect", "color");
+    const { heads } = await alice.json<{ heads: { value: string }[] }>("inspect", "color");
     expect(heads.map(({ value }) => value).sort()).toEqual(["blue", "red"]);
     const { out, err } = await alice.run(["get", "color"]);
     expect(out.trimEnd()).toBe(heads[0]!.value);
@@ -133,17 +133,17 @@ describe("after two concurrent writes", () => {
     expect(drawing).toMatch(/bob.*"value":"blue"/);
     expect(drawing).toMatch(/carol.*"value":"red"/);
     expect(drawing).toMatch(/admit bob as writer/);
-    const { intentions } = await json<{ intentions: unknown[] }>(alice, "store", "history", "--limit", "0");
+    const { intentions } = await alice.json<{ intentions: unknown[] }>("store", "history", "--limit", "0");
     expect(lines).toHaveLength(intentions.length);
   });
 
   it("debug prints tips, log, intention, floating, forks and digest", async () => {
-    const tips = await json<{ tips: { name: string; seq: number; id: string }[] }>(bob, "debug", "tips");
+    const tips = await bob.json<{ tips: { name: string; seq: number; id: string }[] }>("debug", "tips");
     expect(tips.tips.map(({ name }) => name).sort()).toEqual(["alice", "bob", "carol"]);
     expect(await bob.answer("debug", "tips")).toMatch(/AUTHOR +(NAME +)?SEQ +/);
 
     const log = (await bob.answer("debug", "log", "--limit", "0")).split("\n");
-    const status = await json<{ intention_count: number; floating_count: number }>(bob, "store", "status");
+    const status = await bob.json<{ intention_count: number; floating_count: number }>("store", "status");
     expect(log).toHaveLength(status.intention_count);
     expect(log[0]).toMatch(/^1 .*genesis/);
 
@@ -152,12 +152,12 @@ describe("after two concurrent writes", () => {
     expect(await bob.answer("debug", "floating")).toBe("");
     expect(status.floating_count).toBe(0);
     expect(await bob.answer("debug", "forks")).toBe("");
-    expect(await bob.answer("debug", "digest", "--verbose")).toContain(await digestOf(carol));
+    expect(await bob.answer("debug", "digest", "--verbose")).toContain(await carol.digest());
   });
 
   it("store status and store verify agree with the peers", async () => {
     await expectVerified(carol);
-    const verified = await json<{ peers: { name: string; verdict: string }[] }>(carol, "store", "verify");
+    const verified = await carol.json<{ peers: { name: string; verdict: string }[] }>("store", "verify");
     const verdicts = Object.fromEntries(verified.peers.map(({ name, verdict }) => [name, verdict]));
     expect(verdicts).toEqual({ alice: "same", bob: "same" });
     expect(await carol.answer("store", "status")).toMatch(/member-count +3/);

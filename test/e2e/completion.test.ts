@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LATTICE, sharedNode } from "./daemon.ts";
+import { LATTICE, sharedNode } from "../harness/daemons/index.ts";
 import { hasTmux, Screen } from "./tmux.ts";
 
 const node = sharedNode();

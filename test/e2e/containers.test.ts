@@ -6,7 +6,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { CONTAINER, hasContainers } from "../container.ts";
-import { expectRefusal, LATTICE, startNode, type Answer } from "./daemon.ts";
+import { expectRefusal, LATTICE, startNode, type Answer } from "../harness/daemons/index.ts";
 
 function inContainer(...words: string[]): Answer {
   const [command, ...rest] = [...CONTAINER, process.execPath, LATTICE, ...words];

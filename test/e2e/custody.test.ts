@@ -3,8 +3,15 @@ import { randomBytes } from "node:crypto";
 import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { expectRefusal, startNode, temporaryDirectory, withIdentityOf, type NodeProcess } from "./daemon.ts";
-import { eventually, SharedStore } from "./shared-store.ts";
+import {
+  expectRefusal,
+  SharedStore,
+  startNode,
+  temporaryDirectory,
+  withIdentityOf,
+  type Daemon,
+} from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 
 const CONTENT = randomBytes(600_000);
 
@@ -27,7 +34,7 @@ async function expectPhoto(store: SharedStore): Promise<void> {
   expect(readFileSync(copy).equals(CONTENT)).toBe(true);
 }
 
-function chunksOf({ dataDirectory }: NodeProcess): string[] {
+function chunksOf({ dataDirectory }: Daemon): string[] {
   return globSync(join(dataDirectory, "stores/*/files/*"));
 }
 
@@ -48,7 +55,7 @@ it("a backup restores the file that only a removed member had", async () => {
   expectRefusal(await ann.run("peer revoke cara --yes"), "only cara may hold 1 file", "--force");
 
   await cara.node.start();
-  await eventually(() => cara.answer("store wait ann --wait-timeout 1s").then(() => undefined));
+  await until(() => cara.answer("store wait ann --wait-timeout 1s").then(() => undefined));
   await ann.deep.answer("store files --drop");
   expect(chunksOf(ann.node)).toEqual([]);
   expect(await ann.answer("peer revoke cara --dry-run")).toMatch(/at risk +1 file .*\(cat\)/);

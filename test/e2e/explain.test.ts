@@ -4,7 +4,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { expectSame, json, LATTICE, startPair, type NodeProcess } from "./daemon.ts";
+import { expectSame, LATTICE, startPair, type Daemon } from "../harness/daemons/index.ts";
 
 interface Explained {
   readonly heads: readonly { hash: string; value?: string; unseen_hashes: string[]; author_name: string }[];
@@ -12,7 +12,7 @@ interface Explained {
   readonly resolutions: readonly { method: string; text: string }[];
 }
 
-async function writtenAtOnce(key: string): Promise<[NodeProcess, NodeProcess]> {
+async function writtenAtOnce(key: string): Promise<[Daemon, Daemon]> {
   const [first, second] = await startPair();
   await first.answer("node", "set-name", "ann");
   await second.answer("node", "set-name", "ben");
@@ -30,8 +30,8 @@ async function writtenAtOnce(key: string): Promise<[NodeProcess, NodeProcess]> {
 it("explain shows the same on both nodes, and the commands that it suggests resolve the conflict", async () => {
   const key = "it's the $HOME color";
   const [first, second] = await writtenAtOnce(key);
-  const told = await json<Explained>(first, "explain", key);
-  expect(told).toEqual(await json<Explained>(second, "explain", key));
+  const told = await first.json<Explained>("explain", key);
+  expect(told).toEqual(await second.json<Explained>("explain", key));
   expect(told.heads.map(({ value, author_name }) => [value, author_name])).toEqual([
     ["blue", "ben"],
     ["red", "ann"],
@@ -52,7 +52,7 @@ it("explain shows the same on both nodes, and the commands that it suggests reso
   });
   expect({ status: pasted.status, errors: pasted.stderr }).toEqual({ status: 0, errors: "" });
   expect(await first.answer("get", key)).toBe("red");
-  expect(await json<Explained>(first, "explain", key)).toMatchObject({ rule: "", resolutions: [] });
+  expect(await first.json<Explained>("explain", key)).toMatchObject({ rule: "", resolutions: [] });
   await expectSame(first, second);
   expect(await second.answer("explain", key)).toContain("No conflict");
 });

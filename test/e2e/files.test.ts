@@ -2,11 +2,11 @@
 import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { newNode, startNode, temporaryDirectory } from "./daemon.ts";
+import { newNode, startNode, temporaryDirectory } from "../harness/daemons/index.ts";
 
 it("a node keeps all its files in its directory, and only their owner can read them", async () => {
   // The umask of the test would allow everyone to read a new directory.
-  const node = newNode(join(temporaryDirectory(), "made", "by-the-node"));
+  const node = newNode({ directory: join(temporaryDirectory(), "made", "by-the-node") });
   await node.start();
   const store = await node.answer("store", "create", "--root");
   await node.answer("put", "a", "1");

@@ -8,21 +8,20 @@ import {
   expectRefusal,
   expectSame,
   expectVerified,
-  json,
   LATTICE,
   newNode,
   startNode,
   startPair,
   temporaryDirectory,
-  type NodeProcess,
-} from "./daemon.ts";
+  type Daemon,
+} from "../harness/daemons/index.ts";
 import { hasTmux, Screen } from "./tmux.ts";
 
 const EXPORT = ["node", "identity", "export"];
 const IMPORT = ["node", "identity", "import"];
 
-async function keyOf(node: NodeProcess): Promise<string> {
-  return (await json<{ public_key: string }>(node, "node", "status")).public_key;
+async function keyOf(node: Daemon): Promise<string> {
+  return (await node.json<{ public_key: string }>("node", "status")).public_key;
 }
 
 function newFile(): string {
@@ -42,16 +41,16 @@ it("an identity continues in a new data directory as the same member, with its w
   expect(await moved.answer(...IMPORT, file)).toBe(key);
   await moved.start();
   expect(await keyOf(moved)).toBe(key);
-  expect(await json(moved, "store", "list")).toMatchObject({ stores: [] });
+  expect(await moved.json("store", "list")).toMatchObject({ stores: [] });
   await moved.answer("join", await peer.answer("peer", "invite"));
   expect(await moved.answer("get", "before")).toBe("1");
   await moved.answer("put", "after", "2");
   await expectSame(moved, peer);
   expect(await peer.answer("get", "after")).toBe("2");
-  const { peers } = await json<{ peers: { peer: string }[] }>(peer, "peer", "list");
+  const { peers } = await peer.json<{ peers: { peer: string }[] }>("peer", "list");
   expect(peers.map((each) => each.peer).toSorted()).toEqual([key, await keyOf(peer)].toSorted());
   for (const node of [moved, peer]) {
-    expect(await json(node, "debug", "forks")).toMatchObject({ forks: [] });
+    expect(await node.json("debug", "forks")).toMatchObject({ forks: [] });
     await expectVerified(node);
   }
 });
@@ -75,7 +74,10 @@ it("an identity can be imported into a directory that has lost it, and the store
 it("an import is rejected if the node is running, an identity exists or the passphrase is wrong", async () => {
   const node = await startNode();
   const file = newFile();
-  const sealing = newNode(node.dataDirectory, { LATTICE_PASSPHRASE: "four words of mine" });
+  const sealing = newNode({
+    directory: node.dataDirectory,
+    env: { LATTICE_PASSPHRASE: "four words of mine" },
+  });
   await sealing.answer(...EXPORT, file);
   expect(statSync(file).mode & 0o777).toBe(0o600);
   expect(readFileSync(file, "utf8")).not.toContain(
@@ -88,12 +90,16 @@ it("an import is rejected if the node is running, an identity exists or the pass
   expectRefusal(await sealing.run(importing), "has the identity", "already", "--data");
 
   const fresh = join(temporaryDirectory(), "data");
-  expectRefusal(await newNode(fresh).run(importing), "--passphrase-file", "LATTICE_PASSPHRASE");
-  const wrong = newNode(fresh, { LATTICE_PASSPHRASE: "four words of yours" });
+  expectRefusal(
+    await newNode({ directory: fresh }).run(importing),
+    "--passphrase-file",
+    "LATTICE_PASSPHRASE",
+  );
+  const wrong = newNode({ directory: fresh, env: { LATTICE_PASSPHRASE: "four words of yours" } });
   expectRefusal(await wrong.run(importing), "the passphrase is wrong");
   expect(existsSync(fresh)).toBe(false);
 
-  const right = newNode(fresh, { LATTICE_PASSPHRASE: "four words of mine" });
+  const right = newNode({ directory: fresh, env: { LATTICE_PASSPHRASE: "four words of mine" } });
   expect((await right.run(["--embedded", ...importing])).code).toBe(0);
   expect(readFileSync(join(fresh, "identity.key"))).toEqual(
     readFileSync(join(node.dataDirectory, "identity.key")),

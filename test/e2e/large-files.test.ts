@@ -3,12 +3,12 @@ import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { expectRefusal, json, startPair, temporaryDirectory, type NodeProcess } from "./daemon.ts";
-import { eventually } from "./shared-store.ts";
+import { expectRefusal, startPair, temporaryDirectory, type Daemon } from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 
 const MEBIBYTES = 32;
 
-function chunkCount({ dataDirectory }: NodeProcess): number {
+function chunkCount({ dataDirectory }: Daemon): number {
   const stores = join(dataDirectory, "stores");
   const files = join(stores, readdirSync(stores)[0]!, "files");
   return existsSync(files) ? readdirSync(files).filter(({ length }) => length === 64).length : 0;
@@ -26,7 +26,7 @@ it("a file survives kill -9 in the middle of an upload and of a transfer, and is
 
   const upload = ann.spawn("put", "photo", "-");
   upload.stdin.on("error", () => undefined).write(randomBytes(3 << 20));
-  await eventually(async () => expect(chunkCount(ann)).toBe(3));
+  await until(async () => expect(chunkCount(ann)).toBe(3));
   await ann.kill();
   upload.stdin.end();
   expect(await once(upload, "exit")).toEqual([1, null]);
@@ -38,7 +38,7 @@ it("a file survives kill -9 in the middle of an upload and of a transfer, and is
 
   // Nobody reads the output, so the transfer cannot end.
   const download = ben.spawn("get", "photo");
-  await eventually(async () => expect(chunkCount(ben)).toBeGreaterThan(2));
+  await until(async () => expect(chunkCount(ben)).toBeGreaterThan(2));
   await Promise.all([ann.kill(), ben.kill()]);
   download.stdout.resume();
   expect(await once(download, "exit")).toEqual([1, null]);
@@ -50,6 +50,6 @@ it("a file survives kill -9 in the middle of an upload and of a transfer, and is
   expect(readFileSync(copy!).equals(content)).toBe(true);
 
   await ann.answer("delete", "photo");
-  expect(await json(ann, "store", "files", "--free")).toMatchObject({ stored_size: 0 });
+  expect(await ann.json("store", "files", "--free")).toMatchObject({ stored_size: 0 });
   expect(chunkCount(ann)).toBe(0);
 });

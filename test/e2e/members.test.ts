@@ -3,8 +3,8 @@
  * The cases use several root stores, each with a child and a grandchild, so that they all share one restart.
  */
 import { beforeAll, describe, expect, it } from "vitest";
-import { expectRefusal, sharedNode, type NodeProcess } from "./daemon.ts";
-import { eventually, SharedStore } from "./shared-store.ts";
+import { expectRefusal, sharedNode, SharedStore, type Daemon } from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 
 interface Team {
   readonly ann: SharedStore;
@@ -74,7 +74,7 @@ const CASES: readonly Case[] = [
       await ben.deep.run("put after 1");
       await cara.shows("peer list", /former members:[^]*ben +removed .* ann/);
       await ann.deep.answer("put secret 1 --wait cara");
-      await eventually(async () => expectRefusal(await ben.deep.run("store sync"), "has removed this node"));
+      await until(async () => expectRefusal(await ben.deep.run("store sync"), "has removed this node"));
       for (const member of [ann, cara]) await member.deep.shows("list", /^KEY +VALUE\nbefore +1\nsecret +1$/);
       expect((await ben.deep.run("get secret")).code).toBe(1);
     },
@@ -84,7 +84,7 @@ const CASES: readonly Case[] = [
     store: "return",
     prepare: async ({ ann, ben }) => {
       await ann.answer("peer revoke ben --yes --wait cara");
-      await eventually(async () => expectRefusal(await ben.run("store sync"), "has removed this node"));
+      await until(async () => expectRefusal(await ben.run("store sync"), "has removed this node"));
       await ben.deep.run("put between 1");
     },
     act: async (ann) => expect(await ann.answer("peer readmit ben")).toBe("ben: not a member -> writer"),
@@ -92,7 +92,7 @@ const CASES: readonly Case[] = [
       await cara.shows("peer list", /ben +writer/);
       await ben.shows("store sync", /ann .*\(same\)/);
       await ben.deep.answer("put after 1");
-      await eventually(() => ben.deep.answer("store sync"));
+      await until(() => ben.deep.answer("store sync"));
       for (const member of [ben, cara]) await member.deep.shows("list", /^KEY +VALUE\nafter +1$/);
     },
   },
@@ -120,7 +120,7 @@ const CASES: readonly Case[] = [
     check: async ({ ann, ben, cara }) => {
       for (const member of [ben, cara]) await member.deep.shows("store status", /destroyed: ann has/);
       expectRefusal(await ann.run("store unarchive"), "has destroyed");
-      await eventually(() => ann.answer("store delete --yes"));
+      await until(() => ann.answer("store delete --yes"));
       expectRefusal(await ann.deep.run("store status"), /no store/);
       await ben.deep.shows("store status", /destroyed/);
     },
@@ -203,7 +203,7 @@ describe.each(["ben", "cara"] as const)("while %s is offline", (offline) => {
 });
 
 async function createTeam(
-  nodes: Readonly<Record<keyof Team, NodeProcess>>,
+  nodes: Readonly<Record<keyof Team, Daemon>>,
   { store: name, annJoinsAs }: Case,
 ): Promise<Team> {
   const [ann, ben, cara] = [

@@ -11,23 +11,22 @@ import {
   expectRefusal,
   expectVerified,
   freePort,
-  json,
   newNode,
   startNode,
   startPair,
   temporaryDirectory,
-  type NodeProcess,
-} from "./daemon.ts";
+  type Daemon,
+} from "../harness/daemons/index.ts";
 
 /** Returns the time of the last change, once the clock has passed it. */
-async function now(node: NodeProcess): Promise<string> {
+async function now(node: Daemon): Promise<string> {
   const time = (await node.answer("store", "activity", "--limit", "1")).split(" ")[0]!;
   await until(() => expect(Date.now()).toBeGreaterThan(Date.parse(time)));
   return time;
 }
 
 /** Returns the time before the mistakes. */
-async function withMistakes(node: NodeProcess): Promise<string> {
+async function withMistakes(node: Daemon): Promise<string> {
   await node.answer("store", "create", "notes", "--root");
   for (const key of ["a/changed", "a/gone", "a/same", "b"]) await node.answer("put", key, "old");
   const then = await now(node);
@@ -109,7 +108,7 @@ describe("the past", () => {
     const then = (await ann.answer("store", "activity", "--limit", "1", ...child)).split(" ")[0]!;
     await ann.answer("put", "later", "1", ...child);
     expect(await ann.answer("list-keys", "--at", then, ...child)).toBe("stolen");
-    const { public_key: key } = await json<{ public_key: string }>(ben, "node", "status");
+    const { public_key: key } = await ben.json<{ public_key: string }>("node", "status");
     await ann.answer("peer", "revoke", key, "--since", then, "--yes");
     expect(await ann.answer("count", "--at", then, ...child)).toBe("0");
   });
@@ -122,7 +121,7 @@ describe("the past", () => {
     await node.answer("update", "items", "tea", "price=4");
     await node.answer("insert", "items", "id=jam", "price=5");
     expect(await node.answer("count", "items", "--at", then)).toBe("1");
-    expect(await json(node, "dump", "items", "--at", then)).toMatchObject({
+    expect(await node.json("dump", "items", "--at", then)).toMatchObject({
       rows: [{ id: "tea", price: 3 }],
     });
     expectRefusal(await node.run(["store", "restore", then]), "a core:rows cannot be restored");

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { connect, methodsOfStore } from "../../packages/api/src/index.ts";
 import { KvStoreClient } from "../../packages/kvstore/src/index.ts";
-import { expectRefusal, startNode, type NodeProcess } from "./daemon.ts";
-import { eventually, SharedStore } from "./shared-store.ts";
+import { expectRefusal, SharedStore, startNode, type Daemon } from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 
 const SECRET = "correct-horse-battery-staple";
 
@@ -21,14 +21,14 @@ async function startTeam(count: number, window: string): Promise<SharedStore[]> 
   return notes;
 }
 
-function filesWith({ dataDirectory }: NodeProcess, text: string): string[] {
+function filesWith({ dataDirectory }: Daemon, text: string): string[] {
   return readdirSync(dataDirectory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && readFileSync(join(entry.parentPath, entry.name)).includes(text))
     .map(({ name }) => name);
 }
 
 async function expectSame(stores: readonly SharedStore[]): Promise<void> {
-  await eventually(async () => {
+  await until(async () => {
     const digests = await Promise.all(
       stores.map(async (each) => JSON.parse(await each.answer("debug digest --json")).digest),
     );
@@ -51,7 +51,7 @@ it("leaves no byte of an erased value in any data directory", async () => {
   expect(await ann.answer("store erase password --yes")).toMatch(/covers \d+ writes/);
   await cara.node.start();
   for (const each of [ann, ben, cara]) {
-    await eventually(async () => expect(filesWith(each.node, SECRET)).toEqual([]));
+    await until(async () => expect(filesWith(each.node, SECRET)).toEqual([]));
     expect(await each.answer("list")).toMatch(/^KEY +VALUE\nkept +yes$/);
   }
   await expectSame([ann, ben, cara]);

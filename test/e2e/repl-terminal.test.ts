@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { LATTICE, newNode, startNode, type NodeProcess } from "./daemon.ts";
+import { LATTICE, newNode, startNode, type Daemon } from "../harness/daemons/index.ts";
 import { hasTmux, Screen } from "./tmux.ts";
 
 const PROMPT = /^lattice:[0-9a-f]{4}>$/;
@@ -12,7 +12,7 @@ function atPrompt(text: string): boolean {
   return PROMPT.test(lastLine(text));
 }
 
-async function open(node: NodeProcess, columns = 80): Promise<Screen> {
+async function open(node: Daemon, columns = 80): Promise<Screen> {
   const screen = new Screen({
     // Prints the exit code and keeps the screen as it is.
     command: ["sh", "-c", '"$0" "$@"; echo "ended with $?"; exec cat', process.execPath, LATTICE],
@@ -28,7 +28,7 @@ async function open(node: NodeProcess, columns = 80): Promise<Screen> {
   return screen;
 }
 
-async function withStore(): Promise<NodeProcess> {
+async function withStore(): Promise<Daemon> {
   const node = await startNode();
   await node.answer("store", "create", "notes", "--root");
   await node.answer("put", "fruit/apple", "green");

@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, onTestFailed, onTestFinished } from "vitest";
 import { patternOf } from "../docs/console-blocks.ts";
-import { temporaryDirectory } from "./daemon.ts";
+import { temporaryDirectory } from "../harness/daemons/index.ts";
 
 const root = join(import.meta.dirname, "../..");
 const DONE = "--- the command is done ---";

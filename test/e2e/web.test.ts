@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { expectRefusal, newNode, temporaryDirectory } from "./daemon.ts";
+import { expectRefusal, newNode } from "../harness/daemons/index.ts";
 
 interface Ready {
   readonly node: string;
@@ -10,7 +10,7 @@ interface Ready {
 }
 
 async function startServing(env: NodeJS.ProcessEnv = {}) {
-  const node = newNode(temporaryDirectory(), { LATTICE_WEB: "0", ...env });
+  const node = newNode({ env: { LATTICE_WEB: "0", ...env } });
   const ready = JSON.parse(await node.start("--json")) as Ready;
   const token = readFileSync(join(node.dataDirectory, "lattice.token"), "utf8").trim();
   return { node, ready, token, url: new URL(ready.web).origin };
@@ -93,7 +93,7 @@ it("the log is JSON if a program reads it, follows the log level and contains no
 });
 
 it("--no-web serves nothing and creates no token", async () => {
-  const node = newNode(temporaryDirectory(), { LATTICE_WEB: "" });
+  const node = newNode({ env: { LATTICE_WEB: "" } });
   const ready = JSON.parse(await node.start("--no-web", "--json")) as Ready;
   expect(ready.web).toBeUndefined();
   expect(() => statSync(join(node.dataDirectory, "lattice.token"))).toThrow("ENOENT");

@@ -26,6 +26,7 @@ export class Internet implements Network {
   readonly core: Namespace;
   readonly directory = mkdtempSync(join(tmpdir(), "lattice-reach-"));
   readonly #machines: Namespace[] = [];
+  readonly #members: Member[] = [];
   #linkCount = 0;
 
   constructor(core: Namespace) {
@@ -76,10 +77,13 @@ export class Internet implements Network {
 
   /** The node is not started. */
   memberOn(machine: Namespace, name: string): Member {
-    return new Member({ name, machine, directory: this.directory });
+    const member = new Member({ name, machine, directory: this.directory });
+    this.#members.push(member);
+    return member;
   }
 
   async close(): Promise<void> {
+    await Promise.all(this.#members.map((member) => member.kill()));
     await Promise.all(this.#machines.map((machine) => machine.close()));
     await this.core.close();
     rmSync(this.directory, { recursive: true, force: true });

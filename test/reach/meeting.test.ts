@@ -1,5 +1,5 @@
 import { describe, expect } from "vitest";
-import { expectSame, KeyValues } from "../e2e/daemon.ts";
+import { expectSame, KeyValues } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
 import { IS_MEASURING, stopwatch } from "./figure.ts";
 import { test } from "./internet.ts";

@@ -1,11 +1,9 @@
 /** The built daemon with its default network settings, on a machine in a namespace. */
-import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { until } from "../harness/until.ts";
-import { json } from "../e2e/daemon.ts";
-import { QuickNode } from "../e2e/quick-node.ts";
+import { Daemon } from "../harness/daemons/index.ts";
 import type { Namespace, Network } from "./namespace.ts";
 
 /** SIGUSR2 lets a day pass. */
@@ -20,23 +18,16 @@ interface Peer {
   readonly addresses: readonly string[];
 }
 
-export class Member extends QuickNode {
+export class Member extends Daemon {
   readonly name: string;
   readonly machine: Namespace;
   /** Empty while it is unplugged. */
   host = "";
 
   constructor({ name, machine, directory }: { name: string; machine: Namespace; directory: string }) {
-    super(join(directory, name), ENV);
+    super({ directory: join(directory, name), env: ENV, wrapper: machine.enter, preload: CALENDAR });
     this.name = name;
     this.machine = machine;
-  }
-
-  override spawn(...words: string[]): ChildProcessWithoutNullStreams {
-    return this.machine.spawn(
-      [process.execPath, `--import=data:text/javascript,${CALENDAR}`, this.program, ...words],
-      this.env,
-    );
   }
 
   async unplug(): Promise<void> {
@@ -52,11 +43,11 @@ export class Member extends QuickNode {
   /** Creates a store that the others join. */
   async share(...others: Member[]): Promise<void> {
     await this.answer("store", "create", "--root");
-    for (const other of others) await other.answer("join", await this.answer("peer", "invite"));
+    for (const other of others) await this.admit(other);
   }
 
   async addresses(): Promise<string[]> {
-    return (await json<{ addresses: string[] }>(this, "node", "status")).addresses;
+    return (await this.json<{ addresses: string[] }>("node", "status")).addresses;
   }
 
   async port(): Promise<number> {
@@ -64,7 +55,7 @@ export class Member extends QuickNode {
   }
 
   async peers(): Promise<Peer[]> {
-    return (await json<{ peers: Peer[] }>(this, "peer", "list")).peers.filter(({ self }) => !self);
+    return (await this.json<{ peers: Peer[] }>("peer", "list")).peers.filter(({ self }) => !self);
   }
 
   async peer({ name }: Member): Promise<Peer | undefined> {

@@ -47,13 +47,15 @@ export class Namespace {
   }
 
   spawn(command: readonly string[], env: NodeJS.ProcessEnv = ENV): ChildProcessWithoutNullStreams {
-    const child = spawn("nsenter", [...this.#enter, ...command], { env });
+    const [program, ...flags] = this.enter;
+    const child = spawn(program, [...flags, ...command], { env });
     this.#children.push(child);
     return child;
   }
 
   async sh(script: string): Promise<string> {
-    return (await promisify(execFile)("nsenter", [...this.#enter, "sh", "-ec", script], { env: ENV })).stdout;
+    const [program, ...flags] = this.enter;
+    return (await promisify(execFile)(program, [...flags, "sh", "-ec", script], { env: ENV })).stdout;
   }
 
   /** Records where packets that match an nft expression go from now on. Returns a function that lists them as `HOST:PORT`. */
@@ -71,7 +73,8 @@ export class Namespace {
     await Promise.all(running.map((child) => once(child, "exit")));
   }
 
-  get #enter(): string[] {
-    return [`--target=${this.pid}`, "--user", "--net", "--preserve-credentials"];
+  /** Goes in front of a command. */
+  get enter(): [string, ...string[]] {
+    return ["nsenter", `--target=${this.pid}`, "--user", "--net", "--preserve-credentials"];
   }
 }

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { setInterval, setTimeout } from "node:timers/promises";
 import { expect } from "vitest";
-import { KeyValues } from "../e2e/daemon.ts";
+import { KeyValues } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
 import { figure, IS_MEASURING } from "./figure.ts";
 import { test } from "./internet.ts";

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { describe, expect } from "vitest";
-import { expectVerified, KeyValues } from "../e2e/daemon.ts";
+import { expectVerified, KeyValues } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
 import { IS_MEASURING, stopwatch } from "./figure.ts";
 import { test } from "./internet.ts";

@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { expect } from "vitest";
-import { json } from "../e2e/daemon.ts";
 import { test } from "./internet.ts";
 
 const QUIET = ["--no-port-mapping", "--no-discovery", "--web", "8123"];
@@ -29,7 +28,7 @@ test("another machine reaches the page only with --web-remote, and uses it only 
   expect(await status(`http://${ann.host}:8123/`)).toBe("ECONNREFUSED");
   expect(await status(`http://${ann.host}:8443/`)).toMatch(/SOCKET|ECONNRESET/);
   expect(await status(origin)).toBe("200");
-  const { addresses, code } = await json<{ addresses: string[]; code: string }>(ann, "node", "pair");
+  const { addresses, code } = await ann.json<{ addresses: string[]; code: string }>("node", "pair");
   expect(addresses).toEqual([origin]);
   const form = JSON.stringify({ method: "POST", headers: { origin }, body: `code=${code}&name=phone` });
   const cookie = await run(

@@ -9,7 +9,7 @@ import { until } from "../harness/until.ts";
 import { LATTICE } from "../../apps/cli/demo/node-process.ts";
 import { GrpcClient } from "../../packages/consensus/cluster/test/etcd/grpc-client.ts";
 import { etcdserverpb, lattice, TestCluster } from "../../packages/testkit/src/clusters/index.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import { isReleasedMissing, releasedCommand } from "../harness/daemons/index.ts";
 
 it.skipIf(isReleasedMissing)(
   "both commands show the status of a cluster to a user without roles",

@@ -23,7 +23,7 @@ import {
   type ServerProgram,
 } from "../../packages/testkit/src/clusters/index.ts";
 import { playAuth, sendRandomKeyRequests } from "./every-request.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import { isReleasedMissing, releasedCommand } from "../harness/daemons/index.ts";
 import { SteadyWrites } from "./steady-writes.ts";
 
 const FLAGS = [

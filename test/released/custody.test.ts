@@ -3,14 +3,19 @@ import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { expectRefusal, newNode, startNode, temporaryDirectory } from "../e2e/daemon.ts";
-import { eventually, SharedStore } from "../e2e/shared-store.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import {
+  expectRefusal,
+  isReleasedMissing,
+  newNode,
+  SharedStore,
+  startNode,
+  temporaryDirectory,
+  type Release,
+} from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 
-async function pairWith(program: string): Promise<{ ann: SharedStore; old: SharedStore; photo: string }> {
-  const [ann, old] = [newNode(), newNode(undefined, {}, program)].map(
-    (node) => new SharedStore(node, "team"),
-  );
+async function pairWith(release: Release): Promise<{ ann: SharedStore; old: SharedStore; photo: string }> {
+  const [ann, old] = [newNode(), newNode({ release })].map((node) => new SharedStore(node, "team"));
   await Promise.all([ann!.node.start(), old!.node.start()]);
   await old!.node.answer("node", "set-name", "eve");
   await ann!.create();
@@ -24,15 +29,15 @@ async function pairWith(program: string): Promise<{ ann: SharedStore; old: Share
 
 describe.skipIf(isReleasedMissing)("beside a released node", () => {
   it("release 0.1 blocks the first file, and holds a child for a node that deletes it", async () => {
-    const { ann, old, photo } = await pairWith(releasedCommand("0.1"));
+    const { ann, old, photo } = await pairWith("0.1");
     expectRefusal(await ann.run(`put cat ${photo}`), "files need a newer Lattice on eve");
     await ann.answer("store sync-children none");
-    await eventually(() => ann.child.answer("store delete --yes"));
+    await until(() => ann.child.answer("store delete --yes"));
     expect(await old.child.answer("get a")).toBe("1");
   });
 
   it("release 0.2 exchanges files, and stops counting once it has deleted a child", async () => {
-    const { ann, old, photo } = await pairWith(releasedCommand("0.2"));
+    const { ann, old, photo } = await pairWith("0.2");
     await old.child.answer(`put cat ${photo} --wait 2`);
     await ann.child.answer("store files --drop");
     expect(await ann.child.answer("store files")).toMatch(/cat .* no +eve/);
@@ -46,7 +51,7 @@ describe.skipIf(isReleasedMissing)("beside a released node", () => {
   });
 
   it("a backup of release 0.2 with a destroyed child restores the others", async () => {
-    const old = new SharedStore(newNode(undefined, {}, releasedCommand("0.2")), "team");
+    const old = new SharedStore(newNode({ release: "0.2" }), "team");
     await old.node.start();
     await old.create();
     await old.answer("store create zzz");

@@ -1,7 +1,6 @@
 /** An encrypted store, and the releases that know none. */
 import { describe, expect, it } from "vitest";
-import { expectRefusal, expectVerified, newNode } from "../e2e/daemon.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import { expectRefusal, expectVerified, isReleasedMissing, newNode } from "../harness/daemons/index.ts";
 
 describe.skipIf(isReleasedMissing).each(["0.1", "0.2"] as const)("release %s", (release) => {
   it("refuses the invite of an encrypted store, and leaves such a store closed and whole", async () => {
@@ -12,7 +11,7 @@ describe.skipIf(isReleasedMissing).each(["0.1", "0.2"] as const)("release %s", (
     const invite = await ann.answer("peer", "invite");
     await ann.stop();
 
-    const old = newNode(ann.dataDirectory, {}, releasedCommand(release));
+    const old = newNode({ directory: ann.dataDirectory, release });
     await old.start();
     expectRefusal(await old.run(["join", invite]), /invite/);
     expectRefusal(await old.run(["put", "color", "blue"]), "encrypted:core:kvstore");

@@ -4,8 +4,7 @@ import type { Store } from "../../packages/kernel/src/index.ts";
 import { INDEX_STEP_COUNT } from "../../packages/kernel/src/base/limits.ts";
 import { idHash, SetSum, toHex, utf8 } from "../../packages/model/src/index.ts";
 import { openRuntime, type Runtime } from "../../packages/runtime/src/index.ts";
-import { KeyValues, newNode, temporaryDirectory } from "../e2e/daemon.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import { isReleasedMissing, KeyValues, newNode, temporaryDirectory } from "../harness/daemons/index.ts";
 
 function open(dataDirectory: string): Promise<Runtime> {
   return openRuntime({ dataDirectory, listen: [{ host: "127.0.0.1" }], serve: false });
@@ -27,7 +26,7 @@ it.skipIf(isReleasedMissing)(
   "a store of release 0.1 gets its tree while it answers, and keeps it right if that release writes again",
   async () => {
     const directory = temporaryDirectory();
-    const released = newNode(directory, {}, releasedCommand("0.1"));
+    const released = newNode({ directory, release: "0.1" });
     await released.start();
     await released.answer("store", "create", "notes", "--root");
     {

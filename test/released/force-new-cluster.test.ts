@@ -16,7 +16,7 @@ import {
   type MemberProcess,
   type ServerProgram,
 } from "../../packages/testkit/src/clusters/index.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import { isReleasedMissing, releasedCommand } from "../harness/daemons/index.ts";
 
 const FLAGS = ["--store", "notes=core:kvstore", "--bcrypt-cost", "4"];
 

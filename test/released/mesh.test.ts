@@ -5,11 +5,14 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { until } from "../harness/until.ts";
 import { makeContribution } from "../e2e/types/contributed-type.ts";
-import { digestOf, expectRefusal, newNode, type NodeProcess, withIdentityOf } from "../e2e/daemon.ts";
-import { eventually } from "../e2e/shared-store.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import {
+  expectRefusal,
+  isReleasedMissing,
+  newNode,
+  withIdentityOf,
+  type Daemon,
+} from "../harness/daemons/index.ts";
 
-let released = "";
 const workshop = mkdtempSync(join(tmpdir(), "lattice-released-"));
 const counter = join(workshop, "counter");
 const counter2 = join(workshop, "counter2");
@@ -32,21 +35,20 @@ function withReset(text: string): string {
     );
 }
 
-async function join2(host: NodeProcess, guest: NodeProcess, ...flags: string[]): Promise<void> {
+async function join2(host: Daemon, guest: Daemon, ...flags: string[]): Promise<void> {
   await guest.answer("join", await host.answer("peer", "invite", ...flags));
 }
 
 describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", () => {
   beforeAll(() => {
-    released = releasedCommand("0.1");
     makeContribution({ directory: counter });
     makeContribution({ directory: counter2, edit: withReset });
   });
   afterAll(() => rmSync(workshop, { recursive: true, force: true }));
 
   it("use each other's invites, and share writes with a spanning tree between them", async () => {
-    const [eve, fay] = [newNode(undefined, {}, released), newNode(undefined, {}, released)];
-    const of02 = newNode(undefined, {}, releasedCommand("0.2"));
+    const [eve, fay] = [newNode({ release: "0.1" }), newNode({ release: "0.1" })];
+    const of02 = newNode({ release: "0.2" });
     const [ann, ...others] = [newNode(), newNode(), newNode(), newNode(), of02] as const;
     const all = [eve, fay, ann, ...others];
     await Promise.all(all.map((node) => node.start()));
@@ -68,7 +70,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
   });
 
   it.each(["link", "invite"])("bring the creator back after a lost disk, by %s", async (way) => {
-    const [ann, eve] = [newNode(), newNode(undefined, {}, released)];
+    const [ann, eve] = [newNode(), newNode({ release: "0.1" })];
     await Promise.all([ann.start(), eve.start()]);
     await ann.answer("store", "create", "--root");
     await ann.answer("put", "a", "1");
@@ -85,7 +87,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
 
   it("show the same data until an upgrade, after which the older node waits for its update", async () => {
     const ann = newNode();
-    const eve = newNode(undefined, {}, released);
+    const eve = newNode({ release: "0.1" });
     await Promise.all([ann.start(), eve.start()]);
     await eve.answer("node", "set-name", "eve");
     await ann.answer("store", "create", "notes", "--root");
@@ -94,7 +96,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     await eve.answer("put", "b", "2");
     expect(await ann.answer("store", "sync")).toContain("(same)");
     expect(await eve.answer("list")).toBe(await ann.answer("list"));
-    expect(await digestOf(eve)).toBe(await digestOf(ann));
+    expect(await eve.digest()).toBe(await ann.digest());
     expect(await ann.answer("store", "status")).toMatch(
       /may exist only on this node\s+eve cannot confirm \(older software\)$/,
     );
@@ -113,12 +115,15 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     expect(await ann.answer("get", "d")).toBe("4");
 
     const token = await ann.answer("peer", "invite");
-    const late = newNode(undefined, {}, released);
+    const late = newNode({ release: "0.1" });
     await late.start();
     const tooOld = await late.run(["join", token]);
     expect(tooOld.err).toContain("this store needs a newer Lattice: update, then join again");
     await Promise.all([late.stop(), eve.stop()]);
-    const [updated, joining] = [newNode(eve.dataDirectory), newNode(late.dataDirectory)];
+    const [updated, joining] = [
+      newNode({ directory: eve.dataDirectory }),
+      newNode({ directory: late.dataDirectory }),
+    ];
     await Promise.all([updated.start(), joining.start()]);
     await joining.answer("join", token);
     const all = await ann.answer("list");
@@ -129,18 +134,16 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
   });
 
   it("never show a file as a value on the older node, which waits for its update", async () => {
-    const [ann, eve] = [newNode(), newNode(undefined, {}, released)];
+    const [ann, eve] = [newNode(), newNode({ release: "0.1" })];
     await Promise.all([ann.start(), eve.start()]);
     await ann.answer("store", "create", "--root");
     const content = "x".repeat(600_000);
     expect((await ann.run(["put", "photo", "-"], content)).code).toBe(0);
     await eve.run(["join", await ann.answer("peer", "invite")]);
-    await eventually(async () =>
-      expect(await eve.answer("store", "status")).toMatch(/update (?:it|this node)/),
-    );
+    await until(async () => expect(await eve.answer("store", "status")).toMatch(/update (?:it|this node)/));
     expect(await eve.run(["get", "photo"])).toMatchObject({ code: 1, out: "" });
     await eve.stop();
-    const updated = newNode(eve.dataDirectory);
+    const updated = newNode({ directory: eve.dataDirectory });
     await updated.start();
     await updated.answer("store", "sync");
     expect(await updated.answer("get", "photo")).toBe(content);
@@ -148,7 +151,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
 
   it("agree on a revocation after the older node is updated, which relays until then", async () => {
     const [ann, ben, cara] = [newNode(), newNode(), newNode()];
-    const eve = newNode(undefined, {}, released);
+    const eve = newNode({ release: "0.1" });
     await Promise.all([ann, ben, cara, eve].map((node) => node.start()));
     await Promise.all([eve.answer("node", "set-name", "eve"), cara.answer("node", "set-name", "cara")]);
     await ann.answer("store", "create", "--root");
@@ -171,7 +174,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     await ann.answer("peer", "revoke", "cara", "--yes");
     await ann.answer("put", "later", "1");
     await eve.start();
-    await eventually(() => ann.answer("store", "sync").then((text) => expect(text).toContain("(same)")));
+    await until(() => ann.answer("store", "sync").then((text) => expect(text).toContain("(same)")));
     expect(await eve.answer("store", "status")).toMatch(/update (?:it to go on|this node)/);
     expect(await eve.answer("list")).toBe("KEY   VALUE\ncut   1\nkept  1");
 
@@ -180,23 +183,23 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     await ben.start();
     await until(async () => expect(await ben.answer("list")).toBe(right));
     await eve.stop();
-    const updated = newNode(eve.dataDirectory);
+    const updated = newNode({ directory: eve.dataDirectory });
     await updated.start();
-    await eventually(async () => expect(await updated.answer("list")).toBe(right));
-    expect(await digestOf(updated)).toBe(await digestOf(ben));
+    await until(async () => expect(await updated.answer("list")).toBe(right));
+    expect(await updated.digest()).toBe(await ben.digest());
   });
 
   it("show the same state if they use a data directory in turn", async () => {
-    const first = newNode(undefined, {}, released);
+    const first = newNode({ release: "0.1" });
     await first.start();
     await first.answer("store", "create", "notes", "--root");
     await first.run([], "put a 1\nput b 2\ndelete a\n");
     const digests: string[] = [];
-    for (const program of [undefined, released, releasedCommand("0.2"), undefined]) {
+    for (const release of [undefined, "0.1", "0.2", undefined] as const) {
       await first.stop();
-      const node = newNode(first.dataDirectory, {}, program);
+      const node = newNode({ directory: first.dataDirectory, release });
       await node.start();
-      digests.push(await digestOf(node));
+      digests.push(await node.digest());
       expect(await node.answer("store", "verify")).toContain(digests.at(-1)!.slice(0, 8));
       expect(await node.answer("list")).toBe("KEY  VALUE\nb    2");
       await node.stop();
@@ -205,7 +208,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
   });
 
   it("use the new operations of a store type only after an upgrade", async () => {
-    const eve = newNode(undefined, {}, released);
+    const eve = newNode({ release: "0.1" });
     const ann = newNode();
     await Promise.all([eve.start("--types", counter), ann.start("--types", counter2)]);
     await eve.answer("store", "create", "score", "--root", "--type", "example:counter");
@@ -228,13 +231,13 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     await eve.stop();
 
     // With the old store type, today's command waits as well, instead of showing old values.
-    const waiting = newNode(eve.dataDirectory);
+    const waiting = newNode({ directory: eve.dataDirectory });
     await waiting.start("--types", counter);
     const read = await waiting.run(["get"]);
     expect([read.code, read.out, read.err]).toEqual([1, "", expect.stringContaining("update this node")]);
     expect(await waiting.answer("get", "--stale")).toBe("7");
     await waiting.stop();
-    const updated = newNode(eve.dataDirectory);
+    const updated = newNode({ directory: eve.dataDirectory });
     await updated.start("--types", counter2);
     expect(await updated.answer("get")).toBe("0");
   });

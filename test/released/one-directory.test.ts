@@ -9,8 +9,15 @@ import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { CONTAINER, hasContainers } from "../container.ts";
-import { expectRefusal, freePort, LATTICE, newNode, temporaryDirectory } from "../e2e/daemon.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import {
+  expectRefusal,
+  freePort,
+  isReleasedMissing,
+  LATTICE,
+  newNode,
+  releasedCommand,
+  temporaryDirectory,
+} from "../harness/daemons/index.ts";
 
 const programs = { today: LATTICE, "0.1": "", "0.2": "" };
 
@@ -93,7 +100,7 @@ describe.skipIf(isReleasedMissing)("a data directory has only one owner", () => 
   async function begin(kind: keyof typeof owners, first: keyof typeof programs, before: readonly string[]) {
     const directory = temporaryDirectory();
     const { start, lock, env, prepare, put, list } = await owners[kind](directory);
-    const user = newNode(directory, env);
+    const user = newNode({ directory, env });
     const running = run(directory, [...before, process.execPath, programs[first], ...start]);
     await running.ready;
     if (prepare) await user.answer(...prepare);
@@ -104,7 +111,8 @@ describe.skipIf(isReleasedMissing)("a data directory has only one owner", () => 
       keys: async () => (await user.answer(...list)).match(/key-\d/g),
       start: (program: keyof typeof programs) =>
         run(directory, [process.execPath, programs[program], ...start]),
-      refusal: (program: keyof typeof programs) => newNode(directory, {}, programs[program]).run(start),
+      refusal: (program: keyof typeof programs) =>
+        newNode({ directory, release: program === "today" ? undefined : program }).run(start),
     };
   }
 

@@ -1,17 +1,22 @@
 /** Pages of release 0.2, the first with pages, beside today's. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { expectVerified, newNode, sharedNode } from "../e2e/daemon.ts";
+import {
+  expectVerified,
+  isReleasedMissing,
+  newNode,
+  releasedPages,
+  sharedNode,
+} from "../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../web/browser.ts";
 import { failure, Profile, run, Site } from "../web/site.ts";
-import { isReleasedMissing, releasedCommand, releasedPages } from "./released-command.ts";
 
 const ENTRIES = `Object.fromEntries(await Array.fromAsync(notes.entries({ prefix: "k" })))`;
 const PHOTO = `new Blob(["photo ".repeat(200_000)])`;
 
 describe.skipIf(isReleasedMissing)("beside the releases", () => {
   describeInBrowser("a site that is updated", () => {
-    const node = sharedNode("--browsers");
+    const node = sharedNode({ flags: ["--browsers"] });
     const [site, browser] = [new Site(), new Profile({ canGoOffline: true })];
     let page: Page;
 
@@ -26,7 +31,7 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
       await node.answer("store", "create", "notes", "--root");
       await node.answer("store", "create", "events", "--type", "core:logstore", "--parent", "notes");
       const invite = await node.answer("peer", "invite", "--store", "notes");
-      page = await openTab(releasedPages());
+      page = await openTab(releasedPages("0.2"));
       await run(
         page,
         `notes = await lattice.join("${invite}", { name: "ann" }); events = await notes.child("events", { type: logstore });
@@ -62,7 +67,7 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
     });
 
     it("is one member with a tab that has not reloaded, whichever leads", async () => {
-      const old = await openTab(releasedPages());
+      const old = await openTab(releasedPages("0.2"));
       await run(old, `notes = await lattice.open(); await notes.put("k3", "old follows")`);
       await page.close();
       await run(old, `await notes.get("k3")`);
@@ -86,7 +91,7 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
     it("converts a large store of the released page, which then refuses to open it", async () => {
       const invite = await node.answer("peer", "invite", "--store", "notes");
       const [database, large] = [`{ database: "large" }`, `"large ".repeat(60_000)`];
-      const tab = await openTab(releasedPages());
+      const tab = await openTab(releasedPages("0.2"));
       await run(tab, `notes = await lattice.join("${invite}", ${database})`);
       await node.stop();
       const key = await run(tab, `await notes.put("large", ${large}); return lattice.publicKey(${database})`);
@@ -96,7 +101,7 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
       await site.deploy();
       await tab.reload();
       expect(await run(tab, `${reopen}; await notes.put("converted", "yes"); ${found}`)).toEqual([key, true]);
-      await site.deploy(releasedPages());
+      await site.deploy(releasedPages("0.2"));
       await tab.reload();
       expect(await failure(tab, `lattice.open(undefined, ${database})`)).toMatch(
         /^failed-precondition: cannot open the database "large".*version/,
@@ -110,10 +115,7 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
     });
 
     it("joins a node of release 0.2, and reaches one of 0.1 through it", async () => {
-      const [second, first] = [
-        newNode(undefined, {}, releasedCommand("0.2")),
-        newNode(undefined, {}, releasedCommand("0.1")),
-      ];
+      const [second, first] = [newNode({ release: "0.2" }), newNode({ release: "0.1" })];
       await Promise.all([second.start("--browsers"), first.start()]);
       await second.answer("store", "create", "old", "--root");
       await first.answer("join", await second.answer("peer", "invite"));

@@ -1,16 +1,12 @@
 /** A team that turns on people while members run the releases that know none. */
 import { describe, expect, it } from "vitest";
-import { digestOf, expectRefusal, newNode } from "../e2e/daemon.ts";
-import { eventually } from "../e2e/shared-store.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import { expectRefusal, isReleasedMissing, newNode } from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 
 describe.skipIf(isReleasedMissing)("a store at level 3", () => {
   it("pauses on both releases, which say so, and is right after their update", async () => {
     const [ann, phone] = [newNode(), newNode()];
-    const old = [
-      newNode(undefined, {}, releasedCommand("0.1")),
-      newNode(undefined, {}, releasedCommand("0.2")),
-    ];
+    const old = [newNode({ release: "0.1" }), newNode({ release: "0.2" })];
     await Promise.all([ann, phone, ...old].map((node) => node.start()));
     await ann.answer("node", "set-name", "ann");
     await phone.answer("node", "set-name", "phone");
@@ -23,7 +19,7 @@ describe.skipIf(isReleasedMissing)("a store at level 3", () => {
     await ann.answer("store", "sync");
 
     expectRefusal(await ann.run(["device", "add"]), "store upgrade");
-    expectRefusal(await newNode(old[1]!.dataDirectory).run(["device", "add"]), "too old");
+    expectRefusal(await newNode({ directory: old[1]!.dataDirectory }).run(["device", "add"]), "too old");
     expect(await ann.answer("store", "upgrade", "--dry-run")).toMatch(
       /level +0 -> 3\nbrings [^]*(\nold\d +must update first.*){2}/,
     );
@@ -37,12 +33,12 @@ describe.skipIf(isReleasedMissing)("a store at level 3", () => {
     await phone.answer("join", await ann.answer("device", "add"));
     await phone.answer("put", "kept", "1");
     await phone.run(["store", "sync"]);
-    await eventually(() => ann.answer("get", "kept"));
+    await until(() => ann.answer("get", "kept"));
     await phone.stop();
     await ann.answer("device", "remove", "phone", "--force", "--yes");
     await ann.answer("put", "later", "1");
     for (const node of old) {
-      await eventually(async () =>
+      await until(async () =>
         expect(await node.answer("store", "status")).toMatch(/update (?:it to go on|this node)/),
       );
       expect(await node.run(["get", "kept"])).toMatchObject({ code: 1, out: "" });
@@ -50,10 +46,10 @@ describe.skipIf(isReleasedMissing)("a store at level 3", () => {
     }
 
     await Promise.all(old.map((node) => node.stop()));
-    const updated = old.map(({ dataDirectory }) => newNode(dataDirectory));
+    const updated = old.map(({ dataDirectory }) => newNode({ directory: dataDirectory }));
     await Promise.all(updated.map((node) => node.start()));
     for (const node of updated) {
-      await eventually(async () => expect(await digestOf(node)).toBe(await digestOf(ann)));
+      await until(async () => expect(await node.digest()).toBe(await ann.digest()));
       expect(await node.answer("list")).toBe("KEY     VALUE\nbefore  1\nkept    1\nlater   1");
       expect(await node.answer("peer", "list")).toMatch(/former members:[^]*ann \(phone\)/);
     }

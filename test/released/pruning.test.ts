@@ -1,14 +1,12 @@
 /** A team in which one member runs a release that knows no windows. */
 import { describe, expect, it } from "vitest";
-import { expectRefusal, newNode } from "../e2e/daemon.ts";
-import { SharedStore } from "../e2e/shared-store.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import { expectRefusal, isReleasedMissing, newNode, SharedStore } from "../harness/daemons/index.ts";
 
 describe.skipIf(isReleasedMissing)("a store with a window", () => {
   it.each(["0.1", "0.2"] as const)(
     "stays closed on release %s, whose root goes on, and opens after the update",
     async (release) => {
-      const [ann, old] = [newNode(), newNode(undefined, {}, releasedCommand(release))];
+      const [ann, old] = [newNode(), newNode({ release })];
       await Promise.all([ann.start(), old.start()]);
       const [team, oldTeam, notes] = [
         new SharedStore(ann, "team"),
@@ -32,11 +30,11 @@ describe.skipIf(isReleasedMissing)("a store with a window", () => {
 
       if (release === "0.2")
         expectRefusal(
-          await newNode(old.dataDirectory).run(["store", "create", "x", "--window", "1h"]),
+          await newNode({ directory: old.dataDirectory }).run(["store", "create", "x", "--window", "1h"]),
           "too old for --window",
         );
       await old.stop();
-      const updated = newNode(old.dataDirectory);
+      const updated = newNode({ directory: old.dataDirectory });
       await updated.start();
       await new SharedStore(updated, "notes").shows("count", /^2$/);
     },

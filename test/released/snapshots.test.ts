@@ -11,7 +11,7 @@ import {
 } from "../../packages/consensus/cluster/test/restore/sample-data.ts";
 import { lattice } from "../../packages/testkit/src/clusters/index.ts";
 import { BackupWorld, CURRENT, run } from "../cluster/backup/backup-world.ts";
-import { isReleasedMissing, releasedCommand } from "./released-command.ts";
+import { isReleasedMissing, releasedCommand } from "../harness/daemons/index.ts";
 
 it.skipIf(isReleasedMissing)(
   "snapshots of release 0.1 restore, and both commands save its format",

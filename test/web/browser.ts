@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { BrowserContext, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect } from "vitest";
-import type { NodeProcess } from "../e2e/daemon.ts";
+import type { Daemon } from "../harness/daemons/index.ts";
 import { CHROMIUM, launchChromium, type ChromiumOptions } from "./launch-chromium.ts";
 
 const isThere = existsSync(CHROMIUM);
@@ -91,7 +91,7 @@ export class WatchedPage {
     });
   }
 
-  async signIn(node: NodeProcess): Promise<void> {
+  async signIn(node: Daemon): Promise<void> {
     const link = await node.answer("node", "link");
     this.#origin = new URL(link).origin;
     await this.page.goto(link);

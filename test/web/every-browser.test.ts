@@ -4,14 +4,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { temporaryDirectory } from "../e2e/daemon.ts";
+import { sharedNode, temporaryDirectory } from "../harness/daemons/index.ts";
 import { expectSoon } from "./browser.ts";
 import { chromium } from "./engines/chromium.ts";
 import { run, type RunningBrowser, type Tab } from "./engines/engine.ts";
 import { firefox } from "./engines/firefox.ts";
 import { webkit } from "./engines/webkit.ts";
 import { SANDBOXED_PATH, Site } from "./site.ts";
-import { WebNode } from "./web-node.ts";
 
 const HASH_OF = `hashOf = async (blob) => model.toHex(model.sha256(new Uint8Array(await blob.arrayBuffer())));`;
 const hashOf = (path: string): string => createHash("sha256").update(readFileSync(path)).digest("hex");
@@ -30,7 +29,7 @@ async function expectText(tab: Tab, text: string): Promise<void> {
 
 for (const engine of [chromium, firefox, webkit])
   describe.skipIf(!engine.isInstalled)(`in ${engine.name}`, () => {
-    const host = new WebNode("--browsers");
+    const host = sharedNode({ hasPage: true, flags: ["--browsers"] });
     const [site, todoSite] = [
       new Site(),
       new Site(join(import.meta.dirname, "../../examples/todo-page/dist")),
@@ -39,7 +38,7 @@ for (const engine of [chromium, firefox, webkit])
     let browser: RunningBrowser;
     let tab: Tab;
 
-    const onNode = (...words: string[]): Promise<string> => host.node.answer(...words, "--store", "notes");
+    const onNode = (...words: string[]): Promise<string> => host.answer(...words, "--store", "notes");
 
     async function open(url: string): Promise<Tab> {
       const opened = await browser.newTab();
@@ -50,7 +49,7 @@ for (const engine of [chromium, firefox, webkit])
     beforeAll(async () => {
       home = mkdtempSync(join(tmpdir(), "lattice-browser-"));
       browser = await engine.start(home);
-      await host.node.answer("store", "create", "notes", "--root");
+      await host.answer("store", "create", "notes", "--root");
     });
     afterAll(async () => {
       await browser.close();
@@ -123,14 +122,14 @@ for (const engine of [chromium, firefox, webkit])
     });
 
     it("a page opens a child store of another type, and disposes of it", async () => {
-      await host.node.answer("store", "create", "events", "--type", "core:logstore", "--parent", "notes");
+      await host.answer("store", "create", "events", "--type", "core:logstore", "--parent", "notes");
       await run(
         tab,
         `events = await notes.child("events", { type: logstore });
         await events.client.append({ content: model.utf8("one") }); await events.confirmed();
         await events[Symbol.asyncDispose]()`,
       );
-      expect(await host.node.answer("read", "--store", "events")).toContain("one");
+      expect(await host.answer("read", "--store", "events")).toContain("one");
       await expect(run(tab, "await events.client.count({})")).rejects.toThrow(/^closed/);
     });
 
@@ -150,7 +149,7 @@ for (const engine of [chromium, firefox, webkit])
     });
 
     it("the page of the node signs in, follows a key and downloads a file", async () => {
-      const page = await open(await host.node.answer("node", "link"));
+      const page = await open(await host.answer("node", "link"));
       // WebKit's driver opens tabs in the background, and a hidden page follows no changes.
       await run(
         page,
@@ -172,14 +171,14 @@ for (const engine of [chromium, firefox, webkit])
     });
 
     it("the page of the node downloads a backup, and reads it for an import", async () => {
-      const page = await open(await host.node.answer("node", "link"));
+      const page = await open(await host.answer("node", "link"));
       await click(page, "notes");
       await click(page, "Settings");
       await click(page, "Download a backup");
       await expectText(page, "Sent the whole backup");
       const saved = (): string =>
         join(home, readdirSync(home).find((name) => name.endsWith(".lattice")) ?? "none");
-      await expectSoon(() => host.node.answer("store", "import", "--dry-run", saved())).toContain(
+      await expectSoon(() => host.answer("store", "import", "--dry-run", saved())).toContain(
         "intact: full export",
       );
       await click(page, "Import");

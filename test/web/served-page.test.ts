@@ -9,8 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { json, type NodeProcess } from "../e2e/daemon.ts";
-import { QuickNode } from "../e2e/quick-node.ts";
+import { Daemon } from "../harness/daemons/index.ts";
 import { expectAccessible } from "./accessibility.ts";
 import { Browser, describeInBrowser, expectShown, expectSoon, type WatchedPage } from "./browser.ts";
 
@@ -18,12 +17,12 @@ const MAIN = join(import.meta.dirname, "../../examples/served-page/dist/main.js"
 
 /** The example, and the command line for its data directory. */
 class TodoNode {
-  readonly commands: NodeProcess;
+  readonly commands: Daemon;
   #port = "0";
   #process: ChildProcess | undefined;
 
   constructor(directory: string) {
-    this.commands = new QuickNode(directory);
+    this.commands = new Daemon({ directory });
   }
 
   /** Returns the link to the page. */
@@ -52,7 +51,7 @@ class TodoNode {
 describeInBrowser("the todo list", () => {
   const directory = mkdtempSync(join(tmpdir(), "lattice-todo-"));
   const todo = new TodoNode(join(directory, "a"));
-  const other = new QuickNode(join(directory, "b"));
+  const other = new Daemon({ directory: join(directory, "b") });
   const browser = new Browser({ isLean: true });
   let link = "";
   let one: WatchedPage;
@@ -71,7 +70,7 @@ describeInBrowser("the todo list", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  const listed = (node: NodeProcess): Promise<string> => node.answer("list", "todo/", "--store", "todo");
+  const listed = (node: Daemon): Promise<string> => node.answer("list", "todo/", "--store", "todo");
 
   it("rejects visitors without a token", async () => {
     await one.goToOrigin(link);
@@ -102,7 +101,7 @@ describeInBrowser("the todo list", () => {
   });
 
   it("shows both versions of an item that was changed on two nodes, and keeps the chosen one", async () => {
-    const { entries } = await json<{ entries: { key: string }[] }>(todo.commands, "list", "--store", "todo");
+    const { entries } = await todo.commands.json<{ entries: { key: string }[] }>("list", "--store", "todo");
     const { key } = entries[0]!;
     await other.start();
     await other.answer("join", await todo.commands.answer("peer", "invite", "--store", "todo"));

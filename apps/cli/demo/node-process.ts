@@ -17,6 +17,8 @@ export class NodeProcess {
   readonly dataDirectory: string;
   readonly env: Readonly<NodeJS.ProcessEnv>;
   protected readonly program: string;
+  /** The word that starts the daemon. */
+  protected readonly mode: string = "--daemon";
   #daemon: ChildProcess | undefined;
   #errors = Promise.resolve("");
 
@@ -44,10 +46,15 @@ export class NodeProcess {
     return this.#daemon !== undefined && this.#daemon.exitCode === null && this.#daemon.signalCode === null;
   }
 
+  /** Null while the latest daemon runs, and if a signal has killed it. */
+  get exitCode(): number | null {
+    return this.#daemon!.exitCode;
+  }
+
   /** Resolves when the daemon is ready, with the line it prints. Rejects with its errors if it ends first. */
   async start(...flags: string[]): Promise<string> {
     if (this.isRunning) throw new Error("the daemon runs already");
-    const daemon = this.spawn("--daemon", ...flags);
+    const daemon = this.spawn(this.mode, ...flags);
     daemon.stdin.end();
     this.#daemon = daemon;
     this.#errors = text(daemon.stderr);

@@ -5,12 +5,11 @@ import { describe, expect, it } from "vitest";
 import {
   expectRefusal,
   LATTICE,
-  mayMount,
   newNode,
-  onMount,
   startNode,
   temporaryDirectory,
-} from "../daemon.ts";
+} from "../../harness/daemons/index.ts";
+import { mayMount, onMount } from "../../mount.ts";
 
 it("a command says how to start a node if none is running", async () => {
   const node = newNode();
@@ -33,7 +32,7 @@ it("only one process can use a data directory, and the error names that process"
   await node.answer("store", "create", "--root");
   for (const words of [["--daemon"], ["--embedded", "get", "a"]]) {
     expectRefusal(
-      await newNode(node.dataDirectory).run(words),
+      await newNode({ directory: node.dataDirectory }).run(words),
       "is in use by process",
       `${node.pid}`,
       "stop it",
@@ -41,7 +40,7 @@ it("only one process can use a data directory, and the error names that process"
   }
   await node.answer("put", "a", "1");
   await node.stop();
-  expect((await newNode(node.dataDirectory).run(["--embedded", "get", "a"])).out).toBe("1\n");
+  expect((await newNode({ directory: node.dataDirectory }).run(["--embedded", "get", "a"])).out).toBe("1\n");
 });
 
 describe("an identity file", () => {
@@ -81,11 +80,11 @@ describe("LATTICE_DATA", () => {
     const path = join(temporaryDirectory(), "file");
     writeFileSync(path, "mine");
     expectRefusal(
-      await newNode(path).run(["--daemon"]),
+      await newNode({ directory: path }).run(["--daemon"]),
       `cannot use ${path} as data directory: it is a file`,
       "--data",
     );
-    expectRefusal(await newNode(path).run(["store", "list"]), "no node is running on", path);
+    expectRefusal(await newNode({ directory: path }).run(["store", "list"]), "no node is running on", path);
     expect(readFileSync(path, "utf8")).toBe("mine");
   });
 
@@ -93,14 +92,18 @@ describe("LATTICE_DATA", () => {
     const path = join(temporaryDirectory(), "file");
     writeFileSync(path, "mine");
     expectRefusal(
-      await newNode(join(path, "data")).run(["--daemon"]),
+      await newNode({ directory: join(path, "data") }).run(["--daemon"]),
       `cannot use ${path}/data as data directory: its parent is a file`,
     );
   });
 
   it.skipIf(!existsSync("/proc/self"))("cannot be where no directory can be created", async () => {
     const path = "/proc/self/lattice";
-    expectRefusal(await newNode(path).run(["--daemon"]), `cannot use ${path} as data directory`, "--data");
+    expectRefusal(
+      await newNode({ directory: path }).run(["--daemon"]),
+      `cannot use ${path} as data directory`,
+      "--data",
+    );
   });
 
   it.skipIf(process.getuid?.() === 0)("must be writable", async () => {
@@ -108,7 +111,7 @@ describe("LATTICE_DATA", () => {
     chmodSync(path, 0o500);
     for (const each of [path, join(path, "data")]) {
       expectRefusal(
-        await newNode(each).run(["--daemon"]),
+        await newNode({ directory: each }).run(["--daemon"]),
         `cannot use ${each} as data directory: no permission`,
       );
     }
@@ -125,7 +128,7 @@ describe("LATTICE_DATA", () => {
 
   it("cannot be too long for the path of a socket", async () => {
     const path = join(temporaryDirectory(), "long".repeat(30));
-    expectRefusal(await newNode(path).run(["--daemon"]), "the socket path");
-    expectRefusal(await newNode(path).run(["store", "list"]), "the socket path");
+    expectRefusal(await newNode({ directory: path }).run(["--daemon"]), "the socket path");
+    expectRefusal(await newNode({ directory: path }).run(["store", "list"]), "the socket path");
   });
 });

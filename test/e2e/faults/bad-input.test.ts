@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { expectRefusal, json, newNode, sharedNode, startNode, type Answer } from "../daemon.ts";
+import { expectRefusal, newNode, sharedNode, startNode, type Answer } from "../../harness/daemons/index.ts";
 
 describe("a node with two stores", () => {
   const node = sharedNode();
@@ -190,7 +190,7 @@ describe("a node with two stores", () => {
     // With 17 stores, two ids start with the same hex digit.
     const script = "store create --root\n".repeat(15);
     expect(await node.run(["-"], script)).toMatchObject({ code: 0, err: "" });
-    const { stores } = await json<{ stores: { id: string; name: string }[] }>(node, "store", "list");
+    const { stores } = await node.json<{ stores: { id: string; name: string }[] }>("store", "list");
     const byDigit = Map.groupBy(stores, ({ id }) => id[0]!);
     const [digit, alike] = [...byDigit].find(([, group]) => group.length > 1)!;
     const dashed = alike.map(({ id }) => `${id.slice(0, 8)}-${id.slice(8, 12)}`);
@@ -227,7 +227,7 @@ describe("an invite", () => {
   });
 
   it("is rejected after it was withdrawn", async () => {
-    const { token, invite } = await json<{ token: string; invite: string }>(inviter, "peer", "invite");
+    const { token, invite } = await inviter.json<{ token: string; invite: string }>("peer", "invite");
     await inviter.answer("peer", "uninvite", invite.slice(0, 8));
     expectRefusal(withoutNotes(await guest.run(["join", token])), "withdrawn", "ask for a new one");
   });
@@ -236,13 +236,16 @@ describe("an invite", () => {
     const forgetful = await startNode();
     await forgetful.answer("store", "create", "--root");
     const token = await forgetful.answer("peer", "invite");
-    const { addresses } = await json<{ addresses: string[] }>(forgetful, "node", "status");
+    const { addresses } = await forgetful.json<{ addresses: string[] }>("node", "status");
     await forgetful.stop();
     for (const name of ["stores", "meta.db"]) {
       rmSync(join(forgetful.dataDirectory, name), { recursive: true });
     }
     const port = /\/tcp\/(\d+)/.exec(addresses.join())![1]!;
-    await newNode(forgetful.dataDirectory, { LATTICE_LISTEN: `127.0.0.1:${port}` }).start();
+    await newNode({
+      directory: forgetful.dataDirectory,
+      env: { LATTICE_LISTEN: `127.0.0.1:${port}` },
+    }).start();
     expectRefusal(
       withoutNotes(await guest.run(["join", token])),
       "does not know this invite",

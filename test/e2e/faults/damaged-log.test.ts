@@ -5,15 +5,13 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import {
-  digestOf,
   expectRefusal,
   expectSame,
   expectVerified,
-  json,
   startNode,
   startPair,
-  type NodeProcess,
-} from "../daemon.ts";
+  type Daemon,
+} from "../../harness/daemons/index.ts";
 
 const COUNT = 200;
 const keys = Array.from({ length: COUNT }, (_, at) => `key-${at}`);
@@ -22,7 +20,7 @@ function valueOf(key: string): string {
   return `${key} has this value; `.repeat(10);
 }
 
-function logOf(node: NodeProcess, store: string): string {
+function logOf(node: Daemon, store: string): string {
   return join(node.dataDirectory, "stores", store, "intentions", "log.db");
 }
 
@@ -40,7 +38,7 @@ function damage(file: string, text: string): void {
 }
 
 /** Returns the id of the only root store. */
-async function writeAll(node: NodeProcess): Promise<string> {
+async function writeAll(node: Daemon): Promise<string> {
   const script = keys.map((key) => `put ${key} '${valueOf(key)}'\n`).join("");
   expect(await node.run(["-"], script)).toMatchObject({ code: 0, err: "" });
   const [store, ...others] = readdirSync(join(node.dataDirectory, "stores"));
@@ -48,13 +46,13 @@ async function writeAll(node: NodeProcess): Promise<string> {
   return store!;
 }
 
-async function startWritten(): Promise<{ node: NodeProcess; store: string }> {
+async function startWritten(): Promise<{ node: Daemon; store: string }> {
   const node = await startNode();
   await node.answer("store", "create", "--root");
   return { node, store: await writeAll(node) };
 }
 
-async function expectAll(node: NodeProcess): Promise<void> {
+async function expectAll(node: Daemon): Promise<void> {
   const { out, err } = await node.run(["-"], keys.map((key) => `get ${key}\n`).join(""));
   expect(err).toBe("");
   expect(out).toBe(keys.map((key) => `${valueOf(key)}\n`).join(""));
@@ -82,14 +80,14 @@ it("damaged records of a log are reported, and a rebuild restores them from a pe
   expect(problems.join("\n")).toContain("witness ");
   expect(JSON.parse(verified.err)).toMatchObject({ error: { message: expect.stringContaining("problem") } });
 
-  const { lost } = await json<{ lost: string[] }>(node, "store", "rebuild");
+  const { lost } = await node.json<{ lost: string[] }>("store", "rebuild");
   expect(lost.filter((line) => line.startsWith("witness "))).toHaveLength(3);
   await expectSame(node, peer);
   await expectAll(node);
   await expectVerified(node);
   await node.answer("put", "after", "the rebuild");
   await expectSame(node, peer);
-  expect((await json<{ forks: unknown[] }>(peer, "debug", "forks")).forks).toEqual([]);
+  expect((await peer.json<{ forks: unknown[] }>("debug", "forks")).forks).toEqual([]);
   expect(readFileSync(`${logOf(node, store)}.damaged-1`).length, "kept aside").toBeGreaterThan(0);
 });
 
@@ -104,9 +102,9 @@ it("a log that is not a database is reported, and the other stores of the node s
   await node.start();
   expect(await node.answer("get", "a", "--store", "other")).toBe("1");
   expectRefusal(await node.run(["get", "key-1", "--store", store]), "the store is not open", log);
-  const { warnings } = await json<{ warnings: string[] }>(node, "node", "status");
+  const { warnings } = await node.json<{ warnings: string[] }>("node", "status");
   expect(warnings).toEqual([expect.stringContaining(log)]);
-  const list = await json<{ stores: { problem: string }[] }>(node, "store", "list");
+  const list = await node.json<{ stores: { problem: string }[] }>("store", "list");
   expect(list.stores.map(({ problem }) => problem).filter(Boolean)).toEqual([expect.stringContaining(log)]);
 
   await node.stop();
@@ -149,14 +147,14 @@ it("a missing or empty log is reported and not replaced by a new one", async () 
 
 it("a damaged state database is rebuilt automatically", async () => {
   const { node, store } = await startWritten();
-  const digest = await digestOf(node);
+  const digest = await node.digest();
   await node.stop();
   const state = join(node.dataDirectory, "stores", store, "state", "state.db");
   writeFileSync(state, "not a database");
   await node.start();
   await expectAll(node);
   await expectVerified(node);
-  expect(await digestOf(node)).toBe(digest);
+  expect(await node.digest()).toBe(digest);
 });
 
 it("a changed value in the state is never shown, and the node repairs it, stopped or running", async () => {

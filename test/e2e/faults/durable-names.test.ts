@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { freePort, LATTICE, temporaryDirectory } from "../daemon.ts";
+import { freePort, LATTICE, temporaryDirectory } from "../../harness/daemons/index.ts";
 
 const TRACE = ["strace", "--follow-forks", "--seccomp-bpf", "--decode-fds=path", "--string-limit=4096"];
 const CALLS = "--trace=rename,renameat,renameat2,link,linkat,fsync,fdatasync";

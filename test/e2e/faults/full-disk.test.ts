@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { mayMount, onMount, temporaryDirectory } from "../daemon.ts";
+import { temporaryDirectory } from "../../harness/daemons/index.ts";
+import { mayMount, onMount } from "../../mount.ts";
 
 const PROGRAM = join(import.meta.dirname, "full-disk.program.ts");
 

@@ -3,7 +3,9 @@ import { connect, type Socket } from "node:net";
 import { createSocket } from "node:dgram";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
-import { json, printedSeed, seededNumbers, sharedNode } from "../daemon.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
+import { SEED } from "../../harness/effort.ts";
+import { seededNumbers } from "../../seeded-numbers.ts";
 
 const node = sharedNode();
 let port = 0;
@@ -11,7 +13,7 @@ let port = 0;
 beforeAll(async () => {
   await node.answer("store", "create", "--root");
   await node.answer("put", "kept", "as it was");
-  const { addresses } = await json<{ addresses: string[] }>(node, "node", "status");
+  const { addresses } = await node.json<{ addresses: string[] }>("node", "status");
   port = Number(/\/tcp\/(\d+)/.exec(addresses.join())![1]);
 });
 
@@ -43,7 +45,7 @@ const PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 const MULTISTREAM = "\u0013/multistream/1.0.0\n";
 
 function garbage(): Uint8Array[] {
-  const below = seededNumbers(printedSeed());
+  const below = seededNumbers(SEED);
   const random = (length: number) => Uint8Array.from({ length }, () => below(256));
   const bytes = (text: string, rest = new Uint8Array(0)) =>
     Buffer.concat([Buffer.from(text, "latin1"), rest]);

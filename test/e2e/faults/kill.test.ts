@@ -5,16 +5,9 @@
 import { mkdirSync, rmSync, watch } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import {
-  digestOf,
-  expectVerified,
-  KeyValues,
-  newNode,
-  printedSeed,
-  seededNumbers,
-  startNode,
-  type NodeProcess,
-} from "../daemon.ts";
+import { expectVerified, KeyValues, newNode, startNode, type Daemon } from "../../harness/daemons/index.ts";
+import { SEED } from "../../harness/effort.ts";
+import { seededNumbers } from "../../seeded-numbers.ts";
 
 const isLong = process.env["LATTICE_LONG_TESTS"] !== undefined;
 const ROUNDS = isLong ? 20 : 4;
@@ -22,7 +15,7 @@ const JOIN_ROUNDS = isLong ? 3 : 1;
 const WRITERS = 16;
 
 it("a node that is killed again and again under load keeps every acknowledged write", async () => {
-  const below = seededNumbers(printedSeed());
+  const below = seededNumbers(SEED);
   const node = await startNode();
   await node.answer("store", "create", "--root");
   const written = new Written();
@@ -38,9 +31,9 @@ it("a node that is killed again and again under load keeps every acknowledged wr
   written.expectIn(await store.all(), ROUNDS + 1);
   expect(written.count).toBeGreaterThan(ROUNDS);
   await expectVerified(node);
-  const digest = await digestOf(node);
+  const digest = await node.digest();
   await node.answer("store", "rebuild");
-  expect(await digestOf(node)).toBe(digest);
+  expect(await node.digest()).toBe(digest);
 });
 
 /** Tracks the writes, and which of them are known to be on disk. */
@@ -73,7 +66,7 @@ class Written {
 }
 
 interface Load {
-  readonly node: NodeProcess;
+  readonly node: Daemon;
   readonly store: KeyValues;
   readonly written: Written;
   /** Before the kill. */
@@ -108,8 +101,8 @@ async function writeUntilKilled(load: Load): Promise<void> {
 
 describe("a node that is killed while it is busy", () => {
   const INTENTIONS = isLong ? 4_000 : 1_000;
-  let source: NodeProcess;
-  let sink: NodeProcess;
+  let source: Daemon;
+  let sink: Daemon;
   let store: string;
   let token: string;
 
@@ -123,7 +116,7 @@ describe("a node that is killed while it is busy", () => {
   });
 
   it("can join again and then receives everything", async () => {
-    const below = seededNumbers(printedSeed());
+    const below = seededNumbers(SEED);
     let cutOff = 0;
     for (let round = 1; round <= JOIN_ROUNDS || cutOff === 0; round++) {
       await sink.stop();
@@ -141,7 +134,7 @@ describe("a node that is killed while it is busy", () => {
   });
 
   it("loses nothing if it was rebuilding a store", async () => {
-    const below = seededNumbers(printedSeed());
+    const below = seededNumbers(SEED);
     await sink.start();
     await sink.answer("join", token);
     let cutOff = 0;
@@ -161,7 +154,7 @@ describe("a node that is killed while it is busy", () => {
  * interrupted.
  */
 async function killDuring(
-  node: NodeProcess,
+  node: Daemon,
   command: readonly string[],
   { store, change }: { store: string; change: number },
 ): Promise<boolean> {
@@ -176,7 +169,7 @@ async function killDuring(
   return code !== 0;
 }
 
-async function expectConverged(source: NodeProcess, sink: NodeProcess): Promise<void> {
+async function expectConverged(source: Daemon, sink: Daemon): Promise<void> {
   await using from = await KeyValues.connect(source);
   await using to = await KeyValues.connect(sink);
   await to.sync();

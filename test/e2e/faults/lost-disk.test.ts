@@ -1,7 +1,7 @@
 /** Members that have only their identity left get their stores back. */
 import { expect, it } from "vitest";
 import { until } from "../../harness/until.ts";
-import { expectSame, json, startNode, startPair, withIdentityOf } from "../daemon.ts";
+import { expectSame, startNode, startPair, withIdentityOf } from "../../harness/daemons/index.ts";
 
 it("the only owner returns with the link of a reader, and is the owner again", async () => {
   const [ann, ben, stranger] = await Promise.all([startNode(), startNode(), startNode()]);
@@ -23,8 +23,8 @@ it("the only owner returns with the link of a reader, and is the owner again", a
   await ben.answer("join", await back.answer("peer", "invite", "--role", "owner"));
   await expectSame(back, ben);
   expect(await ben.answer("node", "doctor")).not.toMatch(/only owner|fork/);
-  const { version } = await json<{ version: string }>(ben, "node", "status");
-  const { peers } = await json<{ peers: { name: string }[] }>(ben, "peer", "list");
+  const { version } = await ben.json<{ version: string }>("node", "status");
+  const { peers } = await ben.json<{ peers: { name: string }[] }>("peer", "list");
   expect(peers.toSorted((a, b) => a.name.localeCompare(b.name))).toMatchObject([
     { name: "", role: "owner", by: "ann", software: version },
     { name: "ann", role: "owner", by: "", software: version },

@@ -8,11 +8,11 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
 import { effort } from "../../harness/effort.ts";
-import { freePort, newNode, temporaryDirectory } from "../daemon.ts";
+import { freePort, newNode, temporaryDirectory } from "../../harness/daemons/index.ts";
 
 /** Returns "ready", or the error of a process that ended. */
 async function start(directory: string, words: readonly string[]): Promise<string> {
-  const child = newNode(directory).spawn(...words);
+  const child = newNode({ directory }).spawn(...words);
   const closed = once(child, "close");
   onTestFinished(async () => {
     child.kill("SIGKILL");

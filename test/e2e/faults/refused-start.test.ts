@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { expectRefusal, newNode, temporaryDirectory } from "../daemon.ts";
+import { expectRefusal, newNode, temporaryDirectory } from "../../harness/daemons/index.ts";
 
 async function takenPort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
@@ -16,18 +16,23 @@ async function takenPort(): Promise<number> {
 async function expectNothingLeft(words: readonly string[], ...says: string[]): Promise<void> {
   const above = temporaryDirectory();
   const data = join(above, "new", "data");
-  expectRefusal(await newNode(data).run([...words, "--data", data]), ...says);
+  expectRefusal(await newNode({ directory: data }).run([...words, "--data", data]), ...says);
   expect(readdirSync(above)).toEqual([]);
   // An existing directory, such as the root of a disk, stays as it was.
   mkdirSync(join(data, "lost+found"), { recursive: true });
-  expectRefusal(await newNode(data).run([...words, "--data", data]), ...says);
+  expectRefusal(await newNode({ directory: data }).run([...words, "--data", data]), ...says);
   expect(readdirSync(data)).toEqual(["lost+found"]);
 }
 
 it("a node does not start if its path is too long for a socket, and creates no directory", async () => {
   const data = join(temporaryDirectory(), "long".repeat(30));
   const bytes = `${join(data, "lattice.sock").length}`;
-  expectRefusal(await newNode(data).run(["--daemon"]), "the maximum is 107", bytes, "shorter path");
+  expectRefusal(
+    await newNode({ directory: data }).run(["--daemon"]),
+    "the maximum is 107",
+    bytes,
+    "shorter path",
+  );
   expect(existsSync(data)).toBe(false);
 });
 

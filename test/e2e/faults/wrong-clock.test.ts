@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
-import { newNode, temporaryDirectory, type NodeProcess } from "../daemon.ts";
+import { newNode, temporaryDirectory, type Daemon } from "../../harness/daemons/index.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -21,7 +21,7 @@ globalThis.Date = class extends Date {
 `;
 
 class Machine {
-  readonly node: NodeProcess;
+  readonly node: Daemon;
   readonly #clockFile: string;
 
   constructor(aheadMs = 0) {
@@ -30,9 +30,12 @@ class Machine {
     this.#clockFile = join(directory, "clock");
     writeFileSync(preload, PRELOAD);
     this.setClock(aheadMs);
-    this.node = newNode(join(directory, "data"), {
-      NODE_OPTIONS: `--import=${pathToFileURL(preload).href}`,
-      TEST_CLOCK_FILE: this.#clockFile,
+    this.node = newNode({
+      directory: join(directory, "data"),
+      env: {
+        NODE_OPTIONS: `--import=${pathToFileURL(preload).href}`,
+        TEST_CLOCK_FILE: this.#clockFile,
+      },
     });
   }
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { newNode } from "../daemon.ts";
+import { newNode } from "../../harness/daemons/index.ts";
 import { expectTranscriptOf } from "../shell-transcript.ts";
 
 const example = join(import.meta.dirname, "../../../examples/counter-store");

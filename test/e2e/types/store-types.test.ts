@@ -10,11 +10,10 @@ import {
   expectRefusal,
   expectSame,
   expectVerified,
-  json,
   newNode,
   startNode,
-  type NodeProcess,
-} from "../daemon.ts";
+  type Daemon,
+} from "../../harness/daemons/index.ts";
 
 /** The example of docs/store-types.md, and a copy with another name. */
 const workshop = mkdtempSync(join(tmpdir(), "lattice-e2e-types-"));
@@ -43,8 +42,8 @@ interface Store {
   readonly problem: string;
 }
 
-async function storesOf(node: NodeProcess): Promise<readonly Store[]> {
-  return (await json<{ stores: Store[] }>(node, "store", "list")).stores;
+async function storesOf(node: Daemon): Promise<readonly Store[]> {
+  return (await node.json<{ stores: Store[] }>("store", "list")).stores;
 }
 
 describe("a contributed store type", () => {
@@ -88,15 +87,17 @@ describe("a contributed store type", () => {
   });
 
   it("works in a script with --embedded if LATTICE_TYPES names it", async () => {
-    const node = newNode(undefined, {
-      LATTICE_TYPES: [counter, join(other, "dist/index.js")].join(delimiter),
+    const node = newNode({
+      env: {
+        LATTICE_TYPES: [counter, join(other, "dist/index.js")].join(delimiter),
+      },
     });
     const script = `${create.join(" ")}\nincrement 2\nget\nnode types\n`;
     const { code, out, err } = await node.run(["--embedded", "-"], script);
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toMatch(/^2$/m);
     expect(out).toMatch(/^example:other +1$/m);
-    expect(await newNode(node.dataDirectory).answer("--embedded", "get")).toBe("2");
+    expect(await newNode({ directory: node.dataDirectory }).answer("--embedded", "get")).toBe("2");
   });
 
   it("is loaded again after a restart, and if it is missing, only its own stores are unavailable", async () => {

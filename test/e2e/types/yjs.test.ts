@@ -6,12 +6,18 @@ import { connect, methodsOfStore, type LatticeClient } from "../../../packages/a
 import { httpClient } from "../../../packages/http-client/src/index.ts";
 import { DocumentsClient, LatticeProvider } from "../../../packages/types/yjs/src/index.ts";
 import { name, newDoc } from "../../../packages/types/yjs/test/replicas.ts";
-import { expectRefusal, expectSame, expectVerified, json, newNode, type NodeProcess } from "../daemon.ts";
+import {
+  expectRefusal,
+  expectSame,
+  expectVerified,
+  newNode,
+  type Daemon,
+} from "../../harness/daemons/index.ts";
 
 const TYPES = ["--types", join(import.meta.dirname, "../../../packages/types/yjs")];
 const expectSoon = <T>(read: () => T) => expect.poll(read, { interval: 20, timeout: 60_000 });
 
-async function startPair(role: string): Promise<[NodeProcess, NodeProcess]> {
+async function startPair(role: string): Promise<[Daemon, Daemon]> {
   const [ann, bob] = [newNode(), newNode()];
   await Promise.all([ann.start(...TYPES, "--web", "0"), bob.start(...TYPES)]);
   await ann.answer("store", "create", "docs", "--root", "--type", "lattice:yjs");
@@ -29,7 +35,7 @@ function editorOn(client: Pick<LatticeClient, "dynamic" | "close">): LatticeProv
   return provider;
 }
 
-const overGrpc = (node: NodeProcess) => connect(join(node.dataDirectory, "lattice.sock"));
+const overGrpc = (node: Daemon) => connect(join(node.dataDirectory, "lattice.sock"));
 
 it("an editor's text survives kill -9, and a reader sees it and shows a cursor but cannot type", async () => {
   const [ann, bob] = await startPair("reader");
@@ -71,7 +77,7 @@ it("the command line edits a text, and a revocation takes back its member's edit
   const editor = editorOn(await overGrpc(ann));
   await expectSoon(() => editor.doc.getText("text").toJSON()).toBe("Hello, world SPAM!");
 
-  const { public_key } = await json<{ public_key: string }>(bob, "node", "status");
+  const { public_key } = await bob.json<{ public_key: string }>("node", "status");
   await ann.answer("peer", "revoke", public_key, "--since", "1h", "--yes");
   await expectSoon(() => editor.doc.getText("text").toJSON()).toBe("Hello, world!");
   await expectVerified(ann);

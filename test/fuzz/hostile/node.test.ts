@@ -5,14 +5,13 @@ import { connect as connectSocket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { NodeProcess } from "../../../apps/cli/demo/node-process.ts";
 import { ExportWriter } from "../../../packages/rpc/src/backup/export-file.ts";
 import { importExport } from "../../../packages/rpc/src/backup/index.ts";
 import { app, World } from "../../../packages/kernel/test/world.ts";
 import { kvstore, kvstoreV1 } from "../../../packages/kvstore/src/index.ts";
 import { BATCH_BYTES_MAX, WRITE_OVERHEAD_BYTES } from "../../../packages/kvstore/src/limits.ts";
 import { daemon } from "../../../packages/proto/src/index.ts";
-import { KeyValues } from "../../e2e/daemon.ts";
+import { Daemon, KeyValues } from "../../harness/daemons/index.ts";
 import * as crowded from "./crowded.ts";
 
 const { emptyItems, field, jsonList, repeated, unknownFields } = crowded;
@@ -21,7 +20,10 @@ const has = (excess: string): string => `the request has more than ${excess}: se
 const TOO_MANY = has("65536 elements");
 
 const directory = mkdtempSync(join(tmpdir(), "lattice-"));
-const node = new NodeProcess(join(directory, "data"), { NODE_OPTIONS: crowded.SMALL_HEAP, LATTICE_WEB: "0" });
+const node = new Daemon({
+  directory: join(directory, "data"),
+  env: { NODE_OPTIONS: crowded.SMALL_HEAP, LATTICE_WEB: "0" },
+});
 let url: string;
 let keys: KeyValues;
 

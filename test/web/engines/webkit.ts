@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { until } from "../../harness/until.ts";
-import { freePort } from "../../e2e/daemon.ts";
+import { freePort } from "../../harness/daemons/index.ts";
 import { awaitLine, endGroup, type Engine, type Tab } from "./engine.ts";
 
 const [DRIVER, XVFB] = ["/usr/bin/WebKitWebDriver", "/usr/bin/Xvfb"];

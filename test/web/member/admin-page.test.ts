@@ -1,14 +1,14 @@
 /** A page that is an admin. Each test continues from the previous one. */
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { newNode, sharedNode } from "../../e2e/daemon.ts";
+import { newNode, sharedNode } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
 import { failure, Profile, run, Site } from "../site.ts";
 
 const ROLES = `return Object.fromEntries((await notes.members()).map(({ name, role }) => [name, role ?? "former"]))`;
 
 describeInBrowser("a page that is an admin", () => {
-  const node = sharedNode("--browsers");
+  const node = sharedNode({ flags: ["--browsers"] });
   const [site, browser] = [new Site(), new Profile()];
   let ann: Page;
   let ben: Page;

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Page } from "playwright-core";
 import { afterAll, expect, it } from "vitest";
-import { QuickNode } from "../../e2e/quick-node.ts";
+import { Daemon } from "../../harness/daemons/index.ts";
 import { expectAccessible } from "../accessibility.ts";
 import { Browser, describeInBrowser, expectShown, expectSoon, type WatchedPage } from "../browser.ts";
 import { crash } from "../site.ts";
@@ -16,7 +16,7 @@ const MAIN = join(import.meta.dirname, "../../../examples/editor-page/dist/main.
 
 describeInBrowser("the editor", () => {
   const directory = mkdtempSync(join(tmpdir(), "lattice-editor-"));
-  const node = new QuickNode(directory);
+  const node = new Daemon({ directory });
   const browsers = [new Browser({ viewport: { width: 800, height: 520 } }), new Browser()];
   let example: ChildProcess | undefined;
   let port = "0";

@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { seedIn } from "../../../packages/browser/src/identity-text.ts";
 import { keeperToken, openKeeper, type RunningKeeper } from "../../../packages/runtime/src/keeper/index.ts";
-import { freePort } from "../../e2e/daemon.ts";
+import { freePort } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
 import { failure, Profile, run, Site } from "../site.ts";
 import { tapFrames } from "./frame-tap.ts";

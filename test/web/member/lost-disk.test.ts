@@ -1,38 +1,41 @@
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { temporaryDirectory } from "../../e2e/daemon.ts";
+import { sharedNode, temporaryDirectory } from "../../harness/daemons/index.ts";
 import { Browser, describeInBrowser, expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
 
 describeInBrowser("the page after a lost disk", () => {
-  const [ann, ben, cat] = [new WebNode(), new WebNode(), new WebNode()];
+  const [ann, ben, cat] = [
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+  ];
   const browser = new Browser({ isLean: true });
 
   /** Only Cat has Ann's last write. Ben has Cat's receipt for it. */
   async function loseDisk() {
-    const [stores, backup] = [join(ben.node.dataDirectory, "stores"), temporaryDirectory()];
-    await cat.node.answer("node", "set-name", "cat");
-    await ann.node.answer("store", "create", "notes", "--root");
-    for (const { node } of [cat, ben]) await node.answer("join", await ann.node.answer("peer", "invite"));
+    const [stores, backup] = [join(ben.dataDirectory, "stores"), temporaryDirectory()];
+    await cat.answer("node", "set-name", "cat");
+    await ann.answer("store", "create", "notes", "--root");
+    for (const node of [cat, ben]) await node.answer("join", await ann.answer("peer", "invite"));
     await ben.stop();
     cpSync(stores, backup, { recursive: true });
-    await ann.node.answer("put", "last", "1", "--wait", "cat");
+    await ann.answer("put", "last", "1", "--wait", "cat");
     await ann.stop();
     await ben.start();
-    await ben.node.answer("store", "sync");
+    await ben.answer("store", "sync");
     await Promise.all([ben.stop(), cat.stop()]);
     rmSync(stores, { recursive: true });
     cpSync(backup, stores, { recursive: true });
-    for (const name of readdirSync(ann.node.dataDirectory))
-      if (name !== "identity.key") rmSync(join(ann.node.dataDirectory, name), { recursive: true });
+    for (const name of readdirSync(ann.dataDirectory))
+      if (name !== "identity.key") rmSync(join(ann.dataDirectory, name), { recursive: true });
     await Promise.all([ann.start(), ben.start()]);
   }
 
   it("shows a link, returns with it, names the member to wait for, and resumes writes", async () => {
     await loseDisk();
     const { page } = await browser.open();
-    await page.goto(await ben.node.answer("node", "link"));
+    await page.goto(await ben.answer("node", "link"));
     await page.getByRole("link", { name: "notes" }).first().click();
     await page.getByRole("link", { name: "Members" }).click();
     await page.getByRole("button", { name: "Link for returning members" }).click();
@@ -40,7 +43,7 @@ describeInBrowser("the page after a lost disk", () => {
     await expectSoon(() => field.inputValue()).toMatch(/^latticelink1/);
     const link = await field.inputValue();
 
-    await page.goto(await ann.node.answer("node", "link"));
+    await page.goto(await ann.answer("node", "link"));
     await page.getByRole("button", { name: "Join a store" }).click();
     await field.fill(link);
     await page.getByRole("dialog").getByRole("button", { name: "Join" }).click();
@@ -48,12 +51,12 @@ describeInBrowser("the page after a lost disk", () => {
     await expectShown(page.getByText(/^Read-only: .* connect to cat/));
     await page.getByRole("link", { name: "Members" }).click();
     await expectShown(page.getByText("owner", { exact: true }));
-    expect((await ann.node.run(["put", "k", "v"])).err).toContain("connect to cat");
+    expect((await ann.run(["put", "k", "v"])).err).toContain("connect to cat");
     await page.getByRole("button", { name: "Resume writes" }).click();
     await page.getByRole("button", { name: "Accept" }).click();
     await expectSoon(() => page.getByText(/^Read-only/).count()).toBe(0);
-    await ann.node.answer("put", "k", "v");
+    await ann.answer("put", "k", "v");
     await cat.start();
-    await expectSoon(() => ann.node.answer("node", "doctor")).toContain("1 fork in the log of this node");
+    await expectSoon(() => ann.answer("node", "doctor")).toContain("1 fork in the log of this node");
   });
 });

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
-import { sharedNode, temporaryDirectory } from "../../e2e/daemon.ts";
+import { sharedNode, temporaryDirectory } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
 import { failure, Profile, run, Site } from "../site.ts";
 
@@ -25,7 +25,7 @@ const hasFileCode = (page: Page): Promise<boolean> =>
   );
 
 describeInBrowser("files in pages", () => {
-  const node = sharedNode("--browsers");
+  const node = sharedNode({ flags: ["--browsers"] });
   const site = new Site();
   const [annsBrowser, bobsBrowser] = [new Profile({ canGoOffline: true }), new Profile()];
   const smallBrowser = new Profile();

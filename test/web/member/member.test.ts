@@ -3,14 +3,14 @@ import { writeFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
-import { expectVerified, json, newNode, sharedNode, temporaryDirectory } from "../../e2e/daemon.ts";
+import { expectVerified, newNode, sharedNode, temporaryDirectory } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
 import { failure, Profile, run, Site } from "../site.ts";
 
 const ENTRIES = "return Object.fromEntries(await Array.fromAsync(notes.entries()))";
 
 describeInBrowser("pages that are members", () => {
-  const node = sharedNode("--browsers");
+  const node = sharedNode({ flags: ["--browsers"] });
   const site = new Site();
   const [annsBrowser, bobsBrowser] = [new Profile({ canGoOffline: true }), new Profile()];
   let ann: Page;
@@ -21,8 +21,7 @@ describeInBrowser("pages that are members", () => {
   beforeAll(() => node.answer("store", "create", "notes", "--root"));
 
   const onNode = async (): Promise<Record<string, string>> => {
-    const { entries } = await json<{ entries: { key: string; value: string }[] }>(
-      node,
+    const { entries } = await node.json<{ entries: { key: string; value: string }[] }>(
       "list",
       "--store",
       "notes",
@@ -238,7 +237,7 @@ describeInBrowser("pages that are members", () => {
 
   it("moves identities to and from the command line", async () => {
     const [other, file] = [
-      newNode(undefined, { LATTICE_PASSPHRASE: "sesame" }),
+      newNode({ env: { LATTICE_PASSPHRASE: "sesame" } }),
       join(temporaryDirectory(), "id"),
     ];
     const key = await run<string>(ann, "return lattice.publicKey()");

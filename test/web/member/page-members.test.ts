@@ -1,12 +1,11 @@
 /** How nodes treat members that they cannot dial. */
 import { expect, it } from "vitest";
-import { json, newNode, type NodeProcess } from "../../e2e/daemon.ts";
+import { newNode, type Daemon } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
 import { Profile, run, Site } from "../site.ts";
 
-async function seenBy(node: NodeProcess): Promise<unknown> {
-  const { peers } = await json<{ peers: { name: string; route: string; problem?: unknown }[] }>(
-    node,
+async function seenBy(node: Daemon): Promise<unknown> {
+  const { peers } = await node.json<{ peers: { name: string; route: string; problem?: unknown }[] }>(
     "peer",
     "list",
   );

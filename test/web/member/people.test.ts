@@ -1,14 +1,14 @@
 /** Pages as the devices of one person. Each test continues from the previous one. */
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { sharedNode } from "../../e2e/daemon.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
 import { failure, Profile, run, Site } from "../site.ts";
 
 const OWN_DEVICES = `return (await notes.people()).find(({ isMe }) => isMe).devices.map(({ name }) => name)`;
 
 describeInBrowser("a person with several pages", () => {
-  const node = sharedNode("--browsers");
+  const node = sharedNode({ flags: ["--browsers"] });
   const [site, browser] = [new Site(), new Profile()];
   let laptop: Page;
   let phone: Page;

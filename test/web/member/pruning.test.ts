@@ -1,7 +1,7 @@
 /** Pages follow checkpoints, and write them. Each test continues from the previous one. */
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { json, sharedNode } from "../../e2e/daemon.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
 import { failure, Profile, run, Site } from "../site.ts";
 
@@ -38,7 +38,7 @@ const placesWith = (text: string): string => `const found = new Set();
   return [...found].sort();`;
 
 describeInBrowser("a store with a window", () => {
-  const node = sharedNode("--browsers");
+  const node = sharedNode({ flags: ["--browsers"] });
   const site = new Site();
   const browser = new Profile();
   let leader: Page;
@@ -75,7 +75,7 @@ describeInBrowser("a store with a window", () => {
     await node.stop();
     await run(follower, `await docs.put("offline", "2")`);
     await onNode("store", "erase", "secret", "--yes", "--force", "--embedded");
-    await node.start("--browsers");
+    await node.start();
     await run(leader, `dispatchEvent(new Event("online"))`);
 
     const expected = { kept: "1", offline: "2" };
@@ -103,8 +103,7 @@ describeInBrowser("a store with a window", () => {
       "isStopped = true; await writing; await team.confirmed(); return count",
     );
     expect(await onNode("get", "count")).toBe(String(count));
-    const status = await json<{ window: { checkpointer_name: string } }>(
-      node,
+    const status = await node.json<{ window: { checkpointer_name: string } }>(
       "store",
       "status",
       "--store",

@@ -1,7 +1,7 @@
 /** Two people use one browser in turn. Each test continues from the previous one. */
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { sharedNode } from "../../e2e/daemon.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
 import { failure, Profile, run, Site } from "../site.ts";
 
@@ -16,7 +16,7 @@ const STORED = `const opening = indexedDB.open("lattice");
   return JSON.stringify(all, (_, value) => value instanceof Uint8Array || value instanceof ArrayBuffer ? new TextDecoder().decode(value) : value)`;
 
 describeInBrowser("a shared browser", () => {
-  const node = sharedNode("--browsers");
+  const node = sharedNode({ flags: ["--browsers"] });
   const [site, browser] = [new Site(), new Profile({ canGoOffline: true })];
   let page: Page;
   let annsKey = "";

@@ -1,7 +1,7 @@
 /** Several tabs of one site are one member. Each test continues from the previous one. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { json, sharedNode } from "../../e2e/daemon.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
 import { crash, INSECURE_HOST, Profile, run, Site } from "../site.ts";
 
@@ -19,7 +19,7 @@ const keepWriting = (name: string): string => `let isStopped = false; acknowledg
   stop = async () => { isStopped = true; await writing; await log.confirmed(); return { acknowledged, unknown }; };`;
 
 describeInBrowser("tabs", () => {
-  const node = sharedNode("--browsers");
+  const node = sharedNode({ flags: ["--browsers"] });
   const site = new Site();
   const browser = new Profile();
 
@@ -37,7 +37,7 @@ describeInBrowser("tabs", () => {
     }
 
     async function onNode(): Promise<string[]> {
-      const { entries } = await json<{ entries: { content: string }[] }>(node, "read", "--store", store);
+      const { entries } = await node.json<{ entries: { content: string }[] }>("read", "--store", store);
       return entries.map(({ content }) => content);
     }
 
@@ -93,7 +93,7 @@ describeInBrowser("tabs", () => {
 
     it("has forked nothing", async () => {
       expect(await node.answer("store", "status", "--store", store)).toMatch(/^fork-count +0$/m);
-      expect(await json(node, "store", "verify", "--store", store)).toMatchObject({ problems: [] });
+      expect(await node.json("store", "verify", "--store", store)).toMatchObject({ problems: [] });
       expect(browser.errors).toEqual([]);
     });
   });

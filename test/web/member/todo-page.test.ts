@@ -2,13 +2,13 @@
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { expectRefusal, json, sharedNode } from "../../e2e/daemon.ts";
+import { expectRefusal, sharedNode } from "../../harness/daemons/index.ts";
 import { expectAccessible } from "../accessibility.ts";
 import { describeInBrowser, expectShown, expectSoon, WatchedPage } from "../browser.ts";
 import { INSECURE_HOST, Profile, run, Site } from "../site.ts";
 
 describeInBrowser("the todo list that is a member", () => {
-  const node = sharedNode("--browsers");
+  const node = sharedNode({ flags: ["--browsers"] });
   const site = new Site(join(import.meta.dirname, "../../../examples/todo-page/dist"));
   const browser = new Profile({ canGoOffline: true });
   let page: Page;
@@ -36,7 +36,7 @@ describeInBrowser("the todo list that is a member", () => {
   });
 
   it("starts in flight mode, takes writes, and hands them over when it is online again", async () => {
-    const { entries } = await json<{ entries: { key: string }[] }>(node, "list", "--store", "todo");
+    const { entries } = await node.json<{ entries: { key: string }[] }>("list", "--store", "todo");
     await run(page, "await navigator.serviceWorker.ready");
     await browser.close();
     await node.answer("put", entries[0]!.key, "[ ] brown bread", "--store", "todo");

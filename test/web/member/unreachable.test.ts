@@ -1,13 +1,13 @@
 /** A page that cannot work says why. */
 import { beforeAll, expect, it } from "vitest";
-import { freePort, newNode, sharedNode } from "../../e2e/daemon.ts";
+import { freePort, newNode, sharedNode } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectSoon } from "../browser.ts";
 import { failure, INSECURE_HOST, Profile, run, Site } from "../site.ts";
 
 const WARNINGS = "return (await notes.status()).warnings";
 
 describeInBrowser("a page", () => {
-  const node = sharedNode("--browsers");
+  const node = sharedNode({ flags: ["--browsers"] });
   const site = new Site();
   const browser = new Profile();
   const blocking = new Profile({

@@ -9,7 +9,7 @@ import { run, type RunningBrowser, type Tab } from "../engines/engine.ts";
 import { firefox } from "../engines/firefox.ts";
 import { webkit } from "../engines/webkit.ts";
 import { Site } from "../site.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 
 /** Notes the workers that the page starts, its warnings, and whether it uses IndexedDB itself. */
 const PREPARE = `workers = []; warned = []; lacks = ""; usesDatabase = false;
@@ -21,13 +21,13 @@ const PLACE = "return { workerCount: workers.length, usesDatabase, warned }";
 
 for (const engine of [chromium, firefox, webkit])
   describe.skipIf(!engine.isInstalled)(`a worker in ${engine.name}`, () => {
-    const host = new WebNode("--browsers");
+    const host = sharedNode({ hasPage: true, flags: ["--browsers"] });
     const site = new Site();
     let home = "";
     let browser: RunningBrowser;
     let tab: Tab;
 
-    const onNode = (...words: string[]): Promise<string> => host.node.answer(...words, "--store", "notes");
+    const onNode = (...words: string[]): Promise<string> => host.answer(...words, "--store", "notes");
 
     async function load(into?: Tab): Promise<Tab> {
       const loaded = into ?? (await browser.newTab());
@@ -39,7 +39,7 @@ for (const engine of [chromium, firefox, webkit])
     beforeAll(async () => {
       home = mkdtempSync(join(tmpdir(), "lattice-browser-"));
       browser = await engine.start(home);
-      await host.node.answer("store", "create", "notes", "--root");
+      await host.answer("store", "create", "notes", "--root");
     });
     afterAll(async () => {
       await browser.close();

@@ -4,36 +4,35 @@ import { beforeAll, expect, it } from "vitest";
 import { connect, methodsOfStore } from "../../../packages/api/src/index.ts";
 import { KvStoreClient } from "../../../packages/kvstore/src/index.ts";
 import { utf8 } from "../../../packages/model/src/index.ts";
-import { json } from "../../e2e/daemon.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
 import { describeOnScreens, Screen } from "./screens.ts";
 
 const LONG_KEY = `archive/${"very-long-folder-name/".repeat(12)}שלום.txt`;
 
 describeOnScreens("the activity of a store", (screen) => {
-  const [ann, ben] = [new WebNode(), new WebNode()];
+  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
   const rows = () => screen.page.getByRole("list", { name: "Changes, latest first" }).getByRole("listitem");
   const row = (text: string) => rows().filter({ hasText: text });
   const button = (name: string) => screen.page.getByRole("button", { name, exact: true });
   let id = "";
 
   beforeAll(async () => {
-    await ann.node.answer("node", "set-name", "ann");
-    await ben.node.answer("node", "set-name", "ben");
-    id = (await ann.node.answer("store", "create", "team", "--root")).replaceAll("-", "");
-    await ann.node.answer("put", "customers/1003", "Carla");
-    await ann.node.answer("put", LONG_KEY, "old");
-    await ben.node.answer("join", await ann.node.answer("peer", "invite"));
-    await ben.node.answer("put", "prices/tea", "4");
-    await ben.node.answer("delete", "customers/1003");
-    await ben.node.answer("store", "sync");
-    await ann.node.answer("put", "prices/tea", "5");
-    await ann.node.answer("put", "customers/1004", "Dan");
+    await ann.answer("node", "set-name", "ann");
+    await ben.answer("node", "set-name", "ben");
+    id = (await ann.answer("store", "create", "team", "--root")).replaceAll("-", "");
+    await ann.answer("put", "customers/1003", "Carla");
+    await ann.answer("put", LONG_KEY, "old");
+    await ben.answer("join", await ann.answer("peer", "invite"));
+    await ben.answer("put", "prices/tea", "4");
+    await ben.answer("delete", "customers/1003");
+    await ben.answer("store", "sync");
+    await ann.answer("put", "prices/tea", "5");
+    await ann.answer("put", "customers/1004", "Dan");
   });
 
   it("finds a delete and undoes it", async () => {
-    const page = await screen.open(ann.node, `/stores/${id}/activity`);
+    const page = await screen.open(ann, `/stores/${id}/activity`);
     await expectShown(page.getByRole("heading", { name: /^ann added customers\/1004/ }));
     await expectShown(button("Restore customers/1003"));
     await screen.check("activity");
@@ -42,7 +41,7 @@ describeOnScreens("the activity of a store", (screen) => {
     expect(page.url()).toContain("?key=customers%2F1003");
     await screen.use(row("ben deleted").getByRole("button"));
     await expectShown(page.getByText("Restored customers/1003"));
-    expect(await ann.node.answer("get", "customers/1003")).toBe("Carla");
+    expect(await ann.answer("get", "customers/1003")).toBe("Carla");
     await expectShown(row("ann changed customers/1003"));
     expect(await button("Restore customers/1003").count()).toBe(0);
     await screen.check("activity-restored");
@@ -56,9 +55,9 @@ describeOnScreens("the activity of a store", (screen) => {
   });
 
   it("filters by member and time, and shows new changes while it is open", async () => {
-    const page = await screen.open(ann.node, `/stores/${id}/activity?by=ben&since=1h`);
+    const page = await screen.open(ann, `/stores/${id}/activity?by=ben&since=1h`);
     await expectSoon(() => rows().count()).toBe(2);
-    await ben.node.answer("put", "orders", "yes");
+    await ben.answer("put", "orders", "yes");
     await expectShown(row("ben added orders"));
     await screen.type(page.getByLabel("Key starts with"), "nothing");
     await expectShown(page.getByRole("heading", { name: "No changes match" }));
@@ -86,29 +85,29 @@ describeOnScreens("the activity of a store", (screen) => {
   });
 
   it("marks changes that a removal has cut", async () => {
-    await screen.open(ann.node, `/stores/${id}/activity?key=orders`);
+    await screen.open(ann, `/stores/${id}/activity?key=orders`);
     await expectShown(row("ben added orders"));
-    await ann.node.answer("peer", "revoke", "ben", "--since", "1h", "--yes");
+    await ann.answer("peer", "revoke", "ben", "--since", "1h", "--yes");
     await expectShown(row("ben added orders").getByText("No effect"));
     await screen.check("activity-cut");
   });
 
   it("shows recent changes on the home page", async () => {
-    const page = await screen.open(ann.node);
+    const page = await screen.open(ann);
     await expectShown(page.getByRole("region", { name: "Recent changes" }).getByText("ann removed ben"));
     await screen.check("recent-changes");
   });
 });
 
 describeInBrowser("the activity of a store with ten thousand changes", () => {
-  const ann = new WebNode();
+  const ann = sharedNode({ hasPage: true });
   const screen = new Screen(false);
   let id = "";
 
   beforeAll(async () => {
-    id = (await ann.node.answer("store", "create", "busy", "--root")).replaceAll("-", "");
-    await ann.node.answer("put", "first", "1");
-    await using client = await connect(join(ann.node.dataDirectory, "lattice.sock"));
+    id = (await ann.answer("store", "create", "busy", "--root")).replaceAll("-", "");
+    await ann.answer("put", "first", "1");
+    await using client = await connect(join(ann.dataDirectory, "lattice.sock"));
     const keys = methodsOfStore(client, { store: id, service: KvStoreClient });
     let next = 0;
     const writer = async (): Promise<void> => {
@@ -119,7 +118,7 @@ describeInBrowser("the activity of a store with ten thousand changes", () => {
   });
 
   it("is listed in pages, and searched to its start", async () => {
-    const page = await screen.open(ann.node, `/stores/${id}/activity`);
+    const page = await screen.open(ann, `/stores/${id}/activity`);
     const rows = page.getByRole("list", { name: "Changes, latest first" }).getByRole("listitem");
     await expectSoon(() => rows.count()).toBe(50);
     await page.getByRole("button", { name: "Show older changes" }).click();
@@ -130,8 +129,7 @@ describeInBrowser("the activity of a store with ten thousand changes", () => {
 
   it("is listed by the command, which continues from a position", async () => {
     type Reply = { changes: { text: string }[]; position: string };
-    const { changes, position } = await json<Reply>(
-      ann.node,
+    const { changes, position } = await ann.json<Reply>(
       "store",
       "activity",
       "--key",
@@ -140,14 +138,14 @@ describeInBrowser("the activity of a store with ten thousand changes", () => {
       "1h",
     );
     expect(changes.map(({ text }) => text)).toEqual(["added first"]);
-    await ann.node.answer("delete", "first");
-    const { out, err } = await ann.node.run(["store", "activity", "--since", position]);
+    await ann.answer("delete", "first");
+    const { out, err } = await ann.run(["store", "activity", "--since", position]);
     expect(out).toMatch(/^\S+Z {2}.+ deleted first\n$/);
     expect(err).toMatch(/--since [\da-f]+\n$/);
   });
 
   it("is drawn, moved and scaled", async () => {
-    const page = await screen.open(ann.node, `/stores/${id}/history`);
+    const page = await screen.open(ann, `/stores/${id}/history`);
     await expectShown(page.getByText(/1.000 of 10.\d+ changes/));
     await page.getByRole("button", { name: "Show all" }).click();
     await expectShown(page.getByText(/^10.\d+ changes, 1 member/));

@@ -4,12 +4,11 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Download, Locator } from "playwright-core";
 import { expect, it } from "vitest";
-import { json, newNode, temporaryDirectory, type NodeProcess } from "../../e2e/daemon.ts";
+import { newNode, sharedNode, temporaryDirectory, type Daemon } from "../../harness/daemons/index.ts";
 import { expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
 import { describeOnScreens } from "./screens.ts";
 
-async function create(node: NodeProcess, ...words: string[]): Promise<string> {
+async function create(node: Daemon, ...words: string[]): Promise<string> {
   return (await node.answer("store", "create", ...words)).replaceAll("-", "");
 }
 
@@ -20,7 +19,7 @@ function fileOf(name: string, content: string | Uint8Array): string {
 }
 
 describeOnScreens("backups and imports", (screen) => {
-  const ann = new WebNode();
+  const ann = sharedNode({ hasPage: true });
   const dialog = (): Locator => screen.page.getByRole("dialog");
   const button = (name: string): Locator => screen.page.getByRole("button", { name, exact: true });
 
@@ -39,7 +38,7 @@ describeOnScreens("backups and imports", (screen) => {
     const [old, fresh, directory] = [newNode(), newNode(), temporaryDirectory()];
     const [backup, identity] = [join(directory, "backup"), join(directory, "identity.txt")];
     const photo = fileOf("photo", randomBytes(2_500_000));
-    const keysOf = (node: NodeProcess): Promise<string[]> =>
+    const keysOf = (node: Daemon): Promise<string[]> =>
       Promise.all(
         ["team", "diary"].map((store) =>
           node.answer("store", "export", "-", "--format", "jsonl", "--store", store),
@@ -93,11 +92,11 @@ describeOnScreens("backups and imports", (screen) => {
   });
 
   it("imports JSON Lines, and nothing if a line is invalid", async () => {
-    const id = await create(ann.node, "fruit", "--root");
+    const id = await create(ann, "fruit", "--root");
     const lines = Array.from({ length: 500 }, (_, at) => `{"key":"${1000 + at}","value":"ripe"}\n`).join("");
     const exported = (): Promise<string> =>
-      ann.node.answer("store", "export", "-", "--format", "jsonl", "--store", id);
-    const page = await screen.open(ann.node, `/stores/${id}/settings`);
+      ann.answer("store", "export", "-", "--format", "jsonl", "--store", id);
+    const page = await screen.open(ann, `/stores/${id}/settings`);
     await screen.use(button("Import"));
     await choose(fileOf("bad.jsonl", `${lines}key,value`));
     await expectShown(dialog().getByRole("alert").getByText("line 501 is not JSON"));
@@ -116,10 +115,10 @@ describeOnScreens("backups and imports", (screen) => {
   it("says what a backup would lack, and remembers only a whole one", async () => {
     const ben = newNode();
     await ben.start("--web", "0");
-    const id = await create(ann.node, "team", "--root");
-    await ben.answer("join", await ann.node.answer("peer", "invite", "--store", id));
+    const id = await create(ann, "team", "--root");
+    await ben.answer("join", await ann.answer("peer", "invite", "--store", id));
     await ben.answer("store", "sync-children", "none");
-    await create(ann.node, "photos", "--parent", id);
+    await create(ann, "photos", "--parent", id);
     await ben.answer("store", "sync");
     const page = await screen.open(ben, `/stores/${id}/settings`);
     const downloads: Download[] = [];
@@ -131,7 +130,7 @@ describeOnScreens("backups and imports", (screen) => {
     expect((await download("Download anyway")).suggestedFilename()).toMatch(/-incomplete\.lattice$/);
     await expectShown(page.getByText("does not count as a backup"));
     await screen.check();
-    expect(await json(ben, "store", "status")).toMatchObject({ last_backup_ms: 0 });
+    expect(await ben.json("store", "status")).toMatchObject({ last_backup_ms: 0 });
 
     await ben.answer("store", "sync-children", "all");
     await expectSoon(() => ben.answer("store", "list")).toContain("photos");

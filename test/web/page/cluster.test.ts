@@ -5,9 +5,8 @@ import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { lattice, TestCluster } from "../../../packages/testkit/src/clusters/index.ts";
-import { LATTICE } from "../../e2e/daemon.ts";
+import { LATTICE, sharedNode } from "../../harness/daemons/index.ts";
 import { expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
 import { describeOnScreens } from "./screens.ts";
 
 const VALUES = {
@@ -17,12 +16,12 @@ const VALUES = {
 };
 
 describeOnScreens("the page of a cluster", (screen) => {
-  const node = new WebNode();
+  const node = sharedNode({ hasPage: true });
   let directory = "";
   let cluster: TestCluster;
   let single: TestCluster;
   const run = (on: TestCluster, ...words: string[]): Promise<string> =>
-    node.node.answer("cluster", ...words, "--endpoints", on.addresses.join());
+    node.answer("cluster", ...words, "--endpoints", on.addresses.join());
   const heading = (name: string | RegExp): Locator => screen.page.getByRole("heading", { name });
   const button = (name: string): Locator => screen.page.getByRole("button", { name, exact: true });
   const cardOf = (name: string): Locator => screen.page.getByRole("listitem").filter({ has: heading(name) });
@@ -46,7 +45,7 @@ describeOnScreens("the page of a cluster", (screen) => {
   });
 
   it("says how to configure a cluster if the node knows none", async () => {
-    await screen.open(node.node, "/cluster");
+    await screen.open(node, "/cluster");
     await expectShown(screen.page.getByText("--endpoints HOST:PORT,…"));
     await screen.check();
   });

@@ -1,6 +1,6 @@
 import { beforeAll, expect, it } from "vitest";
 import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode, type Daemon } from "../../harness/daemons/index.ts";
 import { KeyPage, put } from "./key-page.ts";
 import { describeOnScreens, Screen } from "./screens.ts";
 
@@ -8,29 +8,29 @@ import { describeOnScreens, Screen } from "./screens.ts";
 type Writes = Readonly<Record<string, string | null>>;
 
 /** Each node writes while the others are stopped. */
-async function writeApart(...writers: (readonly [WebNode, Writes])[]): Promise<void> {
+async function writeApart(...writers: (readonly [Daemon, Writes])[]): Promise<void> {
   const nodes = writers.map(([node]) => node);
-  for (const { node } of nodes) await node.answer("store", "sync");
+  for (const node of nodes) await node.answer("store", "sync");
   await Promise.all(nodes.slice(1).map((node) => node.stop()));
   for (const [at, [node, writes]] of writers.entries()) {
     if (at > 0) await node.start();
     for (const [key, value] of Object.entries(writes))
-      await (value === null ? node.node.answer("delete", key) : put(node, key, value));
+      await (value === null ? node.answer("delete", key) : put(node, key, value));
     if (at < nodes.length - 1) await node.stop();
   }
   await Promise.all(nodes.slice(0, -1).map((node) => node.start()));
-  await nodes[0]!.node.answer("store", "sync");
+  await nodes[0]!.answer("store", "sync");
 }
 
 describeOnScreens("a conflict", (screen) => {
-  const [ann, ben] = [new WebNode(), new WebNode()];
+  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
   const key = new KeyPage(screen, ann);
   const customer = (city: string, plan: string): string =>
     `{"id":9007199254740993,"name":"Alma Berg","city":"${city}","plan":"${plan}"}`;
 
   beforeAll(async () => {
-    await ann.node.answer("node", "set-name", "ann");
-    await ben.node.answer("node", "set-name", "ben");
+    await ann.answer("node", "set-name", "ann");
+    await ben.answer("node", "set-name", "ben");
     await key.createStore(ann, ben);
     await put(ann, "customers/1003", customer("Oslo", "free"));
     await writeApart(
@@ -63,7 +63,7 @@ describeOnScreens("a conflict", (screen) => {
     await screen.check("combine");
     await key.press("Save");
     await expectShown(key.detail.getByText("The conflict is resolved."));
-    await expectSoon(() => ben.node.answer("get", "customers/1003")).toBe(customer("Bergen", "team"));
+    await expectSoon(() => ben.answer("get", "customers/1003")).toBe(customer("Bergen", "team"));
     await screen.check("resolved");
   });
 
@@ -74,21 +74,25 @@ describeOnScreens("a conflict", (screen) => {
     await key.press("Keep mine");
     await expectShown(key.detail.getByText("The conflict is resolved."));
     await next.waitFor({ state: "detached" });
-    await expectSoon(() => ben.node.answer("get", "motto")).toBe("Ship it");
+    await expectSoon(() => ben.answer("get", "motto")).toBe("Ship it");
     await screen.check();
   });
 });
 
 describeInBrowser("a conflict of three members", () => {
   const screen = new Screen(false);
-  const [ann, ben, cy] = [new WebNode(), new WebNode(), new WebNode()];
+  const [ann, ben, cy] = [
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+  ];
   const key = new KeyPage(screen, ann);
   const scans = ["a", "b"].map((letter) => letter.repeat(600_000));
   const lines = (): Promise<string[]> => key.editor.locator(".cm-line").allTextContents();
 
   beforeAll(async () => {
-    await ben.node.answer("node", "set-name", "ben");
-    await cy.node.answer("node", "set-name", "cy");
+    await ben.answer("node", "set-name", "ben");
+    await cy.answer("node", "set-name", "cy");
     await key.createStore(ann, ben, cy);
     for (const name of ["list", "scan"]) await put(ann, name, "milk\neggs\nrice");
     await writeApart(
@@ -133,6 +137,6 @@ describeInBrowser("a conflict of three members", () => {
       () => put(ann, "late", "newer"),
     );
     await expectShown(key.detail.getByText("Your choice was not saved"));
-    expect(await ann.node.answer("get", "late")).toBe("newer");
+    expect(await ann.answer("get", "late")).toBe("newer");
   });
 });

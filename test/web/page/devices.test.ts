@@ -1,19 +1,18 @@
 /** Signing in and out, and pairing over TLS. Each test continues from the previous one. */
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { json } from "../../e2e/daemon.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
 import { describeOnScreens, type Screen } from "./screens.ts";
 
 const PLACE = "/stores?q=kept";
 
 describeOnScreens("signing in", (screen) => {
-  const ada = new WebNode();
-  const link = (): Promise<string> => ada.node.answer("node", "link");
+  const ada = sharedNode({ hasPage: true });
+  const link = (): Promise<string> => ada.answer("node", "link");
 
   it("says how to allow other devices, and shows nothing after signing out", async () => {
-    const page = await screen.open(ada.node, "/devices");
+    const page = await screen.open(ada, "/devices");
     await expectShown(page.getByText("lattice --daemon --web-remote 8443"));
     await screen.check("devices-off");
     await signOut(screen);
@@ -61,11 +60,11 @@ describeOnScreens("signing in", (screen) => {
 describeOnScreens(
   "pairing",
   (screen) => {
-    const ada = new WebNode("--web-remote", "127.0.0.1:0");
-    const offer = () => json<{ link: string; code: string }>(ada.node, "node", "pair");
+    const ada = sharedNode({ hasPage: true, flags: ["--web-remote", "127.0.0.1:0"] });
+    const offer = () => ada.json<{ link: string; code: string }>("node", "pair");
 
     it("shows a code to the owner, who sees the device arrive and removes it", async () => {
-      const page = await screen.open(ada.node, "/devices");
+      const page = await screen.open(ada, "/devices");
       const dialog = page.getByRole("dialog");
       await screen.use(button(page, "Pair a device"));
       await expectShown(dialog.getByRole("img", { name: "QR code" }));
@@ -114,7 +113,7 @@ describeOnScreens(
       await screen.check("paired");
       await signOut(screen);
       await expectShown(page.getByText("This device is not paired"));
-      expect(await json(ada.node, "node", "devices")).toMatchObject({ devices: [] });
+      expect(await ada.json("node", "devices")).toMatchObject({ devices: [] });
     });
   },
   { ignoreHTTPSErrors: true },

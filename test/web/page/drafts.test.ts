@@ -1,28 +1,28 @@
 /** Ben edits on his page while Ann changes the same things. Each test continues from the previous one. */
 import { beforeAll, expect, it } from "vitest";
 import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { KeyPage } from "./key-page.ts";
 import { Screen } from "./screens.ts";
 
 describeInBrowser("drafts in forms and logs", () => {
-  const [ann, ben] = [new WebNode(), new WebNode()];
+  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
   const screen = new Screen(false);
   const paths = { notes: "", diary: "" };
-  const onAnn = (...words: string[]): Promise<string> => ann.node.answer(...words, "--store", "notes");
+  const onAnn = (...words: string[]): Promise<string> => ann.answer(...words, "--store", "notes");
   const button = (name: string) => screen.page.getByRole("button", { name, exact: true });
   const pathOf = (id: string): string => `/stores/${id.replaceAll("-", "")}`;
 
   beforeAll(async () => {
-    paths.notes = pathOf(await ann.node.answer("store", "create", "notes", "--root"));
-    paths.diary = pathOf(await ann.node.answer("store", "create", "diary", "--type", "core:logstore"));
-    await ann.node.answer("node", "set-name", "ann");
-    await ben.node.answer("node", "set-name", "ben");
-    await ben.node.answer("join", await onAnn("peer", "invite", "--role", "admin"));
+    paths.notes = pathOf(await ann.answer("store", "create", "notes", "--root"));
+    paths.diary = pathOf(await ann.answer("store", "create", "diary", "--type", "core:logstore"));
+    await ann.answer("node", "set-name", "ann");
+    await ben.answer("node", "set-name", "ben");
+    await ben.answer("join", await onAnn("peer", "invite", "--role", "admin"));
   });
 
   it("shows mistakes in the nested fields of a method", async () => {
-    const page = await screen.open(ben.node, `${paths.notes}/methods/Batch`);
+    const page = await screen.open(ben, `${paths.notes}/methods/Batch`);
     await screen.use(button("Add writes"));
     await page.getByLabel("Format of key").selectOption("hex");
     await screen.type(page.getByLabel("key", { exact: true }), "xyz");
@@ -37,7 +37,7 @@ describeInBrowser("drafts in forms and logs", () => {
   });
 
   it("keeps the next entry of a log that is typed during an append", async () => {
-    const page = await screen.open(ben.node, paths.diary);
+    const page = await screen.open(ben, paths.diary);
     const entry = page.getByLabel("New entry", { exact: true });
     await entry.fill("first");
     await new KeyPage(screen, ben).delay(
@@ -59,7 +59,7 @@ describeInBrowser("drafts in forms and logs", () => {
   });
 
   it("reports a stopped node once, and shows no error after it is back", async () => {
-    const page = await screen.open(ben.node, paths.notes);
+    const page = await screen.open(ben, paths.notes);
     const alerts = (): Promise<string[]> => page.locator("[role=alert], .toast-text").allInnerTexts();
     await onAnn("put", "a", "b");
     await expectShown(button("a"));
@@ -76,11 +76,11 @@ describeInBrowser("drafts in forms and logs", () => {
     await expectShown(page.getByText("Could not sync"));
     await ben.start();
     await expectSoon(alerts).toEqual([]);
-    await ben.node.answer("store", "sync", "--store", "notes");
+    await ben.answer("store", "sync", "--store", "notes");
   });
 
   it("shows the drafts that it may no longer save", async () => {
-    const page = await screen.open(ben.node, `${paths.diary}/methods`);
+    const page = await screen.open(ben, `${paths.diary}/methods`);
     await expectShown(page.getByRole("heading", { name: "Append" }));
     await onAnn("peer", "role", "ben", "reader", "--yes");
     await expectShown(page.getByText("Need a higher role: Append"));

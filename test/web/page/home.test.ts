@@ -6,20 +6,20 @@ import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { expect, it, onTestFinished } from "vitest";
 import { expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode, type Daemon } from "../../harness/daemons/index.ts";
 import { describeOnScreens } from "./screens.ts";
 
 describeOnScreens("the home page", (screen) => {
-  const [ann, ben] = [new WebNode(), new WebNode()];
+  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
   const main = (): Locator => screen.page.getByRole("main");
   const button = (name: string): Locator => main().getByRole("button", { name, exact: true });
   const heading = (name: string): Locator => main().getByRole("heading", { name, exact: true });
   const dialog = (): Locator => screen.page.getByRole("dialog");
-  const put = ({ node }: WebNode, key: string, value: string): Promise<string> =>
+  const put = (node: Daemon, key: string, value: string): Promise<string> =>
     node.answer("put", key, value, "--store", "team");
 
   it("asks for the name of the device on the first visit, and creates a store", async () => {
-    await screen.open(ann.node);
+    await screen.open(ann);
     const name = main().getByLabel("Name of this device");
     expect(await name.inputValue()).toBe(hostname());
     await screen.type(name, "");
@@ -32,14 +32,14 @@ describeOnScreens("the home page", (screen) => {
     await screen.type(dialog().getByLabel("Name"), "team");
     await screen.use(dialog().getByRole("button", { name: "Create" }));
     await expectShown(heading("team").first());
-    await screen.open(ann.node);
+    await screen.open(ann);
     await expectShown(heading("ann"));
     await expectShown(heading("Your data exists only on this device"));
     expect(await main().getByText("in sync").count()).toBe(0);
   });
 
   it("says in words that a name is taken, before it creates anything", async () => {
-    await screen.open(ann.node, "/stores");
+    await screen.open(ann, "/stores");
     await expectShown(heading("This device has 1 store"));
     await screen.check("stores");
     await screen.use(button("Create"));
@@ -56,12 +56,12 @@ describeOnScreens("the home page", (screen) => {
   });
 
   it("creates an example, renames the device, and signs out", async () => {
-    await screen.open(ben.node);
+    await screen.open(ben);
     await screen.use(button("Look at an example"));
     await expectShown(heading("example").first());
-    expect(await ben.node.answer("get", "customers/1001", "--store", "example")).toContain("Ada Lovelace");
-    expect(await ben.node.answer("list", "--store", "example")).toContain("photos/hills.png");
-    await screen.open(ben.node);
+    expect(await ben.answer("get", "customers/1001", "--store", "example")).toContain("Ada Lovelace");
+    expect(await ben.answer("list", "--store", "example")).toContain("photos/hills.png");
+    await screen.open(ben);
     // The recent changes load later and move the button, so an earlier tap could miss it.
     await expectShown(main().getByText("created the store").first());
     await screen.use(button("Rename"));
@@ -76,15 +76,15 @@ describeOnScreens("the home page", (screen) => {
   });
 
   it("says that everything is in sync only after a file has its second copy", async () => {
-    await ben.node.answer("join", await ann.node.answer("peer", "invite", "--store", "team"));
+    await ben.answer("join", await ann.answer("peer", "invite", "--store", "team"));
     const folder = mkdtempSync(join(tmpdir(), "lattice-home-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     writeFileSync(join(folder, "photo"), randomBytes(600_000));
     await put(ann, "photo", `@${join(folder, "photo")}`);
-    await screen.watched.signIn(ben.node);
-    await screen.open(ben.node);
+    await screen.watched.signIn(ben);
+    await screen.open(ben);
     await expectShown(main().getByText(/ 1 file is not on this device\./));
-    await screen.open(ann.node);
+    await screen.open(ann);
     await expectShown(main().getByText("1 file may exist only on this device"));
     await expectSoon(() => screen.page.title()).toBe("(1) ann · Lattice");
     await screen.use(button("Copy"));
@@ -98,7 +98,7 @@ describeOnScreens("the home page", (screen) => {
       await screen.page.route("**/Attention*", () => undefined);
       await expectShown(heading("Sync status is unknown"));
       await screen.page.unrouteAll();
-      await screen.open(ann.node);
+      await screen.open(ann);
       await expectShown(heading("Everything is in sync"));
     }
     await ben.stop();
@@ -113,7 +113,7 @@ describeOnScreens("the home page", (screen) => {
     await put(ben, "plan", "from ben");
     await ann.start();
     await expectShown(main().getByText("1 conflict", { exact: true }));
-    await ann.node.answer("store", "wait", "--store", "team");
+    await ann.answer("store", "wait", "--store", "team");
     await ben.stop();
     await put(ann, "later", "1");
     await expectShown(heading("2 things need you"));
@@ -127,7 +127,7 @@ describeOnScreens("the home page", (screen) => {
     await screen.check("home");
     await screen.use(main().getByText(/^Good to know/));
     await screen.check();
-    expect(await ann.node.answer("node", "doctor")).toMatch(/1 conflict[^]*ben lacks 1 change/);
+    expect(await ann.answer("node", "doctor")).toMatch(/1 conflict[^]*ben lacks 1 change/);
     expect(await main().getByRole("link", { name: "Why?" }).getAttribute("href")).toMatch(
       /\/members\/[0-9a-f]{64}$/,
     );
@@ -136,7 +136,7 @@ describeOnScreens("the home page", (screen) => {
   });
 
   it("shows the events of the device", async () => {
-    await screen.open(ann.node, "/events");
+    await screen.open(ann, "/events");
     await expectShown(main().getByText("New events appear here."));
     await ben.start();
     await main().getByLabel("Kind").selectOption("connected");

@@ -1,13 +1,12 @@
 /** An encrypted store and its keeper, on the page of a node. */
 import { it } from "vitest";
 import { keeperToken, openKeeper } from "../../../packages/runtime/src/keeper/index.ts";
-import { temporaryDirectory } from "../../e2e/daemon.ts";
+import { sharedNode, temporaryDirectory } from "../../harness/daemons/index.ts";
 import { describeInBrowser, expectShown } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
 import { Screen } from "./screens.ts";
 
 describeInBrowser("keepers", () => {
-  const [screen, ann] = [new Screen(true), new WebNode()];
+  const [screen, ann] = [new Screen(true), sharedNode({ hasPage: true })];
 
   it("creates an encrypted store, and adds and removes a keeper", async () => {
     const dataDirectory = temporaryDirectory();
@@ -16,8 +15,8 @@ describeInBrowser("keepers", () => {
       listen: [{ host: "127.0.0.1", port: 0 }],
       browsers: false,
     });
-    const plain = (await ann.node.answer("store", "create", "plain", "--root")).replaceAll("-", "");
-    const page = await screen.open(ann.node, `/stores/${plain}/settings`);
+    const plain = (await ann.answer("store", "create", "plain", "--root")).replaceAll("-", "");
+    const page = await screen.open(ann, `/stores/${plain}/settings`);
     const press = (name: string) => page.getByRole("button", { name, exact: true }).last().tap();
     await press("Create a child store");
     const dialog = page.getByRole("dialog");
@@ -27,7 +26,7 @@ describeInBrowser("keepers", () => {
     await dialog.locator("[type=submit]").tap();
     await expectShown(page.locator(".store-head").getByText("encrypted"));
 
-    await screen.open(ann.node, `/stores/${/stores\/(\w+)/.exec(page.url())![1]}/settings`);
+    await screen.open(ann, `/stores/${/stores\/(\w+)/.exec(page.url())![1]}/settings`);
     await page.getByLabel("Token of a keeper").fill(keeperToken({ dataDirectory, account: "ann" }));
     await press("Add keeper");
     await expectShown(page.getByText("Online, has everything"));

@@ -5,15 +5,15 @@ import { join } from "node:path";
 import { crc32, deflateSync } from "node:zlib";
 import type { Locator, Page } from "playwright-core";
 import { expectShown } from "../browser.ts";
-import type { WebNode } from "../web-node.ts";
+import type { Daemon } from "../../harness/daemons/index.ts";
 import type { Screen } from "./screens.ts";
 
 export class KeyPage {
   readonly #screen: Screen;
-  readonly #node: WebNode;
+  readonly #node: Daemon;
   #store = "";
 
-  constructor(screen: Screen, node: WebNode) {
+  constructor(screen: Screen, node: Daemon) {
     this.#screen = screen;
     this.#node = node;
   }
@@ -27,14 +27,14 @@ export class KeyPage {
   }
 
   /** Creates the store "team" on `owner`, and lets `others` join it. */
-  async createStore(owner: WebNode, ...others: WebNode[]): Promise<void> {
-    this.#store = (await owner.node.answer("store", "create", "team", "--root")).replaceAll("-", "");
-    for (const { node } of others) await node.answer("join", await owner.node.answer("peer", "invite"));
+  async createStore(owner: Daemon, ...others: Daemon[]): Promise<void> {
+    this.#store = (await owner.answer("store", "create", "team", "--root")).replaceAll("-", "");
+    for (const node of others) await node.answer("join", await owner.answer("peer", "invite"));
   }
 
   async open(key: string): Promise<Page> {
     const page = await this.#screen.open(
-      this.#node.node,
+      this.#node,
       `/stores/${this.#store}/data/${Buffer.from(key).toString("hex")}`,
     );
     await expectShown(this.detail.getByRole("heading", { name: "Versions" }));
@@ -76,13 +76,13 @@ export class KeyPage {
   }
 }
 
-export async function put({ node }: WebNode, key: string, content: string | Buffer): Promise<void> {
+export async function put(node: Daemon, key: string, content: string | Buffer): Promise<void> {
   const path = join(node.dataDirectory, "upload");
   writeFileSync(path, content);
   await node.answer("put", key, `@${path}`);
 }
 
-export async function get({ node }: WebNode, key: string): Promise<Buffer> {
+export async function get(node: Daemon, key: string): Promise<Buffer> {
   const path = join(node.dataDirectory, `download-${performance.now()}`);
   await node.answer("get", key, "--output", path);
   return await readFile(path);

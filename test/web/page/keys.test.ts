@@ -5,9 +5,8 @@ import type { Locator, Route } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
 import { connect } from "../../../packages/api/src/index.ts";
 import { kvstoreV1 } from "../../../packages/kvstore/src/index.ts";
-import type { NodeProcess } from "../../e2e/daemon.ts";
+import { sharedNode, type Daemon } from "../../harness/daemons/index.ts";
 import { expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
 import { describeOnScreens } from "./screens.ts";
 
 const MANY_COUNT = 100_000;
@@ -29,16 +28,16 @@ const TEAM: readonly Entry[] = [
 type Entry = readonly [key: string | Uint8Array, value: string];
 
 describeOnScreens("the keys of a store", (screen) => {
-  const ann = new WebNode();
+  const ann = sharedNode({ hasPage: true });
   let team = "";
   beforeAll(async () => {
-    await ann.node.answer("node", "set-name", "ann");
-    team = await storeOf(ann.node, "team", TEAM);
+    await ann.answer("node", "set-name", "ann");
+    team = await storeOf(ann, "team", TEAM);
   });
   const button = (name: string | RegExp): Locator => screen.page.getByRole("button", { name, exact: true });
   const names = (): Promise<string[]> => screen.page.locator(".keys-name").allInnerTexts();
   const search = (text: string): Promise<void> => screen.type(screen.page.getByRole("searchbox"), text);
-  const get = (key: string): Promise<string> => ann.node.answer("get", key, "--store", team);
+  const get = (key: string): Promise<string> => ann.answer("get", key, "--store", team);
   const choose = async (name: string, buffer: Buffer): Promise<void> => {
     const chooser = screen.page.waitForEvent("filechooser");
     await screen.use(button("Upload"));
@@ -46,8 +45,8 @@ describeOnScreens("the keys of a store", (screen) => {
   };
 
   it("offers ways to fill an empty store, and writes the first key", async () => {
-    const id = await storeOf(ann.node, "fresh", []);
-    const page = await screen.open(ann.node, `/stores/${id}`);
+    const id = await storeOf(ann, "fresh", []);
+    const page = await screen.open(ann, `/stores/${id}`);
     await expectShown(page.getByRole("heading", { name: "fresh is empty" }));
     for (const name of ["Upload files", "Import", "Invite somebody"]) await expectShown(button(name));
     await screen.check("keys-empty");
@@ -57,11 +56,11 @@ describeOnScreens("the keys of a store", (screen) => {
     await screen.check("keys-new");
     await screen.use(button("Write"));
     await expectShown(page.getByRole("region", { name: "Selected key" }).getByText("green").first());
-    expect(await ann.node.answer("get", "color", "--store", id)).toBe("green");
+    expect(await ann.answer("get", "color", "--store", id)).toBe("green");
   });
 
   it("browses folders, and finds a value by its content", async () => {
-    const page = await screen.open(ann.node, `/stores/${team}`);
+    const page = await screen.open(ann, `/stores/${team}`);
     await expectSoon(names).toEqual(["customers/", "notes/", "photos/", "readme", "reports/", "settings"]);
     await expectShown(page.getByRole("listitem").filter({ hasText: "customers/" }).getByText("3 keys"));
     await screen.check("keys");
@@ -85,13 +84,13 @@ describeOnScreens("the keys of a store", (screen) => {
   });
 
   it("deletes a key with Undo, and finds and restores a deleted key", async () => {
-    const page = await screen.open(ann.node, `/stores/${team}/data?folder=customers/`);
+    const page = await screen.open(ann, `/stores/${team}/data?folder=customers/`);
     await screen.choose(button("Actions for customers/1001"), "Delete");
     await expectSoon(names).toEqual(["1002", "1003"]);
     if (!screen.isPhone) await expectShown(page.locator(":focus"));
     await screen.use(button("Undo"));
     await expectSoon(names).toEqual(["1001", "1002", "1003"]);
-    await ann.node.answer("delete", "customers/1003", "--store", team);
+    await ann.answer("delete", "customers/1003", "--store", team);
     await expectSoon(names).toEqual(["1001", "1002"]);
     await screen.use(button("Deleted"));
     await expectSoon(names).toEqual(["1003"]);
@@ -102,7 +101,7 @@ describeOnScreens("the keys of a store", (screen) => {
   });
 
   it("uploads a photo into the open folder, and downloads it", async () => {
-    const page = await screen.open(ann.node, `/stores/${team}/data?folder=photos/`);
+    const page = await screen.open(ann, `/stores/${team}/data?folder=photos/`);
     await expectShown(button("about"));
     // Bytes after the end of an image make it large enough to be stored as a file.
     const photo = Buffer.concat([await page.screenshot(), randomBytes(1_500_000)]);
@@ -118,7 +117,7 @@ describeOnScreens("the keys of a store", (screen) => {
   });
 
   it("cancels an upload, and asks before a file replaces a key", async () => {
-    const page = await screen.open(ann.node, `/stores/${team}`);
+    const page = await screen.open(ann, `/stores/${team}`);
     const held: Route[] = [];
     await page.route(/PutFile/, (route) => void held.push(route));
     await choose("film.mp4", randomBytes(1_200_000));
@@ -142,8 +141,8 @@ describeOnScreens("the keys of a store", (screen) => {
   if (screen.isPhone) return;
 
   it("takes dropped files, and works with keys that are not text", async () => {
-    const id = await storeOf(ann.node, "bytes", [[Uint8Array.of(0xff, 0x2f, 0x00), "inside"]]);
-    const page = await screen.open(ann.node, `/stores/${id}`);
+    const id = await storeOf(ann, "bytes", [[Uint8Array.of(0xff, 0x2f, 0x00), "inside"]]);
+    const page = await screen.open(ann, `/stores/${id}`);
     await screen.use(button("0xff2f"));
     await expectSoon(names).toEqual(["0x00"]);
     await expectShown(button("Upload"));
@@ -160,7 +159,7 @@ describeOnScreens("the keys of a store", (screen) => {
   });
 
   it("keeps a new key over a reload, and replaces only the version that it has shown", async () => {
-    const page = await screen.open(ann.node, `/stores/${team}/data?folder=photos/`);
+    const page = await screen.open(ann, `/stores/${team}/data?folder=photos/`);
     const dialog = page.getByRole("dialog");
     await screen.use(button("New key"));
     expect(await dialog.getByLabel("Key", { exact: true }).inputValue()).toBe("photos/");
@@ -170,34 +169,34 @@ describeOnScreens("the keys of a store", (screen) => {
     await screen.use(button("New key"));
     await screen.use(button("Write"));
     await expectShown(dialog.getByText("Pictures of the team"));
-    await ann.node.answer("put", "photos/about", "unseen", "--store", team);
+    await ann.answer("put", "photos/about", "unseen", "--store", team);
     await screen.use(button("Replace it"));
     await expectShown(dialog.getByText("unseen"));
     await screen.use(button("Replace it"));
     await expectSoon(() => get("photos/about")).toBe("mine");
   });
 
-  const ben = new WebNode();
+  const ben = sharedNode({ hasPage: true });
   it("lists conflicts, and offers a reader nothing that writes", async () => {
-    const id = await storeOf(ben.node, "shared", [
+    const id = await storeOf(ben, "shared", [
       ["calm", "1"],
       ["gone", "2"],
     ]);
-    await ben.node.answer("delete", "gone", "--store", id);
-    await ann.node.answer("join", await ben.node.answer("peer", "invite", "--store", id));
+    await ben.answer("delete", "gone", "--store", id);
+    await ann.answer("join", await ben.answer("peer", "invite", "--store", id));
     await ann.stop();
-    await ben.node.answer("put", "plans/day", "Monday", "--store", id);
+    await ben.answer("put", "plans/day", "Monday", "--store", id);
     await ben.stop();
     await ann.start();
-    await ann.node.answer("put", "plans/day", "Friday", "--store", id);
+    await ann.answer("put", "plans/day", "Friday", "--store", id);
     await ben.start();
-    await ann.node.answer("store", "sync", "--store", id);
-    const page = await screen.open(ann.node, `/stores/${id}`);
+    await ann.answer("store", "sync", "--store", id);
+    const page = await screen.open(ann, `/stores/${id}`);
     await screen.use(button("Conflicts 1"));
     await expectSoon(names).toEqual(["plans/day"]);
     await screen.check("keys-conflicts");
     await expectShown(button("New key"));
-    await ben.node.answer("peer", "role", "ann", "reader", "--yes", "--store", id);
+    await ben.answer("peer", "role", "ann", "reader", "--yes", "--store", id);
     await expectSoon(() => button(/New key|Upload/).count()).toBe(0);
     await screen.use(button("Deleted"));
     await expectSoon(names).toEqual(["gone"]);
@@ -209,7 +208,7 @@ describeOnScreens("the keys of a store", (screen) => {
 
   it("pages through many keys and searches them, with one page in memory", async () => {
     const many = Array.from({ length: MANY_COUNT }, (_, at): Entry => [keyAt(at), `value ${at}.`]);
-    const page = await screen.open(ann.node, `/stores/${await storeOf(ann.node, "many", many)}`);
+    const page = await screen.open(ann, `/stores/${await storeOf(ann, "many", many)}`);
     await expectShown(page.getByRole("heading", { name: /many has 100.000 keys/ }));
     await screen.reach(button(keyAt(0)));
     await page.keyboard.press("End");
@@ -230,7 +229,7 @@ function keyAt(at: number): string {
   return `key-${String(at).padStart(6, "0")}`;
 }
 
-async function storeOf(node: NodeProcess, name: string, entries: readonly Entry[]): Promise<string> {
+async function storeOf(node: Daemon, name: string, entries: readonly Entry[]): Promise<string> {
   await using client = await connect(join(node.dataDirectory, "lattice.sock"));
   const store = Buffer.from((await client.store.create({ name })).id).toString("hex");
   for (let start = 0; start < entries.length; start += BATCH_COUNT) {

@@ -1,29 +1,33 @@
 /** Invites, checks and removes members, with three real nodes. Each test continues from the previous one. */
 import { beforeAll, expect, it } from "vitest";
 import { expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { button, membersPath, row } from "./member-locators.ts";
 import { describeOnScreens } from "./screens.ts";
 
 const LONG_NAME = "مكتب المحاسبة في الطابق الثالث من المبنى القديم بجانب النهر";
 
 describeOnScreens("the members of a store", (screen) => {
-  const [ann, office, cat] = [new WebNode(), new WebNode(), new WebNode()];
+  const [ann, office, cat] = [
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+  ];
   const dialog = () => screen.page.getByRole("dialog");
   const heading = (name: string) => screen.page.getByRole("heading", { name });
   let path = "";
 
   beforeAll(async () => {
-    await ann.node.answer("node", "set-name", "ann");
-    await office.node.answer("node", "set-name", "office");
-    await cat.node.answer("node", "set-name", LONG_NAME);
-    await ann.node.answer("store", "create", "team", "--root");
-    await ann.node.answer("put", "plan", "first");
+    await ann.answer("node", "set-name", "ann");
+    await office.answer("node", "set-name", "office");
+    await cat.answer("node", "set-name", LONG_NAME);
+    await ann.answer("store", "create", "team", "--root");
+    await ann.answer("put", "plan", "first");
     path = await membersPath(ann, "team");
   });
 
   it("invites a second node, warns that only this machine can join, and sees it join", async () => {
-    const page = await screen.open(ann.node, path);
+    const page = await screen.open(ann, path);
     await expectShown(heading("Only this device has this store"));
     await screen.use(button(page, "Invite"));
     await expectShown(heading("Invite to team"));
@@ -33,7 +37,7 @@ describeOnScreens("the members of a store", (screen) => {
     await expectShown(dialog().getByRole("img", { name: "QR code of the invite" }));
     await expectShown(dialog().getByText("Waiting for the other device"));
     await screen.check("invite");
-    await office.node.answer("join", await dialog().getByRole("textbox", { name: "Invite" }).inputValue());
+    await office.answer("join", await dialog().getByRole("textbox", { name: "Invite" }).inputValue());
     await expectShown(heading("office has joined"));
     await screen.check("invite-used");
     await screen.use(button(dialog(), "Done"));
@@ -42,8 +46,8 @@ describeOnScreens("the members of a store", (screen) => {
   });
 
   it("is not green while a file exists only here, and copies it", async () => {
-    await office.node.answer("store", "files", "--fetch", "on-demand");
-    expect(await ann.node.run(["put", "scan", "-"], "x".repeat(2_000_000))).toMatchObject({ code: 0 });
+    await office.answer("store", "files", "--fetch", "on-demand");
+    expect(await ann.run(["put", "scan", "-"], "x".repeat(2_000_000))).toMatchObject({ code: 0 });
     await expectShown(heading("1 file may exist only on this device"));
     await screen.use(button(screen.page, "Copy to a member"));
     await expectShown(heading("Everybody has every change"));
@@ -51,11 +55,11 @@ describeOnScreens("the members of a store", (screen) => {
   });
 
   it("joins with an invite, forgets the error of a damaged one, and ends on the data", async () => {
-    const { out: token, err } = await ann.node.run(["peer", "invite"]);
+    const { out: token, err } = await ann.run(["peer", "invite"]);
     expect(err).toContain("warning: only this machine can reach this node");
     // The page of the other node must stop polling first.
     await screen.page.goto("about:blank");
-    const page = await screen.open(cat.node, "/stores");
+    const page = await screen.open(cat, "/stores");
     await screen.use(page.getByRole("main").getByRole("button", { name: /^Join/ }).first());
     await screen.type(dialog().getByLabel("Invite or link"), token.slice(0, -7));
     await screen.use(button(dialog(), "Join"));
@@ -69,13 +73,13 @@ describeOnScreens("the members of a store", (screen) => {
   });
 
   it("says what a member lacks, why it is missing, and what to do", async () => {
-    await ann.node.answer("store", "wait", "all");
+    await ann.answer("store", "wait", "all");
     await office.stop();
-    for (const key of ["a", "b", "c"]) await ann.node.answer("put", key, "new");
-    await ann.node.answer("peer", "invite");
-    await ann.node.answer("store", "wait", "2");
+    for (const key of ["a", "b", "c"]) await ann.answer("put", key, "new");
+    await ann.answer("peer", "invite");
+    await ann.answer("store", "wait", "2");
     await screen.page.goto("about:blank");
-    const page = await screen.open(ann.node, path);
+    const page = await screen.open(ann, path);
     await expectShown(heading("office lacks 4 changes"));
     await expectShown(row(page, "Members", LONG_NAME).getByText("has every change"));
     expect(await row(page, "Members", "").first().textContent()).toContain("office");
@@ -99,7 +103,7 @@ describeOnScreens("the members of a store", (screen) => {
     await screen.use(button(dialog(), "Connect"));
     await expectShown(dialog().getByRole("alert"));
     await office.start();
-    const status = JSON.parse(await office.node.answer("node", "status", "--json")) as {
+    const status = JSON.parse(await office.answer("node", "status", "--json")) as {
       addresses: string[];
     };
     await screen.type(dialog().getByLabel("Address"), status.addresses[0]!);

@@ -1,7 +1,7 @@
 import type { Locator } from "playwright-core";
 import { expect, it } from "vitest";
 import { expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { describeOnScreens } from "./screens.ts";
 
 const SECOND_MS = 1_000;
@@ -9,10 +9,10 @@ const SECOND_MS = 1_000;
 describeOnScreens(
   "the past of a store",
   (screen) => {
-    const ann = new WebNode();
+    const ann = sharedNode({ hasPage: true });
     const button = (name: string): Locator => screen.page.getByRole("button", { name, exact: true });
     const names = (): Promise<string[]> => screen.page.locator(".keys-name").allInnerTexts();
-    const stored = (): Promise<string> => ann.node.answer("list");
+    const stored = (): Promise<string> => ann.answer("list");
     const enter = async (ms: number): Promise<void> => {
       const field = screen.page.getByLabel("Time", { exact: true });
       // The order of the parts of a date depends on the machine, so they cannot be typed.
@@ -21,20 +21,20 @@ describeOnScreens(
     };
 
     it("is browsed, and a folder of it is restored after a preview", async () => {
-      await ann.node.answer("node", "set-name", "ann");
-      const id = (await ann.node.answer("store", "create", "team", "--root")).replaceAll("-", "");
+      await ann.answer("node", "set-name", "ann");
+      const id = (await ann.answer("store", "create", "team", "--root")).replaceAll("-", "");
       for (const key of ["notes/kept", "notes/lost", "notes/plan", "readme"])
-        await ann.node.answer("put", key, "Ship on Friday");
+        await ann.answer("put", key, "Ship on Friday");
       // The field takes whole seconds.
       const thenMs = Date.now();
       await expectSoon(async () => Math.floor(Date.now() / SECOND_MS)).toBeGreaterThan(
         Math.floor(thenMs / SECOND_MS),
       );
-      for (const key of ["notes/new", "notes/plan", "readme"]) await ann.node.answer("put", key, "Oops");
-      await ann.node.answer("delete", "notes/lost");
+      for (const key of ["notes/new", "notes/plan", "readme"]) await ann.answer("put", key, "Oops");
+      await ann.answer("delete", "notes/lost");
       const today = await stored();
 
-      const page = await screen.open(ann.node, `/stores/${id}`);
+      const page = await screen.open(ann, `/stores/${id}`);
       await screen.use(button("Earlier time"));
       await screen.use(button("1 week ago"));
       await screen.check("past-time");
@@ -63,7 +63,7 @@ describeOnScreens(
       await screen.use(button("Restore 3 keys"));
       await expectShown(button("Earlier time"));
       await expectSoon(names).toEqual(["kept", "lost", "plan"]);
-      expect([await ann.node.answer("get", "notes/plan"), await ann.node.answer("get", "readme")]).toEqual([
+      expect([await ann.answer("get", "notes/plan"), await ann.answer("get", "readme")]).toEqual([
         "Ship on Friday",
         "Oops",
       ]);

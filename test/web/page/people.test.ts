@@ -1,12 +1,17 @@
 /** One person sets up a phrase, adds a device, loses her devices and returns. Each test continues from the previous one. */
 import { expect, it } from "vitest";
 import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { button, membersPath, row } from "./member-locators.ts";
 import { Screen } from "./screens.ts";
 
 describeInBrowser("a person with several devices on the page", () => {
-  const [laptop, phone, ben, spare] = [new WebNode(), new WebNode(), new WebNode(), new WebNode()];
+  const [laptop, phone, ben, spare] = [
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+  ];
   // One screen saves time. The phone is harder for the layout, but the documentation needs wide pictures.
   const screen = new Screen(process.env["LATTICE_WEB_PICTURES"] === undefined);
   const dialog = () => screen.page.getByRole("dialog");
@@ -35,11 +40,11 @@ describeInBrowser("a person with several devices on the page", () => {
 
   it("offers a phrase once, shows it, and checks the copy", async () => {
     await Promise.all(
-      Object.entries({ laptop, phone, ben, spare }).map(([name, { node }]) =>
+      Object.entries({ laptop, phone, ben, spare }).map(([name, node]) =>
         node.answer("node", "set-name", name),
       ),
     );
-    const page = await screen.open(laptop.node);
+    const page = await screen.open(laptop);
     page.on("request", (request) => urls.push(request.url()));
     await screen.use(button(page, "Not now"));
     await page.reload();
@@ -62,14 +67,14 @@ describeInBrowser("a person with several devices on the page", () => {
   });
 
   it("adds a device with one link, and sees it join", async () => {
-    await laptop.node.answer("store", "create", "team", "--root");
-    await laptop.node.answer("put", "plan", "first");
-    await ben.node.answer("join", await laptop.node.answer("peer", "invite"));
+    await laptop.answer("store", "create", "team", "--root");
+    await laptop.answer("put", "plan", "first");
+    await ben.answer("join", await laptop.answer("peer", "invite"));
     path = await membersPath(laptop, "team");
-    const page = await screen.open(laptop.node, path);
+    const page = await screen.open(laptop, path);
     await screen.use(button(page, "Add a device"));
     await expectShown(dialog().getByRole("img", { name: "QR code of the link" }));
-    await phone.node.answer("join", await dialog().getByRole("textbox", { name: "Link" }).inputValue());
+    await phone.answer("join", await dialog().getByRole("textbox", { name: "Link" }).inputValue());
     await expectShown(heading("Ann (phone) has joined"));
     await confirm("Done");
     await expectShown(row(page, "Devices of Ann", "laptop").getByText("this device"));
@@ -81,8 +86,8 @@ describeInBrowser("a person with several devices on the page", () => {
     await screen.choose(actions("the device Ann (phone)"), "Remove the device");
     await expectShown(dialog().getByText("What happens to its changes"));
     await confirm("Cancel");
-    await phone.node.answer("put", "note", "from the phone", "--wait", "all");
-    await screen.open(phone.node, path);
+    await phone.answer("put", "note", "from the phone", "--wait", "all");
+    await screen.open(phone, path);
     await screen.choose(actions("the device Ann (laptop)"), "Remove the device");
     const longest = words.reduce((a, b) => (b.length > a.length ? b : a));
     await screen.type(
@@ -99,18 +104,18 @@ describeInBrowser("a person with several devices on the page", () => {
   });
 
   it("recovers with a link and the phrase, and lists the changes of all her devices", async () => {
-    await phone.node.answer("store", "wait", "ben");
-    const page = await screen.open(spare.node);
+    await phone.answer("store", "wait", "ben");
+    const page = await screen.open(spare);
     await Promise.all([laptop.stop(), phone.stop()]);
     await screen.use(button(page, "Recover with your phrase"));
     await screen.type(dialog().getByLabel("Link", { exact: true }), words.join(" "));
     await screen.type(dialog().getByLabel("Recovery phrase", { exact: true }), words.join(" "));
     expect(await page.evaluate("JSON.stringify(sessionStorage)")).not.toContain(words.join(" "));
-    await screen.type(dialog().getByLabel("Link", { exact: true }), await ben.node.answer("peer", "link"));
+    await screen.type(dialog().getByLabel("Link", { exact: true }), await ben.answer("peer", "link"));
     await confirm("Recover");
     await expectShown(page.getByText("plan", { exact: true }));
     await expectPhraseForgotten();
-    await screen.open(spare.node, path.replace(/members$/, "activity"));
+    await screen.open(spare, path.replace(/members$/, "activity"));
     await page.getByLabel("Member").selectOption({ label: "Ann" });
     const changes = page.getByRole("list", { name: "Changes, latest first" });
     await expectSoon(() => changes.getAttribute("aria-busy")).toBe("false");
@@ -118,7 +123,7 @@ describeInBrowser("a person with several devices on the page", () => {
   });
 
   it("hands the store over with the phrase", async () => {
-    const page = await screen.open(spare.node, path);
+    const page = await screen.open(spare, path);
     await screen.choose(actions("ben"), "Hand over");
     await givePhrase();
     await confirm("Hand over");

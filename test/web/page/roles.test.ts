@@ -3,12 +3,16 @@ import type { Page } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
 import { daemon } from "../../../packages/proto/src/index.ts";
 import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { button, membersPath, row } from "./member-locators.ts";
 import { Screen } from "./screens.ts";
 
 describeInBrowser("the roles of members on the page", () => {
-  const [ann, ben, cat] = [new WebNode(), new WebNode(), new WebNode()];
+  const [ann, ben, cat] = [
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+  ];
   const screen = new Screen(false);
   let anns: Page;
   let bens: Page;
@@ -31,17 +35,17 @@ describeInBrowser("the roles of members on the page", () => {
 
   beforeAll(async () => {
     await Promise.all(
-      Object.entries({ ann, ben, cat }).map(([name, { node }]) => node.answer("node", "set-name", name)),
+      Object.entries({ ann, ben, cat }).map(([name, node]) => node.answer("node", "set-name", name)),
     );
-    await ann.node.answer("store", "create", "notes", "--root");
-    await ann.node.answer("store", "create", "diary", "--type", "core:logstore");
-    await ann.node.answer("put", "plan", "first");
-    await ann.append("diary", "begun");
-    await ben.node.answer("join", await ann.node.answer("peer", "invite", "--role", "reader"));
+    await ann.answer("store", "create", "notes", "--root");
+    await ann.answer("store", "create", "diary", "--type", "core:logstore");
+    await ann.answer("put", "plan", "first");
+    await ann.answer("append", "begun", "--store", "diary");
+    await ben.answer("join", await ann.answer("peer", "invite", "--role", "reader"));
     const path = await membersPath(ann, "notes");
-    anns = await screen.open(ann.node, path);
+    anns = await screen.open(ann, path);
     const watched = await screen.browser.open();
-    await watched.signIn(ben.node);
+    await watched.signIn(ben);
     await watched.goTo(path);
     bens = watched.page;
   });
@@ -73,7 +77,7 @@ describeInBrowser("the roles of members on the page", () => {
   it("judges a change by the role that the member has now, and raises the role", async () => {
     await choose(anns, "ben", "Change role");
     await anns.getByRole("dialog").getByLabel("Role").selectOption("admin");
-    await ann.node.answer("peer", "role", "ben", "writer", "--yes");
+    await ann.answer("peer", "role", "ben", "writer", "--yes");
     await expectShown(anns.getByText("from reader to writer"));
     await confirm(anns, "Change the role");
     await expectShown(button(bens, "Invite"));
@@ -105,17 +109,17 @@ describeInBrowser("the roles of members on the page", () => {
   });
 
   it("previews a removal since a time, and keeps whom the member admitted", async () => {
-    await ben.node.answer("put", "plan", "stolen", "--wait", "ann");
-    await ben.node.answer("append", "forged", "--store", "diary", "--wait", "ann");
+    await ben.answer("put", "plan", "stolen", "--wait", "ann");
+    await ben.answer("append", "forged", "--store", "diary", "--wait", "ann");
     await ann.stop();
     await expectShown(anns.getByRole("heading", { name: "The state of the members is unknown" }));
-    await cat.node.answer("join", await ben.node.answer("peer", "invite"));
+    await cat.answer("join", await ben.answer("peer", "invite"));
     await ann.start();
-    await ben.node.answer("store", "sync");
+    await ben.answer("store", "sync");
     await expectShown(row(anns, "Members", "cat"));
 
     const log = await screen.browser.open();
-    await log.signIn(ann.node);
+    await log.signIn(ann);
     await log.goTo(await diaryPath("data"));
     await expectShown(log.page.getByText("forged"));
 
@@ -133,7 +137,7 @@ describeInBrowser("the roles of members on the page", () => {
     await confirm(anns, "Remove");
     await expectShown(row(anns, "Former members", "ben").getByText("removed by ann"));
     await expectShown(row(anns, "Members", "cat"));
-    expect(await ann.node.answer("get", "plan")).toBe("first");
+    expect(await ann.answer("get", "plan")).toBe("first");
     await log.page.getByText("forged").waitFor({ state: "detached" });
     await log.goTo(await diaryPath("activity"));
     await expectShown(
@@ -152,7 +156,7 @@ describeInBrowser("the roles of members on the page", () => {
     await anns.getByRole("dialog").getByLabel("Role").selectOption("writer");
     await confirm(anns, "Readmit");
     await expectShown(row(anns, "Members", "ben").getByText("writer"));
-    await ben.node.answer("store", "sync");
+    await ben.answer("store", "sync");
     await expectShown(row(bens, "Members", "ben").getByText("writer"));
   });
 

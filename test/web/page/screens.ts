@@ -1,7 +1,7 @@
 /** Runs the same test on a desktop with the keyboard alone, and on a phone by touch. */
 import type { BrowserContextOptions, Locator, Page } from "playwright-core";
 import { expect } from "vitest";
-import type { NodeProcess } from "../../e2e/daemon.ts";
+import type { Daemon } from "../../harness/daemons/index.ts";
 import { expectAccessible } from "../accessibility.ts";
 import { Browser, describeInBrowser, expectSoon, type WatchedPage } from "../browser.ts";
 
@@ -38,7 +38,7 @@ export class Screen {
   readonly isPhone: boolean;
   readonly browser: Browser;
   #watched: WatchedPage | undefined;
-  #node: NodeProcess | undefined;
+  #node: Daemon | undefined;
 
   /** Must be called in a `describe`. */
   constructor(isPhone: boolean, options: BrowserContextOptions = {}) {
@@ -55,7 +55,7 @@ export class Screen {
   }
 
   /** Signs in at the first visit of a node. */
-  async open(node: NodeProcess, path = "/"): Promise<Page> {
+  async open(node: Daemon, path = "/"): Promise<Page> {
     if (this.#watched === undefined) {
       this.#watched = await this.browser.open();
       // A tap moves the focus only to some elements, and a page that has just loaded has none.

@@ -4,22 +4,23 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
-import { json, temporaryDirectory } from "../../e2e/daemon.ts";
+import { sharedNode, temporaryDirectory, type Daemon } from "../../harness/daemons/index.ts";
 import { expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
 import { describeOnScreens } from "./screens.ts";
 
 const counterStore = join(import.meta.dirname, "../../../examples/counter-store");
 
 describeOnScreens("the settings of a store", (screen) => {
-  const [ann, ben] = [new WebNode("--types", counterStore), new WebNode()];
+  const [ann, ben] = [
+    sharedNode({ hasPage: true, flags: ["--types", counterStore] }),
+    sharedNode({ hasPage: true }),
+  ];
   const ids = { notes: "", diary: "" };
-  const onAnn = (...words: string[]): Promise<string> => ann.node.answer(...words, "--store", ids.notes);
-  const onBen = (...words: string[]): Promise<string> => ben.node.answer(...words, "--store", ids.notes);
+  const onAnn = (...words: string[]): Promise<string> => ann.answer(...words, "--store", ids.notes);
+  const onBen = (...words: string[]): Promise<string> => ben.answer(...words, "--store", ids.notes);
   const create = async (...words: string[]): Promise<string> =>
-    (await ann.node.answer("store", "create", ...words)).replaceAll("-", "");
-  const open = ({ node }: WebNode, store: keyof typeof ids) =>
-    screen.open(node, `/stores/${ids[store]}/settings`);
+    (await ann.answer("store", "create", ...words)).replaceAll("-", "");
+  const open = (node: Daemon, store: keyof typeof ids) => screen.open(node, `/stores/${ids[store]}/settings`);
   const button = (name: string, within = screen.page.locator(".tab-body")): Locator =>
     within.getByRole("button", { name, exact: true });
   const link = (name: string): Locator => screen.page.locator(".tab-body").getByRole("link", { name });
@@ -33,11 +34,11 @@ describeOnScreens("the settings of a store", (screen) => {
   }
 
   beforeAll(async () => {
-    await ann.node.answer("node", "set-name", "ann");
-    await ben.node.answer("node", "set-name", "ben");
+    await ann.answer("node", "set-name", "ann");
+    await ben.answer("node", "set-name", "ben");
     ids.notes = await create("notes", "--root");
     ids.diary = await create("diary", "--type", "core:logstore", "--window", "30d");
-    await ben.node.answer("join", await onAnn("peer", "invite", "--role", "reader"));
+    await ben.answer("join", await onAnn("peer", "invite", "--role", "reader"));
   });
 
   it("renames a store, and warns if the name or the choice of child stores changes meanwhile", async () => {
@@ -77,7 +78,7 @@ describeOnScreens("the settings of a store", (screen) => {
     await onAnn("put", "photo.jpg", `@${path}`);
     const page = await open(ben, "notes");
     await screen.use(button("Always"));
-    await expectSoon(() => json(ben.node, "store", "files", "--store", ids.notes)).toMatchObject({
+    await expectSoon(() => ben.json("store", "files", "--store", ids.notes)).toMatchObject({
       here_count: 1,
     });
     for (const verb of ["Rename", "Upgrade", "Archive", "Destroy", "Create a child store"])
@@ -104,7 +105,7 @@ describeOnScreens("the settings of a store", (screen) => {
   });
 
   it("shows the window of a store", async () => {
-    const page = await screen.open(ann.node, `/stores/${ids.diary}/state`);
+    const page = await screen.open(ann, `/stores/${ids.diary}/state`);
     await expectShown(page.locator(".facts").getByText("30 days"));
   });
 
@@ -121,7 +122,7 @@ describeOnScreens("the settings of a store", (screen) => {
     await open(ann, "diary");
     await screen.use(button("Unarchive", page.getByRole("status")));
     await confirm("Unarchive");
-    await expectSoon(() => json(ben.node, "store", "status", "--store", ids.diary)).toMatchObject({
+    await expectSoon(() => ben.json("store", "status", "--store", ids.diary)).toMatchObject({
       store: { status: "" },
     });
   });
@@ -157,7 +158,7 @@ describeOnScreens("the settings of a store", (screen) => {
 
   it("offers the methods of a store type that it does not know", async () => {
     const id = await create("score", "--root", "--type", "example:counter");
-    const page = await screen.open(ann.node, `/stores/${id}/settings`);
+    const page = await screen.open(ann, `/stores/${id}/settings`);
     const amount = page.getByLabel("amount", { exact: true });
     const call = async (text: string, answer: string | RegExp): Promise<void> => {
       await screen.type(amount, text);
@@ -171,12 +172,12 @@ describeOnScreens("the settings of a store", (screen) => {
     await screen.check();
     await call("18446744073709551616", /between 0 and 18446744073709551615/);
     await call("41", "Done");
-    expect(await ann.node.answer("get", "goals", "--store", id)).toBe("41");
+    expect(await ann.answer("get", "goals", "--store", id)).toBe("41");
 
     await screen.use(link("Watch"));
     await screen.use(button("Start"));
     await expectShown(page.getByText('{"name":"goals","value":41,"ready":false}'));
-    await ann.node.answer("increment", "goals", "--store", id);
+    await ann.answer("increment", "goals", "--store", id);
     await expectShown(page.getByText('{"name":"goals","value":42,"ready":false}'));
     await screen.check("methods");
     await screen.use(button("Stop"));

@@ -1,19 +1,19 @@
 import { beforeAll, expect, it } from "vitest";
 import { expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { describeOnScreens } from "./screens.ts";
 
 describeOnScreens("the frame of the page", (screen) => {
-  const ada = new WebNode();
+  const ada = sharedNode({ hasPage: true });
   let id = "";
   beforeAll(async () => {
-    await ada.node.answer("node", "set-name", "ada");
-    id = (await ada.node.answer("store", "create", "notes", "--root")).replaceAll("-", "");
-    await ada.node.answer("put", "garden/beans", "not before the ice saints", "--store", id);
+    await ada.answer("node", "set-name", "ada");
+    id = (await ada.answer("store", "create", "notes", "--root")).replaceAll("-", "");
+    await ada.answer("put", "garden/beans", "not before the ice saints", "--store", id);
   });
 
   it("has four tabs for a store, and opens the addresses of earlier releases", async () => {
-    const page = await screen.open(ada.node, `/stores/${id}/convergence`);
+    const page = await screen.open(ada, `/stores/${id}/convergence`);
     const tabs = page.getByRole("navigation", { name: "Views of this store" });
     await expectSoon(() => tabs.getByRole("link").allInnerTexts()).toEqual([
       "Data",
@@ -23,13 +23,13 @@ describeOnScreens("the frame of the page", (screen) => {
     ]);
     expect(await tabs.locator("[aria-current]").innerText()).toBe("Members");
     await screen.check("store");
-    await screen.open(ada.node, "/no/such/place");
+    await screen.open(ada, "/no/such/place");
     await expectShown(page.getByText("There is no page"));
     await screen.check();
   });
 
   it("moves the focus to the first field of a dialog, and back when the dialog closes", async () => {
-    const page = await screen.open(ada.node);
+    const page = await screen.open(ada);
     if (screen.isPhone) await screen.use(page.getByRole("button", { name: "Open the menu" }));
     await screen.check("sidebar");
     const button = page.getByRole("complementary").getByRole("button", { name: "Create a store" });
@@ -41,7 +41,7 @@ describeOnScreens("the frame of the page", (screen) => {
   });
 
   it("finds keys and members with Ctrl K", async () => {
-    const page = await screen.open(ada.node);
+    const page = await screen.open(ada);
     const find = async (text: string, name: string): Promise<void> => {
       if (screen.isPhone) await screen.use(page.getByRole("button", { name: "Find" }));
       else await page.keyboard.press("Control+k");
@@ -58,7 +58,7 @@ describeOnScreens("the frame of the page", (screen) => {
 
   if (!screen.isPhone) {
     it("has shortcuts", async () => {
-      const page = await screen.open(ada.node, `/stores/${id}`);
+      const page = await screen.open(ada, `/stores/${id}`);
       await expectShown(page.getByRole("heading", { name: "notes", level: 1 }));
       await page.keyboard.press("?");
       await expectShown(page.getByRole("dialog").getByText("next tab"));
@@ -73,7 +73,7 @@ describeOnScreens("the frame of the page", (screen) => {
     });
 
     it("submits the last letter, however soon Enter follows it", async () => {
-      const page = await screen.open(ada.node);
+      const page = await screen.open(ada);
       await screen.use(page.getByRole("complementary").getByRole("button", { name: "Create a store" }));
       await expectShown(page.getByRole("dialog").locator("input:focus"));
       // One script types and submits, so the browser cannot paint in between.
@@ -85,13 +85,13 @@ describeOnScreens("the frame of the page", (screen) => {
         document.activeElement.form.requestSubmit();
       })()`);
       await page.waitForURL(/stores/);
-      expect(await ada.node.answer("store", "list")).toContain("diary");
+      expect(await ada.answer("store", "list")).toContain("diary");
     });
 
     it("offers to reload if a part of it is missing after an update of the node", async () => {
-      const page = await screen.open(ada.node);
+      const page = await screen.open(ada);
       await page.route("**/assets/store-methods-*.js", (route) => route.fulfill({ status: 404 }));
-      await screen.open(ada.node, `/stores/${id}`);
+      await screen.open(ada, `/stores/${id}`);
       await expectShown(page.getByText("A part of the page could not be loaded"));
       await page.unrouteAll();
       await screen.use(page.getByRole("button", { name: "Reload" }));

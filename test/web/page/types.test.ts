@@ -3,22 +3,25 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode, type Daemon } from "../../harness/daemons/index.ts";
 import { describeOnScreens } from "./screens.ts";
 
 describeOnScreens("the data of other types", (screen) => {
-  const ada = new WebNode("--types", join(import.meta.dirname, "../../../packages/types/set/dist/index.js"));
-  const ben = new WebNode();
+  const ada = sharedNode({
+    hasPage: true,
+    flags: ["--types", join(import.meta.dirname, "../../../packages/types/set/dist/index.js")],
+  });
+  const ben = sharedNode({ hasPage: true });
   const create = async (name: string, type: string): Promise<string> =>
-    `/stores/${(await ada.node.answer("store", "create", name, "--root", "--type", type)).replaceAll("-", "")}`;
+    `/stores/${(await ada.answer("store", "create", name, "--root", "--type", type)).replaceAll("-", "")}`;
   beforeAll(async () => {
-    await ada.node.answer("node", "set-name", "ada");
-    await ben.node.answer("node", "set-name", "ben");
+    await ada.answer("node", "set-name", "ada");
+    await ben.answer("node", "set-name", "ben");
   });
 
   it("shows rows as a table, downloads a file, undoes a delete and ends a conflict", async () => {
     const path = await create("tracker", "rows");
-    const inTracker = (node: WebNode, ...words: string[]) => node.node.answer(...words, "--store", "tracker");
+    const inTracker = (node: Daemon, ...words: string[]) => node.answer(...words, "--store", "tracker");
     await inTracker(
       ada,
       "insert",
@@ -31,10 +34,10 @@ describeOnScreens("the data of other types", (screen) => {
       "rank=2",
     );
     await inTracker(ada, "insert", "issues", "--id", "2", "title=Add search", "status=done", "rank=1");
-    const file = join(ada.node.dataDirectory, "trace.html");
+    const file = join(ada.dataDirectory, "trace.html");
     writeFileSync(file, "<script>alert(1)</script>");
     await inTracker(ada, "attach", "issues", "2", "trace", `@${file}`, "--new");
-    await ben.node.answer("join", await inTracker(ada, "peer", "invite"));
+    await ben.answer("join", await inTracker(ada, "peer", "invite"));
     await ada.stop();
     await inTracker(ben, "update", "issues", "1", "status=doing");
     await ben.stop();
@@ -42,7 +45,7 @@ describeOnScreens("the data of other types", (screen) => {
     await inTracker(ada, "update", "issues", "1", "status=blocked");
     await ben.start();
 
-    const page = await screen.open(ada.node, path);
+    const page = await screen.open(ada, path);
     await expectShown(page.getByRole("heading", { name: "tracker has 2 rows in 1 table" }));
     await expectShown(page.getByRole("row", { name: /conflict.*Fix login/ }));
     await screen.check("tables");
@@ -68,11 +71,11 @@ describeOnScreens("the data of other types", (screen) => {
   });
 
   it("follows a log, appends to it and searches it", async () => {
-    const page = await screen.open(ada.node, await create("journal", "core:logstore"));
+    const page = await screen.open(ada, await create("journal", "core:logstore"));
     await expectShown(page.getByRole("heading", { name: "journal is empty" }));
     await screen.type(page.getByLabel("New entry", { exact: true }), "sowed beans");
     await screen.use(page.getByRole("button", { name: "Append" }));
-    await ada.append("journal", "the first tomato is red");
+    await ada.answer("append", "the first tomato is red", "--store", "journal");
     await expectShown(page.getByRole("heading", { name: "journal has 2 entries" }));
     await screen.check("log");
     await screen.type(page.getByRole("searchbox"), "tomato");
@@ -81,9 +84,9 @@ describeOnScreens("the data of other types", (screen) => {
 
   it("opens a type without a view of its own on its data", async () => {
     const path = await create("tags", "lattice:set");
-    await ada.node.answer("add", "colors", "green", "--store", "tags");
-    await ada.node.answer("add", "sizes", "large", "--store", "tags");
-    const page = await screen.open(ada.node, path);
+    await ada.answer("add", "colors", "green", "--store", "tags");
+    await ada.answer("add", "sizes", "large", "--store", "tags");
+    const page = await screen.open(ada, path);
     await expectShown(page.getByText("green"));
     await screen.use(page.getByRole("link", { name: "sizes" }));
     await expectShown(page.getByText("large"));

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { beforeAll, expect, it } from "vitest";
 import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
-import { WebNode } from "../web-node.ts";
+import { sharedNode } from "../../harness/daemons/index.ts";
 import { get, KeyPage, picture, put } from "./key-page.ts";
 import { describeOnScreens, Screen } from "./screens.ts";
 
@@ -10,18 +10,18 @@ const PHOTO = picture(640, 0);
 const MENU = "More actions for this key";
 
 describeOnScreens("a key", (screen) => {
-  const [ann, ben] = [new WebNode(), new WebNode()];
+  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
   const key = new KeyPage(screen, ann);
   const undo = (): Promise<void> => screen.use(screen.page.getByRole("button", { name: "Undo" }));
 
   beforeAll(async () => {
-    await ann.node.answer("node", "set-name", "ann");
-    await ben.node.answer("node", "set-name", "ben");
+    await ann.answer("node", "set-name", "ann");
+    await ben.answer("node", "set-name", "ben");
     await key.createStore(ann, ben);
     await put(ben, "customers/1003", CUSTOMER.replace("free", "trial"));
     await put(ben, "customers/1003", CUSTOMER);
     await put(ben, "photos/a hill.png", PHOTO);
-    await ann.node.answer("store", "sync");
+    await ann.answer("store", "sync");
   });
 
   it("formats JSON, shows what a version changed, and downloads the value as it is stored", async () => {
@@ -49,12 +49,12 @@ describeOnScreens("a key", (screen) => {
     await key.press("Save");
     await expectShown(key.detail.getByRole("heading", { name: /^You changed this / }));
     const edited = CUSTOMER.replace(/}$/, ',"t":"?"}');
-    expect(await ann.node.answer("get", "customers/1003")).toBe(edited);
+    expect(await ann.answer("get", "customers/1003")).toBe(edited);
     await expectSoon(() => key.button("Restore").count()).toBe(2);
     await screen.use(key.button("Restore").last());
     await expectShown(key.detail.getByLabel("Value of").getByText('"trial"'));
     await undo();
-    await expectSoon(() => ann.node.answer("get", "customers/1003")).toBe(edited);
+    await expectSoon(() => ann.answer("get", "customers/1003")).toBe(edited);
   });
 
   it("undoes a delete, and restores a key that somebody else has deleted", async () => {
@@ -63,8 +63,8 @@ describeOnScreens("a key", (screen) => {
     await screen.check("deleted");
     await undo();
     await expectShown(key.detail.getByLabel("Value of"));
-    await ben.node.answer("store", "sync");
-    await ben.node.answer("delete", "customers/1003");
+    await ben.answer("store", "sync");
+    await ben.answer("delete", "customers/1003");
     await expectShown(key.detail.getByRole("heading", { name: /^ben deleted this / }));
     await key.press("Restore");
     await expectShown(key.detail.getByLabel("Value of").getByText('"Alma Berg"'));
@@ -100,12 +100,12 @@ describeOnScreens("a key", (screen) => {
 
 describeInBrowser("the value of a key", () => {
   const screen = new Screen(false);
-  const [ann, ben] = [new WebNode(), new WebNode()];
+  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
   const key = new KeyPage(screen, ben);
   const changed = () => key.detail.getByRole("status").filter({ hasText: "Somebody changed this key" });
 
   beforeAll(async () => {
-    await ben.node.answer("node", "set-name", "ben");
+    await ben.answer("node", "set-name", "ben");
     await key.createStore(ann, ben);
   });
 
@@ -177,7 +177,7 @@ describeInBrowser("the value of a key", () => {
     await key.press("Save");
     await expectShown(key.detail.getByText("Could not save the value"));
     await screen.check("changed");
-    expect(await ben.node.answer("get", "plan")).toBe("theirs");
+    expect(await ben.answer("get", "plan")).toBe("theirs");
     await key.press("Keep mine");
     await key.delay(
       "Put",
@@ -185,9 +185,9 @@ describeInBrowser("the value of a key", () => {
       () => screen.type(key.editor, "my own plan, and more"),
     );
     await expectShown(key.button("Save").and(page.locator(":not([aria-disabled])")));
-    expect(await ben.node.answer("get", "plan")).toBe("my own plan");
+    expect(await ben.answer("get", "plan")).toBe("my own plan");
     await key.press("Save");
-    await expectSoon(() => ben.node.answer("get", "plan")).toBe("my own plan, and more");
+    await expectSoon(() => ben.answer("get", "plan")).toBe("my own plan, and more");
   });
 
   it("neither deletes, replaces nor undoes a version that it has not shown", async () => {
@@ -214,7 +214,7 @@ describeInBrowser("the value of a key", () => {
     await put(ben, "plan", "after the delete");
     await screen.use(page.getByRole("button", { name: "Undo" }));
     await expectShown(page.getByText("somebody has changed this key in the meantime"));
-    expect(await ben.node.answer("get", "plan")).toBe("after the delete");
+    expect(await ben.answer("get", "plan")).toBe("after the delete");
   });
 
   it("keeps a draft while the node is away, when its key becomes a file, and when it may no longer be saved", async () => {
@@ -231,10 +231,10 @@ describeInBrowser("the value of a key", () => {
     await expectShown(changed().getByText(/PNG image/));
     expect(await key.editor.textContent()).toBe("typed");
     const unsaved = page.getByLabel("Your text", { exact: true });
-    await ann.node.answer("peer", "role", "ben", "reader", "--yes");
+    await ann.answer("peer", "role", "ben", "reader", "--yes");
     expect(await unsaved.textContent()).toBe("typed");
     for (const name of ["Edit", "Restore", MENU]) expect(await key.button(name).count()).toBe(0);
-    await ann.node.answer("store", "archive");
+    await ann.answer("store", "archive");
     await key.detail.waitFor({ state: "detached" });
     expect(await unsaved.textContent()).toBe("typed");
   });

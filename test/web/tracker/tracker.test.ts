@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { keeperToken, openKeeper, type RunningKeeper } from "../../../packages/runtime/src/keeper/index.ts";
-import { freePort } from "../../e2e/daemon.ts";
+import { freePort } from "../../harness/daemons/index.ts";
 import { expectAccessible } from "../accessibility.ts";
 import { chromium } from "../engines/chromium.ts";
 import { run, type RunningBrowser } from "../engines/engine.ts";

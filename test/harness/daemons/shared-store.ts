@@ -1,13 +1,14 @@
 /** One node's copy of a root store with a child and a grandchild. */
 import { expect } from "vitest";
-import { until } from "../harness/until.ts";
-import type { Answer, NodeProcess } from "./daemon.ts";
+import type { Answer } from "../../../apps/cli/demo/node-process.ts";
+import { until } from "../until.ts";
+import type { Daemon } from "./daemon.ts";
 
 export class SharedStore {
-  readonly node: NodeProcess;
+  readonly node: Daemon;
   readonly name: string;
 
-  constructor(node: NodeProcess, name: string) {
+  constructor(node: Daemon, name: string) {
     this.node = node;
     this.name = name;
   }
@@ -40,11 +41,6 @@ export class SharedStore {
 
   /** Repeats a command until its output matches. */
   shows(line: string, pattern: RegExp): Promise<void> {
-    return eventually(async () => expect(await this.answer(line)).toMatch(pattern));
+    return until(async () => expect(await this.answer(line)).toMatch(pattern));
   }
-}
-
-/** Repeats `attempt` until it does not throw. */
-export async function eventually(attempt: () => Promise<unknown>): Promise<void> {
-  await until(attempt);
 }

@@ -1,0 +1,27 @@
+/**
+ * Real processes of the built `lattice` command, each with its own directory. Both go away after the test.
+ *
+ *     const [ann, eve] = await Promise.all([startNode(), startNode({ release: "0.3" })]);
+ *     await ann.answer("store", "create", "--root");
+ *     await ann.admit(eve);
+ *     await eve.kill();
+ *     const updated = await startNode({ directory: eve.dataDirectory });
+ *     await expectSame(ann, updated);
+ *
+ * Programs that run without vitest, such as benchmarks, import `daemon.ts` alone.
+ */
+export { LATTICE, type Answer } from "../../../apps/cli/demo/node-process.ts";
+export { Daemon, freePort } from "./daemon.ts";
+export { expectRefusal, expectSame, expectVerified } from "./expectations.ts";
+export { KeyValues } from "./key-values.ts";
+export { isReleasedMissing, releasedCommand, releasedPages, type Release } from "./releases.ts";
+export { SharedStore } from "./shared-store.ts";
+export {
+  newKeeper,
+  newNode,
+  sharedNode,
+  startNode,
+  startPair,
+  temporaryDirectory,
+  withIdentityOf,
+} from "./test-daemons.ts";
