@@ -114,8 +114,11 @@ export class Machine {
     return this.stores().find((store) => equalBytes(store.genesisHash, genesisHash));
   }
 
-  /** Resolves when the stores are open, or with undefined if the process died before. */
-  async start(): Promise<Node | undefined> {
+  /**
+   * Resolves when the stores are open, or with undefined if the process died before. `adjust` changes the
+   * options of this process.
+   */
+  async start(adjust = (usual: NodeOptions): NodeOptions => usual): Promise<Node | undefined> {
     if (this.#running !== undefined || this.isGone) return undefined;
     const { name, scheduler, network, random, types, olderTypes, onDeleted, onChannel } = this.#options;
     this.#lives += 1;
@@ -130,19 +133,21 @@ export class Machine {
     this.#running = running;
     this.hadDiskFault = this.disk.fault === "failing";
     try {
-      const node = await Node.start({
-        placeOf: (id) =>
-          simPlace({ disk: this.disk, isAlive: () => this.#running === running, onDeleted }, id),
-        inventory: this.disk.open("meta", INVENTORY_TABLES),
-        signer: this.signer,
-        seed: this.#seed,
-        transport: running.transport,
-        types: this.isUpdated ? types : olderTypes,
-        clock,
-        random: random.fork(`life ${running.number}`),
-        openFiles: this.#options.openFiles,
-        pruningLimits: { spansMax: 4, checkpointBytesMin: 1 },
-      });
+      const node = await Node.start(
+        adjust({
+          placeOf: (id) =>
+            simPlace({ disk: this.disk, isAlive: () => this.#running === running, onDeleted }, id),
+          inventory: this.disk.open("meta", INVENTORY_TABLES),
+          signer: this.signer,
+          seed: this.#seed,
+          transport: running.transport,
+          types: this.isUpdated ? types : olderTypes,
+          clock,
+          random: random.fork(`life ${running.number}`),
+          openFiles: this.#options.openFiles,
+          pruningLimits: { spansMax: 4, checkpointBytesMin: 1 },
+        }),
+      );
       if (this.#running !== running) return undefined;
       running.node = node;
       return node;

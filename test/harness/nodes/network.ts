@@ -1,0 +1,64 @@
+/** The simulated network, on which two identities can also be parted at once. */
+import { LatticeError, toHex, type PubKey } from "../../../packages/model/src/index.ts";
+import { SimNetwork } from "../../../packages/sim/src/network/sim-network.ts";
+import type { SimTransport } from "../../../packages/sim/src/network/sim-transport.ts";
+import type { Prng } from "../../../packages/sim/src/prng.ts";
+import type { Scheduler } from "../../../packages/sim/src/scheduler.ts";
+import { Trace } from "../../../packages/sim/src/trace.ts";
+
+export class Network extends SimNetwork {
+  readonly #trace: Trace;
+  readonly #hostsByKey = new Map<string, string>();
+  readonly #partedPairs = new Set<string>();
+
+  constructor(scheduler: Scheduler, random: Prng) {
+    const trace = new Trace({ keepsTimeline: false });
+    super({ scheduler, random, trace });
+    this.#trace = trace;
+  }
+
+  /** The bytes of all packets so far. */
+  get carriedBytes(): number {
+    return this.#trace.counts.get("bytes") ?? 0;
+  }
+
+  override attach(host: string, self: PubKey): SimTransport {
+    const transport = super.attach(host, self);
+    const open = transport.open.bind(transport);
+    this.#hostsByKey.set(toHex(self), host);
+    transport.open = async (peer, ...rest) => {
+      const isParted = (): boolean => this.#partedPairs.has(pairOf(self, peer));
+      const channel = isParted() ? undefined : await open(peer, ...rest);
+      if (channel !== undefined && !isParted()) return channel;
+      channel?.abort();
+      throw new LatticeError("unavailable", "the peer is unreachable");
+    };
+    return transport;
+  }
+
+  /** The result dials a peer by its key alone. */
+  attachWithAddresses(host: string, self: PubKey): SimTransport {
+    const transport = this.attach(host, self);
+    const open = transport.open.bind(transport);
+    transport.open = (peer, protocol, options) =>
+      open(peer, protocol, { addresses: [this.places.addressOf(this.#hostOf(peer))], ...options });
+    return transport;
+  }
+
+  part(a: PubKey, b: PubKey): void {
+    this.#partedPairs.add(pairOf(a, b));
+    this.reset(this.#hostOf(a), this.#hostOf(b));
+  }
+
+  reunite(a: PubKey, b: PubKey): void {
+    this.#partedPairs.delete(pairOf(a, b));
+  }
+
+  #hostOf(key: PubKey): string {
+    return this.#hostsByKey.get(toHex(key)) ?? "nowhere";
+  }
+}
+
+function pairOf(a: PubKey, b: PubKey): string {
+  return [toHex(a), toHex(b)].toSorted().join();
+}

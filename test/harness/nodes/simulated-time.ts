@@ -1,0 +1,53 @@
+/** Simulated time that runs by itself: whenever nothing else can run, it goes to the next event. */
+import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
+import { EventQueue, settled, type Scheduler } from "../../../packages/sim/src/scheduler.ts";
+
+/** Timers of nodes never end, so time would run on behind a test that waits in vain. */
+const STUCK_MS = 20 * 60_000;
+/** Requests to the file system, which also load modules, and to the thread that merges rows. */
+const REAL_WORK = /^(FSReq|CloseReq|MessagePort)/;
+const IDLE_PORT_COUNT = process.getActiveResourcesInfo().filter((kind) => kind === "MessagePort").length;
+
+export class SimulatedTime implements Scheduler {
+  readonly #queue = new EventQueue();
+  #stuckAtMs = STUCK_MS;
+  #isStopped = false;
+  /** Real storage also continues its work in later turns of the event loop, which no list shows. */
+  hasRealDisks = false;
+
+  constructor() {
+    // An error here is an unhandled rejection, which fails the run.
+    void this.#run();
+  }
+
+  get nowMs(): number {
+    return this.#queue.nowMs;
+  }
+
+  after(ms: number, label: string, run: () => void): () => void {
+    return this.#queue.after(ms, label, run);
+  }
+
+  pass(ms: number): Promise<void> {
+    this.#stuckAtMs = Math.max(this.#stuckAtMs, this.nowMs + ms + STUCK_MS);
+    return new Promise((resolve) => void this.after(ms, "pause", resolve));
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #run(): Promise<void> {
+    await settled();
+    while (!this.#isStopped) {
+      if (this.hasRealDisks) await nextTurn();
+      if (isRealWorkPending() || (await this.#queue.step()) === undefined) await delay(1);
+      if (this.nowMs > this.#stuckAtMs) throw new Error("the test waits for something that never happens");
+    }
+  }
+}
+
+/** Time stands still meanwhile, so that a slow machine causes no timeout. */
+function isRealWorkPending(): boolean {
+  return process.getActiveResourcesInfo().filter((kind) => REAL_WORK.test(kind)).length > IDLE_PORT_COUNT;
+}
