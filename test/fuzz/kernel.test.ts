@@ -17,7 +17,6 @@ import {
   encodeLogHead,
   encodeWitness,
 } from "../../packages/kernel/src/log/records.ts";
-import { opsOf, signed, type World } from "../../packages/kernel/test/world.ts";
 import { logstore } from "../../packages/logstore/src/index.ts";
 import {
   concatBytes,
@@ -31,8 +30,10 @@ import {
 } from "../../packages/model/src/index.ts";
 import { weaver } from "../../packages/proto/src/index.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
+import { opsOf } from "../harness/stores/ops.ts";
+import { signed, type World } from "../harness/stores/world.ts";
 import { outcomeLater, outcomeOf } from "./outcome.ts";
-import { openOn, requestsOf, sampleOf, types, type Sample, type StoredRow } from "./stores.ts";
+import { openOn, requestsOf, sampleOf, types, type Sample, type StoredRow } from "./sample-store.ts";
 
 const samples = await Promise.all(types.map((type) => sampleOf(type)));
 const [kvSample] = samples as [Sample, Sample];

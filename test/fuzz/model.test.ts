@@ -17,7 +17,7 @@ import {
   type PubKey,
 } from "../../packages/model/src/index.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
-import { World } from "../../packages/kernel/test/world.ts";
+import { World } from "../harness/stores/world.ts";
 import { outcomeOf } from "./outcome.ts";
 
 const world = new World();

@@ -8,7 +8,7 @@ import { utf8 } from "../../packages/model/src/index.ts";
 import type { StoreMethod } from "../../packages/store/src/index.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
 import { outcomeLater } from "./outcome.ts";
-import { openOn, requestsOf, sampleOf, types } from "./stores.ts";
+import { openOn, requestsOf, sampleOf, types } from "./sample-store.ts";
 
 /** Errors that a request may cause. */
 const CODES = [

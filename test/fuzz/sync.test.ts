@@ -15,7 +15,7 @@ import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.t
 import { kvstore } from "../../packages/kvstore/src/index.ts";
 import { framesOf } from "../vectors/frames.ts";
 import { outcomeOf } from "./outcome.ts";
-import { clock, openOn, sampleOf } from "./stores.ts";
+import { clock, openOn, sampleOf } from "./sample-store.ts";
 
 const sample = await sampleOf(kvstore);
 const { world } = sample;

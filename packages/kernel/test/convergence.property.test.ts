@@ -1,10 +1,10 @@
 import { bytesKey, toHex } from "@lattice/model";
-import { fuzzRuns, seededRandom } from "@lattice/testkit";
+import { FakeClock, fuzzRuns, seededRandom } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { picture } from "../../../test/harness/stores/picture.ts";
 import { crashableReplica } from "./crash.ts";
 import { deliver, expectedWitnessed, kvstore3, randomWorld, shuffled } from "./oracle.ts";
-import { FakeClock, openReplica, picture } from "./world.ts";
 import { toBatches, type Replica } from "../src/index.ts";
 
 const shape = fc.record({
@@ -15,7 +15,7 @@ const shape = fc.record({
 
 function delivered(seed: number, { world, forged }: ReturnType<typeof randomWorld>, index: number): Replica {
   const random = seededRandom(seed + index * 7919);
-  const replica = openReplica({ world, type: kvstore3 });
+  const replica = world.replica({ type: kvstore3 });
   const how = {
     duplicates: random(2) === 0,
     tipSigned: random(2) === 0,
@@ -59,7 +59,7 @@ describe("a set of intentions", () => {
       fc.property(shape, ({ seed, ...size }) => {
         const made = randomWorld(seededRandom(seed), size);
         const from = delivered(seed, made, 2);
-        const to = openReplica({ world: made.world, type: kvstore3 });
+        const to = made.world.replica({ type: kvstore3 });
         for (const { items } of toBatches(from.log, from.log.records({ from: 2 }))) {
           expect(to.ingest(items).report.rejectedByReason.size).toBe(0);
         }
@@ -105,18 +105,18 @@ describe("a set of intentions", () => {
         const random = seededRandom(seed + 1);
         // This node's clock is nearly five minutes behind, so it must hold some intentions.
         const clock = new FakeClock();
-        clock.ms -= 5 * 60_000 - random(4000);
-        const replica = openReplica({ world: made.world, type: kvstore3, clock });
+        clock.jump(-(5 * 60_000 - random(4000)));
+        const replica = made.world.replica({ type: kvstore3, clock });
         for (const batch of deliver(made.forged, random, {
           duplicates: true,
           tipSigned: true,
           batchMax: 9,
         })) {
           replica.ingest(batch);
-          if (random(5) === 0) clock.ms += random(500);
+          if (random(5) === 0) clock.jump(random(500));
           if (random(5) === 0) replica.reconsiderFloating();
         }
-        clock.ms += 10 * 60_000;
+        clock.jump(10 * 60_000);
         replica.reconsiderFloating();
         expect(picture(replica)).toEqual(want);
       }),

@@ -1,12 +1,12 @@
-import { kvstore } from "@lattice/kvstore";
-import { adviceIn, HybridClock, reasonOf, toHex, utf8, type Signer } from "@lattice/model";
+import { adviceIn, reasonOf, toHex, utf8, type Signer } from "@lattice/model";
 import { Role, type SystemState } from "@lattice/systemstore";
+import { signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { World } from "../../../test/harness/stores/world.ts";
 import { Roster } from "../src/core/roster.ts";
 import { Gate, type Action } from "../src/gate/gate.ts";
-import { Store, type Block } from "../src/index.ts";
+import type { Block } from "../src/index.ts";
 import { RootRoles } from "../src/internal.ts";
-import { FakeClock, memoryLog, memoryState, signerNamed, World } from "./world.ts";
 
 const world = new World();
 const { owner } = world;
@@ -16,18 +16,7 @@ const ARCHIVED = { kind: "archived", cause: "archived", by: ann.publicKey, byNam
 const RETURNING = { kind: "returning", waitsFor: "holders", holders: ["ann", "ben"] } as const;
 
 async function open(signer = owner) {
-  const clock = new FakeClock();
-  const storages = { log: memoryLog(world), state: memoryState(kvstore) };
-  const instance = new Uint8Array(8);
-  const store = new Store({
-    ...storages,
-    type: kvstore,
-    signer,
-    clock,
-    hlc: new HybridClock(clock),
-    instance,
-  });
-  await store.catchUp();
+  const store = await world.store({ signer });
   const put = () => store.methods.put({ key: utf8("k"), value: utf8("v") });
   const get = () => store.methods.get({ key: utf8("k") });
   const rename = () => store.submitSystem({ oneofKind: "setName", setName: { name: "new" } });

@@ -1,19 +1,19 @@
-import { kvstore, mapOf, type KvStoreClient } from "@lattice/kvstore";
+import { mapOf, type KvStoreClient } from "@lattice/kvstore";
 import {
   decodeIntention,
   equalBytes,
   hlcFromMs,
-  HybridClock,
   ID_BYTES,
   type Intention,
   type IntentionId,
-  type Signer,
 } from "@lattice/model";
+import { FakeClock, signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { idsOf } from "../../../test/harness/stores/picture.ts";
+import { START_MS, World } from "../../../test/harness/stores/world.ts";
 import type { Feed } from "../src/history/feed.ts";
 import { missingAt, missingPositions } from "../src/history/missing.ts";
-import { admit, Store, syncStores, type Offered } from "../src/index.ts";
-import { FakeClock, idsOf, memoryLog, memoryState, signerNamed, START_MS, World } from "./world.ts";
+import { admit, type Store, syncStores, type Offered } from "../src/index.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -21,21 +21,8 @@ const HOUR_MS = 3_600_000;
 async function pair() {
   const world = new World();
   const clock = new FakeClock();
-  const open = async (signer: Signer, own: FakeClock): Promise<Store<KvStoreClient>> => {
-    const store = new Store({
-      log: memoryLog(world),
-      state: memoryState(kvstore),
-      type: kvstore,
-      signer,
-      hlc: new HybridClock(own),
-      clock: own,
-      othersNow: () => START_MS,
-      instance: new Uint8Array(8),
-    });
-    await store.catchUp();
-    return store;
-  };
-  const [ann, ben] = [await open(world.owner, clock), await open(signerNamed("ben"), new FakeClock())];
+  const ann = await world.store({ clock, othersNow: () => START_MS });
+  const ben = await world.store({ signer: signerNamed("ben") });
   await admit(ann, ben.author);
   await syncStores(ann, ben);
   return { ann, ben, clock };
@@ -102,7 +89,7 @@ describe("a history", () => {
 
   it("tracks a write through its redating, which ends a walk in the order of ids", async () => {
     const { ann, clock } = await pair();
-    clock.ms += HOUR_MS;
+    clock.jump(HOUR_MS);
     const before = await write(ann);
     const { local, unsent } = ann.history;
     const tracked = local.track([before]);

@@ -7,6 +7,7 @@ import {
   encodeIntention,
   equalBytes,
   FUTURE_MS_MAX,
+  hlcFromMs,
   makeId,
   OPS_BYTES_MAX,
   signIntention,
@@ -20,28 +21,21 @@ import {
 } from "@lattice/model";
 import type { Storage, Table, TableReader } from "@lattice/storage";
 import { Role } from "@lattice/systemstore";
+import { FakeClock, signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
-import { toBatches, type Offered } from "../src/index.ts";
-import { FLOATING_PER_AUTHOR_MAX, GROUP_COUNT_MAX } from "../src/base/limits.ts";
+import { admitOps, putOps, system } from "../../../test/harness/stores/ops.ts";
+import { idsOf, picture } from "../../../test/harness/stores/picture.ts";
 import {
-  admitOps,
-  counts,
-  FakeClock,
-  idsOf,
   memoryLog,
   memoryState,
-  ms,
-  openReplica,
-  picture,
-  put,
   signed,
-  signerNamed,
   START_MS,
-  system,
   unsigned,
   World,
   type Forged,
-} from "./world.ts";
+} from "../../../test/harness/stores/world.ts";
+import { toBatches, type Offered } from "../src/index.ts";
+import { FLOATING_PER_AUTHOR_MAX, GROUP_COUNT_MAX } from "../src/base/limits.ts";
 
 const world = new World();
 const { owner, first } = world;
@@ -64,7 +58,7 @@ function reject(offered: Offered): Record<string, number> {
   const { report } = made.ingest([offered]);
   expect(report.witnessed).toEqual([]);
   expect(picture(made)).toEqual(before);
-  return counts(report.rejectedByReason);
+  return Object.fromEntries(report.rejectedByReason);
 }
 
 function body(change: (bytes: Uint8Array, view: DataView) => void, of: Offered = admitAlice): Offered {
@@ -92,7 +86,7 @@ it("a batch with many invalid signatures is rejected as a whole, without a check
     signature: noSignature,
   }));
   const { report } = made.ingest([world.forge(bob, first), ...forged]);
-  expect(counts(report.rejectedByReason)).toEqual({ "batch-rule": 201 });
+  expect(Object.fromEntries(report.rejectedByReason)).toEqual({ "batch-rule": 201 });
   expect(report.witnessed).toEqual([]);
 });
 
@@ -175,7 +169,7 @@ describe("an intention that can never be valid", () => {
     const made = replica();
     made.ingest(before);
     const { report } = made.ingest([offered]);
-    expect(counts(report.rejectedByReason)).toEqual({ [reason]: 1 });
+    expect(Object.fromEntries(report.rejectedByReason)).toEqual({ [reason]: 1 });
     expect(report.witnessed).toEqual([]);
     expect(made.floating.count).toBe(0);
   });
@@ -203,17 +197,17 @@ describe("an intention whose time is ahead of the clock", () => {
   it("is held if it is more than five minutes ahead, until its time comes", () => {
     const clock = new FakeClock();
     const made = replica(clock);
-    const now = world.forge(alice, first, { timestamp: ms(START_MS + FUTURE_MS_MAX) });
-    const early = world.forge(alice, now.intention, { timestamp: ms(START_MS + FUTURE_MS_MAX + 1) });
-    const later = world.forge(alice, early.intention, { timestamp: ms(START_MS + 2 * FUTURE_MS_MAX) });
+    const now = world.forge(alice, first, { timestamp: hlcFromMs(START_MS + FUTURE_MS_MAX) });
+    const early = world.forge(alice, now.intention, { timestamp: hlcFromMs(START_MS + FUTURE_MS_MAX + 1) });
+    const later = world.forge(alice, early.intention, { timestamp: hlcFromMs(START_MS + 2 * FUTURE_MS_MAX) });
     const { report } = made.ingest([now, early, later]);
     expect(idsOf(report.witnessed)).toEqual([toHex(now.intention.id)]);
-    expect(counts(report.heldByReason)).toEqual({ future: 2 });
+    expect(Object.fromEntries(report.heldByReason)).toEqual({ future: 2 });
     expect(made.holdReason(early.intention)).toContain("ahead");
     expect(made.reconsiderFloating().report.witnessed).toEqual([]);
-    clock.ms += 1;
+    clock.jump(1);
     expect(idsOf(made.reconsiderFloating().report.witnessed)).toEqual([toHex(early.intention.id)]);
-    clock.ms += FUTURE_MS_MAX;
+    clock.jump(FUTURE_MS_MAX);
     expect(idsOf(made.reconsiderFloating().report.witnessed)).toEqual([toHex(later.intention.id)]);
     expect(made.floating.count).toBe(0);
   });
@@ -222,17 +216,17 @@ describe("an intention whose time is ahead of the clock", () => {
     const clock = new FakeClock();
     const made = replica(clock);
     const below = world.forge(alice, first);
-    const tip = world.forge(alice, below.intention, { timestamp: ms(START_MS + FUTURE_MS_MAX + 1) });
+    const tip = world.forge(alice, below.intention, { timestamp: hlcFromMs(START_MS + FUTURE_MS_MAX + 1) });
     const { report } = made.ingest([unsigned(below), tip]);
     expect(report.witnessed).toEqual([]);
-    expect(counts(report.heldByReason)).toEqual({ unsigned: 1, future: 1 });
+    expect(Object.fromEntries(report.heldByReason)).toEqual({ unsigned: 1, future: 1 });
     expect(made.holdReason(below.intention)).toContain("signature");
-    clock.ms += 1;
+    clock.jump(1);
     expect(made.reconsiderFloating().report.witnessed).toHaveLength(2);
   });
 
   it.each(["together", "separately"])("is accepted if an own one cites it; both arrive %s", (how) => {
-    const ahead = (byMs: number) => ({ timestamp: ms(START_MS + 2 * FUTURE_MS_MAX + byMs) });
+    const ahead = (byMs: number) => ({ timestamp: hlcFromMs(START_MS + 2 * FUTURE_MS_MAX + byMs) });
     const parent = world.forge(alice, first, ahead(0));
     const cited = world.forge(alice, parent.intention, ahead(1));
     const own = world.forge(owner, admitBob.intention, {
@@ -246,14 +240,17 @@ describe("an intention whose time is ahead of the clock", () => {
     for (const batch of batches) made.ingest(batch);
     expect(made.isBehindItself).toBe(false);
     expect(made.log.heads().map(toHex)).toEqual([toHex(own.intention.id)]);
-    expect(counts(made.ingest([unrelated]).report.heldByReason)).toEqual({ future: 1 });
+    expect(Object.fromEntries(made.ingest([unrelated]).report.heldByReason)).toEqual({ future: 1 });
   });
 
   it("does not advance this node's clock while it is held", () => {
     const made = world.replica({ signer: owner });
-    const far = world.forge(alice, first, { timestamp: ms(START_MS + 2 * FUTURE_MS_MAX), condition: [] });
+    const far = world.forge(alice, first, {
+      timestamp: hlcFromMs(START_MS + 2 * FUTURE_MS_MAX),
+      condition: [],
+    });
     made.ingest([admitAlice]);
-    expect(counts(made.ingest([far]).report.heldByReason)).toEqual({ future: 1 });
+    expect(Object.fromEntries(made.ingest([far]).report.heldByReason)).toEqual({ future: 1 });
     const { intention } = made.submit(
       { op: { oneofKind: "app", app: { schema: 1, payload: new Uint8Array(0) } } },
       { sign: true },
@@ -286,7 +283,7 @@ describe("an intention whose author is not a member yet", () => {
     }
     const { report, projected } = world.replica().ingest(batch);
     expect(report.witnessed).toHaveLength(20);
-    expect(counts(report.heldByReason)).toEqual({});
+    expect(Object.fromEntries(report.heldByReason)).toEqual({});
     expect(projected).toHaveLength(1);
   });
 
@@ -308,7 +305,7 @@ describe("an intention whose author is not a member yet", () => {
   it("is held, and its missing parents are not requested", () => {
     const made = world.replica();
     const { report } = made.ingest([written[2]!]);
-    expect(counts(report.heldByReason)).toEqual({ "not-a-member": 1 });
+    expect(Object.fromEntries(report.heldByReason)).toEqual({ "not-a-member": 1 });
     expect(report.missing).toEqual([]);
     expect(made.holdReason(written[2]!.intention)).toContain("may not write");
   });
@@ -364,7 +361,7 @@ describe("a missing parent", () => {
     expect(report.missing.map(toHex).sort()).toEqual(
       [toHex(one!.intention.id), toHex(by.intention.id)].sort(),
     );
-    expect(counts(report.heldByReason)).toEqual({ "parent-missing": 2 });
+    expect(Object.fromEntries(report.heldByReason)).toEqual({ "parent-missing": 2 });
     expect(made.holdReason(child.intention)).toContain("waits for");
   });
 
@@ -399,7 +396,7 @@ describe("a missing parent", () => {
     const forgedId = makeId(tip.intention.timestamp - 1n, tip.intention.hash);
     const child = world.forge(alice, tip.intention, { storePrev: forgedId });
     const { report } = made.ingest([tip, child]);
-    expect(counts(report.heldByReason)).toEqual({ "parent-missing": 1 });
+    expect(Object.fromEntries(report.heldByReason)).toEqual({ "parent-missing": 1 });
   });
 });
 
@@ -447,7 +444,7 @@ describe("a tip-signed batch", () => {
     const before = picture(made);
     const good = world.forge(bob, first);
     const { report } = made.ingest([good, ...items]);
-    expect(counts(report.rejectedByReason)).toEqual({ "batch-rule": items.length + 1 });
+    expect(Object.fromEntries(report.rejectedByReason)).toEqual({ "batch-rule": items.length + 1 });
     expect(picture(made)).toEqual(before);
   });
 
@@ -483,8 +480,8 @@ describe("a tip-signed batch", () => {
     const tip = early(links[1]);
     const { report } = made.ingest([unsigned(links[0]), unsigned(links[1]), tip]);
     expect(report.witnessed).toEqual([]);
-    expect(counts(report.heldByReason)).toEqual({ unsigned: 1, "parent-missing": 1, future: 1 });
-    clock.ms += FUTURE_MS_MAX;
+    expect(Object.fromEntries(report.heldByReason)).toEqual({ unsigned: 1, "parent-missing": 1, future: 1 });
+    clock.jump(FUTURE_MS_MAX);
     made.reconsiderFloating();
     expect(made.floating.count).toBe(0);
     expect(made.log.has(tip.intention.id)).toBe(true);
@@ -525,7 +522,7 @@ describe("a tip-signed batch", () => {
 
   /** Creates an intention after `prev` that is dated too far ahead. */
   function early(prev: Forged, author = alice): Forged {
-    return world.forge(author, prev.intention, { timestamp: ms(START_MS + FUTURE_MS_MAX + 1) });
+    return world.forge(author, prev.intention, { timestamp: hlcFromMs(START_MS + FUTURE_MS_MAX + 1) });
   }
 });
 
@@ -534,7 +531,7 @@ describe("the floating buffer", () => {
     const made = replica();
     const missing = world.forge(alice, first);
     const floats = [...Array(FLOATING_PER_AUTHOR_MAX + 2).keys()].map((n) =>
-      world.forge(alice, missing.intention, { ops: put("k", `${n}`) }),
+      world.forge(alice, missing.intention, { ops: putOps("k", `${n}`) }),
     );
     const { report } = made.ingest(floats);
     expect(report.droppedCount).toBe(2);
@@ -546,7 +543,7 @@ describe("the floating buffer", () => {
 
   it("leaves no rows behind when it is empty", () => {
     const log = memoryLog(world);
-    const made = openReplica({ world, log });
+    const made = world.replica({ log });
     made.ingest([admitAlice, admitBob]);
     const links = chain(alice, first, 5);
     const far = world.forge(bob, first, { condition: [links[4]!.intention.id] });
@@ -558,9 +555,9 @@ describe("the floating buffer", () => {
   it("is the same after the store is reopened", () => {
     const log = memoryLog(world);
     const state = memoryState(world.type);
-    const before = openReplica({ world, log, state });
+    const before = world.replica({ log, state });
     before.ingest(chain(alice, first, 3).slice(1));
-    const after = openReplica({ world, log, state });
+    const after = world.replica({ log, state });
     expect(picture(after)).toEqual(picture(before));
     expect(after.floating.count).toBe(2);
   });
@@ -576,11 +573,13 @@ describe("the floating buffer", () => {
 describe("forks", () => {
   it("are kept and reported, even at the first intention, and block nobody", () => {
     const made = replica();
-    const branches = [0, 1, 2].map((n) => world.forge(alice, first, { ops: put("k", `${n}`) }));
+    const branches = [0, 1, 2].map((n) => world.forge(alice, first, { ops: putOps("k", `${n}`) }));
     const { report } = made.ingest(branches);
     expect(report.witnessed).toHaveLength(3);
     expect(report.forkers.map(toHex)).toEqual([toHex(alice.publicKey), toHex(alice.publicKey)]);
-    const second = [0, 1].map((n) => world.forge(alice, branches[1]!.intention, { ops: put("k", `${n}`) }));
+    const second = [0, 1].map((n) =>
+      world.forge(alice, branches[1]!.intention, { ops: putOps("k", `${n}`) }),
+    );
     made.ingest(second);
     expect(made.log.forkCount()).toBe(2);
     expect(made.log.forks().map(({ branches: ids }) => ids.map(toHex).sort())).toEqual([
@@ -690,7 +689,7 @@ describe("the work is proportional to the size of", () => {
   it.each<[string, (size: number) => Forged[]]>([
     [
       "children of one intention",
-      (size) => [...Array(size).keys()].map((n) => world.forge(alice, first, { ops: put("k", `${n}`) })),
+      (size) => [...Array(size).keys()].map((n) => world.forge(alice, first, { ops: putOps("k", `${n}`) })),
     ],
     ["a chain in reverse order", (size) => chain(alice, first, size).toReversed()],
     ["a chain without its beginning", (size) => chain(alice, first, size).slice(1)],
@@ -699,13 +698,13 @@ describe("the work is proportional to the size of", () => {
       (size) => {
         const missing = world.forge(alice, first);
         return [...Array(size).keys()].map((n) =>
-          world.forge(alice, missing.intention, { ops: put("k", `${n}`) }),
+          world.forge(alice, missing.intention, { ops: putOps("k", `${n}`) }),
         );
       },
     ],
   ])("%s", (_, make) => {
     const ratio = growth((size, log) => {
-      const made = openReplica({ world, log });
+      const made = world.replica({ log });
       made.ingest([admitAlice]);
       const batch = make(size);
       return () => made.ingest(batch);
@@ -715,7 +714,7 @@ describe("the work is proportional to the size of", () => {
 
   it("a chain in reverse order, in batches of one", () => {
     const ratio = growth((size, log) => {
-      const made = openReplica({ world, log });
+      const made = world.replica({ log });
       made.ingest([admitAlice]);
       const batches = chain(alice, first, size).toReversed();
       return () => batches.forEach((item) => made.ingest([item]));
@@ -725,7 +724,7 @@ describe("the work is proportional to the size of", () => {
 
   it("parents that arrive one by one, for intentions that also wait for another parent", () => {
     const ratio = growth((size, log) => {
-      const made = openReplica({ world, log });
+      const made = world.replica({ log });
       made.ingest([admitAlice, admitBob]);
       const parents = chain(bob, first, size);
       const never = world.forge(alice, first);
@@ -742,7 +741,7 @@ describe("the work is proportional to the size of", () => {
 
   it("new intentions that cite the end of a long waiting chain", () => {
     const ratio = growth((size, log) => {
-      const made = openReplica({ world, log });
+      const made = world.replica({ log });
       made.ingest([admitAlice]);
       // Bob is not a member yet.
       const waiting = chain(bob, first, size);
@@ -752,7 +751,7 @@ describe("the work is proportional to the size of", () => {
         world.forge(alice, first, {
           condition: [last.id],
           timestamp: (last.timestamp + 1n) as typeof last.timestamp,
-          ops: put("k", `${n}`),
+          ops: putOps("k", `${n}`),
         }),
       );
       return () => newcomers.forEach((item) => made.ingest([item]));
@@ -763,7 +762,7 @@ describe("the work is proportional to the size of", () => {
   it("system operations that arrive out of order", () => {
     const [small, large] = [100, 400].map((size) => {
       const state = new CountingStorage(memoryState(world.type));
-      const made = openReplica({ world, state });
+      const made = world.replica({ state });
       const names = [...Array(size).keys()].map((n) =>
         world.forge(alice, first, { ops: system({ oneofKind: "setName", setName: { name: `${n}` } }) }),
       );
@@ -777,7 +776,7 @@ describe("the work is proportional to the size of", () => {
 
   it("a chain that is proved by one signature, when it is sent", () => {
     const ratio = growth((size, log) => {
-      const made = openReplica({ world, log });
+      const made = world.replica({ log });
       made.ingest([admitAlice]);
       const links = chain(alice, first, size);
       made.ingest([...links.slice(0, -1).map(unsigned), links.at(-1)!]);
@@ -788,7 +787,7 @@ describe("the work is proportional to the size of", () => {
 
   it("the forks of one author, when they are listed", () => {
     const ratio = growth((size, log) => {
-      const made = openReplica({ world, log });
+      const made = world.replica({ log });
       made.ingest([admitAlice]);
       const links = chain(alice, first, size);
       const twins = links
@@ -802,11 +801,11 @@ describe("the work is proportional to the size of", () => {
 
   it("a fork, even if it has more branches than fit in one row", () => {
     const log = memoryLog(world);
-    const made = openReplica({ world, log });
+    const made = world.replica({ log });
     made.ingest([admitAlice]);
     const count = 2500;
     const branches = [...Array(count).keys()].map((n) =>
-      world.forge(alice, first, { ops: put("k", `${n}`) }),
+      world.forge(alice, first, { ops: putOps("k", `${n}`) }),
     );
     made.ingest(branches.slice(0, -1));
     expect(made.log.tipsOf(alice.publicKey)).toHaveLength(count - 1);
@@ -818,7 +817,7 @@ describe("the work is proportional to the size of", () => {
 describe("a batch that a node sends", () => {
   it("contains its own proof, even from the middle of a chain or past the size limit", () => {
     const made = replica();
-    const links = chain(alice, first, 12, { ops: put("big", "x".repeat(200_000)) });
+    const links = chain(alice, first, 12, { ops: putOps("big", "x".repeat(200_000)) });
     for (const part of [links.slice(0, 6), links.slice(6)])
       made.ingest([...part.slice(0, -1).map(unsigned), part.at(-1)!]);
     const batches = [...toBatches(made.log, made.log.records({ from: 4 }))];
@@ -855,7 +854,7 @@ describe("a batch that a node sends", () => {
     const batches = [...toBatches(made.log, made.log.records({ from: 2 }))];
     expect(batches.map(({ items }) => items.length)).toEqual([102]);
     const { report } = world.replica().ingest(batches[0]!.items);
-    expect([report.witnessed.length, counts(report.heldByReason)]).toEqual([102, {}]);
+    expect([report.witnessed.length, Object.fromEntries(report.heldByReason)]).toEqual([102, {}]);
   });
 
   it("has groups that do not grow when other nodes forward them", () => {
@@ -875,7 +874,7 @@ describe("a batch that a node sends", () => {
     const links = chain(alice, first, GROUP_COUNT_MAX + 1);
     const batch = [...links.slice(0, -1).map(unsigned), links.at(-1)!];
     expect(made.ingest(batch).report.rejectedByReason.get("batch-rule")).toBe(batch.length);
-    const large = chain(bob, first, 3, { ops: put("big", "x".repeat(900_000)) });
+    const large = chain(bob, first, 3, { ops: putOps("big", "x".repeat(900_000)) });
     expect(made.ingest([unsigned(large[0]!), unsigned(large[1]!), large[2]!]).report.witnessed).toEqual([]);
     expect(made.ingest([unsigned(large[0]!), large[1]!, large[2]!]).report.witnessed).toHaveLength(3);
   });
@@ -883,7 +882,9 @@ describe("a batch that a node sends", () => {
   it("has an order that others accept, however many heads there are and whichever came last", () => {
     const made = world.replica({ signer: owner });
     made.ingest([admitAlice]);
-    const branches = [...Array(150).keys()].map((n) => world.forge(alice, first, { ops: put("k", `${n}`) }));
+    const branches = [...Array(150).keys()].map((n) =>
+      world.forge(alice, first, { ops: putOps("k", `${n}`) }),
+    );
     for (const branch of branches.toReversed()) made.ingest([branch]);
     const { intention, outcome } = made.submit(
       { op: { oneofKind: "app", app: { schema: 1, payload: utf8("") } } },
@@ -899,7 +900,7 @@ describe("a batch that a node sends", () => {
 
   it("has a signature for each branch of this node's own fork", () => {
     const made = world.replica({ signer: owner });
-    const elsewhere = world.forge(owner, first, { timestamp: ms(START_MS + 60_000) });
+    const elsewhere = world.forge(owner, first, { timestamp: hlcFromMs(START_MS + 60_000) });
     made.submit({ op: { oneofKind: "app", app: { schema: 1, payload: utf8("") } } }, { sign: false });
     made.ingest([elsewhere]);
     made.seal();

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { kvstore, mapOf } from "@lattice/kvstore";
+import { signerNamed } from "@lattice/testkit";
 import { expect, it, onTestFinished } from "vitest";
 import { admit, directoryPlace, openStore, openStoreAt, revoke, syncStores } from "../src/index.ts";
 import { MissingType } from "../src/internal.ts";
-import { signerNamed } from "./world.ts";
 
 const type = new MissingType(kvstore.type);
 const signer = signerNamed("keeper");

@@ -14,23 +14,19 @@ import {
 } from "@lattice/model";
 import { kvstore } from "@lattice/kvstore";
 import { LEVEL_BASE, STORE_LEVEL, Role } from "@lattice/systemstore";
-import type { Offered } from "../src/index.ts";
-import { decodeOps } from "../src/state/decode-ops.ts";
+import { signerNamed } from "@lattice/testkit";
 import {
   admitOps,
   app,
   kvPayload,
   opsOf,
-  put,
+  putOps,
   setSchemaOps,
-  signed,
-  signerNamed,
-  START_MS,
   system,
-  unsigned,
-  World,
-  type Forged,
-} from "./world.ts";
+} from "../../../test/harness/stores/ops.ts";
+import { signed, START_MS, unsigned, World, type Forged } from "../../../test/harness/stores/world.ts";
+import type { Offered } from "../src/index.ts";
+import { decodeOps } from "../src/state/decode-ops.ts";
 
 export type Random = (bound: number) => number;
 
@@ -122,7 +118,7 @@ function manyHeads(world: World, author: Author, random: Random): Forged[] {
   const prev = author.own.at(-1) ?? world.first;
   return [...Array(66).keys()].map((n) => {
     const apart = { ...author, view: new Map<string, Intention>(), own: [] };
-    const child = sign(world, apart, prev, put("many", `${n}`), random);
+    const child = sign(world, apart, prev, putOps("many", `${n}`), random);
     author.own.push(child.intention);
     author.view.set(bytesKey(child.intention.id), child.intention);
     return child;

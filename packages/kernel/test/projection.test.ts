@@ -1,31 +1,23 @@
 import { compareBytes, HybridClock, LatticeError, toHex, utf8 } from "@lattice/model";
 import { kvstore } from "@lattice/kvstore";
-import { MemoryStorage } from "@lattice/storage";
 import { Refusal, type Op, type StateTx, type StoreType } from "@lattice/store";
 import { Role, type RoleSource } from "@lattice/systemstore";
+import { FakeClock, signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
-import { createGenesis, LOG_TABLES, Replica, stateTables } from "../src/index.ts";
-import { begin } from "../src/driver/open-store.ts";
-import { Projection } from "../src/state/projection.ts";
-import { kvstore1, kvstore3 } from "./oracle.ts";
 import {
   admitOps,
   app,
-  FakeClock,
   kvPayload,
-  memoryLog,
-  memoryState,
-  noRandom,
-  openReplica,
   opsOf,
-  picture,
-  put,
+  putOps,
   setSchemaOps,
-  signerNamed,
   system,
-  World,
-  type Forged,
-} from "./world.ts";
+} from "../../../test/harness/stores/ops.ts";
+import { picture } from "../../../test/harness/stores/picture.ts";
+import { memoryLog, memoryState, noRandom, World, type Forged } from "../../../test/harness/stores/world.ts";
+import { createGenesis, type Replica } from "../src/index.ts";
+import { Projection } from "../src/state/projection.ts";
+import { kvstore1, kvstore3 } from "./oracle.ts";
 
 const world = new World();
 const { owner, first } = world;
@@ -33,7 +25,7 @@ const alice = signerNamed("alice");
 const admitAlice = world.admit(alice);
 
 function ingested(items: readonly Forged[], type: StoreType = world.type): Replica {
-  const made = openReplica({ world, type });
+  const made = world.replica({ type });
   made.ingest([admitAlice]);
   for (const item of items) made.ingest([item]);
   while (made.catchUp().more);
@@ -57,7 +49,7 @@ describe("an invalid operation", () => {
     ["undecodable", Uint8Array.of(0x7a, 0)],
     ["undecodable", app(Uint8Array.of(0x0a, 0xff))],
     ["refused: it writes nothing", app(kvPayload([]))],
-    ["schema above the agreed one", put("k", "v", 2)],
+    ["schema above the agreed one", putOps("k", "v", 2)],
     ["a second genesis", secondGenesis],
   ])("is recorded and changes nothing else: %s", (reason, ops) => {
     const before = ingested([]);
@@ -72,7 +64,7 @@ describe("an invalid operation", () => {
   it("is recorded again when the state is rebuilt for a late schema", () => {
     const poison = world.forge(alice, first, { ops: secondGenesis });
     const raise = world.forge(owner, admitAlice.intention, { ops: setSchemaOps(2) });
-    const newer = world.forge(alice, poison.intention, { ops: put("k", "v", 2) });
+    const newer = world.forge(alice, poison.intention, { ops: putOps("k", "v", 2) });
     const late = ingested([poison, newer, raise], kvstore3);
     expect(picture(late)).toEqual(picture(ingested([raise, poison, newer], kvstore3)));
   });
@@ -87,9 +79,9 @@ function sumsBut(replica: Replica, table: string): string[] {
 
 describe("the agreed schema", () => {
   it("applies from its position in the order of ids, however late it arrives", () => {
-    const below = world.forge(alice, first, { ops: put("below", "v", 2) });
+    const below = world.forge(alice, first, { ops: putOps("below", "v", 2) });
     const raise = world.forge(owner, admitAlice.intention, { ops: setSchemaOps(2) });
-    const above = world.forge(alice, below.intention, { ops: put("above", "v", 2) });
+    const above = world.forge(alice, below.intention, { ops: putOps("above", "v", 2) });
     const raiseOn = world.forge(owner, raise.intention, { ops: setSchemaOps(3) });
     const orders = [
       [below, raise, above, raiseOn],
@@ -110,7 +102,7 @@ describe("the agreed schema", () => {
       world.forge(alice, first),
       world.forge(owner, admitAlice.intention, { ops: setSchemaOps(2) }),
     ];
-    const made = openReplica({ world, type: kvstore3 });
+    const made = world.replica({ type: kvstore3 });
     made.ingest([admitAlice, items[0]!]);
     expect(made.ingest([items[1]!]).projected.some(({ restarted }) => restarted)).toBe(false);
   });
@@ -118,7 +110,7 @@ describe("the agreed schema", () => {
   it("includes a change that only a late admission makes valid", () => {
     const admit = world.forge(owner, admitAlice.intention, { ops: admitOps(alice, Role.ADMIN) });
     const raise = world.forge(alice, first, { ops: setSchemaOps(2) });
-    const newer = world.forge(alice, raise.intention, { ops: put("k", "v", 2) });
+    const newer = world.forge(alice, raise.intention, { ops: putOps("k", "v", 2) });
     const made = bothOrders([admit, raise, newer], kvstore3);
     expect(made.projection.poisonCount()).toBe(0);
     expect(made.system.schemaNow()).toBe(2);
@@ -127,25 +119,25 @@ describe("the agreed schema", () => {
 
 describe("a projection that needs a newer program", () => {
   const raise = world.forge(owner, admitAlice.intention, { ops: setSchemaOps(2) });
-  const newer = world.forge(alice, first, { ops: put("new", "v", 2) });
-  const after = world.forge(alice, newer.intention, { ops: put("old", "v", 1) });
+  const newer = world.forge(alice, first, { ops: putOps("new", "v", 2) });
+  const after = world.forge(alice, newer.intention, { ops: putOps("old", "v", 1) });
 
   it("waits, reports what it needs, and continues after the update", () => {
     const log = memoryLog(world);
     const state = memoryState(kvstore);
-    const old = openReplica({ world, log, state, type: kvstore1 });
+    const old = world.replica({ log, state, type: kvstore1 });
     old.ingest([admitAlice, raise, newer, after]);
     expect(old.projection.paused).toContain("newer core:kvstore (schema 2, this node has 1)");
     expect(old.log.head.wseq).toBe(5);
-    expect(openReplica({ world, log, state, type: kvstore1 }).projection.paused).toBe(old.projection.paused);
-    const updated = openReplica({ world, log, state, type: kvstore3 });
+    expect(world.replica({ log, state, type: kvstore1 }).projection.paused).toBe(old.projection.paused);
+    const updated = world.replica({ log, state, type: kvstore3 });
     expect(updated.projection.paused).toBe("");
     expect(picture(updated)).toEqual(picture(ingested([raise, newer, after], kvstore3)));
   });
 
   it("does not stop replication or the admission of members", () => {
     const bob = signerNamed("bob");
-    const made = openReplica({ world, type: kvstore1 });
+    const made = world.replica({ type: kvstore1 });
     made.ingest([admitAlice, raise, newer]);
     const admitBob = world.admit(bob, Role.WRITER, raise.intention);
     const { report } = made.ingest([admitBob, world.forge(bob, first)]);
@@ -159,7 +151,7 @@ describe("a projection that needs a newer program", () => {
 
   it("continues if the operation that it waits for is rolled back", () => {
     const log = memoryLog(world);
-    const made = openReplica({ world, log, type: kvstore1 });
+    const made = world.replica({ log, type: kvstore1 });
     made.ingest([admitAlice, raise]);
     return log.flush().then(() => {
       made.ingest([newer]);
@@ -185,7 +177,7 @@ function typeWith(apply: (tx: StateTx, op: Op<KvPayload>) => readonly unknown[])
 
 describe("a store type", () => {
   const row = (op: Op<KvPayload>) => op.payload.writes[0]!.value;
-  const items = [put("k", "a"), put("k", "b"), put("k", "c")].map((ops) =>
+  const items = [putOps("k", "a"), putOps("k", "b"), putOps("k", "c")].map((ops) =>
     world.forge(alice, first, { ops }),
   );
 
@@ -237,7 +229,7 @@ describe("a store type", () => {
 
   it("may report more events than a function call can have arguments", () => {
     const type = typeWith(() => Array.from({ length: 200_000 }, (_, n) => n));
-    const made = openReplica({ world, type });
+    const made = world.replica({ type });
     made.ingest([admitAlice]);
     const { projected } = made.ingest([items[0]!]);
     expect(projected[0]!.events).toHaveLength(200_000);
@@ -250,7 +242,7 @@ describe("a store type", () => {
       const type = typeWith(() => {
         throw new LatticeError(code, "the disk");
       });
-      const made = openReplica({ world, type });
+      const made = world.replica({ type });
       made.ingest([admitAlice]);
       expect(() => made.ingest([items[0]!])).toThrow("the disk");
       expect(made.projection.poisonCount()).toBe(0);
@@ -288,47 +280,47 @@ function expectSumsOfRows(made: Replica, type: StoreType): void {
 }
 
 describe("a stored state", () => {
-  const items = [1, 2, 3, 4].map((n) => world.forge(alice, first, { ops: put("k", `${n}`) }));
+  const items = [1, 2, 3, 4].map((n) => world.forge(alice, first, { ops: putOps("k", `${n}`) }));
 
   it("is rebuilt if it belongs to another log", () => {
     const state = memoryState(kvstore);
-    const one = openReplica({ world, state });
+    const one = world.replica({ state });
     one.ingest([admitAlice, items[0]!, items[1]!]);
     const log = memoryLog(world);
-    const other = openReplica({ world, log });
+    const other = world.replica({ log });
     other.ingest([admitAlice, items[2]!, items[3]!]);
-    expect(picture(openReplica({ world, log, state }))).toEqual(picture(other));
+    expect(picture(world.replica({ log, state }))).toEqual(picture(other));
   });
 
   it("is rebuilt if it is ahead of its log", () => {
     const state = memoryState(kvstore);
-    openReplica({ world, state }).ingest([admitAlice, ...items]);
-    expect(picture(openReplica({ world, state }))).toEqual(picture(openReplica({ world })));
+    world.replica({ state }).ingest([admitAlice, ...items]);
+    expect(picture(world.replica({ state }))).toEqual(picture(world.replica()));
   });
 
   it("is rebuilt if it includes system operations that its log lacks", () => {
     const raise = world.forge(owner, admitAlice.intention, { ops: setSchemaOps(2) });
-    const newer = world.forge(alice, first, { ops: put("new", "v", 2) });
+    const newer = world.forge(alice, first, { ops: putOps("new", "v", 2) });
     const [nameA, nameB] = ["a", "b"].map((name) =>
       world.forge(owner, raise.intention, { ops: system({ oneofKind: "setName", setName: { name } }) }),
     );
     const state = memoryState(kvstore);
-    const one = openReplica({ world, state });
+    const one = world.replica({ state });
     for (const item of [admitAlice, raise, newer, nameA!]) one.ingest([item]);
     const log = memoryLog(world);
-    const two = openReplica({ world, log });
+    const two = world.replica({ log });
     for (const item of [admitAlice, raise, newer, nameB!]) two.ingest([item]);
-    expect(picture(openReplica({ world, log, state }))).toEqual(picture(two));
+    expect(picture(world.replica({ log, state }))).toEqual(picture(two));
   });
 
   it.each([0, 7, 47, 200])("is rebuilt if its cursor has %i bytes", (length) => {
     const state = memoryState(kvstore);
     const log = memoryLog(world);
-    const before = openReplica({ world, log, state });
+    const before = world.replica({ log, state });
     before.ingest([admitAlice, ...items]);
     const want = picture(before);
     state.transaction((table) => table("meta").put(utf8("cursor"), new Uint8Array(length).fill(1)));
-    expect(picture(openReplica({ world, log, state }))).toEqual(want);
+    expect(picture(world.replica({ log, state }))).toEqual(want);
   });
 });
 
@@ -344,14 +336,7 @@ describe("a child store", () => {
       random: noRandom,
       parent,
     });
-    const log = new MemoryStorage({ tables: LOG_TABLES });
-    begin(log, genesis, noRandom);
-    const clock = new FakeClock();
-    const state = new MemoryStorage({ tables: stateTables(kvstore3) });
-    const parts = { log, state, type: kvstore3, signer: owner, hlc: new HybridClock(clock), clock, roles };
-    const replica = new Replica(parts);
-    while (replica.catchUp().more);
-    return replica;
+    return world.replica({ log: memoryLog({ genesis }), type: kvstore3, signer: owner, roles });
   }
 
   it("checks its system operations again when roles in its root change, and reports the change", () => {

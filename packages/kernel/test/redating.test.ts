@@ -2,12 +2,14 @@
 import { hlcFromMs, hlcToMs, toHex, type Intention } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import fc from "fast-check";
-import { fuzzRuns } from "@lattice/testkit";
+import { FakeClock, fuzzRuns, signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { Desk, HOUR_MS, MINUTE_MS } from "../../../test/harness/stores/desk.ts";
+import { admitOps, putOps } from "../../../test/harness/stores/ops.ts";
+import { picture } from "../../../test/harness/stores/picture.ts";
+import { ben } from "../../../test/harness/stores/team.ts";
 import { latestAccepted } from "../src/ingest/ingest.ts";
 import type { Replica } from "../src/index.ts";
-import { ben, Desk, HOUR_MS, MINUTE_MS } from "./desk.ts";
-import { admitOps, FakeClock, picture, put, signerNamed } from "./world.ts";
 
 /** Does what a node does when its clock is right again. */
 function redate(desk: Desk): boolean {
@@ -24,7 +26,7 @@ function redate(desk: Desk): boolean {
 
 /** Returns a copy with everything that may be sent now. */
 function twinOf(desk: Desk): Replica {
-  const twin = desk.world.replica({ signer: signerNamed("reader"), clock: new FakeClock(desk.others.ms) });
+  const twin = desk.team.replica({ signer: signerNamed("reader"), clock: new FakeClock(desk.others.now()) });
   const { log, offered } = desk.replica;
   const records = [...log.records({ from: 2 })].filter((record) => offered.isOffered(record));
   twin.ingest(records.map(({ intention, signature }) => ({ body: intention.body, signature })));
@@ -34,11 +36,11 @@ function twinOf(desk: Desk): Replica {
 describe("writes that were made while the clock was an hour ahead", () => {
   it("get the correct time, and are accepted at once", () => {
     const desk = new Desk();
-    desk.clock.ms += HOUR_MS;
+    desk.clock.jump(HOUR_MS);
     desk.write("k", "1");
     desk.tick(10 * MINUTE_MS);
     desk.write("k", "2");
-    desk.clock.ms -= HOUR_MS;
+    desk.clock.jump(-HOUR_MS);
     desk.write("k", "3");
     expect(redate(desk)).toBe(true);
     desk.connect();
@@ -46,18 +48,18 @@ describe("writes that were made while the clock was an hour ahead", () => {
     expect(picture(twin)).toEqual(picture(desk.replica));
     expect(twin.log.forkCount()).toBe(0);
     const written = [...desk.replica.log.records({ from: 4 })].map(({ intention }) => intention);
-    const minutes = written.map(({ timestamp }) => (hlcToMs(timestamp) - desk.clock.ms) / MINUTE_MS);
+    const minutes = written.map(({ timestamp }) => (hlcToMs(timestamp) - desk.clock.now()) / MINUTE_MS);
     // The distances between them stay the same.
     expect(minutes.map((each) => each.toFixed(1))).toEqual(["-10.0", "-0.0", "0.0"]);
-    expect(hlcToMs(desk.write().timestamp)).toBe(desk.clock.ms);
+    expect(hlcToMs(desk.write().timestamp)).toBe(desk.clock.now());
   });
 
   it("replace each other as before: a key has one value and no conflict", () => {
     const desk = new Desk();
     desk.write("k", "before");
-    desk.clock.ms += HOUR_MS;
+    desk.clock.jump(HOUR_MS);
     for (const value of ["1", "2", "3"]) desk.write("k", value);
-    desk.clock.ms -= HOUR_MS;
+    desk.clock.jump(-HOUR_MS);
     redate(desk);
     const rows = [...desk.replica.projection.rows("app/keys-losers", undefined, 9)];
     const graves = [...desk.replica.projection.rows("app/keys-graves", undefined, 9)];
@@ -66,10 +68,10 @@ describe("writes that were made while the clock was an hour ahead", () => {
 
   it("can change members and names as well as keys", () => {
     const owner = new Desk(signerNamed("owner"));
-    owner.clock.ms += HOUR_MS;
+    owner.clock.jump(HOUR_MS);
     const carl = signerNamed("carl");
     owner.replica.submit(weaver.Ops.fromBinary(admitOps(carl)), { sign: true });
-    owner.clock.ms -= HOUR_MS;
+    owner.clock.jump(-HOUR_MS);
     redate(owner);
     const tip = owner.replica.ownTip().id;
     expect(owner.replica.system.roleNow(carl.publicKey)).toBe(2);
@@ -81,12 +83,12 @@ describe("writes that were made while the clock was an hour ahead", () => {
   it("keep their time if a correction would not help", () => {
     const desk = new Desk();
     desk.connect();
-    desk.clock.ms += HOUR_MS;
-    desk.others.ms += HOUR_MS;
+    desk.clock.jump(HOUR_MS);
+    desk.others.jump(HOUR_MS);
     // Both clocks are wrong in the same way, so this write is sent.
     desk.write();
-    desk.clock.ms -= HOUR_MS;
-    desk.others.ms -= HOUR_MS;
+    desk.clock.jump(-HOUR_MS);
+    desk.others.jump(-HOUR_MS);
     const later = desk.write();
     expect(desk.isOffered(later)).toBe(false);
     expect(redate(desk)).toBe(false);
@@ -94,12 +96,12 @@ describe("writes that were made while the clock was an hour ahead", () => {
 
   it("become the same intentions when the correction is repeated after a crash", async () => {
     const desk = new Desk();
-    desk.clock.ms += HOUR_MS;
+    desk.clock.jump(HOUR_MS);
     for (let count = 0; count < 5; count++) desk.write();
     desk.flush();
     await desk.log.flush();
-    const redating = { after: latestAccepted(desk.others.ms), shift: hlcFromMs(HOUR_MS) };
-    desk.clock.ms -= HOUR_MS;
+    const redating = { after: latestAccepted(desk.others.now()), shift: hlcFromMs(HOUR_MS) };
+    desk.clock.jump(-HOUR_MS);
     desk.replica.redate(redating);
     const ids = () => [...desk.replica.log.ids()].map((id) => toHex(id));
     const first = ids();
@@ -123,29 +125,29 @@ describe("a log with corrected times", () => {
     fc.assert(
       fc.property(fc.array(action, { maxLength: 40 }), (actions) => {
         const desk = new Desk();
-        let last: Intention = desk.world.first;
+        let last: Intention = desk.team.first;
         for (const each of actions) {
-          if (typeof each === "object" && "jump" in each) desk.clock.ms += each.jump;
+          if (typeof each === "object" && "jump" in each) desk.clock.jump(each.jump);
           else if (typeof each === "object") desk.tick(each.pass);
           else if (each === "session") {
             desk.connect();
             desk.replica.withheld.countSession(-1);
           } else if (each === "redate") {
-            desk.clock.ms = desk.others.ms;
+            desk.clock.jump(desk.others.now() - desk.clock.now());
             redate(desk);
           } else if (each === "foreign") {
             const heads = desk.replica.log.heads().filter((id) => desk.replica.offered.has(id));
             const condition = heads.filter((id) => toHex(id) !== toHex(last.id));
-            const forged = desk.world.forge(ben, last, {
-              timestamp: hlcFromMs(desk.others.ms),
+            const forged = desk.team.forge(ben, last, {
+              timestamp: hlcFromMs(desk.others.now()),
               condition,
-              ops: put("a", "ben's"),
+              ops: putOps("a", "ben's"),
             });
             const { witnessed } = desk.replica.ingest([forged]).report;
             if (witnessed.length > 0) last = forged.intention;
           } else desk.write(each);
         }
-        desk.clock.ms = desk.others.ms;
+        desk.clock.jump(desk.others.now() - desk.clock.now());
         redate(desk);
         desk.connect();
         desk.tick(24 * HOUR_MS);
@@ -164,12 +166,12 @@ describe("writes that another copy of the log has redated, and whose end arrives
     const desk = new Desk();
     const copy = new Desk();
     for (const each of [desk, copy]) {
-      each.clock.ms += HOUR_MS;
+      each.clock.jump(HOUR_MS);
       for (const value of ["1", "2"]) {
         each.write("k", value);
         each.flush();
       }
-      each.clock.ms -= HOUR_MS;
+      each.clock.jump(-HOUR_MS);
     }
     redate(copy);
     copy.write("k", "3");

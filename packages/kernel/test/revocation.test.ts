@@ -12,11 +12,13 @@ import {
 import type { weaver } from "@lattice/proto";
 import type { QueryContext, StoreType } from "@lattice/store";
 import { revocationName, Role, VoidReason } from "@lattice/systemstore";
-import { fuzzRuns } from "@lattice/testkit";
+import { fuzzRuns, signerNamed } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { putOps, system } from "../../../test/harness/stores/ops.ts";
+import { picture } from "../../../test/harness/stores/picture.ts";
+import { memoryLog, memoryState, World, type Forged } from "../../../test/harness/stores/world.ts";
 import { PoisonReason, type Replica } from "../src/index.ts";
-import { memoryLog, memoryState, picture, put, signerNamed, system, World, type Forged } from "./world.ts";
 
 const [ann, ben, cat, dan] = ["ann", "ben", "cat", "dan"].map(signerNamed) as [
   Signer,
@@ -53,7 +55,7 @@ class History {
   put(author: Signer, value: string, ...replaced: Intention[]): Intention {
     return this.write(
       author,
-      put(
+      putOps(
         "k",
         value,
         1,
@@ -166,10 +168,10 @@ describe.each([
   it("a fork below the cut is cut, and each branch that the cut names is kept", () => {
     const history = team();
     const [one, two] = [history.put(dan, "1"), history.put(dan, "2")];
-    const honest = history.write(dan, put("k", "restored"), { prev: one });
-    const backdated = history.write(dan, put("k", "backdated"), { prev: one });
+    const honest = history.write(dan, putOps("k", "restored"), { prev: one });
+    const backdated = history.write(dan, putOps("k", "backdated"), { prev: one });
     history.revoke(ann, dan, { tips: [two, honest] });
-    const later = history.write(dan, put("k", "later"), { prev: two });
+    const later = history.write(dan, putOps("k", "later"), { prev: two });
     expect(isCut(history.settle(type), one, two, honest, backdated, later)).toEqual([
       false,
       false,
@@ -269,7 +271,7 @@ describe("a step down", () => {
   it("cannot erase what the cut of a removal has kept", () => {
     const history = team();
     history.stepDown(dan, NONE);
-    const write = history.write(dan, put("k", "kept"), { prev: history.world.first });
+    const write = history.write(dan, putOps("k", "kept"), { prev: history.world.first });
     expect(isCut(history.settle(), write)).toEqual([true]);
     history.revoke(ann, dan);
     expect(isCut(history.settle(), write)).toEqual([false]);
@@ -359,7 +361,7 @@ it("any history ends alike in every order, and has an owner", () => {
               .slice(0, 2),
           );
         else if (kind === 3)
-          history.write(by, put("k", "fork"), { prev: some(writesOf(by))[0] ?? history.world.first });
+          history.write(by, putOps("k", "fork"), { prev: some(writesOf(by))[0] ?? history.world.first });
         else if (kind === 4) history.admit(by, member, role, after);
         else if (kind === 5) names.push(history.stepDown(by, role).name);
         else if (by !== member)

@@ -1,31 +1,16 @@
-import { FUTURE_MS_MAX, HybridClock, LatticeError, toHex, utf8, type Signer } from "@lattice/model";
+import { FUTURE_MS_MAX, hlcFromMs, LatticeError, toHex, utf8, type Signer } from "@lattice/model";
 import { kvstore, type KvStoreClient } from "@lattice/kvstore";
-import { MemoryStorage } from "@lattice/storage";
+import { type MemoryStorage } from "@lattice/storage";
 import type { StoreType, StreamContext } from "@lattice/store";
 import { Role } from "@lattice/systemstore";
+import { FakeClock, signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
-import {
-  LOG_TABLES,
-  stateTables,
-  Store,
-  toBatches,
-  type PipelinedCall,
-  type StoreListener,
-} from "../src/index.ts";
+import { putOps, setSchemaOps } from "../../../test/harness/stores/ops.ts";
+import { picture } from "../../../test/harness/stores/picture.ts";
+import { memoryLog, memoryState, START_MS, World } from "../../../test/harness/stores/world.ts";
+import { type Store, toBatches, type PipelinedCall, type StoreListener } from "../src/index.ts";
 import { OWN_CHAIN_CLAIM_MS_MAX, PIPELINE_STEP_COUNT } from "../src/base/limits.ts";
-import { begin } from "../src/driver/open-store.ts";
 import { kvstore1, kvstore3 } from "./oracle.ts";
-import {
-  FakeClock,
-  ms,
-  noRandom,
-  picture,
-  put,
-  setSchemaOps,
-  signerNamed,
-  START_MS,
-  World,
-} from "./world.ts";
 
 const world = new World();
 const { owner, first } = world;
@@ -66,14 +51,9 @@ async function open(given: Partial<Parts> = {}) {
   const logDisk = given.logDisk ?? new Disk();
   const stateDisk = given.stateDisk ?? new Disk();
   const type = given.type ?? kvstore;
-  const log = given.log ?? new MemoryStorage({ tables: LOG_TABLES, disk: logDisk.sync });
-  if (given.log === undefined) begin(log, world.genesis, noRandom);
-  const state = given.state ?? new MemoryStorage({ tables: stateTables(type), disk: stateDisk.sync });
+  const { log = memoryLog(world, logDisk.sync), state = memoryState(type, stateDisk.sync) } = given;
   const clock = new FakeClock();
-  const signer = given.signer ?? owner;
-  const instance = new Uint8Array(8).fill(5);
-  const store = new Store({ log, state, type, signer, clock, hlc: new HybridClock(clock), instance });
-  await store.catchUp();
+  const store = await world.store({ log, state, type, signer: given.signer ?? owner, clock });
   await settle();
   return { store, log, state, logDisk, stateDisk, clock };
 }
@@ -448,7 +428,10 @@ describe("a restored backup", () => {
     const { store } = await open();
     const peer = signerNamed("peer").publicKey;
     const ahead = [1, 2].reduce<ReturnType<World["forge"]>[]>(
-      (chain) => [...chain, world.forge(owner, chain.at(-1)?.intention ?? first, { ops: put("k", "ahead") })],
+      (chain) => [
+        ...chain,
+        world.forge(owner, chain.at(-1)?.intention ?? first, { ops: putOps("k", "ahead") }),
+      ],
       [],
     );
     store.replica.noteOwnSeqElsewhere(peer, 2);
@@ -474,13 +457,13 @@ describe("a restored backup", () => {
     const { store, clock } = await open();
     const unknown = signerNamed("unknown").publicKey;
     store.replica.noteOwnSeqElsewhere(unknown, 1000, { isCertain: true });
-    clock.ms += 10 * OWN_CHAIN_CLAIM_MS_MAX;
+    clock.advance(10 * OWN_CHAIN_CLAIM_MS_MAX);
     store.replica.limitClaim(unknown);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
-    clock.ms += OWN_CHAIN_CLAIM_MS_MAX / 2;
+    clock.advance(OWN_CHAIN_CLAIM_MS_MAX / 2);
     store.replica.limitClaim(unknown);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
-    clock.ms += OWN_CHAIN_CLAIM_MS_MAX / 2;
+    clock.advance(OWN_CHAIN_CLAIM_MS_MAX / 2);
     await put1(store, "yes");
   });
 
@@ -489,7 +472,7 @@ describe("a restored backup", () => {
     let steadyMs = 0;
     Object.assign(clock, { steadyMs: () => steadyMs });
     store.replica.noteOwnSeqElsewhere(signerNamed("peer").publicKey, 2);
-    clock.ms += 2 * OWN_CHAIN_CLAIM_MS_MAX;
+    clock.advance(2 * OWN_CHAIN_CLAIM_MS_MAX);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
     steadyMs += OWN_CHAIN_CLAIM_MS_MAX;
     await put1(store, "yes");
@@ -497,12 +480,12 @@ describe("a restored backup", () => {
 
   it("waits for missing parents of its own floating writes, but not forever", async () => {
     const { store, clock } = await open();
-    const lost = world.forge(owner, first, { ops: put("k", "lost") });
-    const left = world.forge(owner, lost.intention, { ops: put("k", "left") });
-    clock.ms += OWN_CHAIN_CLAIM_MS_MAX;
+    const lost = world.forge(owner, first, { ops: putOps("k", "lost") });
+    const left = world.forge(owner, lost.intention, { ops: putOps("k", "left") });
+    clock.advance(OWN_CHAIN_CLAIM_MS_MAX);
     await store.ingest([left]);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
-    clock.ms += OWN_CHAIN_CLAIM_MS_MAX;
+    clock.advance(OWN_CHAIN_CLAIM_MS_MAX);
     await put1(store, "yes");
     await store.ingest([lost]);
     expect(store.replica.floating.count).toBe(0);
@@ -511,8 +494,8 @@ describe("a restored backup", () => {
 
   it("accepts its own writes from before its clock was set back, and continues after them", async () => {
     const { store, clock } = await open();
-    const lost = world.forge(owner, first, { ops: put("k", "lost") });
-    clock.ms -= 2 * FUTURE_MS_MAX;
+    const lost = world.forge(owner, first, { ops: putOps("k", "lost") });
+    clock.jump(-2 * FUTURE_MS_MAX);
     await store.ingest([lost]);
     expect(store.replica.floating.count).toBe(0);
     await put1(store, "next");
@@ -523,7 +506,7 @@ describe("a restored backup", () => {
   it("merges both branches of its own fork, even if that arises during a write", async () => {
     const { store } = await open();
     const told = heard(store);
-    const elsewhere = world.forge(owner, first, { timestamp: ms(START_MS + 60_000) });
+    const elsewhere = world.forge(owner, first, { timestamp: hlcFromMs(START_MS + 60_000) });
     await Promise.all([put1(store, "here"), store.ingest([elsewhere])]);
     expect(told).toContain(`forked ${toHex(owner.publicKey).slice(0, 4)}`);
     expect(
@@ -544,7 +527,7 @@ describe("a store", () => {
     const { store, log, state } = await open({ type: kvstore1 });
     const told = heard(store);
     const raise = world.forge(owner, first, { ops: setSchemaOps(2) });
-    await store.ingest([raise, world.forge(owner, raise.intention, { ops: put("k", "new", 2) })]);
+    await store.ingest([raise, world.forge(owner, raise.intention, { ops: putOps("k", "new", 2) })]);
     expect(told).toContain("paused");
     const updated = await open({ log: log.crash(), state: state.crash(), type: kvstore3 });
     expect(await valueOf(updated.store)).toBe("new");

@@ -1,12 +1,16 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LatticeError, systemRandom, utf8, type Clock } from "@lattice/model";
+import { hlcFromMs, LatticeError, systemRandom, utf8, type Clock } from "@lattice/model";
 import { kvstore, type KvStoreClient } from "@lattice/kvstore";
 import { MemoryStorage } from "@lattice/storage";
 import { Role } from "@lattice/systemstore";
 import { weaver } from "@lattice/proto";
+import { FakeClock, signerNamed } from "@lattice/testkit";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { admitOps, putOps } from "../../../test/harness/stores/ops.ts";
+import { picture } from "../../../test/harness/stores/picture.ts";
+import { memoryLog, START_MS, World } from "../../../test/harness/stores/world.ts";
 import {
   directoryPlace,
   LOG_TABLES,
@@ -20,7 +24,6 @@ import {
   type StorePlace,
 } from "../src/index.ts";
 import { PROJECT_COUNT_MAX } from "../src/base/limits.ts";
-import { admitOps, FakeClock, memoryLog, ms, picture, put, signerNamed, START_MS, World } from "./world.ts";
 
 type KvStore = Store<KvStoreClient>;
 
@@ -40,7 +43,7 @@ async function filled({ aheadMs = 0 } = {}): Promise<{ store: KvStore; directory
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const clock = new FakeClock();
   const store = await open(directory, clock);
-  clock.ms += aheadMs;
+  clock.jump(aheadMs);
   await Promise.all(
     Array.from({ length: KEY_COUNT }, (_, n) => store.methods.put({ key: utf8(`k${n}`), value: VALUE })),
   );
@@ -69,7 +72,7 @@ function rebuildLive(
 function redatingHalfway(store: Store): RebuildOptions["onProgress"] {
   return ({ done }) => {
     if (done > KEY_COUNT / 2 && store.isOpen)
-      void store.redate({ after: ms(START_MS + 1000), shift: ms(HOUR_MS) });
+      void store.redate({ after: hlcFromMs(START_MS + 1000), shift: hlcFromMs(HOUR_MS) });
   };
 }
 
@@ -209,12 +212,12 @@ it("a state that is ahead of a long log after a rollback knows the members at on
   const submit = (ops: Uint8Array): unknown => replica.submit(weaver.Ops.fromBinary(ops), { sign: false });
   const [kept, lost] = [signerNamed("kept"), signerNamed("lost")];
   submit(admitOps(kept));
-  for (let n = 0; n < PROJECT_COUNT_MAX; n++) submit(put(`k${n}`, "v"));
+  for (let n = 0; n < PROJECT_COUNT_MAX; n++) submit(putOps(`k${n}`, "v"));
   replica.seal();
   await log.flush();
   const want = picture(replica);
   submit(admitOps(lost));
-  submit(put("lost", "v"));
+  submit(putOps("lost", "v"));
   log.rollback();
   replica.reload();
   replica.project();

@@ -1,26 +1,14 @@
-import { HybridClock, LatticeError, toHex, utf8, type Hlc } from "@lattice/model";
+import { LatticeError, toHex, utf8, type Hlc } from "@lattice/model";
 import { kvstore, kvstoreV1, type KvStoreClient } from "@lattice/kvstore";
-import { MemoryStorage, type Storage } from "@lattice/storage";
+import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { LEVEL_BASE, Role, STORE_LEVEL } from "@lattice/systemstore";
+import { FakeClock, signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
-import { LOG_TABLES, Replica, stateTables, Store } from "../src/index.ts";
-import { begin } from "../src/driver/open-store.ts";
-import {
-  app,
-  FakeClock,
-  kvPayload,
-  memoryLog,
-  memoryState,
-  noRandom,
-  openReplica,
-  picture,
-  put,
-  setSchemaOps,
-  signerNamed,
-  World,
-  type Forged,
-} from "./world.ts";
+import { app, kvPayload, putOps, setSchemaOps } from "../../../test/harness/stores/ops.ts";
+import { picture } from "../../../test/harness/stores/picture.ts";
+import { memoryLog, memoryState, World, type Forged } from "../../../test/harness/stores/world.ts";
+import { type Replica, type Store } from "../src/index.ts";
 import { kvstore1 } from "./oracle.ts";
 
 const world = new World();
@@ -40,12 +28,8 @@ const newer: Kv = {
 
 async function open(given: { type?: Kv; log?: Storage; state?: Storage; clock?: FakeClock } = {}) {
   const { type = kvstore1, clock = new FakeClock() } = given;
-  const log = given.log ?? new MemoryStorage({ tables: LOG_TABLES });
-  if (given.log === undefined) begin(log, world.genesis, noRandom);
-  const state = given.state ?? new MemoryStorage({ tables: stateTables(type) });
-  const hlc = new HybridClock(clock);
-  const store = new Store({ log, state, type, signer: owner, clock, hlc, instance: new Uint8Array(8) });
-  return { store, log, state };
+  const { log = memoryLog(world), state = memoryState(type) } = given;
+  return { store: world.storeBeforeCatchUp({ log, state, type, clock }), log, state };
 }
 
 const write = (store: Store<KvStoreClient>, key: string, value: string) =>
@@ -64,21 +48,21 @@ const fence = (level: number, prev: Forged): Forged[] => {
 
 describe("the level of a store", () => {
   it("rises independently of the schema of its type", () => {
-    const made = openReplica({ world, type: newer });
+    const made = world.replica({ type: newer });
     const fenced = fence(STORE_LEVEL, admitAlice);
     const raise = world.forge(owner, fenced[1]!.intention, { ops: setSchemaOps(2) });
     made.ingest([
       admitAlice,
       ...fenced,
       raise,
-      world.forge(owner, raise.intention, { ops: put("k", "2", 2) }),
+      world.forge(owner, raise.intention, { ops: putOps("k", "2", 2) }),
     ]);
     expect([made.system.levelNow(), made.system.schemaNow()]).toEqual([STORE_LEVEL, 2]);
     expect([made.projection.paused, made.projection.poisonCount()]).toEqual(["", 0]);
   });
 
   it("pauses the store if this software does not know it, but members can still be admitted", () => {
-    const made = openReplica({ world });
+    const made = world.replica();
     const fenced = fence(STORE_LEVEL + 1, admitAlice);
     const bob = signerNamed("bob");
     made.ingest([admitAlice, ...fenced, world.admit(bob, Role.WRITER, fenced[1]!.intention)]);
@@ -87,7 +71,7 @@ describe("the level of a store", () => {
   });
 
   it("cannot be used by a writer to pause others: operations above it are refused", () => {
-    const made = openReplica({ world });
+    const made = world.replica();
     const above = [LEVEL_BASE + 9, 5].map((schema) =>
       world.forge(alice, first, { ops: app(kvPayload([]), schema) }),
     );
@@ -100,13 +84,8 @@ describe("the level of a store", () => {
 
   it("falls again if the member who raised it in a child store had no right to do so", () => {
     let role = Role.OWNER;
-    const clock = new FakeClock();
-    const replica = new Replica({
-      ...{ log: memoryLog(world), state: memoryState(kvstore), type: kvstore, signer: alice, clock },
-      hlc: new HybridClock(clock),
-      roles: { roleAt: () => role, roleNow: () => role },
-    });
-    while (replica.catchUp().more);
+    const roles = { roleAt: () => role, roleNow: () => role };
+    const replica = world.replica({ type: kvstore, signer: alice, roles });
     const [raise, empty] = fence(STORE_LEVEL, { intention: first } as Forged);
     replica.ingest([raise!, empty!]);
     expect([replica.system.levelNow(), replica.projection.poisonCount()]).toEqual([STORE_LEVEL, 0]);
@@ -122,7 +101,7 @@ describe("the level of a store", () => {
     const early = world.forge(alice, first, { ops: app(new Uint8Array(0), LEVEL_BASE + STORE_LEVEL) });
     const items = [...fenced, early, world.forge(alice, early.intention)];
     const pictures = [items, items.toReversed()].map((order) => {
-      const made = openReplica({ world });
+      const made = world.replica();
       made.ingest([admitAlice]);
       for (const item of order) made.ingest([item]);
       return picture(made);
@@ -134,7 +113,7 @@ describe("the level of a store", () => {
 
 describe("a schema raise that arrives after later writes", () => {
   it("rebuilds nothing if all of them stay valid or invalid", () => {
-    const made = openReplica({ world, type: newer });
+    const made = world.replica({ type: newer });
     const raise = world.forge(owner, admitAlice.intention, { ops: setSchemaOps(2) });
     made.ingest([admitAlice, world.forge(alice, first)]);
     expect(made.ingest([raise]).projected.map(({ restarted }) => restarted)).toEqual([false]);
@@ -144,7 +123,7 @@ describe("a schema raise that arrives after later writes", () => {
     const { store } = await open({ type: newer });
     await store.catchUp();
     const raise = world.forge(owner, admitAlice.intention, { ops: setSchemaOps(2) });
-    const early = world.forge(alice, first, { ops: put("k", "2", 2) });
+    const early = world.forge(alice, first, { ops: putOps("k", "2", 2) });
     await store.ingest([admitAlice, early]);
     expect(await read(store, "k")).toBeUndefined();
     const events = store.methods.watch({ key: utf8("k") })[Symbol.asyncIterator]();
@@ -197,7 +176,7 @@ describe("an operation", () => {
 
 /** Returns the copy of a peer with the older store type. */
 function copyOf(store: Store<KvStoreClient>): Replica {
-  const copy = openReplica({ world });
+  const copy = world.replica();
   const items = [...store.log.records({ from: 2 })];
   copy.ingest(items.map(({ intention: { body }, signature }) => ({ body, signature })));
   return copy;
@@ -218,7 +197,7 @@ describe("a store that waits for newer software", () => {
     await store.ingest([
       raise,
       world.forge(owner, raise.intention, {
-        ops: put("k", "new", 2),
+        ops: putOps("k", "new", 2),
         timestamp: (raise.intention.timestamp + 1n) as Hlc,
       }),
     ]);
@@ -263,7 +242,7 @@ describe("a state that was written by other code", () => {
     expect(updated.store.isRebuilding).toBe(true);
     updated.store.rebuildInBackground();
     expect(await read(updated.store, "k7")).toBe("77");
-    const scratch = openReplica({ world, log, type: changed });
+    const scratch = world.replica({ log, type: changed });
     expect(toHex(updated.store.digest())).toBe(toHex(scratch.projection.digest()));
     const back = await open({ log, state });
     expect(await read(back.store, "k7")).toBe("7");
@@ -273,27 +252,19 @@ describe("a state that was written by other code", () => {
   it("is rebuilt completely if a crash interrupts the rebuild at any point", async () => {
     const log = memoryLog(world);
     const state = memoryState(kvstore);
-    const one = openReplica({ world, log, state });
+    const one = world.replica({ log, state });
     one.ingest([
       admitAlice,
-      ...Array.from({ length: 20 }, (_, n) => world.forge(alice, first, { ops: put(`${n}`, "v") })),
+      ...Array.from({ length: 20 }, (_, n) => world.forge(alice, first, { ops: putOps(`${n}`, "v") })),
     ]);
     await Promise.all([log.flush(), state.flush()]);
-    const want = picture(openReplica({ world, log, type: changed }));
+    const want = picture(world.replica({ log, type: changed }));
     for (let steps = 0; steps < 8; steps++) {
       const disk = state.crash();
-      const clock = new FakeClock();
-      const cut = new Replica({
-        log,
-        state: disk,
-        type: changed,
-        signer: owner,
-        clock,
-        hlc: new HybridClock(clock),
-      });
+      const cut = world.replicaBeforeCatchUp({ log, state: disk, type: changed, signer: owner });
       for (let step = 0; step < steps; step++) cut.projection.advance(3);
       await disk.flush();
-      expect(picture(openReplica({ world, log, state: disk.crash(), type: changed }))).toEqual(want);
+      expect(picture(world.replica({ log, state: disk.crash(), type: changed }))).toEqual(want);
     }
   });
 
@@ -324,7 +295,7 @@ it("ignores a file in a write of schema 1, as release 0.1 does", () => {
   const forged = world.forge(owner, first, {
     ops: app(kvstoreV1.KvOp.toBinary({ writes: [{ ...write, file }] })),
   });
-  const replica = openReplica({ world });
+  const replica = world.replica();
   replica.ingest([forged]);
   expect(replica.projection.poisonReason(forged.intention.id)).toBeUndefined();
   expect(replica.projection.app.table("keys").count()).toBe(1);

@@ -1,19 +1,23 @@
-import { decodeOps, verifyStore } from "@lattice/kernel";
+import { decodeOps, directoryPlace, openStoreAt, verifyStore } from "@lattice/kernel";
 import { lockedWrites, MissingType } from "@lattice/kernel/internal";
 import { kvstore } from "@lattice/kvstore";
-import { hlcFromMs, isIdentityKey, sha256, storeIdOf, systemClock, systemRandom, utf8 } from "@lattice/model";
+import { hlcFromMs, isIdentityKey, sha256, storeIdOf, systemRandom, utf8 } from "@lattice/model";
+import { type StoreType } from "@lattice/store";
 import { Role } from "@lattice/systemstore";
+import { signerNamed } from "@lattice/testkit";
 import { expect, it } from "vitest";
+import { Device } from "../../../test/harness/stores/device.ts";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { basisOf, keyIn, StoreKey, toSystemOp, wrap } from "../src/index.ts";
 import { OLDER_COUNT_MAX } from "../src/limits.ts";
-import { Device, open } from "./team.ts";
 
 const HOUR_MS = 3_600_000;
+const found = (): Promise<Device> => Device.found("ann", { isEncrypted: true });
 const bytesOf = (device: Device): Buffer => Buffer.concat(device.all().map(({ body }) => body));
 const keyCount = ({ root }: Device): number => [...root.system.ops()].filter(({ op }) => keyIn(op)).length;
 
 it("keeps keys and values out of the log, and reads them after a restart without a state", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   await ann.put("the name", "the value");
   expect(bytesOf(ann).includes("the name") || bytesOf(ann).includes("the value")).toBe(false);
   await ann.root.close();
@@ -26,20 +30,20 @@ it("keeps keys and values out of the log, and reads them after a restart without
 });
 
 it("does not open as a plain store, but a node without keys or type keeps all of it", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   await ann.put("k", "v");
   const [genesis, ...writes] = ann.all();
-  const options = { genesis: genesis!, signer: new Device("keeper").signer };
-  await expect(open({ ...options, type: kvstore })).rejects.toThrow(
-    "encrypted:core:kvstore, not a core:kvstore",
-  );
-  const kept = await open({ ...options, type: new MissingType("encrypted:core:kvstore") });
+  const options = { genesis: genesis!, signer: signerNamed("keeper") };
+  const open = (type: StoreType) =>
+    openStoreAt({ ...options, type, place: directoryPlace(temporaryDirectory()) });
+  await expect(open(kvstore)).rejects.toThrow("encrypted:core:kvstore, not a core:kvstore");
+  await using kept = await open(new MissingType("encrypted:core:kvstore"));
   await kept.ingest(writes);
   expect(kept.history.local.summary().fingerprint).toEqual(ann.root.history.local.summary().fingerprint);
 });
 
 it("locks the past for a newcomer until a member passes the keys on, even a reader", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   const ben = await ann.admit("ben", Role.READER);
   await ann.put("k", "v");
   const cat = await ann.admit("cat");
@@ -54,7 +58,7 @@ it("locks the past for a newcomer until a member passes the keys on, even a read
 });
 
 it("gives neither of two members a key after they were removed at the same time", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   const [ben, cat, dan] = [
     await ann.admit("ben", Role.ADMIN),
     await ann.admit("cat"),
@@ -74,9 +78,9 @@ it("gives neither of two members a key after they were removed at the same time"
 });
 
 it("writes nothing to a child before its key is on the root's disk, whoever has made it", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   const ben = await ann.admit("ben");
-  const child = await ann.openChild();
+  const child = await ann.createChild(kvstore);
   await ben.put("k", "v");
   const { durable } = ann.root.beginIngest(ben.all().slice(1));
   expect(ann.cipher.keyring.hasGoodKey()).toBe(true);
@@ -86,17 +90,17 @@ it("writes nothing to a child before its key is on the root's disk, whoever has 
 });
 
 it("makes one key for all writes that wait, also for those without a command", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   const writes = [{ key: utf8("c"), value: utf8("3"), supersedes: [] }];
   await Promise.all([ann.root.submit({ writes }), ann.put("a", "1"), ann.put("b", "2")]);
   expect([keyCount(ann), await ann.get("c")]).toEqual([1, "3"]);
 });
 
 it("does not pass a key on to a removed member after the log has lost the removal", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   const [ben, cat] = [await ann.admit("ben"), await ann.admit("cat")];
   await ben.pull(ann);
-  const backup = await new Device("ben").open(ann.all()[0]);
+  const backup = await new Device("ben", ben).open(ann.all()[0]);
   await backup.pull(ben);
   await ann.remove(cat);
   await ann.put("k", "secret");
@@ -111,7 +115,7 @@ it("does not pass a key on to a removed member after the log has lost the remova
 });
 
 it("reaches a member whose identity begins like another", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   const alike = Array.from({ length: 64 }, (_, at) => ann.signer.publicKey.slice().fill(0, 8).with(31, at));
   const admit = {
     member: alike.find(isIdentityKey)!,
@@ -125,7 +129,7 @@ it("reaches a member whose identity begins like another", async () => {
 });
 
 it("gives a stream another position once a locked write has an effect", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   await ann.put("k", "v");
   const ben = await ann.admit("ben");
   const before = ben.root.replica.projection.cuts();
@@ -136,7 +140,7 @@ it("gives a stream another position once a locked write has an effect", async ()
 
 it("gives a corrected payload the same bytes, in one step or in two, and keeps one that has not changed", () => {
   const key = new StoreKey(systemRandom.bytes(32), sha256(utf8("root")));
-  const origin = { storeId: storeIdOf(key.root), author: new Device("ann").signer.publicKey };
+  const origin = { storeId: storeIdOf(key.root), author: signerNamed("ann").publicKey };
   const sealed = key.seal(utf8("a"), origin, systemRandom);
   expect(key.reseal(sealed, utf8("a"), origin)).toEqual(sealed);
   const between = key.reseal(sealed, utf8("b"), origin);
@@ -144,12 +148,9 @@ it("gives a corrected payload the same bytes, in one step or in two, and keeps o
 });
 
 it("encrypts a write again, with another nonce, when its time is corrected", async () => {
-  const ann = new Device("ann");
-  let aheadMs = 0;
-  ann.clock = { ...systemClock, now: () => systemClock.now() + aheadMs };
-  await ann.open();
+  const ann = await new Device("ann", { isEncrypted: true }).open();
   await ann.put("k", "0");
-  aheadMs = HOUR_MS;
+  ann.clock.jump(HOUR_MS);
   await ann.put("k", "1");
   await ann.put("k", "2");
   const lastNonce = (): Uint8Array | undefined => {
@@ -158,7 +159,7 @@ it("encrypts a write again, with another nonce, when its time is corrected", asy
   };
   const before = lastNonce();
   ann.root.replica.redate({
-    after: hlcFromMs(systemClock.now() + HOUR_MS / 2),
+    after: hlcFromMs(ann.clock.now() - HOUR_MS / 2),
     shift: hlcFromMs(HOUR_MS - 1_000),
   });
   await ann.root.catchUp();
@@ -169,7 +170,7 @@ it("encrypts a write again, with another nonce, when its time is corrected", asy
 });
 
 it("passes on more keys than one op can enclose, and then stops", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   const newKey = (): StoreKey => new StoreKey(systemRandom.bytes(32), ann.root.genesisHash);
   const given = Array.from({ length: OLDER_COUNT_MAX + 1 }, newKey);
   await Promise.all(
@@ -191,7 +192,7 @@ it("passes on more keys than one op can enclose, and then stops", async () => {
 });
 
 it("still writes if a thief has made a wrong key with this identity", async () => {
-  const ann = await Device.found("ann");
+  const ann = await found();
   await ann.admit("ben");
   const right = keyIn(ann.cipher.keyring.makeKey(systemRandom))!;
   const key = new StoreKey(systemRandom.bytes(32), ann.root.genesisHash);
@@ -201,7 +202,7 @@ it("still writes if a thief has made a wrong key with this identity", async () =
 });
 
 it("opens its latest write only for its own author, store and purpose, and never repeats a nonce", async () => {
-  const { cipher, root, signer } = await Device.found("ann");
+  const { cipher, root, signer } = await found();
   const origin = { storeId: root.id, author: signer.publicKey };
   const all = [];
   for (let count = 0; count < 200; count++) all.push(await cipher.sealWhenReady(utf8("same"), origin));

@@ -12,8 +12,9 @@ import { noise } from "@libp2p/noise";
 import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
 import { multiaddr } from "@multiformats/multiaddr";
-import { FRAME_BYTES_MAX, LatticeError } from "@lattice/model";
+import { FRAME_BYTES_MAX } from "@lattice/model";
 import { encodeFrame, openLibp2pTransport, type Channel, type Transport } from "@lattice/net";
+import { codeOf } from "../../../test/harness/code-of.ts";
 import { seedOf } from "./seed-of.ts";
 import { createLibp2p, type Libp2p } from "libp2p";
 import { afterEach, describe, expect, it } from "vitest";
@@ -65,13 +66,6 @@ async function readAll(channel: Channel): Promise<Uint8Array[]> {
   const frames: Uint8Array[] = [];
   for await (const frame of channel.frames) frames.push(new Uint8Array(frame));
   return frames;
-}
-
-async function codeOf(promise: Promise<unknown>): Promise<string> {
-  return await promise.then(
-    () => "none",
-    (error: unknown) => LatticeError.from(error).code,
-  );
 }
 
 function portOf(transport: Transport, kind: "tcp" | "udp"): number {

@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { Server } from "node:net";
 import { networkInterfaces } from "node:os";
 import { promisify } from "node:util";
-import { LatticeError } from "@lattice/model";
 import { openLibp2pTransport, type Channel, type ListenAddress, type Transport } from "@lattice/net";
+import { codeOf } from "../../../test/harness/code-of.ts";
 import { freePort } from "./free-port.ts";
 import { seedOf } from "./seed-of.ts";
 import { afterEach, describe, expect, it, vi } from "vitest";
@@ -25,13 +25,6 @@ async function connect(from: Transport, to: Transport, addresses: readonly strin
 
 function portsOf(transport: Transport): number[] {
   return transport.addresses().map((address) => Number(/\/(?:udp|tcp)\/(\d+)/.exec(address)![1]));
-}
-
-async function codeOf(promise: Promise<unknown>): Promise<string> {
-  return await promise.then(
-    () => "none",
-    (error: unknown) => LatticeError.from(error).code,
-  );
 }
 
 afterEach(async () => {

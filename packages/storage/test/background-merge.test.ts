@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { bytesKey, utf8 } from "@lattice/model";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage, type Storage } from "../src/index.ts";
 import { IDLE_THREAD_MS } from "../src/limits.ts";
 import { Journal } from "../src/lmdb/journal/journal.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 function open(directory: string, durability: "journal" | "lazy") {
   const path = join(directory, "log.db");

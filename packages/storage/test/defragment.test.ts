@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { u64be } from "@lattice/model";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { LmdbFile } from "../src/lmdb/lmdb-file.ts";
 import { startChild } from "./child.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 it.each(["4", "7"])("a file accepts writes after repeated defragmentation: seed %s", async (seed) => {
   const path = join(temporaryDirectory(), "state.db");

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { utf8 } from "@lattice/model";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage } from "../src/index.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 it("the duration of each write to disk is reported once, however many callers wait for it", async () => {
   const took: number[] = [];

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readSeqBe, u64be } from "@lattice/model";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage, type LmdbStorage, type LmdbStorageOptions } from "../src/index.ts";
 import { IDLE_OVERLAY_BYTES_MAX, OPEN_FILES_COUNT_MAX } from "../src/limits.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 const LARGE = new Uint8Array(IDLE_OVERLAY_BYTES_MAX);
 

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { bytesKey, utf8 } from "@lattice/model";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import {
   decodeHeader,
   decodeSections,
@@ -12,7 +13,6 @@ import {
 } from "../src/lmdb/journal/journal-frame.ts";
 import { Journal } from "../src/lmdb/journal/journal.ts";
 import { JOURNAL_STEP_BYTES } from "../src/limits.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 const SALT = utf8("salt and");
 

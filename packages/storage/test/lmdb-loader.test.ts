@@ -2,9 +2,9 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { crc32, toHex } from "@lattice/model";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { LmdbLoader, MemoryStorage, openLmdbStorage, type Storage, type TableReader } from "../src/index.ts";
 import { rowChecksum } from "../src/lmdb/checksums/row-checksum.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 const tables = ["a"];
 /** Some are as long as a part of a key in LMDB, or longer. */

@@ -5,9 +5,9 @@ import { open } from "lmdb";
 import { expect, it } from "vitest";
 import { bytesKey } from "@lattice/model";
 import { effort } from "../../../test/harness/effort.ts";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { MemoryStorage, type Range } from "../src/index.ts";
 import { LmdbFile } from "../src/lmdb/lmdb-file.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 const RUNS = effort(15, 60);
 

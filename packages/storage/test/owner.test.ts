@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { startChild } from "./child.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 /** Simulates a container with its own process ids. The program ends with the first process. */
 const CONTAINER = ["unshare", "--user", "--map-root-user", "--pid", "--fork", "--mount-proc", "--kill-child"];

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { prepareFile } from "../src/lmdb/prepare-file.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 /** Returns the first page of a database with this page size. */
 function metaPage(pageBytes: number): Buffer {

@@ -3,9 +3,9 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { readSeqBe, u64be } from "@lattice/model";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage, type TableReader } from "../src/index.ts";
 import { startChild } from "./child.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 const hasPrlimit = spawnSync("prlimit", ["--version"]).status === 0;
 

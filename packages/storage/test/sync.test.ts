@@ -4,8 +4,8 @@ import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { utf8 } from "@lattice/model";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import type { LmdbStorage, LmdbStorageOptions } from "../src/index.ts";
-import { temporaryDirectory } from "./temporary-directory.ts";
 
 type Open = (options: LmdbStorageOptions) => LmdbStorage;
 type Answer = (error: Error | null) => void;

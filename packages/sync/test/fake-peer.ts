@@ -2,11 +2,11 @@
 import type { Store } from "@lattice/kernel";
 import { SET_SUM_BYTES, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
+import { start } from "../../../test/harness/stores/sessions.ts";
+import { atRest, Wire } from "../../../test/harness/stores/wire.ts";
 import type { SessionEnd, SessionOptions, SyncSession } from "../src/index.ts";
 import { decodeFrame, encodeFrame, type Frame } from "../src/frames.ts";
 import type { FakeClock } from "@lattice/testkit";
-import { start } from "./stores.ts";
-import { atRest, Wire } from "./wire.ts";
 
 export class FakePeer {
   readonly wire: Wire;

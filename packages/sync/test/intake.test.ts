@@ -3,18 +3,18 @@ import { equalBytes, LatticeError } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import { setImmediate } from "node:timers/promises";
 import { expect, it } from "vitest";
+import { put, Team } from "../../../test/harness/stores/team.ts";
 import { toBatchFrame } from "../src/frames.ts";
 import { Intake } from "../src/intake.ts";
 import { UNSAVED_BATCHES_MAX } from "../src/limits.ts";
 import { Outbox } from "../src/outbox.ts";
-import { Club, put } from "./stores.ts";
 
 /** A receiver with one batch on disk, whose disk then stalls until the test settles `disk`. Each batch has two writes. */
 async function stalledReceiver() {
-  const club = await Club.of(2);
+  const team = new Team(2);
   const disk = Promise.withResolvers<void>();
   let flush = Promise.resolve();
-  const [store, sender] = [await club.store(0, { disk: () => flush }), await club.store(1)];
+  const [store, sender] = [await team.member(0, { disk: () => flush }), await team.member(1)];
   const errors: unknown[] = [];
   const intake = new Intake({
     outbox: new Outbox(store.history),

@@ -1,11 +1,12 @@
 import { expect, it } from "vitest";
+import { connect } from "../../../test/harness/stores/sessions.ts";
+import { put, Team } from "../../../test/harness/stores/team.ts";
+import { atRest } from "../../../test/harness/stores/wire.ts";
 import { Outbox } from "../src/outbox.ts";
-import { Club, connect, put } from "./stores.ts";
-import { atRest } from "./wire.ts";
 
 it("an outbox counts what a peer may still lack, during the opening and afterwards", async () => {
-  const club = await Club.of(2);
-  const store = await club.store(0);
+  const team = new Team(2);
+  const store = await team.member(0);
   const outbox = new Outbox(store.history);
   expect(outbox.feed.pendingCount).toBe(store.durableWseq);
   await outbox.feed.catchUp();
@@ -20,10 +21,10 @@ it("an outbox counts what a peer may still lack, during the opening and afterwar
 });
 
 it("a session knows when both sets were last equal", async () => {
-  const club = await Club.of(2);
-  const [a, b] = [await club.store(0), await club.store(1)];
+  const team = new Team(2);
+  const [a, b] = [await team.member(0), await team.member(1)];
   await put(a, "k", "1");
-  const { wire, sides, end } = connect(a, b, club.clock);
+  const { wire, sides, end } = connect(a, b, team.clock);
   const sessions = sides.map(({ session }) => session);
   expect(sessions.map(({ lastSameMs }) => lastSameMs)).toEqual([0, 0]);
   await atRest(wire);

@@ -1,8 +1,9 @@
 import { FakeClock } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { connect } from "../../../test/harness/stores/sessions.ts";
+import { Team } from "../../../test/harness/stores/team.ts";
+import { atRest } from "../../../test/harness/stores/wire.ts";
 import { PeerClock } from "../src/peer-clock.ts";
-import { Club, connect } from "./stores.ts";
-import { atRest } from "./wire.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -26,11 +27,11 @@ describe("a peer's clock", () => {
   });
 
   it("is asked for at once if a question shows that one of the clocks was set", async () => {
-    const club = await Club.of(2);
+    const team = new Team(2);
     const his = new FakeClock();
-    const stores = [await club.store(0), await club.store(1)] as const;
+    const stores = [await team.member(0), await team.member(1)] as const;
     const heard: number[] = [];
-    const { wire, sides, end } = connect(...stores, club.clock, [
+    const { wire, sides, end } = connect(...stores, team.clock, [
       { clock: new FakeClock(), onClock: (aheadMs) => heard.push(aheadMs) },
       { clock: his },
     ]);
@@ -47,12 +48,12 @@ describe("a peer's clock", () => {
   });
 
   it("is sent with the hello and with each answer", async () => {
-    const club = await Club.of(2);
+    const team = new Team(2);
     const [hers, his] = [new FakeClock(), new FakeClock()];
-    const stores = [await club.store(0), await club.store(1)] as const;
+    const stores = [await team.member(0), await team.member(1)] as const;
     his.jump(HOUR_MS);
     const heard: number[][] = [[], []];
-    const { wire, sides, end } = connect(...stores, club.clock, [
+    const { wire, sides, end } = connect(...stores, team.clock, [
       { clock: hers, onClock: (aheadMs) => heard[0]!.push(aheadMs) },
       { clock: his, onClock: (aheadMs) => heard[1]!.push(aheadMs) },
     ]);

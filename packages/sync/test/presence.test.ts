@@ -2,9 +2,11 @@ import type { Store } from "@lattice/kernel";
 import { toHex, utf8 } from "@lattice/model";
 import { PRESENCE_KEYS_MAX, PRESENCE_LIFE_MS, PRESENCE_VALUE_BYTES_MAX } from "@lattice/store";
 import { describe, expect, it } from "vitest";
+import { setOf } from "../../../test/harness/stores/picture.ts";
+import { connect } from "../../../test/harness/stores/sessions.ts";
+import { Team } from "../../../test/harness/stores/team.ts";
+import { atRest } from "../../../test/harness/stores/wire.ts";
 import { FakePeer } from "./fake-peer.ts";
-import { Club, connect, setOf } from "./stores.ts";
-import { atRest } from "./wire.ts";
 
 function shown({ presence }: Store): string[] {
   return presence.list().map(({ key, value }) => `${key}=${new TextDecoder().decode(value)}`);
@@ -15,18 +17,18 @@ function signedBy({ presence }: Store) {
 }
 
 async function three() {
-  const club = await Club.of(3);
-  return { club, a: await club.store(0), b: await club.store(1), c: await club.store(2) };
+  const team = new Team(3);
+  return { team, a: await team.member(0), b: await team.member(1), c: await team.member(2) };
 }
 
 describe("presence", () => {
   it("reaches members through others, also those that connect later, and is not stored", async () => {
-    const { club, a, b, c } = await three();
+    const { team, a, b, c } = await three();
     const before = setOf(a);
-    const ab = connect(a, b, club.clock);
+    const ab = connect(a, b, team.clock);
     a.presence.set("tab", utf8("1"));
     await atRest(ab.wire);
-    const bc = connect(b, c, club.clock);
+    const bc = connect(b, c, team.clock);
     await atRest(ab.wire, bc.wire);
     expect(shown(c)).toEqual(["tab=1"]);
     expect(toHex(c.presence.list()[0]!.author)).toBe(toHex(a.author));
@@ -39,8 +41,8 @@ describe("presence", () => {
   });
 
   it("sends only the latest of many quick changes, and does not circle", async () => {
-    const { club, a, b, c } = await three();
-    const talks = [connect(a, b, club.clock), connect(b, c, club.clock), connect(c, a, club.clock)];
+    const { team, a, b, c } = await three();
+    const talks = [connect(a, b, team.clock), connect(b, c, team.clock), connect(c, a, team.clock)];
     const wires = talks.map(({ wire }) => wire);
     await atRest(...wires);
     for (let at = 1; at <= 1_000; at++) a.presence.set("tab", utf8(`${at}`));
@@ -51,24 +53,24 @@ describe("presence", () => {
   });
 
   it("ends a value that is not set again, and a late copy does not bring it back", async () => {
-    const { club, a, b } = await three();
+    const { team, a, b } = await three();
     a.presence.set("tab", utf8("1"));
     const note = signedBy(a);
     b.presence.receive({ ...note, lifeMs: 2 ** 31 }, a.author);
     const changes = b.presence.changes(new AbortController().signal)[Symbol.asyncIterator]();
-    club.clock.advance(PRESENCE_LIFE_MS - 1);
+    team.clock.advance(PRESENCE_LIFE_MS - 1);
     expect(shown(b)).toEqual(["tab=1"]);
-    club.clock.advance(1);
+    team.clock.advance(1);
     await changes.next();
     b.presence.receive(note, a.author);
     expect([a, b].map(shown)).toEqual([[], []]);
-    club.clock.advance(PRESENCE_LIFE_MS);
+    team.clock.advance(PRESENCE_LIFE_MS);
     expect(b.presence.all()).toEqual([]);
   });
 
   it("ends everywhere with the session of its author, and comes back with the next one", async () => {
-    const { club, a, b, c } = await three();
-    const [ab, bc] = [connect(a, b, club.clock), connect(b, c, club.clock)];
+    const { team, a, b, c } = await three();
+    const [ab, bc] = [connect(a, b, team.clock), connect(b, c, team.clock)];
     a.presence.set("a", utf8("1"));
     c.presence.set("c", utf8("2"));
     await atRest(ab.wire, bc.wire);
@@ -77,18 +79,18 @@ describe("presence", () => {
     await atRest(bc.wire);
     c.presence.receive(late, b.author);
     expect([b, c].map(shown)).toEqual([["c=2"], ["c=2"]]);
-    const again = connect(a, b, club.clock);
+    const again = connect(a, b, team.clock);
     await atRest(again.wire, bc.wire);
     expect(shown(c).sort()).toEqual(["a=1", "c=2"]);
     await Promise.all([again.end(), bc.end()]);
   });
 
   it("stays, but no longer than it would have, if its author has another session", async () => {
-    const { club, a, b, c } = await three();
-    const talks = [connect(a, b, club.clock), connect(b, c, club.clock), connect(c, a, club.clock)];
+    const { team, a, b, c } = await three();
+    const talks = [connect(a, b, team.clock), connect(b, c, team.clock), connect(c, a, team.clock)];
     a.presence.set("tab", utf8("1"));
     await atRest(...talks.map(({ wire }) => wire));
-    club.clock.advance(1);
+    team.clock.advance(1);
     await talks.shift()!.end();
     await atRest(...talks.map(({ wire }) => wire));
     expect([b, c].map(shown)).toEqual([["tab=1"], ["tab=1"]]);
@@ -114,8 +116,8 @@ describe("presence", () => {
   });
 
   it("does not go to a peer that may not read", async () => {
-    const { club, a, b } = await three();
-    const { wire, end } = connect(a, b, club.clock, [{ mayRead: () => false }, {}]);
+    const { team, a, b } = await three();
+    const { wire, end } = connect(a, b, team.clock, [{ mayRead: () => false }, {}]);
     a.presence.set("tab", utf8("1"));
     await atRest(wire);
     expect(shown(b)).toEqual([]);
@@ -129,15 +131,15 @@ describe("presence", () => {
     const changed = note.body.with(-1, "2".charCodeAt(0));
     expect(() => c.presence.receive({ ...note, body: changed }, b.author)).toThrow("wrong signature");
     expect(() => c.presence.receive({ ...note, body: utf8("junk") }, b.author)).toThrow("malformed");
-    const alone = await (await Club.of(1)).store(0);
+    const alone = await new Team(1).member(0);
     b.presence.set("tab", utf8("1"));
     alone.presence.receive(signedBy(b), b.author);
     expect([shown(c), alone.presence.all()]).toEqual([[], []]);
   });
 
   it("does not pile up for a peer that reads nothing", async () => {
-    const { club, a, b } = await three();
-    const peer = new FakePeer(a, club.clock, b.author);
+    const { team, a, b } = await three();
+    const peer = new FakePeer(a, team.clock, b.author);
     await peer.hello({ presence: true });
     await peer.rest();
     // The session gets no turn to send during this loop.

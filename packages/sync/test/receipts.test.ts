@@ -1,12 +1,13 @@
 import type { Store } from "@lattice/kernel";
 import { bytesKey, sha256, u64be, type IntentionId } from "@lattice/model";
 import { describe, expect, it } from "vitest";
+import { connect, usual, type Talk } from "../../../test/harness/stores/sessions.ts";
+import { put, signerOf, Team } from "../../../test/harness/stores/team.ts";
+import { atRest } from "../../../test/harness/stores/wire.ts";
 import { ReceiptExchange, type Frame, type Receipt } from "../src/index.ts";
 import { RECEIPT_BRANCHES_MAX, RECEIPT_DELAY_MS } from "../src/limits.ts";
 import { equalTips, signReceipt, type Statement } from "../src/receipts/receipt.ts";
 import { FakePeer } from "./fake-peer.ts";
-import { Club, connect, put, signerOf, type Talk, usual } from "./stores.ts";
-import { atRest } from "./wire.ts";
 import type { SessionOptions } from "../src/session.ts";
 
 interface Member {
@@ -16,35 +17,35 @@ interface Member {
 }
 
 async function memberOf(
-  club: Club,
+  team: Team,
   index: number,
   options: { saved?: Receipt[]; disk?: () => Promise<void> } = {},
 ): Promise<Member> {
-  const store = await club.store(index, options);
+  const store = await team.member(index, options);
   const receipts = new ReceiptExchange({
     store,
     signer: signerOf(index),
-    clock: club.clock,
+    clock: team.clock,
     saved: options.saved ?? [],
-    members: () => club.signers.toSpliced(index, 1).map(({ publicKey }) => publicKey),
+    members: () => team.signers.toSpliced(index, 1).map(({ publicKey }) => publicKey),
     onReceipt: () => undefined,
   });
   return { store, receipts, extend: (session) => [...usual(session), receipts.extend(session)] };
 }
 
-function link(club: Club, a: Member, b: Member): Talk {
-  return connect(a.store, b.store, club.clock, [a, b]);
+function link(team: Team, a: Member, b: Member): Talk {
+  return connect(a.store, b.store, team.clock, [a, b]);
 }
 
 /** Lets the delay of receipts pass a few times. */
 async function settle(
-  club: Club,
+  team: Team,
   talks: readonly Pick<Talk, "wire">[],
   stepMs = RECEIPT_DELAY_MS,
 ): Promise<void> {
   for (let round = 0; round < 8; round++) {
     for (const { wire } of talks) await atRest(wire);
-    club.clock.advance(stepMs);
+    team.clock.advance(stepMs);
   }
 }
 
@@ -63,35 +64,35 @@ function frameOf(...receipts: Receipt[]): Frame {
 
 async function withFakePeer(
   hello: { receipts?: boolean } = { receipts: true },
-): Promise<{ club: Club; ann: Member; peer: FakePeer }> {
-  const club = await Club.of(3);
-  const ann = await memberOf(club, 0);
-  const peer = new FakePeer(ann.store, club.clock, signerOf(1).publicKey, ann);
+): Promise<{ team: Team; ann: Member; peer: FakePeer }> {
+  const team = new Team(3);
+  const ann = await memberOf(team, 0);
+  const peer = new FakePeer(ann.store, team.clock, signerOf(1).publicKey, ann);
   await peer.hello(hello);
-  await settle(club, [peer]);
-  return { club, ann, peer };
+  await settle(team, [peer]);
+  return { team, ann, peer };
 }
 
 describe("receipts", () => {
   it("cost one frame for many writes, and none while nothing changes", async () => {
-    const { club, ann, peer } = await withFakePeer();
+    const { team, ann, peer } = await withFakePeer();
     const before = peer.count("receipts");
     for (let n = 0; n < 20; n++) await put(ann.store, "k", String(n));
-    await settle(club, [peer], 60_000);
+    await settle(team, [peer], 60_000);
     expect(peer.count("receipts")).toBe(before + 1);
   });
 
   it("are not sent to a peer that does not announce them", async () => {
-    const { club, ann, peer } = await withFakePeer({});
+    const { team, ann, peer } = await withFakePeer({});
     ann.receipts.hurry();
     await put(ann.store, "k", "v");
-    await settle(club, [peer]);
+    await settle(team, [peer]);
     expect([peer.count("batch"), peer.count("receipts")]).toEqual([1, 0]);
   });
 
   it("leave out writes that wait for the disk", async () => {
     let flushed = Promise.resolve();
-    const { store, receipts } = await memberOf(await Club.of(2), 1, { disk: () => flushed });
+    const { store, receipts } = await memberOf(new Team(2), 1, { disk: () => flushed });
     await store.beginSession();
     for (const key of ["first", "second"]) {
       const before = store.log.tips();
@@ -107,31 +108,31 @@ describe("receipts", () => {
   });
 
   it("travel through other members, without delay if somebody waits", async () => {
-    const club = await Club.of(3);
-    const [ann, bob, cat] = await Promise.all([memberOf(club, 0), memberOf(club, 1), memberOf(club, 2)]);
-    const talks = [link(club, ann, bob), link(club, bob, cat)];
+    const team = new Team(3);
+    const [ann, bob, cat] = await Promise.all([memberOf(team, 0), memberOf(team, 1), memberOf(team, 2)]);
+    const talks = [link(team, ann, bob), link(team, bob, cat)];
     const isConfirmed = (): boolean => equalTips(receiptAt(ann, 2)!.tips, ann.store.log.tips());
-    await settle(club, talks);
+    await settle(team, talks);
     expect(isConfirmed()).toBe(true);
     await put(ann.store, "k", "v");
-    await settle(club, talks, 0);
+    await settle(team, talks, 0);
     expect(isConfirmed()).toBe(false);
     ann.receipts.hurry();
-    await settle(club, talks, 0);
+    await settle(team, talks, 0);
     expect(isConfirmed()).toBe(true);
   });
 
   it("of a lost log are replaced everywhere, even if they have a higher number", async () => {
-    const club = await Club.of(3);
-    const lost = await club.store(2);
+    const team = new Team(3);
+    const lost = await team.member(2);
     await put(lost, "k", "v");
     const saved = [signed(2, lost, { serial: 2 ** 50 })];
     const [ann, bob, restored] = await Promise.all([
-      memberOf(club, 0, { saved }),
-      memberOf(club, 1),
-      memberOf(club, 2),
+      memberOf(team, 0, { saved }),
+      memberOf(team, 1),
+      memberOf(team, 2),
     ]);
-    await settle(club, [link(club, ann, bob), link(club, bob, restored)]);
+    await settle(team, [link(team, ann, bob), link(team, bob, restored)]);
     for (const member of [ann, bob])
       expect(equalTips(receiptAt(member, 2)!.tips, restored.store.log.tips())).toBe(true);
   });
@@ -144,11 +145,11 @@ describe("receipts", () => {
   });
 
   it("with an invalid signature are not passed on", async () => {
-    const { club, ann, peer } = await withFakePeer();
+    const { team, ann, peer } = await withFakePeer();
     await peer.say(frameOf({ ...signed(1, ann.store), signature: new Uint8Array(64) }));
-    const cat = await memberOf(club, 2);
-    const talk = link(club, ann, cat);
-    await settle(club, [peer, talk]);
+    const cat = await memberOf(team, 2);
+    const talk = link(team, ann, cat);
+    await settle(team, [peer, talk]);
     expect([receiptAt(ann, 1), receiptAt(cat, 1), talk.sides[1].session.isClosed]).toEqual([
       undefined,
       undefined,

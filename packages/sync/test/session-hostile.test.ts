@@ -9,37 +9,40 @@ import {
 } from "@lattice/model";
 import { sync } from "@lattice/proto";
 import fc from "fast-check";
-import { fuzzRuns } from "@lattice/testkit";
+import { fuzzRuns, signerNamed } from "@lattice/testkit";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { codeOf } from "../../../test/harness/code-of.ts";
+import { setOf, stateOf } from "../../../test/harness/stores/picture.ts";
+import { connect } from "../../../test/harness/stores/sessions.ts";
+import { put, signerOf, Team, type Crafted } from "../../../test/harness/stores/team.ts";
+import { atRest, Wire } from "../../../test/harness/stores/wire.ts";
 import { acceptSession, PresenceExtension, PushTree } from "../src/index.ts";
 import { decodeFrame, encodeFrame, toBatchFrame, type Frame } from "../src/frames.ts";
 import { CONTROL_COUNT_MAX, FRONTIER_COUNT_MAX, RECONCILE_ROUNDS_MAX } from "../src/limits.ts";
 import { Initiator } from "../src/negentropy/index.ts";
 import { SortedItems } from "./negentropy/sorted-items.ts";
 import { Outbox } from "../src/outbox.ts";
-import { codeOf, Club, connect, craft, put, setOf, signerOf, stateOf, type Crafted } from "./stores.ts";
 import { FakePeer, helloOf } from "./fake-peer.ts";
-import { atRest, Wire } from "./wire.ts";
 
 const unhandled: unknown[] = [];
 const note = (reason: unknown) => void unhandled.push(reason);
-let club: Club;
+let team: Team;
 let store: Store;
 
 beforeAll(async () => {
   process.on("unhandledRejection", note);
-  club = await Club.of(3);
+  team = new Team(3);
 });
 afterAll(() => {
   process.off("unhandledRejection", note);
   expect(unhandled).toEqual([]);
 });
 beforeEach(async () => {
-  store = await club.store(0);
+  store = await team.member(0);
 });
 
 function peer(): FakePeer {
-  return new FakePeer(store, club.clock, club.signers[1]!.publicKey);
+  return new FakePeer(store, team.clock, team.signers[1]!.publicKey);
 }
 
 /** Brings the session live, then sends `frames`. */
@@ -80,7 +83,7 @@ describe("a peer that breaks the protocol", () => {
   const cases: Record<string, (fake: FakePeer) => Promise<void>> = {
     "malformed bytes": (fake) => fake.sayBytes(Uint8Array.of(255, 255, 255)),
     "an empty message": (fake) => fake.sayBytes(sync.Frame.toBinary({ frame: { oneofKind: undefined } })),
-    "a batch before the hello": (fake) => fake.say(batch(craft(store, { signer: club.signers[1]! }))),
+    "a batch before the hello": (fake) => fake.say(batch(team.craft({ signer: team.signers[1]! }))),
     "a request before the hello": (fake) => fake.say({ oneofKind: "digestRequest", digestRequest: {} }),
     "a second hello": async (fake) => {
       await fake.hello();
@@ -177,25 +180,25 @@ describe("a peer that breaks the protocol", () => {
   });
 
   it("(no frames at all) is disconnected after a timeout, and no timer is left", async () => {
-    const timers = club.clock.timerCount;
+    const timers = team.clock.timerCount;
     const fake = peer();
     await fake.rest();
-    club.clock.advance(9_000);
+    team.clock.advance(9_000);
     await fake.rest();
     expect(fake.wire.ends[0].isBroken).toBe(false);
-    club.clock.advance(2_000);
+    team.clock.advance(2_000);
     expect((await fake.ended).kind).toBe("closed");
-    expect(club.clock.timerCount).toBe(timers);
+    expect(team.clock.timerCount).toBe(timers);
   });
 });
 
 describe("a peer that sends unwanted intentions", () => {
   const invalid: Record<string, (at: number) => Crafted | Offered> = {
     "forged signatures": (at) =>
-      craft(store, { signer: club.signers[1]!, key: `${at}`, signature: new Uint8Array(64).fill(9) }),
+      team.craft({ signer: team.signers[1]!, key: `${at}`, signature: new Uint8Array(64).fill(9) }),
     "intentions of another store": (at) => ({ ...otherStores(at) }),
     "malformed bytes": () => ({ body: new Uint8Array(300), signature: new Uint8Array(64) }),
-    "no signatures": (at) => craft(store, { signer: club.signers[1]!, key: `${at}`, signature: "none" }),
+    "no signatures": (at) => team.craft({ signer: team.signers[1]!, key: `${at}`, signature: "none" }),
   };
   for (const [what, make] of Object.entries(invalid)) {
     it(`(${what}) is disconnected after too many of them`, async () => {
@@ -213,21 +216,21 @@ describe("a peer that sends unwanted intentions", () => {
   }
 
   function otherStores(at: number): Offered {
-    const own = craft(store, { signer: club.signers[1]!, key: `${at}` });
+    const own = team.craft({ signer: team.signers[1]!, key: `${at}` });
     const body = new Uint8Array(own.body);
     body[3]! ^= 1;
     return { body, signature: own.signature };
   }
 
   it("(an invalid one among valid ones) loses only the invalid one", async () => {
-    const good = craft(store, { signer: club.signers[1]!, key: "good" });
+    const good = team.craft({ signer: team.signers[1]!, key: "good" });
     const fake = await afterLive(batch({ body: new Uint8Array(300), signature: new Uint8Array(64) }, good));
     expect(store.log.has(good.id)).toBe(true);
     await expectAlive(fake);
   });
 
   it("(the same valid one repeatedly) keeps its session", async () => {
-    const good = craft(store, { signer: club.signers[1]! });
+    const good = team.craft({ signer: team.signers[1]! });
     const fake = await afterLive(...Array.from({ length: 300 }, () => batch(good)));
     expect(fake.session.received).toBe(1);
     expect(fake.count("batch")).toBe(0);
@@ -236,9 +239,9 @@ describe("a peer that sends unwanted intentions", () => {
 
   it("(a batch over the size limit) has the same effect as with smaller batches", async () => {
     const value = new Uint8Array(BATCH_BYTES_MAX - 400);
-    const large = [1, 2, 3].map((at) => craft(store, { signer: club.signers[1]!, key: `${at}`, value }));
-    const other = await club.store(2);
-    const link = connect(store, other, club.clock);
+    const large = [1, 2, 3].map((at) => team.craft({ signer: team.signers[1]!, key: `${at}`, value }));
+    const other = await team.member(2);
+    const link = connect(store, other, team.clock);
     const fake = await afterLive(batch(...large));
     await atRest(link.wire);
     // The three intentions form a fork, so the one batch is passed on as three.
@@ -248,9 +251,9 @@ describe("a peer that sends unwanted intentions", () => {
   });
 
   it("(one of a non-member) causes no request for its parent", async () => {
-    const stranger = signerOf(99);
-    const parent = craft(store, { signer: stranger });
-    const fake = await afterLive(batch(craft(store, { signer: stranger, prev: parent })));
+    const stranger = signerNamed("stranger");
+    const parent = team.craft({ signer: stranger });
+    const fake = await afterLive(batch(team.craft({ signer: stranger, prev: parent })));
     expect(fake.count("fetch")).toBe(0);
     expect(store.replica.floating.count).toBe(1);
     await expectAlive(fake);
@@ -302,7 +305,7 @@ describe("a peer that sends requests but does not read", () => {
     // Branches of one fork, so that each has its own signature.
     const value = new Uint8Array(1024);
     const crafted = Array.from({ length: 3000 }, (_, at) =>
-      craft(store, { signer: club.signers[1]!, key: `${at}`, value }),
+      team.craft({ signer: team.signers[1]!, key: `${at}`, value }),
     );
     await store.ingest(crafted);
     const outbox = new Outbox(store.history);
@@ -340,8 +343,8 @@ describe("a frontier", () => {
   });
 
   it("with very many branches of a fork does not prevent two nodes from syncing", async () => {
-    const many = await club.store(0);
-    const other = await club.store(1);
+    const many = await team.member(0);
+    const other = await team.member(1);
     const tips = many.log.tips();
     const first = tips[0]!;
     const branches = Array.from({ length: FRONTIER_COUNT_MAX + 1 }, (_, at) => ({
@@ -352,7 +355,7 @@ describe("a frontier", () => {
     many.log.tips = () => [...branches, ...tips];
     await put(many, "k", "v");
     await put(other, "k", "w");
-    const link = connect(many, other, club.clock);
+    const link = connect(many, other, team.clock);
     await atRest(link.wire);
     expect(setOf(many)).toBe(setOf(other));
     expect(link.wire.ends[0].isBroken).toBe(false);
@@ -398,7 +401,7 @@ describe("a frontier", () => {
     await fake.say(frontier([{ author: store.replica.self, seq: 1_000_000, id: idOf(1) }]));
     await fake.rest();
     expect(await codeOf(put(store, "k", "v"))).toBe("unavailable");
-    club.clock.advance(30_000);
+    team.clock.advance(30_000);
     expect(await codeOf(put(store, "k", "v"))).toBe("none");
   });
 
@@ -410,7 +413,7 @@ describe("a frontier", () => {
       await fake.hello({ fingerprint: new Uint8Array(SET_SUM_BYTES) });
       await fake.say(lie);
       await fake.rest();
-      club.clock.advance(29_000);
+      team.clock.advance(29_000);
       codes.push(await codeOf(put(store, "k", "v")));
       fake.wire.break();
       await fake.ended;
@@ -426,8 +429,8 @@ describe("a frontier", () => {
     await fake.rest();
     const codes: string[] = [];
     for (let at = 0; at < 20; at++) {
-      club.clock.advance(25_000);
-      await fake.say(batch(craft(store, { signer: club.signers[1]!, key: `${at}` })));
+      team.clock.advance(25_000);
+      await fake.say(batch(team.craft({ signer: team.signers[1]!, key: `${at}` })));
       await fake.rest();
       codes.push(await codeOf(put(store, "k", "v")));
     }
@@ -471,7 +474,7 @@ describe("a peer that lies about its set", () => {
     await fake.live();
     for (let interval = 0; interval < 5; interval++) {
       const before = fake.heard.length;
-      club.clock.advance(30_000);
+      team.clock.advance(30_000);
       await fake.rest();
       expect(fake.heard.length - before).toBeLessThan(10);
     }
@@ -528,8 +531,8 @@ describe("a non-member", () => {
   it("gets the same refusal whether or not the store exists", async () => {
     const answers: string[] = [];
     for (const genesisHash of [store.genesisHash, new Uint8Array(32)]) {
-      const wire = new Wire(store.replica.self, signerOf(99).publicKey);
-      const accepted = acceptSession(wire.ends[0], { clock: club.clock, admit: () => false });
+      const wire = new Wire(store.replica.self, signerNamed("stranger").publicKey);
+      const accepted = acceptSession(wire.ends[0], { clock: team.clock, admit: () => false });
       await wire.ends[1].send(encodeFrame(helloOf(store, { genesisHash })));
       await accepted;
       const heard: Frame[] = [];
@@ -541,33 +544,33 @@ describe("a non-member", () => {
   });
 
   it("gets no answer if it does not start with a hello", async () => {
-    const timers = club.clock.timerCount;
+    const timers = team.clock.timerCount;
     for (const first of [
       encodeFrame({ oneofKind: "digestRequest", digestRequest: {} }),
       utf8("GET / HTTP/1.1"),
       undefined,
     ]) {
-      const wire = new Wire(store.replica.self, signerOf(99).publicKey);
-      const accepted = acceptSession(wire.ends[0], { clock: club.clock, admit: () => true });
+      const wire = new Wire(store.replica.self, signerNamed("stranger").publicKey);
+      const accepted = acceptSession(wire.ends[0], { clock: team.clock, admit: () => true });
       if (first !== undefined) await wire.ends[1].send(first);
-      else club.clock.advance(11_000);
+      else team.clock.advance(11_000);
       await accepted;
       expect(wire.ends[0].isBroken).toBe(true);
       expect(wire.kinds.filter(([, from]) => from === 0)).toEqual([]);
     }
-    expect(club.clock.timerCount).toBe(timers);
+    expect(team.clock.timerCount).toBe(timers);
   });
 });
 
 describe("a full disk", () => {
   it("ends the session without blaming the peer, and the next session continues from there", async () => {
     let isFull = false;
-    const full = await club.store(1, {
+    const full = await team.member(1, {
       disk: () => (isFull ? Promise.reject(fullError()) : Promise.resolve()),
     });
     await put(store, "k", "1");
     isFull = true;
-    const first = connect(store, full, club.clock);
+    const first = connect(store, full, team.clock);
     const message = "this node cannot save what it receives: the disk is full";
     await expect(first.sides[1].session.syncNow()).rejects.toMatchObject({ code: "disk-full", message });
     await atRest(first.wire);
@@ -576,7 +579,7 @@ describe("a full disk", () => {
     expect(ends[1]).toEqual({ kind: "closed", message, isDiskFull: true });
     expect(full.isDiskFull).toBe(true);
     isFull = false;
-    const second = connect(store, full, club.clock);
+    const second = connect(store, full, team.clock);
     await atRest(second.wire);
     await put(store, "k", "2");
     await put(full, "k", "3");
@@ -656,8 +659,8 @@ describe("a peer that sends a malformed frame of an extension", () => {
     { oneofKind: "presence", presence: { notes: [{ body: short, signature: short, lifeMs: 1 }] } },
   ])("($oneofKind) loses its session, unless the extension is not active", async (frame) => {
     for (const isShown of [true, false]) {
-      const tree = new PushTree({ store, clock: club.clock });
-      const fake = new FakePeer(store, club.clock, club.signers[1]!.publicKey, {
+      const tree = new PushTree({ store, clock: team.clock });
+      const fake = new FakePeer(store, team.clock, team.signers[1]!.publicKey, {
         extend: (session) => [new PresenceExtension(session), tree.extend(session)],
       });
       await fake.hello({ tree: isShown, presence: isShown });

@@ -1,14 +1,16 @@
 import fc from "fast-check";
 import { fuzzRuns } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
-import { Club, connect, craft, put, setOf, stateOf } from "./stores.ts";
-import { atRest } from "./wire.ts";
+import { setOf, stateOf } from "../../../test/harness/stores/picture.ts";
+import { connect } from "../../../test/harness/stores/sessions.ts";
+import { put, Team } from "../../../test/harness/stores/team.ts";
+import { atRest } from "../../../test/harness/stores/wire.ts";
 
 describe("a write during a session", () => {
   it("is sent once and not returned", async () => {
-    const club = await Club.of(2);
-    const [a, b] = [await club.store(0), await club.store(1)];
-    const { wire, end } = connect(a, b, club.clock);
+    const team = new Team(2);
+    const [a, b] = [await team.member(0), await team.member(1)];
+    const { wire, end } = connect(a, b, team.clock);
     await atRest(wire);
     const before = wire.kinds.length;
     await put(a, "k", "1");
@@ -24,13 +26,13 @@ describe("a write during a session", () => {
   });
 
   it("is sent once even if the other side has floating intentions", async () => {
-    const club = await Club.of(3);
-    const [a, b] = [await club.store(0), await club.store(1)];
-    const signer = club.signers[2]!;
-    const missing = craft(a, { signer });
-    await b.ingest([craft(a, { signer, prev: missing })]);
+    const team = new Team(3);
+    const [a, b] = [await team.member(0), await team.member(1)];
+    const signer = team.signers[2]!;
+    const missing = team.craft({ signer });
+    await b.ingest([team.craft({ signer, prev: missing })]);
     expect(b.replica.floating.count).toBe(1);
-    const { wire, end } = connect(a, b, club.clock);
+    const { wire, end } = connect(a, b, team.clock);
     await atRest(wire);
     const before = wire.kinds.length;
     for (let write = 0; write < 3; write++) await put(a, "k", `${write}`);
@@ -44,12 +46,12 @@ describe("a write during a session", () => {
   });
 
   it("makes the other side send the floating intentions that it releases", async () => {
-    const club = await Club.of(3);
-    const [a, b] = [await club.store(0), await club.store(1)];
-    const signer = club.signers[2]!;
-    const parent = craft(a, { signer });
-    await b.ingest([craft(a, { signer, prev: parent })]);
-    const { wire, end } = connect(a, b, club.clock);
+    const team = new Team(3);
+    const [a, b] = [await team.member(0), await team.member(1)];
+    const signer = team.signers[2]!;
+    const parent = team.craft({ signer });
+    await b.ingest([team.craft({ signer, prev: parent })]);
+    const { wire, end } = connect(a, b, team.clock);
     await atRest(wire);
     const compares = wire.count("fingerprint");
     await a.ingest([parent]);
@@ -60,16 +62,16 @@ describe("a write during a session", () => {
   });
 
   it("arrives once, whatever both sides write in any phase", async () => {
-    const club = await Club.of(2);
+    const team = new Team(2);
     const moment = fc.record({ at: fc.nat(24), who: fc.nat(1), count: fc.integer({ min: 1, max: 3 }) });
     const moments = fc.array(moment, { minLength: 1, maxLength: 6 });
     await fc.assert(
       fc.asyncProperty(moments, fc.nat(3), fc.nat(3), async (written, oneFirst, otherFirst) => {
-        const stores = await Promise.all([club.store(0), club.store(1)]);
+        const stores = await Promise.all([team.member(0), team.member(1)]);
         for (const [who, count] of [oneFirst, otherFirst].entries()) {
           for (let write = 0; write < count; write++) await put(stores[who]!, "before", `${who} ${write}`);
         }
-        const { wire, sides, end } = connect(stores[0], stores[1], club.clock);
+        const { wire, sides, end } = connect(stores[0], stores[1], team.clock);
         let isQuiet = true;
         wire.passes = (frameCount) => {
           for (const { at, who, count } of written) {
@@ -95,9 +97,9 @@ describe("a write during a session", () => {
   });
 
   it("is not returned if it takes several batches and both sides write", async () => {
-    const club = await Club.of(2);
-    const [a, b] = [await club.store(0), await club.store(1)];
-    const { wire, sides, end } = connect(a, b, club.clock);
+    const team = new Team(2);
+    const [a, b] = [await team.member(0), await team.member(1)];
+    const { wire, sides, end } = connect(a, b, team.clock);
     await atRest(wire);
     const value = "x".repeat(400_000);
     // During one flush, so that both have more to send than fits into one batch.
@@ -110,9 +112,9 @@ describe("a write during a session", () => {
   });
 
   it("travels along a chain of nodes in both directions", async () => {
-    const club = await Club.of(3);
-    const stores = await Promise.all([club.store(0), club.store(1), club.store(2)]);
-    const links = [connect(stores[0], stores[1], club.clock), connect(stores[1], stores[2], club.clock)];
+    const team = new Team(3);
+    const stores = await Promise.all([team.member(0), team.member(1), team.member(2)]);
+    const links = [connect(stores[0], stores[1], team.clock), connect(stores[1], stores[2], team.clock)];
     const wires = links.map(({ wire }) => wire);
     await atRest(...wires);
     const before = wires.map((wire) => wire.count("batch"));
@@ -126,9 +128,9 @@ describe("a write during a session", () => {
   });
 
   it("reaches every node of a full mesh", async () => {
-    const club = await Club.of(4);
-    const stores = await Promise.all(club.signers.map((_, index) => club.store(index)));
-    const links = stores.flatMap((a, at) => stores.slice(at + 1).map((b) => connect(a, b, club.clock)));
+    const team = new Team(4);
+    const stores = await Promise.all(team.signers.map((_, index) => team.member(index)));
+    const links = stores.flatMap((a, at) => stores.slice(at + 1).map((b) => connect(a, b, team.clock)));
     const wires = links.map(({ wire }) => wire);
     await atRest(...wires);
     const before = wires.map((wire) => wire.count("batch"));
@@ -145,7 +147,7 @@ describe("a write during a session", () => {
 
 describe("nodes in any topology", () => {
   it("converge, whoever writes and whichever connection breaks and returns", async () => {
-    const club = await Club.of(4);
+    const team = new Team(4);
     const step = fc.oneof(
       {
         weight: 5,
@@ -166,7 +168,7 @@ describe("nodes in any topology", () => {
         fc.subarray([0, 1, 2, 3, 4, 5], { minLength: 1 }),
         fc.array(step, { maxLength: 20 }),
         async (chosen, steps) => {
-          const stores = await Promise.all(club.signers.map((_, index) => club.store(index)));
+          const stores = await Promise.all(team.signers.map((_, index) => team.member(index)));
           // Always a chain that connects all nodes, plus some further links.
           const pairs = [
             [0, 1],
@@ -176,7 +178,7 @@ describe("nodes in any topology", () => {
             [0, 3],
             [1, 3],
           ].filter((_, at) => at < 3 || chosen.includes(at));
-          const make = ([a, b]: readonly number[]) => connect(stores[a!]!, stores[b!]!, club.clock);
+          const make = ([a, b]: readonly number[]) => connect(stores[a!]!, stores[b!]!, team.clock);
           const links = pairs.map(make);
           let writes = 0;
           for (const { kind, ...what } of steps) {
@@ -205,9 +207,9 @@ describe("nodes in any topology", () => {
 
 describe("syncNow", () => {
   it("does not reconcile intentions that are in transit", async () => {
-    const club = await Club.of(2);
-    const [a, b] = [await club.store(0), await club.store(1)];
-    const { wire, sides, end } = connect(a, b, club.clock);
+    const team = new Team(2);
+    const [a, b] = [await team.member(0), await team.member(1)];
+    const { wire, sides, end } = connect(a, b, team.clock);
     await atRest(wire);
     await put(a, "k", "1");
     const result = sides[0].session.syncNow();
@@ -218,11 +220,11 @@ describe("syncNow", () => {
   });
 
   it("resolves with the exchanged counts once both sets are equal", async () => {
-    const club = await Club.of(2);
-    const [a, b] = [await club.store(0), await club.store(1)];
+    const team = new Team(2);
+    const [a, b] = [await team.member(0), await team.member(1)];
     await put(a, "a", "1");
     await put(b, "b", "1");
-    const { wire, sides, end } = connect(a, b, club.clock);
+    const { wire, sides, end } = connect(a, b, team.clock);
     const results = sides.map(({ session }) => session.syncNow());
     await atRest(wire);
     expect(await Promise.all(results)).toEqual([
@@ -233,9 +235,9 @@ describe("syncNow", () => {
   });
 
   it("does not resolve before all differences have been sent", async () => {
-    const club = await Club.of(2);
-    const [a, b] = [await club.store(0), await club.store(1)];
-    const backup = await club.copy(a, 0);
+    const team = new Team(2);
+    const [a, b] = [await team.member(0), await team.member(1)];
+    const backup = await team.copy(a, 0);
     const value = "x".repeat(500_000);
     // A fork, so that only a reconciliation finds it. It takes several batches in both directions.
     for (let write = 0; write < 5; write++) await put(a, `left ${write}`, value);
@@ -246,7 +248,7 @@ describe("syncNow", () => {
         signature,
       })),
     );
-    const { wire, sides, end } = connect(a, b, club.clock);
+    const { wire, sides, end } = connect(a, b, team.clock);
     const results = sides.map(({ session }) => session.syncNow());
     await atRest(wire);
     expect((await Promise.all(results)).map(({ same }) => same)).toEqual([true, true]);
@@ -258,9 +260,9 @@ describe("syncNow", () => {
 });
 
 it("a session knows that both sets are equal until the next write", async () => {
-  const club = await Club.of(2);
-  const [a, b] = [await club.store(0), await club.store(1)];
-  const { wire, sides, end } = connect(a, b, club.clock);
+  const team = new Team(2);
+  const [a, b] = [await team.member(0), await team.member(1)];
+  const { wire, sides, end } = connect(a, b, team.clock);
   await atRest(wire);
   expect(sides.map(({ session }) => session.isSame)).toEqual([true, true]);
   await put(a, "k", "1");

@@ -1,15 +1,18 @@
 import { expect, it } from "vitest";
+import { codeOf } from "../../../test/harness/code-of.ts";
+import { setOf } from "../../../test/harness/stores/picture.ts";
+import { connect } from "../../../test/harness/stores/sessions.ts";
+import { Team } from "../../../test/harness/stores/team.ts";
 import { peerDigest } from "../src/index.ts";
-import { Club, codeOf, connect, craft, setOf } from "./stores.ts";
 
 it("a session that only receives takes the peer's writes, tells only its frontier, and ends", async () => {
-  const club = await Club.of(4);
-  const [a, b] = [await club.store(0), await club.store(1)];
-  await a.ingest([craft(a, { signer: club.signers[2]! })]);
-  await b.ingest([craft(b, { signer: club.signers[3]! })]);
+  const team = new Team(4);
+  const [a, b] = [await team.member(0), await team.member(1)];
+  await a.ingest([team.craft({ signer: team.signers[2]! })]);
+  await b.ingest([team.craft({ signer: team.signers[3]! })]);
   a.presence.set("tab", new Uint8Array(1));
   const before = setOf(b);
-  const { wire, sides, end } = connect(a, b, club.clock, [{ onlyReceives: true }, {}]);
+  const { wire, sides, end } = connect(a, b, team.clock, [{ onlyReceives: true }, {}]);
   const asking = codeOf(peerDigest(sides[1].session));
   await sides[0].ended;
   await end();

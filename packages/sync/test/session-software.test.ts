@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
+import { Team } from "../../../test/harness/stores/team.ts";
 import { addresses } from "../src/index.ts";
 import { FakePeer } from "./fake-peer.ts";
-import { Club } from "./stores.ts";
 
 const short = "/ip4/192.0.2.7/tcp/4001";
 const long = `/dns4/${"x".repeat(300)}/tcp/4001`;
 
 async function greet(hello: { level: number; schema: number }) {
-  const club = await Club.of(2);
-  const store = await club.store(0);
+  const team = new Team(2);
+  const store = await team.member(0);
   const heard: unknown[] = [];
   const owner = store.replica.self;
-  const other = club.signers[1]!.publicKey;
+  const other = team.signers[1]!.publicKey;
   const list = [
     { peer: owner, addresses: [short, long] },
     { peer: other, addresses: [long] },
   ];
-  const fake = new FakePeer(store, club.clock, other, {
+  const fake = new FakePeer(store, team.clock, other, {
     extend: (session) => [addresses(session, { list: () => list, learn: () => {} })],
     onHello: (software) => heard.push(software),
   });

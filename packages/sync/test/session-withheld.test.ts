@@ -1,26 +1,28 @@
 /** Tests writes that a node made while its clock was ahead. Peers would hold these back. */
 import { FakeClock } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { setOf, stateOf } from "../../../test/harness/stores/picture.ts";
+import { connect } from "../../../test/harness/stores/sessions.ts";
+import { put, Team } from "../../../test/harness/stores/team.ts";
+import { atRest } from "../../../test/harness/stores/wire.ts";
 import { peerDigest } from "../src/index.ts";
-import { Club, connect, put, setOf, stateOf } from "./stores.ts";
-import { atRest } from "./wire.ts";
 
 const HOUR_MS = 3_600_000;
 
 async function desk() {
-  const club = await Club.of(2);
+  const team = new Team(2);
   const clock = new FakeClock();
-  const hers = await club.store(0, { clock, others: club.clock });
-  return { club, clock, hers, his: await club.store(1) };
+  const hers = await team.member(0, { clock, othersNow: () => team.clock.now() });
+  return { team, clock, hers, his: await team.member(1) };
 }
 
 describe("a write that is too far ahead of the peers' clocks", () => {
   it("is not sent, and the sets count as equal", async () => {
-    const { club, clock, hers, his } = await desk();
+    const { team, clock, hers, his } = await desk();
     await put(hers, "k", "timely");
     clock.jump(HOUR_MS);
     await put(hers, "k", "ahead");
-    const { wire, sides, end } = connect(hers, his, club.clock);
+    const { wire, sides, end } = connect(hers, his, team.clock);
     await atRest(wire);
     expect(his.replica.floating.count).toBe(0);
     expect(his.log.head.wseq).toBe(hers.log.head.wseq - 1);
@@ -35,15 +37,15 @@ describe("a write that is too far ahead of the peers' clocks", () => {
   });
 
   it("is sent once when its time has come, in the current session", async () => {
-    const { club, clock, hers, his } = await desk();
+    const { team, clock, hers, his } = await desk();
     clock.jump(HOUR_MS);
-    const { wire, sides, end } = connect(hers, his, club.clock);
+    const { wire, sides, end } = connect(hers, his, team.clock);
     await atRest(wire);
     for (let write = 0; write < 3; write++) await put(hers, "k", `${write}`);
     await put(his, "k", "his");
     await atRest(wire);
     expect(sides[0].session.sent).toBe(0);
-    for (const each of [club.clock, clock]) each.jump(HOUR_MS);
+    for (const each of [team.clock, clock]) each.jump(HOUR_MS);
     await hers.release();
     await atRest(wire);
     expect(stateOf(his)).toBe(stateOf(hers));
@@ -52,12 +54,12 @@ describe("a write that is too far ahead of the peers' clocks", () => {
   });
 
   it("is sent in the next session if its time has come by then", async () => {
-    const { club, clock, hers, his } = await desk();
+    const { team, clock, hers, his } = await desk();
     clock.jump(HOUR_MS);
     await put(hers, "k", "ahead");
     // Both hellos are equal, since hers leaves out the writes that she has offered to nobody.
-    club.clock.jump(HOUR_MS);
-    const { wire, sides, end } = connect(hers, his, club.clock);
+    team.clock.jump(HOUR_MS);
+    const { wire, sides, end } = connect(hers, his, team.clock);
     await atRest(wire);
     expect(setOf(his)).toBe(setOf(hers));
     expect([wire.count("frontier"), sides[0].session.sent]).toEqual([0, 1]);
@@ -67,19 +69,19 @@ describe("a write that is too far ahead of the peers' clocks", () => {
 
 describe("an older copy of a log", () => {
   it("does not withhold what the other copy has sent", async () => {
-    const { club, clock, hers, his } = await desk();
+    const { team, clock, hers, his } = await desk();
     clock.jump(HOUR_MS);
     await put(hers, "k", "ahead");
-    for (const each of [club.clock, clock]) each.jump(HOUR_MS);
-    const copy = await club.store(0, { clock, others: club.clock });
+    for (const each of [team.clock, clock]) each.jump(HOUR_MS);
+    const copy = await team.member(0, { clock, othersNow: () => team.clock.now() });
     for (const { intention, signature } of hers.log.records({ from: 2 }))
       await copy.ingest([{ body: intention.body, signature }]);
-    const first = connect(copy, his, club.clock);
+    const first = connect(copy, his, team.clock);
     await atRest(first.wire);
     await first.end();
     expect(setOf(his)).toBe(setOf(copy));
-    club.clock.jump(-HOUR_MS);
-    const { wire, end } = connect(hers, his, club.clock);
+    team.clock.jump(-HOUR_MS);
+    const { wire, end } = connect(hers, his, team.clock);
     await atRest(wire);
     expect(hers.replica.offered.unoffered).toBeUndefined();
     await end();

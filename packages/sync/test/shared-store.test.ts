@@ -1,9 +1,11 @@
 import type { Store } from "@lattice/kernel";
 import type { SharedStore } from "@lattice/kernel/internal";
 import { expect, it } from "vitest";
+import { setOf } from "../../../test/harness/stores/picture.ts";
+import { start } from "../../../test/harness/stores/sessions.ts";
+import { Team } from "../../../test/harness/stores/team.ts";
+import { Wire } from "../../../test/harness/stores/wire.ts";
 import { digests, peerDigest, SyncSession } from "../src/index.ts";
-import { Club, craft, setOf, start } from "./stores.ts";
-import { Wire } from "./wire.ts";
 
 function withoutState(store: Store): SharedStore {
   const { id, genesisHash, author, instance, history, roster, gate, ownChain, presence } = store;
@@ -25,11 +27,11 @@ function withoutState(store: Store): SharedStore {
 }
 
 it("a session needs only the shared part of a store, and no state", async () => {
-  const club = await Club.of(4);
-  const { clock } = club;
-  const [a, b] = [await club.store(0), await club.store(1)];
-  await a.ingest([craft(a, { signer: club.signers[2]! })]);
-  await b.ingest([craft(b, { signer: club.signers[3]! })]);
+  const team = new Team(4);
+  const { clock } = team;
+  const [a, b] = [await team.member(0), await team.member(1)];
+  await a.ingest([team.craft({ signer: team.signers[2]! })]);
+  await b.ingest([team.craft({ signer: team.signers[3]! })]);
   const [near, far] = new Wire(a.author, b.author).ends;
   const keeper = new SyncSession({
     store: withoutState(a),

@@ -3,6 +3,7 @@ import { type Channel, type Transport } from "@lattice/net";
 import { MemoryNetwork, signerNamed } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { codeOf } from "../../../test/harness/code-of.ts";
 
 const PROTOCOL = "/lattice/test/1";
 const keys = [0, 1, 2].map((index) => signerNamed(`node ${index}`).publicKey) as [PubKey, PubKey, PubKey];
@@ -18,13 +19,6 @@ async function read(channel: Channel): Promise<number[]> {
   const first: number[] = [];
   for await (const frame of channel.frames) first.push(frame[0]!);
   return first;
-}
-
-async function codeOf(promise: Promise<unknown>): Promise<string> {
-  return await promise.then(
-    () => "none",
-    (error: unknown) => LatticeError.from(error).code,
-  );
 }
 
 describe("MemoryNetwork", () => {

@@ -7,11 +7,12 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { ExportWriter } from "../../../packages/rpc/src/backup/export-file.ts";
 import { importExport } from "../../../packages/rpc/src/backup/index.ts";
-import { app, World } from "../../../packages/kernel/test/world.ts";
 import { kvstore, kvstoreV1 } from "../../../packages/kvstore/src/index.ts";
 import { BATCH_BYTES_MAX, WRITE_OVERHEAD_BYTES } from "../../../packages/kvstore/src/limits.ts";
 import { daemon } from "../../../packages/proto/src/index.ts";
 import { Daemon, KeyValues } from "../../harness/daemons/index.ts";
+import { app } from "../../harness/stores/ops.ts";
+import { World } from "../../harness/stores/world.ts";
 import * as crowded from "./crowded.ts";
 
 const { emptyItems, field, jsonList, repeated, unknownFields } = crowded;

@@ -4,7 +4,6 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { inPastOf, parentsOf } from "../../src/index.ts";
 import { deliver, kvstore3, randomWorld } from "../oracle.ts";
-import { openReplica } from "../world.ts";
 
 /** Returns all ancestors by definition: parents, their parents, and so on. */
 function pastOf(id: IntentionId, byId: ReadonlyMap<string, Intention>): Set<string> {
@@ -32,7 +31,7 @@ it("property: the past of an intention is everything that its parents lead to", 
     fc.property(shape, ({ seed, ...size }) => {
       const random = seededRandom(seed);
       const { world, forged } = randomWorld(random, size);
-      const opened = openReplica({ world, type: kvstore3 });
+      const opened = world.replica({ type: kvstore3 });
       for (const batch of deliver(forged, random, { duplicates: false, tipSigned: false, batchMax: 10 }))
         opened.ingest(batch);
       const all = [...opened.log.records({ from: 1 })].map(({ intention }) => intention);

@@ -1,22 +1,14 @@
-import { HybridClock, utf8 } from "@lattice/model";
+import { utf8 } from "@lattice/model";
 import { kvstore, type kvstoreV1 } from "@lattice/kvstore";
 import type { QueryContext, StateTable, StoreType } from "@lattice/store";
+import { signerNamed } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import { Role } from "@lattice/systemstore";
-import { Replica, WitnessLog } from "../../src/index.ts";
+import { app, kvPayload } from "../../../../test/harness/stores/ops.ts";
+import { picture } from "../../../../test/harness/stores/picture.ts";
+import { memoryLog, memoryState, World, type Forged } from "../../../../test/harness/stores/world.ts";
+import { type Replica, WitnessLog } from "../../src/index.ts";
 import { Projection } from "../../src/state/projection.ts";
-import {
-  app,
-  FakeClock,
-  kvPayload,
-  memoryLog,
-  memoryState,
-  openReplica,
-  picture,
-  signerNamed,
-  World,
-  type Forged,
-} from "../world.ts";
 
 const world = new World();
 const { first } = world;
@@ -61,7 +53,7 @@ const names = [...Array(1200).keys()].map((index) => `key ${index}`).toSorted();
 
 it("indexes do not change the digest of a state", () => {
   const items = written(["a", "b"]);
-  const [newer, other] = [kvstore, older].map((type) => openReplica({ world, type }));
+  const [newer, other] = [kvstore, older].map((type) => world.replica({ type }));
   for (const each of [newer!, other!]) each.ingest([...admissions, ...items]);
   expect(picture(other!)).toEqual(picture(newer!));
 });
@@ -69,7 +61,7 @@ it("indexes do not change the digest of a state", () => {
 it("indexes are built again whenever a program without them has written the state", () => {
   const log = memoryLog(world);
   const state = memoryState(kvstore);
-  const open = (type: StoreType): Replica => openReplica({ world, type, log, state });
+  const open = (type: StoreType): Replica => world.replica({ type, log, state });
   open(older).ingest([...admissions, ...written(names)]);
   const newer = open(kvstore);
   expect(conflictsOf(newer)).toEqual(names);
@@ -82,20 +74,19 @@ it("indexes are built again whenever a program without them has written the stat
 it("an interrupted build of indexes starts again from the beginning", () => {
   const log = memoryLog(world);
   const state = memoryState(kvstore);
-  openReplica({ world, type: older, log, state }).ingest([...admissions, ...written(names)]);
+  world.replica({ type: older, log, state }).ingest([...admissions, ...written(names)]);
   const projection = new Projection({ storage: state, log: new WitnessLog(log), type: kvstore });
   projection.advance();
   expect(projection.isBehind).toBe(true);
   expect(conflictsOf({ projection })).toHaveLength(500);
-  expect(conflictsOf(openReplica({ world, log, state }))).toEqual(names);
+  expect(conflictsOf(world.replica({ log, state }))).toEqual(names);
 });
 
 it("intentions are accepted while indexes are not built yet", () => {
   const log = memoryLog(world);
   const state = memoryState(kvstore);
-  openReplica({ world, type: older, log, state }).ingest([...admissions, ...written(names)]);
-  const clock = new FakeClock();
-  const newer = new Replica({ log, state, type: kvstore, signer: alice, clock, hlc: new HybridClock(clock) });
+  world.replica({ type: older, log, state }).ingest([...admissions, ...written(names)]);
+  const newer = world.replicaBeforeCatchUp({ log, state, type: kvstore, signer: alice });
   const late = signerNamed("late");
   newer.ingest([world.admit(late), ...written(["a"])]);
   expect([newer.projection.isRebuilding, newer.system.roleNow(late.publicKey)]).toEqual([true, Role.WRITER]);

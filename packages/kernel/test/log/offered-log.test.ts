@@ -1,12 +1,14 @@
-import { equalBytes, hlcFromMs, HybridClock, SetSum, toHex, utf8, type Intention } from "@lattice/model";
+import { equalBytes, hlcFromMs, SetSum, toHex, utf8, type Intention } from "@lattice/model";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Replica } from "../../src/index.ts";
+import { Desk, HOUR_MS, MINUTE_MS } from "../../../../test/harness/stores/desk.ts";
+import { putOps } from "../../../../test/harness/stores/ops.ts";
+import { ann, ben } from "../../../../test/harness/stores/team.ts";
+import { memoryLog, World } from "../../../../test/harness/stores/world.ts";
+import { type Replica } from "../../src/index.ts";
 import { INDEX_STEP_BYTES, INDEX_STEP_COUNT } from "../../src/base/limits.ts";
-import { ann, ben, Desk, HOUR_MS, MINUTE_MS } from "../desk.ts";
-import { FakeClock, memoryLog, memoryState, put, signerNamed, World } from "../world.ts";
 import { weaver } from "@lattice/proto";
-import { fuzzRuns } from "@lattice/testkit";
+import { FakeClock, fuzzRuns, signerNamed } from "@lattice/testkit";
 
 describe("a local write", () => {
   it("is offered once there is a session, and stays offered", () => {
@@ -25,9 +27,9 @@ describe("a local write", () => {
     const desk = new Desk();
     desk.connect();
     const timely = desk.write();
-    desk.clock.ms += HOUR_MS;
+    desk.clock.jump(HOUR_MS);
     const ahead = desk.write();
-    desk.clock.ms -= HOUR_MS;
+    desk.clock.jump(-HOUR_MS);
     const later = desk.write();
     desk.flush();
     expect([timely, ahead, later].map((each) => desk.isOffered(each))).toEqual([true, false, false]);
@@ -40,7 +42,7 @@ describe("a local write", () => {
 
   it("is released when its time has come and the release is on disk", () => {
     const desk = new Desk();
-    desk.clock.ms += HOUR_MS;
+    desk.clock.jump(HOUR_MS);
     const first = desk.write();
     desk.tick(20 * MINUTE_MS);
     const second = desk.write();
@@ -61,7 +63,7 @@ describe("a local write", () => {
 
   it("stays withheld after a crash, unless its release was on disk", async () => {
     const desk = new Desk();
-    desk.clock.ms += HOUR_MS;
+    desk.clock.jump(HOUR_MS);
     const ahead = desk.write();
     desk.replica.seal();
     await desk.log.flush();
@@ -79,9 +81,9 @@ describe("a local write", () => {
 
   it("is offered at once if another copy of this log has written", () => {
     const desk = new Desk();
-    const { first } = desk.world;
-    const elsewhere = desk.world.forge(ann, first, { ops: put("k", "from the other copy") });
-    desk.clock.ms += HOUR_MS;
+    const { first } = desk.team;
+    const elsewhere = desk.team.forge(ann, first, { ops: putOps("k", "from the other copy") });
+    desk.clock.jump(HOUR_MS);
     const ahead = desk.write();
     desk.replica.ingest([elsewhere]);
     desk.flush();
@@ -94,16 +96,8 @@ describe("a store with one member", () => {
   it("has offered none of its writes, whichever version made them", () => {
     const world = new World();
     const [clock, log] = [new FakeClock(), memoryLog(world)];
-    const replica = new Replica({
-      log,
-      state: memoryState(world.type),
-      type: world.type,
-      signer: world.owner,
-      hlc: new HybridClock(clock),
-      clock,
-    });
-    while (replica.catchUp().more);
-    const submit = () => replica.submit(weaver.Ops.fromBinary(put("k", "v")), { sign: true });
+    const replica = world.replica({ log, signer: world.owner, clock });
+    const submit = () => replica.submit(weaver.Ops.fromBinary(putOps("k", "v")), { sign: true });
     for (let count = 0; count < 3; count++) submit();
     // Release 0.1 leaves no such row.
     log.transaction((table) => table("meta").delete(utf8("unoffered")));
@@ -127,11 +121,11 @@ describe("the offered part of a log", () => {
       fc.property(fc.array(action, { maxLength: 30 }), (actions) => {
         const desk = new Desk();
         let sessions = 0;
-        let last: Intention = desk.world.first;
+        let last: Intention = desk.team.first;
         for (const each of actions) {
           if (each === "write") desk.write();
           else if (each === "foreign") {
-            const forged = desk.world.forge(ben, last, { timestamp: hlcFromMs(desk.others.ms) });
+            const forged = desk.team.forge(ben, last, { timestamp: hlcFromMs(desk.others.now()) });
             if (forged.intention.timestamp <= last.timestamp) continue;
             if (desk.replica.ingest([forged]).report.witnessed.length > 0) last = forged.intention;
           } else if (each === "connect") {
@@ -144,13 +138,13 @@ describe("the offered part of a log", () => {
             desk.replica.withheld.release();
             desk.flush();
           } else if (each === "compare") expect(indexed(desk.replica)).toEqual(desk.offered);
-          else if (typeof each === "object" && "jump" in each) desk.clock.ms += each.jump;
+          else if (typeof each === "object" && "jump" in each) desk.clock.jump(each.jump);
           else if (typeof each === "object") desk.tick(each.pass);
         }
         desk.flush();
         const { offered, log } = desk.replica;
         const records = [...log.records({ from: 2 })].filter((record) => offered.isOffered(record));
-        const twin = desk.world.replica({ signer: signerNamed("reader"), clock: new FakeClock(2 ** 47) });
+        const twin = desk.team.replica({ signer: signerNamed("reader"), clock: new FakeClock(2 ** 47) });
         const bodies = records.map(({ intention, signature }) => ({ body: intention.body, signature }));
         const { report } = twin.ingest(bodies);
         expect(report.witnessed.length).toBe(records.length);

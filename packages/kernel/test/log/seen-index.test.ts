@@ -2,14 +2,15 @@ import { toHex, type Intention } from "@lattice/model";
 import { kvstore } from "@lattice/kvstore";
 import { MemoryStorage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
-import { fuzzRuns, seededRandom } from "@lattice/testkit";
+import { fuzzRuns, seededRandom, signerNamed } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
+import { putOps } from "../../../../test/harness/stores/ops.ts";
+import { World } from "../../../../test/harness/stores/world.ts";
 import { inPastOf, type WitnessLog } from "../../src/index.ts";
 import { SEEN_CHAINS_MAX } from "../../src/base/limits.ts";
 import { SeenIndex } from "../../src/state/seen-index.ts";
 import { deliver, kvstore3, randomWorld } from "../oracle.ts";
-import { openReplica, put, signerNamed, World } from "../world.ts";
 
 /** Each call continues the same index. */
 function indexer(log: WitnessLog) {
@@ -41,7 +42,7 @@ describe("the index of what was seen", () => {
       fc.property(shape, ({ seed, ...size }) => {
         const random = seededRandom(seed);
         const { world, forged } = randomWorld(random, size);
-        const replica = openReplica({ world, type: kvstore3 });
+        const replica = world.replica({ type: kvstore3 });
         const growing = indexer(replica.log);
         for (const batch of deliver(forged, random, { duplicates: false, tipSigned: false, batchMax: 3 })) {
           replica.ingest(batch);
@@ -55,7 +56,7 @@ describe("the index of what was seen", () => {
 
   it("stays right if an author has more branches than a row holds", () => {
     const world = new World();
-    const replica = openReplica({ world });
+    const replica = world.replica();
     const write = (prev: Intention, condition: Intention[] = []): Intention => {
       const forged = world.forge(world.owner, prev, { condition: condition.map(({ id }) => id) });
       replica.ingest([forged]);
@@ -71,8 +72,8 @@ describe("the index of what was seen", () => {
 
   it("reads no record to answer, however long ago the write was", () => {
     const world = new World();
-    const replica = openReplica({ world });
-    const aside = world.forge(world.owner, world.first, { ops: put("aside", "") });
+    const replica = world.replica();
+    const aside = world.forge(world.owner, world.first, { ops: putOps("aside", "") });
     const chain = [world.forge(world.owner, world.first)];
     while (chain.length < 200) chain.push(world.forge(world.owner, chain.at(-1)!.intention));
     replica.ingest([aside, ...chain]);
@@ -103,7 +104,7 @@ describe("apply of a type with tracksSeen", () => {
     const other = world.forge(ben, world.first, { condition: [admission.intention.id] });
     const own = world.forge(world.owner, admission.intention);
     const both = world.forge(world.owner, own.intention, { condition: [other.intention.id] });
-    const replica = openReplica({ world, type });
+    const replica = world.replica({ type });
     for (const forged of [admission, other, own, both]) replica.ingest([forged]);
     const none = [false, false, false, false, false];
     const expected = [none, none, [true, true, false, false, false]];

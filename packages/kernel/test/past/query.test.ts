@@ -3,9 +3,10 @@ import { hlcToMs, utf8, type Intention } from "@lattice/model";
 import { fuzzRuns } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { ann, ben, cat } from "../../../../test/harness/stores/team.ts";
+import { START_MS } from "../../../../test/harness/stores/world.ts";
 import { Past } from "../../src/internal.ts";
-import { START_MS } from "../world.ts";
-import { ann, at, ben, cat, listed, NOW, textOf, Timeline, type Change } from "./timeline.ts";
+import { at, listed, NOW, textOf, Timeline, type Change } from "./timeline.ts";
 
 describe("a query at a time", () => {
   it("shows the writes dated up to that millisecond", async () => {

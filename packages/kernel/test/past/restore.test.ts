@@ -1,10 +1,12 @@
 import { kvstore } from "@lattice/kvstore";
 import { LatticeError, sha256, utf8 } from "@lattice/model";
+import { FakeClock, signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { ann, ben } from "../../../../test/harness/stores/team.ts";
+import { START_MS } from "../../../../test/harness/stores/world.ts";
 import type { Store } from "../../src/index.ts";
 import { Past } from "../../src/internal.ts";
-import { FakeClock, signerNamed, START_MS } from "../world.ts";
-import { ann, at, ben, listed, NOW, textOf, Timeline, type Change } from "./timeline.ts";
+import { at, listed, NOW, textOf, Timeline, type Change } from "./timeline.ts";
 
 async function restore(store: Store, time: number, { prefix = "", dryRun = false } = {}) {
   const report = await new Past().restore(store, { atMs: START_MS + time, prefix: utf8(prefix), dryRun });
@@ -72,7 +74,7 @@ describe("a restore", () => {
     const fileOf = (name: string) => ({ size: BigInt(name.length), hash: sha256(utf8(name)) });
     store.state!.useFileHolder(async ({ size }) => size === 4n);
     for (const name of ["freed", "kept"]) await store.methods.put({ key: utf8(name), file: fileOf(name) });
-    clock.ms += 60_000;
+    clock.jump(60_000);
     for (const name of ["freed", "kept"]) await store.methods.put({ key: utf8(name), value: utf8("text") });
     expect(await restore(store, 30_000)).toMatchObject({
       changes: ["changed kept"],

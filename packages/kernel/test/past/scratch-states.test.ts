@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { kvstore } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
+import { FakeClock, signerNamed } from "@lattice/testkit";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { until } from "../../../../test/harness/until.ts";
 import { PAST_KEPT_MS, PAST_STATE_COUNT_MAX } from "../../src/base/limits.ts";
 import { directoryPlace, openStoreAt, type StorePlace } from "../../src/index.ts";
 import { Past } from "../../src/internal.ts";
-import { FakeClock, signerNamed } from "../world.ts";
 import { at } from "./timeline.ts";
 
 /** From the third write on, the log is too large to replay in memory. */
@@ -46,7 +46,7 @@ async function filled() {
     rmSync(directory, { recursive: true });
   });
   for (let number = 1; number <= WRITE_COUNT; number++) {
-    clock.ms += 1;
+    clock.jump(1);
     await store.methods.put({ key: utf8(`k${number}`), value: VALUE });
   }
   const past = new Past();

@@ -1,25 +1,15 @@
 /** A store with three writers, whose writes a test dates and delivers as it likes. */
 import { kvstore, type KvStoreClient, type kvstoreV1 } from "@lattice/kvstore";
-import { HybridClock, utf8, type Intention, type Signer } from "@lattice/model";
+import { hlcFromMs, utf8, type Intention, type Signer } from "@lattice/model";
 import type { Methods } from "@lattice/store";
 import { Role } from "@lattice/systemstore";
-import { Store } from "../../src/index.ts";
+import { FakeClock } from "@lattice/testkit";
+import { app, kvPayload, system } from "../../../../test/harness/stores/ops.ts";
+import { Team } from "../../../../test/harness/stores/team.ts";
+import { START_MS, type Forged } from "../../../../test/harness/stores/world.ts";
+import { type Store } from "../../src/index.ts";
 import { Past } from "../../src/internal.ts";
-import {
-  app,
-  FakeClock,
-  kvPayload,
-  memoryLog,
-  memoryState,
-  ms,
-  signerNamed,
-  START_MS,
-  system,
-  World,
-  type Forged,
-} from "../world.ts";
 
-export const [ann, ben, cat] = ["ann", "ben", "cat"].map(signerNamed) as [Signer, Signer, Signer];
 export const NOW = 1_000;
 
 /** Without a value, it deletes the key. */
@@ -28,16 +18,9 @@ export type Change = readonly [key: string, value?: string | undefined, ...repla
 export type Queries = Pick<Methods<KvStoreClient>, "get" | "inspect" | "list" | "history" | "count">;
 
 export class Timeline {
-  readonly world = new World();
-  readonly all: Forged[] = [];
-  readonly #tips = new Map<Signer, Intention>();
-
-  constructor() {
-    for (const writer of [ann, ben, cat]) {
-      const admitted = this.world.admit(writer, Role.WRITER, this.#tipOf(this.world.owner));
-      this.#add(this.world.owner, admitted);
-    }
-  }
+  readonly world = new Team(4);
+  readonly all: Forged[] = [...this.world.admissions];
+  readonly #tips = new Map<Signer, Intention>([[this.world.owner, this.all.at(-1)!.intention]]);
 
   /** Times are milliseconds after the genesis. The writes of different authors are concurrent. */
   write(author: Signer, time: number, ...changes: Change[]): Intention {
@@ -46,7 +29,7 @@ export class Timeline {
       ...(value !== undefined && { value: utf8(value) }),
       supersedes: replaced.map(({ id }) => id),
     }));
-    const fields = { ops: app(kvPayload(writes)), timestamp: ms(START_MS + time) };
+    const fields = { ops: app(kvPayload(writes)), timestamp: hlcFromMs(START_MS + time) };
     return this.#add(author, this.world.forge(author, this.#tipOf(author), fields));
   }
 
@@ -65,7 +48,7 @@ export class Timeline {
     };
     const fields = {
       ops: system({ oneofKind: "revoke", revoke }),
-      timestamp: ms(START_MS + time),
+      timestamp: hlcFromMs(START_MS + time),
       condition: tips,
     };
     this.#add(owner, this.world.forge(owner, this.#tipOf(owner), fields));
@@ -77,9 +60,7 @@ export class Timeline {
     writes = this.all,
     clock = new FakeClock(START_MS + NOW),
   } = {}): Promise<Store<KvStoreClient>> {
-    const parts = { log: memoryLog(this.world), state: memoryState(type), instance: new Uint8Array(8) };
-    const store = new Store({ ...parts, type, signer, clock, hlc: new HybridClock(clock) });
-    await store.catchUp();
+    const store = await this.world.store({ type, signer, clock });
     await store.ingest(writes);
     return store;
   }

@@ -14,8 +14,11 @@ import { join } from "node:path";
 import { HybridClock, LatticeError, systemRandom, toHex, u64be, utf8 } from "@lattice/model";
 import { kvstore, type KvStoreClient } from "@lattice/kvstore";
 import { openLmdbStorage, type Table } from "@lattice/storage";
-import { seededRandom } from "@lattice/testkit";
+import { FakeClock, seededRandom, signerNamed } from "@lattice/testkit";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { putOps } from "../../../../test/harness/stores/ops.ts";
+import { picture } from "../../../../test/harness/stores/picture.ts";
+import { noRandom, START_MS, unsigned, World, type Forged } from "../../../../test/harness/stores/world.ts";
 import {
   loadIdentity,
   LOG_TABLES,
@@ -28,17 +31,6 @@ import {
   type Store,
 } from "../../src/index.ts";
 import { directoryPlace, storePaths } from "../../src/embed/directory-place.ts";
-import {
-  FakeClock,
-  noRandom,
-  picture,
-  put,
-  signerNamed,
-  START_MS,
-  unsigned,
-  World,
-  type Forged,
-} from "../world.ts";
 
 const world = new World();
 const { owner, first } = world;
@@ -52,9 +44,9 @@ const history: Forged[] = (() => {
     const prev = all.findLast(
       ({ intention }) => intention.author === (n % 3 === 0 ? owner : alice).publicKey,
     )?.intention;
-    all.push(world.forge(n % 3 === 0 ? owner : alice, prev ?? first, { ops: put(`k${n % 7}`, `${n}`) }));
+    all.push(world.forge(n % 3 === 0 ? owner : alice, prev ?? first, { ops: putOps(`k${n % 7}`, `${n}`) }));
   }
-  all.push(world.forge(alice, all[9]!.intention, { ops: put("fork", "f") }));
+  all.push(world.forge(alice, all[9]!.intention, { ops: putOps("fork", "f") }));
   return all;
 })();
 

@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { encodeIntention, utf8 } from "@lattice/model";
+import { opsOf } from "../../../../test/harness/stores/ops.ts";
+import { memoryLog, World } from "../../../../test/harness/stores/world.ts";
 import { parseGenesis } from "../../src/index.ts";
 import { decodeFloating, decodeWitness } from "../../src/log/records.ts";
-import { memoryLog, openReplica, opsOf, World } from "../world.ts";
 
 const corrupt = expect.objectContaining({ code: "corrupt" });
 
@@ -15,7 +16,7 @@ describe("a log", () => {
   ])("with a head %s rejects writes, since they would cite it", (_, head) => {
     const log = memoryLog(world);
     log.transaction((table) => table("heads").put(head, new Uint8Array(0)));
-    const replica = openReplica({ world, log, signer: world.owner });
+    const replica = world.replica({ log, signer: world.owner });
     const name = { oneofKind: "setName" as const, setName: { name: "n" } };
     const ops = { op: { oneofKind: "system" as const, system: { schema: 1, op: name } } };
     expect(() => replica.submit(ops, { sign: true })).toThrow(corrupt);
@@ -24,12 +25,12 @@ describe("a log", () => {
   it("without its head is corrupt", () => {
     const log = memoryLog(world);
     log.transaction((table) => table("meta").delete(utf8("head")));
-    expect(() => openReplica({ world, log })).toThrow(corrupt);
+    expect(() => world.replica({ log })).toThrow(corrupt);
   });
 
   it("with an unsigned record is corrupt when a proof is needed", () => {
     const log = memoryLog(world);
-    const replica = openReplica({ world, log, signer: world.owner });
+    const replica = world.replica({ log, signer: world.owner });
     const { body } = replica.log.at(1).intention;
     const row = log.table("witness").get(new Uint8Array(8).with(7, 1))!;
     const unsigned = new Uint8Array([0, ...row.subarray(1, 41), ...body]);
@@ -44,7 +45,7 @@ describe("a log", () => {
   ])("with a tip under a damaged %s is corrupt", (_, key) => {
     const log = memoryLog(world);
     log.transaction((table) => table("tips").put(key, new Uint8Array(48)));
-    expect(() => openReplica({ world, log }).log.tips()).toThrow(corrupt);
+    expect(() => world.replica({ log }).log.tips()).toThrow(corrupt);
   });
 });
 

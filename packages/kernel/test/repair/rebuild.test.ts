@@ -1,9 +1,9 @@
 import { LatticeError } from "@lattice/model";
 import { MemoryStorage } from "@lattice/storage";
 import { expect, it, vi } from "vitest";
+import { noRandom, World } from "../../../../test/harness/stores/world.ts";
 import { begin } from "../../src/driver/open-store.ts";
 import { LOG_TABLES, rebuildStore, type StorePlace } from "../../src/index.ts";
-import { noRandom, World } from "../world.ts";
 
 it("a rebuild that fails on a disk error closes both logs and removes the new one", async () => {
   const world = new World();

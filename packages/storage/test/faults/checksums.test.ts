@@ -4,9 +4,9 @@ import fc from "fast-check";
 import { open as openLmdb } from "lmdb";
 import { describe, expect, it } from "vitest";
 import { sha256Parts, toHex, utf8, type LatticeError } from "@lattice/model";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage, type CheckpointedStorage, type LmdbStorageOptions } from "../../src/index.ts";
 import { verifyFile } from "../../src/lmdb/checksums/verify-file.ts";
-import { temporaryDirectory } from "../temporary-directory.ts";
 
 const PAGE_BYTES = 4096;
 const FLIP_COUNT = Number(process.env["LATTICE_FLIPS"] ?? 600);

@@ -2,9 +2,9 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { LatticeError, u64be } from "@lattice/model";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage, removeLmdbStorage, type LmdbStorage } from "../../src/index.ts";
 import { startChild } from "../child.ts";
-import { temporaryDirectory } from "../temporary-directory.ts";
 
 function open(path: string): LmdbStorage {
   return openLmdbStorage({ path, tables: ["t"], durability: "journal" });

@@ -1,8 +1,8 @@
 /** Tests with full disks: a small file system in its own namespace, and limits of a process. */
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { startChild, type Child } from "../child.ts";
-import { temporaryDirectory } from "../temporary-directory.ts";
 
 const NAME_SPACE = ["unshare", "--user", "--map-root-user", "--mount"];
 const mayMount =

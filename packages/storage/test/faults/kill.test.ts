@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { readSeqBe } from "@lattice/model";
 import { effort } from "../../../../test/harness/effort.ts";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage } from "../../src/index.ts";
 import { startChild } from "../child.ts";
 import { bytesOf, CRASH_TABLES, KEPT, numberAt } from "./crash-tables.ts";
-import { temporaryDirectory } from "../temporary-directory.ts";
 
 const LIVES = effort(2, 5);
 

@@ -1,32 +1,20 @@
-/** Stores in memory that tests can inspect, damage and open again. */
+/** The rows of a store that has some of everything, for tests to damage and open again. */
 import { logstore } from "../../packages/logstore/src/index.ts";
-import { LOG_TABLES, stateTables, Store, type Offered } from "../../packages/kernel/src/index.ts";
-import { begin } from "../../packages/kernel/src/driver/open-store.ts";
-import {
-  kvPayload,
-  noRandom,
-  setSchemaOps,
-  signerNamed,
-  system,
-  unsigned,
-  World,
-  app,
-} from "../../packages/kernel/test/world.ts";
+import { LOG_TABLES, stateTables, type Store, type Offered } from "../../packages/kernel/src/index.ts";
 import { kvstore } from "../../packages/kvstore/src/index.ts";
-import {
-  concatBytes,
-  HybridClock,
-  sha256,
-  utf8,
-  type Clock,
-  type IntentionId,
-} from "../../packages/model/src/index.ts";
+import { concatBytes, sha256, utf8, type Clock, type IntentionId } from "../../packages/model/src/index.ts";
 import { MemoryStorage } from "../../packages/storage/src/index.ts";
 import type { StoreType } from "../../packages/store/src/index.ts";
 import { Role } from "../../packages/systemstore/src/index.ts";
+import { signerNamed } from "../../packages/testkit/src/index.ts";
+import { app, kvPayload, setSchemaOps, system } from "../harness/stores/ops.ts";
+import { memoryLog, memoryState, unsigned, World } from "../harness/stores/world.ts";
 
 const NONE = new Uint8Array(0);
+/** Opens any rows, since a log brings its own genesis. */
+const WORLD = new World();
 
+/** A day after the genesis. Its timers do not wait. */
 export const clock: Clock = {
   now: () => Date.UTC(2026, 0, 2),
   after(_ms, callback) {
@@ -91,50 +79,27 @@ export async function sampleOf(type: StoreType): Promise<Sample> {
     world.genesis,
     ...[invite, admit, child, named, raised, unsigned(one), next, two, three, forked, merge, poison, floats],
   ];
-  const store = beginAt(type, world);
-  await store.opened.ingest(offered.slice(1));
-  return { type, world, rows: store.rows(), offered };
+  const [log, state] = [memoryLog(world), memoryState(type)];
+  await world.storeBeforeCatchUp({ log, state, clock }).ingest(offered.slice(1));
+  const rows = [...rowsOf("log", log, LOG_TABLES), ...rowsOf("state", state, stateTables(type))];
+  return { type, world, rows, offered };
 }
 
-function beginAt(type: StoreType, world: World) {
-  const log = new MemoryStorage({ tables: LOG_TABLES });
-  const state = new MemoryStorage({ tables: stateTables(type) });
-  begin(log, world.genesis, noRandom);
-  const opened = storeOn(type, { log, state });
-  const rowsOf = (file: "log" | "state", storage: MemoryStorage, tables: readonly string[]) =>
-    tables.flatMap((table) =>
-      [...storage.table(table).range()].map(([key, value]) => ({ file, table, key, value })),
-    );
-  return {
-    opened,
-    rows: () => [...rowsOf("log", log, LOG_TABLES), ...rowsOf("state", state, stateTables(type))],
-  };
+function rowsOf(file: StoredRow["file"], storage: MemoryStorage, tables: readonly string[]): StoredRow[] {
+  return tables.flatMap((table) =>
+    [...storage.table(table).range()].map(([key, value]) => ({ file, table, key, value })),
+  );
 }
 
 /** The rows may be damaged. Throws the errors of opening. */
 export function openOn(type: StoreType, rows: readonly StoredRow[]): Store {
-  const log = new MemoryStorage({ tables: LOG_TABLES });
-  const state = new MemoryStorage({ tables: stateTables(type) });
-  for (const [file, storage] of [
-    ["log", log],
-    ["state", state],
-  ] as const) {
-    storage.transaction((table) => {
+  const storages = { log: new MemoryStorage({ tables: LOG_TABLES }), state: memoryState(type) };
+  for (const file of ["log", "state"] as const) {
+    storages[file].transaction((table) => {
       for (const row of rows) if (row.file === file) table(row.table).put(row.key, row.value);
     });
   }
-  return storeOn(type, { log, state });
-}
-
-function storeOn(type: StoreType, storages: { log: MemoryStorage; state: MemoryStorage }): Store {
-  return new Store({
-    ...storages,
-    type,
-    signer: signerNamed("owner"),
-    clock,
-    hlc: new HybridClock(clock),
-    instance: new Uint8Array(8),
-  });
+  return WORLD.storeBeforeCatchUp({ ...storages, type, clock });
 }
 
 export function requestsOf(type: StoreType): readonly (readonly [method: string, request: object])[] {

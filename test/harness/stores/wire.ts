@@ -1,7 +1,7 @@
 /** A channel in memory that a test can observe, cut after any frame, and stop reading. */
-import { FRAME_BYTES_MAX, LatticeError, type PubKey } from "@lattice/model";
-import type { SyncChannel } from "../src/index.ts";
-import { decodeFrame, type Frame } from "../src/frames.ts";
+import { FRAME_BYTES_MAX, LatticeError, type PubKey } from "../../../packages/model/src/index.ts";
+import type { SyncChannel } from "../../../packages/sync/src/index.ts";
+import { decodeFrame, type Frame } from "../../../packages/sync/src/frames.ts";
 
 /** Unread frames at one end before its sender has to wait. */
 const ROOM_COUNT = 64;

@@ -1,58 +1,49 @@
-/** A node with a shared store and a clock that can be wrong. */
-import { kvstore } from "@lattice/kvstore";
-import { HybridClock, toHex, utf8, type Intention, type Signer } from "@lattice/model";
-import type { MemoryStorage } from "@lattice/storage";
-import type { CommandContext, StoreMethod } from "@lattice/store";
-import { Role } from "@lattice/systemstore";
-import { Replica, type Offered } from "../src/index.ts";
-import { FakeClock, memoryLog, memoryState, signerNamed, World } from "./world.ts";
+/**
+ * One member's replica, with a clock that can be wrong. Its methods do the driver's work without waiting.
+ *
+ *   const desk = new Desk();
+ *   desk.clock.jump(HOUR_MS);
+ *   const early = desk.write();
+ *   desk.connect();
+ *   desk.isOffered(early);
+ */
+import type { Replica } from "../../../packages/kernel/src/index.ts";
+import { kvstore } from "../../../packages/kvstore/src/index.ts";
+import { HybridClock, toHex, utf8, type Intention, type Signer } from "../../../packages/model/src/index.ts";
+import type { MemoryStorage } from "../../../packages/storage/src/index.ts";
+import type { CommandContext, StoreMethod } from "../../../packages/store/src/index.ts";
+import { FakeClock } from "../../../packages/testkit/src/fakes/fake-clock.ts";
+import { ann, Team } from "./team.ts";
+import { memoryLog } from "./world.ts";
 
 export const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
-export const ann: Signer = signerNamed("ann");
-export const ben: Signer = signerNamed("ben");
 
-/**
- * One copy of a store that Ann and Ben share; Ann's by default. It has its own clock, and another one for the
- * time of the other members.
- */
+/** Ann and Ben are writers. */
 export class Desk {
-  readonly world = new World();
+  readonly team = new Team(3);
   readonly clock = new FakeClock();
-  readonly others = new FakeClock();
+  /** The time of the other members. */
+  readonly others = this.team.clock;
   readonly hlc = new HybridClock(this.clock);
-  readonly log: MemoryStorage;
+  readonly log = memoryLog(this.team);
   readonly signer: Signer;
-  readonly admissions: readonly Offered[];
   replica: Replica;
 
   constructor(signer = ann) {
     this.signer = signer;
-    const first = this.world.admit(ann);
-    const second = this.world.admit(ben, Role.WRITER, first.intention);
-    this.admissions = [first, second];
-    this.log = memoryLog(this.world);
     this.replica = this.open(this.log);
-    this.replica.ingest(this.admissions);
+    this.replica.ingest(this.team.admissions);
     this.tick(1_000);
   }
 
   open(log: MemoryStorage): Replica {
-    const replica = new Replica({
-      log,
-      state: memoryState(this.world.type),
-      type: this.world.type,
-      signer: this.signer,
-      hlc: this.hlc,
-      clock: this.clock,
-      othersNow: () => this.others.now(),
-    });
-    while (replica.catchUp().more);
-    return replica;
+    const { signer, hlc, clock } = this;
+    return this.team.replica({ log, signer, hlc, clock, othersNow: () => this.others.now() });
   }
 
   tick(ms: number): void {
-    this.clock.ms += ms;
-    this.others.ms += ms;
+    this.clock.advance(ms);
+    this.others.advance(ms);
   }
 
   /** Uses the store type's command, so that the write supersedes the current value. */
