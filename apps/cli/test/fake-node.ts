@@ -1,13 +1,8 @@
 /** An in-memory node with stores of the type in shelf.ts, for tests of the command line. */
-import {
-  describeService,
-  implementService,
-  inProcessClient,
-  messageTypesOf,
-  type LatticeClient,
-} from "@lattice/rpc";
+import { describeService, inProcessClient, messageTypesOf, type LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
-import { daemon, DynamicStoreServiceClient, NodeServiceClient, StoreServiceClient } from "@lattice/proto";
+import { daemon } from "@lattice/proto";
+import { fakeHandlers } from "../../../test/harness/nodes/fake-handlers.ts";
 import type { NodeAccess, OpenOptions } from "../src/node-access.ts";
 import { storeHex, storeKey } from "../src/session/store-key.ts";
 import { COMMANDS, ResolveRequest, Shelf, ShelfState } from "./shelf.ts";
@@ -53,11 +48,13 @@ export class FakeNode {
 
   /** Each client can be closed only once, like a real one. */
   newClient(): LatticeClient {
-    return inProcessClient({
-      node: implementService(NodeServiceClient, this.#nodeMethods()),
-      store: implementService(StoreServiceClient, this.#storeMethods()),
-      dynamic: implementService(DynamicStoreServiceClient, this.#dynamicMethods()),
-    });
+    return inProcessClient(
+      fakeHandlers({
+        node: this.#nodeMethods(),
+        store: this.#storeMethods(),
+        dynamic: this.#dynamicMethods(),
+      }),
+    );
   }
 
   get access(): NodeAccess {
@@ -184,21 +181,9 @@ export class FakeNode {
       prune: async () => ({}),
       erase: async () => (this.eraseFailure ? Promise.reject(this.eraseFailure) : {}),
       keepArchives: async () => ({}),
-      pipeline: unimplemented,
-      callAt: unimplemented,
       restore: async () => (this.isOld ? unimplemented() : {}),
-      export: unimplemented,
-      checkImport: unimplemented,
-      putChunk: unimplemented,
-      putFile: unimplemented,
-      readFile: unimplemented,
       listFiles: async () => ({}),
-      setFileFetching: unimplemented,
-      freeFiles: unimplemented,
-      dropFiles: unimplemented,
       checkFiles: async () => ({}),
-      import: unimplemented,
-      finishImport: unimplemented,
       copy: async ({ name }: daemon.CopyStoreRequest) => this.create({ name }),
       list: async () => ({ stores: this.stores.map(({ info }) => info) }),
       resolve: async ({ store }: daemon.StoreRequest) => this.#find(store).info,

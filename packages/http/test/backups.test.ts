@@ -1,8 +1,9 @@
 /** Downloads of signed exports. */
 import { LatticeError, utf8 } from "@lattice/model";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { aborted } from "../../../test/harness/nodes/fake-handlers.ts";
 import { BACKUPS_MAX } from "../src/limits.ts";
-import { aborted, serve, TOKEN, type Served } from "./fake-node.ts";
+import { serve, TOKEN, type Served } from "./served.ts";
 
 const headers = { authorization: `Bearer ${TOKEN}` };
 

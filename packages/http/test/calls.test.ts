@@ -5,8 +5,9 @@ import { describe, expect, test } from "vitest";
 import { HTTP_STATUS_OF_CODE } from "@lattice/rpc";
 import { ERROR_CODES, LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
+import { aborted } from "../../../test/harness/nodes/fake-handlers.ts";
 import { BINARY_BYTES_MAX, JSON_BYTES_MAX } from "../src/limits.ts";
-import { aborted, NODE_STATUS, serve, TOKEN } from "./fake-node.ts";
+import { NODE_STATUS, serve, TOKEN } from "./served.ts";
 
 const STORE = "lattice.daemon.v1.StoreService";
 const BINARY = { "content-type": "application/x-protobuf" };

@@ -6,7 +6,9 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { httpClient } from "@lattice/http-client";
 import { ERROR_CODES, LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
-import { aborted, failureOf, serve, TOKEN, type Served } from "./fake-node.ts";
+import { failureOf } from "../../../test/harness/failure-of.ts";
+import { aborted } from "../../../test/harness/nodes/fake-handlers.ts";
+import { serve, TOKEN, type Served } from "./served.ts";
 
 async function collect<T>(stream: AsyncIterable<T>): Promise<T[]> {
   const items: T[] = [];

@@ -2,8 +2,9 @@
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 import { daemon } from "@lattice/proto";
 import { describe, expect, test } from "vitest";
+import type { FakeMethods } from "../../../test/harness/nodes/fake-handlers.ts";
 import { BINARY_BYTES_MAX } from "../src/limits.ts";
-import { serve, TOKEN, type Answer, type FakeMethods, type Served } from "./fake-node.ts";
+import { serve, TOKEN, type Answer, type Served } from "./served.ts";
 
 const UNARY = "/lattice.daemon.v1.StoreService/Status";
 const STREAM = "/lattice.daemon.v1.DynamicStoreService/Subscribe";

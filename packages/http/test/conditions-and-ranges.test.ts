@@ -1,6 +1,6 @@
 /** Conditional, range and HEAD requests (RFC 9110), which are the same for small values and for files. */
 import { describe, expect, test } from "vitest";
-import type { Answer } from "./fake-node.ts";
+import type { Answer } from "./served.ts";
 import { Notes } from "./notes.ts";
 
 type Headers = Record<string, string>;

@@ -8,7 +8,8 @@ import { kvstore, kvstoreV1 } from "@lattice/kvstore";
 import { ERROR_CODES, LatticeError, type ErrorCode } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { describe, expect, test } from "vitest";
-import { aborted, serve, TOKEN, type Answer, type Ask, type FakeMethods, type Served } from "./fake-node.ts";
+import { aborted, type FakeMethods } from "../../../test/harness/nodes/fake-handlers.ts";
+import { serve, TOKEN, type Answer, type Ask, type Served } from "./served.ts";
 
 const BEARER = { authorization: `Bearer ${TOKEN}` };
 const NODE = "lattice.daemon.v1.NodeService";

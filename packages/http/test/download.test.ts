@@ -2,7 +2,7 @@
 import { kvstore } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
-import { serve } from "./fake-node.ts";
+import { serve } from "./served.ts";
 
 const VERSION = `/stores/notes/keys/a.bin?version=${"ab".repeat(32)}`;
 const FIREFOX = {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { NODE_STATUS, serve, TOKEN, type Served } from "./fake-node.ts";
+import { NODE_STATUS, serve, TOKEN, type Served } from "./served.ts";
 
 const BEARER = { authorization: `Bearer ${TOKEN}` };
 const node = { node: { getStatus: async () => ({ name: "ada" }) } };

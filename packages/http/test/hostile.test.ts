@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { fuzzRuns, mutateBytes } from "@lattice/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { NODE_STATUS, serve, TOKEN, type Served } from "./fake-node.ts";
+import { NODE_STATUS, serve, TOKEN, type Served } from "./served.ts";
 
 const node = { node: { getStatus: async () => ({ name: "ada" }), async *events() {} } };
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { aborted } from "../../../test/harness/nodes/fake-handlers.ts";
 import { counter, gauge, Histogram } from "../src/index.ts";
 import { formatMetrics } from "../src/metrics/metric.ts";
-import { aborted, serve, TOKEN, type Served } from "./fake-node.ts";
+import { serve, TOKEN, type Served } from "./served.ts";
 
 async function scrape(served: Served): Promise<string> {
   const { status, headers, text } = await served.ask("/metrics", {

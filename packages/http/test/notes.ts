@@ -1,6 +1,6 @@
 import { kvstore, kvstoreV1 } from "@lattice/kvstore";
 import { LatticeError, sha256, toHex, type FileRef } from "@lattice/model";
-import { serve, TOKEN, type Answer, type Ask, type Served } from "./fake-node.ts";
+import { serve, TOKEN, type Answer, type Ask, type Served } from "./served.ts";
 
 export const BEARER = { authorization: `Bearer ${TOKEN}` };
 const { InspectRequest, InspectReply, PutRequest, PutReply, DeleteRequest, DeleteReply } = kvstoreV1;

@@ -4,7 +4,7 @@ import { logstore } from "@lattice/logstore";
 import { describe, expect, test } from "vitest";
 import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
-import { serve, TOKEN, type Served } from "./fake-node.ts";
+import { serve, TOKEN, type Served } from "./served.ts";
 
 type Json = { readonly [name: string]: Json } & readonly Json[] & string;
 type Operations = Readonly<Record<string, Json>>;

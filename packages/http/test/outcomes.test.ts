@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { httpClient, methodsOfStore } from "@lattice/http-client";
 import { kvstore, KvStoreClient } from "@lattice/kvstore";
 import { LatticeError } from "@lattice/model";
-import { failureOf, serve, type Served } from "./fake-node.ts";
+import { failureOf } from "../../../test/harness/failure-of.ts";
+import { serve, type Served } from "./served.ts";
 import { BEARER } from "./notes.ts";
 
 type Methods = NonNullable<Parameters<typeof serve>[0]>;

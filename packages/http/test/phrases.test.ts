@@ -4,8 +4,9 @@ import { LatticeError } from "@lattice/model";
 import { NodeServiceClient, StoreServiceClient } from "@lattice/proto";
 import { tracedHandlers, type Tracing } from "@lattice/rpc";
 import { serviceInfoOf } from "@lattice/store";
+import { fakeHandlers } from "../../../test/harness/nodes/fake-handlers.ts";
 import { until } from "../../../test/harness/until.ts";
-import { fakeNode, serve, TOKEN } from "./fake-node.ts";
+import { serve, TOKEN } from "./served.ts";
 
 const PHRASE = "legal winner thank year wave sausage worth useful legal winner thank yellow";
 
@@ -32,7 +33,7 @@ test("neither a phrase nor an error that quotes it is cached, logged or traced",
     start: (facts) => ({ end: (error) => void logged.push(facts, String(error)), run: (work) => work() }),
     within: (_, work) => work(),
   };
-  const handlers = fakeNode({ node: { newPhrase: async () => ({ phrase: PHRASE }), createPerson } });
+  const handlers = fakeHandlers({ node: { newPhrase: async () => ({ phrase: PHRASE }), createPerson } });
   const served = await serve(
     {},
     { handlers: tracedHandlers(handlers, tracing), log: (...entry) => void logged.push(entry) },

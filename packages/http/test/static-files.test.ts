@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { brotliCompressSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
-import { serve } from "./fake-node.ts";
+import { serve } from "./served.ts";
 
 const PAGE = {
   "index.html": "<!doctype html>page",

@@ -3,7 +3,8 @@ import { connect, type Socket } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
-import { aborted, serve, TOKEN, type FakeMethods, type Served } from "./fake-node.ts";
+import { aborted, type FakeMethods } from "../../../test/harness/nodes/fake-handlers.ts";
+import { serve, TOKEN, type Served } from "./served.ts";
 
 const EVENTS = "/api/lattice.daemon.v1.NodeService/Events";
 const BEARER = { authorization: `Bearer ${TOKEN}` };

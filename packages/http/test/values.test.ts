@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { toHex } from "@lattice/model";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { Answer, Ask } from "./fake-node.ts";
+import type { Answer, Ask } from "./served.ts";
 import { BEARER, Notes } from "./notes.ts";
 
 describe("a value", () => {

@@ -1,8 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { ERROR_CODES, LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
+import { failureOf } from "../../../test/harness/failure-of.ts";
+import { aborted } from "../../../test/harness/nodes/fake-handlers.ts";
 import type { CallContext } from "../src/index.ts";
-import { aborted, collect, failureOf, WAYS } from "./fake-node.ts";
+import { collect, WAYS } from "./connections.ts";
 
 /** A handler that never ends and ignores its signal. */
 function stubborn() {

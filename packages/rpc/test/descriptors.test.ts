@@ -14,7 +14,7 @@ import { DESCRIPTORS_BYTES_MAX } from "../src/limits.ts";
 import { kvstoreV1 } from "@lattice/kvstore";
 import { logstoreV1 } from "@lattice/logstore";
 import { everything } from "./everything.ts";
-import { scratchDirectory } from "./fake-node.ts";
+import { scratchDirectory } from "./connections.ts";
 import { messageArbitrary, shapeOf } from "./reflected.ts";
 
 const RUNS_PER_TYPE = effort(4, 15);

@@ -12,6 +12,8 @@ import {
   StoreServiceClient,
 } from "@lattice/proto";
 import { serviceInfoOf } from "@lattice/store";
+import { failureOf } from "../../../test/harness/failure-of.ts";
+import { aborted, fakeHandlers } from "../../../test/harness/nodes/fake-handlers.ts";
 import {
   connect,
   Health,
@@ -22,15 +24,7 @@ import {
   type Handlers,
 } from "../src/index.ts";
 import { GRPC_STATUS_OF_CODE } from "../src/wire/status.ts";
-import {
-  aborted,
-  collect,
-  connectTo,
-  failureOf,
-  fakeNode,
-  scratchDirectory,
-  serveFake,
-} from "./fake-node.ts";
+import { collect, connectTo, scratchDirectory, serveFake } from "./connections.ts";
 
 /** A client without our code: bytes in, bytes out. */
 function plainClient(server: GrpcServer, options: grpc.ChannelOptions = {}): grpc.Client {
@@ -89,7 +83,7 @@ describe("the socket", () => {
 
   test("cannot be used by two nodes", async () => {
     const server = await serveFake({ node: { getStatus: async () => ({ name: "first" }) } });
-    const second = await failureOf(serveGrpc({ socketPath: server.socketPath, handlers: fakeNode() }));
+    const second = await failureOf(serveGrpc({ socketPath: server.socketPath, handlers: fakeHandlers() }));
     expect(second).toMatchObject({
       code: "in-use",
       message: `a node is already running on ${server.socketPath}`,

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { kvstoreV1 } from "@lattice/kvstore";
 import { daemon } from "@lattice/proto";
 import { hasPosition, positionOf, setPosition } from "../src/index.ts";
-import { connectTo, serveFake } from "./fake-node.ts";
+import { connectTo, serveFake } from "./connections.ts";
 
 test("a stream has positions if its messages have a field for them", () => {
   expect(hasPosition(kvstoreV1.WatchEvent)).toBe(true);

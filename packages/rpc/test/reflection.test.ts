@@ -5,7 +5,7 @@ import * as grpc from "@grpc/grpc-js";
 import { daemon, descriptor, NodeServiceClient, reflection } from "@lattice/proto";
 import { serviceInfoOf } from "@lattice/store";
 import { messageTypesOf } from "../src/index.ts";
-import { serveFake } from "./fake-node.ts";
+import { serveFake } from "./connections.ts";
 
 type Ask = (
   request: reflection.ServerReflectionRequest["messageRequest"],

@@ -2,13 +2,14 @@ import { link, lstat, readdir, readFile, stat, writeFile } from "node:fs/promise
 import { createServer, type Server } from "node:net";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { failureOf } from "../../../test/harness/failure-of.ts";
 import {
   checkedSocketPath,
   claimSocket,
   isListening,
   SOCKET_PATH_BYTES_MAX,
 } from "../src/wire/unix-socket.ts";
-import { failureOf, scratchDirectory } from "./fake-node.ts";
+import { scratchDirectory } from "./connections.ts";
 
 async function listen(path: string): Promise<Server> {
   const server = createServer((socket) => socket.destroy());

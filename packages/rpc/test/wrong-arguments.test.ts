@@ -1,7 +1,8 @@
 import { KvStoreClient } from "@lattice/kvstore/client";
 import { describe, expect, test } from "vitest";
+import { failureOf } from "../../../test/harness/failure-of.ts";
 import { connect, idText, methodsOfStore } from "../src/index.ts";
-import { failureOf, WAYS } from "./fake-node.ts";
+import { WAYS } from "./connections.ts";
 
 describe.each(WAYS)("a client $way", ({ clientOf }) => {
   test.each([

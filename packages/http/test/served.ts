@@ -1,49 +1,14 @@
-/** A real server with fake handlers. Methods without a handler answer `unimplemented`. */
+/** A real server with fake handlers. */
 import { request as openRequest, type IncomingHttpHeaders, type OutgoingHttpHeaders } from "node:http";
 import { buffer } from "node:stream/consumers";
-import {
-  implementService,
-  type Handlers,
-  type LatticeClient,
-  type LatticeHandlers,
-  type ServiceHandlers,
-} from "@lattice/rpc";
+import type { LatticeClient } from "@lattice/rpc";
 import { httpClient, type HttpClientOptions } from "@lattice/http-client";
-import { LatticeError } from "@lattice/model";
-import { DynamicStoreServiceClient, NodeServiceClient, StoreServiceClient } from "@lattice/proto";
-import { serviceInfoOf, type ServiceClass } from "@lattice/store";
 import { onTestFinished } from "vitest";
+import { fakeHandlers, type FakeMethods } from "../../../test/harness/nodes/fake-handlers.ts";
 import { serveHttp, type HttpServer, type ServeHttpOptions } from "../src/index.ts";
 
 export const TOKEN = "x".repeat(43);
 export const NODE_STATUS = "/api/lattice.daemon.v1.NodeService/GetStatus";
-
-export interface FakeMethods {
-  readonly node?: Partial<Handlers<NodeServiceClient>>;
-  readonly store?: Partial<Handlers<StoreServiceClient>>;
-  readonly dynamic?: Partial<Handlers<DynamicStoreServiceClient>>;
-}
-
-export function fakeNode(methods: FakeMethods = {}): LatticeHandlers {
-  return {
-    node: fakeService(NodeServiceClient, methods.node),
-    store: fakeService(StoreServiceClient, methods.store),
-    dynamic: fakeService(DynamicStoreServiceClient, methods.dynamic),
-  };
-}
-
-function fakeService<Client>(
-  service: ServiceClass<Client>,
-  methods: Partial<Handlers<Client>> = {},
-): ServiceHandlers<Client> {
-  const others = serviceInfoOf(service).methods.map((method) => [
-    method.localName,
-    () => {
-      throw new LatticeError("unimplemented", `no ${method.localName} here`);
-    },
-  ]);
-  return implementService(service, { ...Object.fromEntries(others), ...methods } as Handlers<Client>);
-}
 
 export interface Answer {
   readonly status: number;
@@ -131,28 +96,10 @@ export async function serve(
   const server = await serveHttp({
     port: 0,
     token: TOKEN,
-    handlers: fakeNode(methods),
+    handlers: fakeHandlers(methods),
     types: [],
     ...options,
   });
   onTestFinished(() => server.close());
   return new Served(server);
-}
-
-/** Resolves when the signal aborts. */
-export function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener("abort", () => resolve(), { once: true });
-  });
-}
-
-export async function failureOf(work: PromiseLike<unknown>): Promise<LatticeError> {
-  try {
-    await work;
-  } catch (error) {
-    if (error instanceof LatticeError) return error;
-    throw error;
-  }
-  throw new Error("did not fail");
 }
