@@ -1286,15 +1286,33 @@ importers:
         specifier: 2.4.0
         version: 2.4.0
     devDependencies:
+      '@lattice/counter':
+        specifier: workspace:*
+        version: link:../types/counter
       '@lattice/kvstore':
         specifier: workspace:*
         version: link:../kvstore
+      '@lattice/list':
+        specifier: workspace:*
+        version: link:../types/list
+      '@lattice/logstore':
+        specifier: workspace:*
+        version: link:../logstore
+      '@lattice/rows':
+        specifier: workspace:*
+        version: link:../types/rows
       '@lattice/set':
         specifier: workspace:*
         version: link:../types/set
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit
+      '@lattice/yjs':
+        specifier: workspace:*
+        version: link:../types/yjs
+      yjs:
+        specifier: 13.6.33
+        version: 13.6.33
 
   packages/proto:
     dependencies:
@@ -1518,9 +1536,6 @@ importers:
         specifier: 3.0.0
         version: 3.0.0
     devDependencies:
-      '@lattice/counter':
-        specifier: workspace:*
-        version: link:../types/counter
       '@lattice/list':
         specifier: workspace:*
         version: link:../types/list
@@ -1530,12 +1545,6 @@ importers:
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../testkit
-      '@lattice/yjs':
-        specifier: workspace:*
-        version: link:../types/yjs
-      yjs:
-        specifier: 13.6.33
-        version: 13.6.33
 
   packages/storage:
     dependencies:

@@ -55,10 +55,11 @@ export class KeeperHost {
   /** The previous keeper must be closed. */
   start({ backupDirectory, ...given }: Partial<KeeperOptions> & { backupDirectory?: string } = {}): Keeper {
     const { directory, random, clock, connect, onWarning } = this.#options;
+    const { signer = this.#signer } = given;
     this.#keeper = new Keeper({
       disk: new KeeperDirectory({ directory, backupDirectory, random }),
-      transport: this.#wiretap.around(connect(this.self)),
-      signer: this.#signer,
+      transport: this.#wiretap.around(connect(signer.publicKey)),
+      signer,
       tokenKey: this.#tokenKey.publicKey,
       clock,
       random,

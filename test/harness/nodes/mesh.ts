@@ -112,6 +112,13 @@ export class Mesh implements AsyncDisposable {
     return this.#time.pass(ms);
   }
 
+  /** The simulated time that the work takes. It shows whether the work has waited for a timeout. */
+  async msOf(work: () => Promise<unknown>): Promise<number> {
+    const startMs = this.#time.nowMs;
+    await work();
+    return this.#time.nowMs - startMs;
+  }
+
   /** Changes the date on all clocks. No timer fires. */
   skip(ms: number): void {
     this.#date.skippedMs += ms;

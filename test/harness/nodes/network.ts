@@ -1,5 +1,6 @@
 /** The simulated network, on which two identities can also be parted at once. */
-import { LatticeError, toHex, type PubKey } from "../../../packages/model/src/index.ts";
+import { toHex, type PubKey } from "../../../packages/model/src/index.ts";
+import { failedAttempt, UnreachableError } from "../../../packages/net/src/index.ts";
 import { SimNetwork } from "../../../packages/sim/src/network/sim-network.ts";
 import type { SimTransport } from "../../../packages/sim/src/network/sim-transport.ts";
 import type { Prng } from "../../../packages/sim/src/prng.ts";
@@ -26,12 +27,14 @@ export class Network extends SimNetwork {
     const transport = super.attach(host, self);
     const open = transport.open.bind(transport);
     this.#hostsByKey.set(toHex(self), host);
-    transport.open = async (peer, ...rest) => {
+    transport.open = async (peer, protocol, options) => {
       const isParted = (): boolean => this.#partedPairs.has(pairOf(self, peer));
-      const channel = isParted() ? undefined : await open(peer, ...rest);
+      const channel = isParted() ? undefined : await open(peer, protocol, options);
       if (channel !== undefined && !isParted()) return channel;
       channel?.abort();
-      throw new LatticeError("unavailable", "the peer is unreachable");
+      throw new UnreachableError(
+        (options?.addresses ?? []).map((address) => failedAttempt(address, "silent")),
+      );
     };
     return transport;
   }
@@ -41,7 +44,7 @@ export class Network extends SimNetwork {
     const transport = this.attach(host, self);
     const open = transport.open.bind(transport);
     transport.open = (peer, protocol, options) =>
-      open(peer, protocol, { addresses: [this.places.addressOf(this.#hostOf(peer))], ...options });
+      open(peer, protocol, { ...options, addresses: [this.places.addressOf(this.#hostOf(peer))] });
     return transport;
   }
 

@@ -19,10 +19,12 @@ export async function playScenes({
   only = "",
   msMax = 2 ** 30,
 }: { only?: string | undefined; msMax?: number } = {}): Promise<never> {
+  // A mesh reports a test that is stuck in this way.
+  const unhandled = new Promise<never>((_, reject) => process.once("unhandledRejection", reject));
   for (const [title, play] of scenes) {
     if (!title.includes(only)) continue;
     const tooLong = setTimeout(msMax).then(() => Promise.reject(new Error("it does not end")));
-    const line: SeedLine = await Promise.race([play(), tooLong]).then(
+    const line: SeedLine = await Promise.race([play(), tooLong, unhandled]).then(
       () => ({ seed: title }),
       (error: unknown) => ({ seed: title, check: title, message: String(error) }),
     );

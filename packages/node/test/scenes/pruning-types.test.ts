@@ -1,5 +1,4 @@
 /** Each built-in type in a store with a window, between whole nodes. Through the API, in simulated time. */
-import { inProcessClient, methodsOfStore, nodeHandlers, type LatticeClient } from "@lattice/api";
 import { counter, CountersClient } from "@lattice/counter";
 import { kvstore, KvStoreClient, kvstoreV1 } from "@lattice/kvstore";
 import { list, ListsClient } from "@lattice/list";
@@ -11,61 +10,28 @@ import type { Methods, ServiceClass, StoreType } from "@lattice/store";
 import { documents, DocumentsClient } from "@lattice/yjs";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { allOf } from "../../src/life/step.ts";
-import { Team } from "../../src/life/team.ts";
-import { Machine } from "../../src/machine.ts";
+import { methodsOf } from "../../../../test/harness/nodes/client-steps.ts";
+import type { Device } from "../../../../test/harness/nodes/device.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { digestOf, found, pruneAll, SMALL_LIMITS, WINDOW_MS, type Play } from "./scene.ts";
 
-const WINDOW_MS = 20_000;
 const HALF_YEAR_MS = 183 * 86_400_000;
 const PRUNED = { store: "pruned" };
 const [name, key] = ["n", utf8("k")];
 const text = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);
 
-class Member {
-  readonly machine: Machine;
-  client!: LatticeClient;
-
-  /** It runs the first types until `machine.isUpdated` is set. */
-  constructor(team: Team, who: string, [olderTypes, types = olderTypes]: [StoreType[], StoreType[]?]) {
-    const { queue: scheduler, network } = team;
-    const ignore = (): void => undefined;
-    const options = { name: who, scheduler, network, random: team.random.fork(who), olderTypes, types };
-    this.machine = new Machine({ ...options, isUpdated: false, onDeleted: ignore, onChannel: ignore });
-  }
-
-  async start(): Promise<void> {
-    const node = await this.machine.start();
-    this.client = inProcessClient(nodeHandlers(node!, { dataDirectory: "", version: "", pid: 0 }));
-  }
-
-  methods<Client>(service: ServiceClass<Client>, store = "pruned"): Methods<Client> {
-    return methodsOfStore(this.client, { store, service });
-  }
-}
-
 /** Ann owns the root `team`, and Ben is a writer. */
-async function withTeam(
-  types: [StoreType[], StoreType[]?],
-  play: (team: Team, ann: Member, ben: Member) => Promise<void>,
-): Promise<void> {
-  const team = new Team({ seed: "1", roles: [], actions: [], untilMs: 0 }, { keepsTimeline: false });
-  const [ann, ben] = [new Member(team, "ann", types), new Member(team, "ben", types)];
-  const found = async (): Promise<void> => {
-    for (const member of [ann, ben]) await member.start();
-    await ann.client.store.create({ name: "team" });
-    await allOf(ben.client.node.join(await ann.client.store.invite({ store: "team" })));
-  };
-  await team.finish(found());
-  await team.finish(play(team, ann, ben));
+async function withTeam(types: StoreType[], play: Play): Promise<void> {
+  await using mesh = new Mesh({ ...SMALL_LIMITS, types });
+  await play(mesh, ...(await found(mesh, ["writer"])));
 }
 
-function createPruned({ client }: Member, { type }: StoreType): Promise<unknown> {
+function methods<Client>(device: Device, service: ServiceClass<Client>, store = "pruned"): Methods<Client> {
+  return methodsOf(device, { store, service });
+}
+
+function createPruned({ client }: Device, { type }: StoreType): Promise<unknown> {
   return client.store.create({ name: "pruned", parent: "team", type, windowMs: BigInt(WINDOW_MS) });
-}
-
-async function prune(team: Team, { client }: Member): Promise<void> {
-  await team.pause(WINDOW_MS + 1_000);
-  await client.store.prune({ ...PRUNED, force: true });
 }
 
 interface Story<Client> {
@@ -86,40 +52,37 @@ function story<Client>(
   service: ServiceClass<Client>,
   steps: Story<Client>,
 ): void {
-  const inBoth = async <T>(member: Member, step: (on: Methods<Client>) => Promise<T>): Promise<T[]> => [
-    await step(member.methods(service, "pruned")),
-    await step(member.methods(service, "whole")),
+  const inBoth = async <T>(member: Device, step: (on: Methods<Client>) => Promise<T>): Promise<T[]> => [
+    await step(methods(member, service, "pruned")),
+    await step(methods(member, service, "whole")),
   ];
   it(`${type.type}: ${title}`, () =>
-    withTeam([[...new Set([kvstore, type])]], async (team, ann, ben) => {
+    withTeam([...new Set([kvstore, type])], async (mesh, ann, ben) => {
       await createPruned(ann, type);
       await ann.client.store.create({ name: "whole", parent: "team", type: type.type });
       await inBoth(ann, steps.shared);
-      await team.pause(3_000);
-      await ann.machine.stop();
+      await mesh.pass(3_000);
+      await ann.stop();
       await inBoth(ben, steps.late);
-      await ben.machine.stop();
+      await ben.stop();
       for (const round of [1, 2]) {
-        for (const { machine } of [ann, ben]) machine.clockError.skippedMs += HALF_YEAR_MS;
+        mesh.skip(HALF_YEAR_MS);
         await ann.start();
         await inBoth(ann, (on) => steps.meanwhile(on, round));
-        await prune(team, ann);
-        expect(ann.machine.node!.open("pruned").log.head.wseq).toBe(1);
-        await ann.machine.stop();
+        await pruneAll(mesh, ann, "pruned");
+        expect(ann.node.open("pruned").log.head.wseq).toBe(1);
+        await ann.stop();
       }
       for (const member of [ann, ben]) await member.start();
       // The second time, a checkpoint covers the late writes too.
-      for (const settle of [() => Promise.resolve(), () => prune(team, ann)]) {
+      for (const settle of [() => Promise.resolve(), () => pruneAll(mesh, ann, "pruned")]) {
         await settle();
-        await team.pause(5_000);
+        await mesh.pass(5_000);
         for (const member of [ann, ben]) {
           expect(await inBoth(member, steps.shown)).toEqual([steps.expected, steps.expected]);
           expect((await member.client.store.verify(PRUNED)).problems).toEqual([]);
         }
-        const [ofAnn, ofBen] = [ann, ben].map(({ machine }) =>
-          toHex(machine.node!.open("pruned").state!.digest()),
-        );
-        expect(ofBen).toBe(ofAnn);
+        expect(digestOf(ben, "pruned")).toBe(digestOf(ann, "pruned"));
       }
     }));
 }
@@ -215,12 +178,6 @@ story("a late edit brings back a whole deleted row", rows, RowsClient, {
   expected: [[{ title: "ann", rank: 1, tags: ["z"] }, ['"ann"', '"late"']]],
 });
 
-async function textOnDisk({ machine }: Member): Promise<string> {
-  await machine.stop();
-  const all = [...machine.disk.image().values()].flatMap((file) => file.rows);
-  return Buffer.concat(all.flatMap(([, at, value]) => [at, value])).toString("latin1");
-}
-
 /** `leak` writes "kept" and secrets, and deletes the secrets. */
 function erasure<Client>(
   type: StoreType,
@@ -228,26 +185,26 @@ function erasure<Client>(
   steps: Record<"leak" | "shown", (on: Methods<Client>) => Promise<unknown>> & { expected: unknown },
 ): void {
   it(`${type.type}: an erasure takes what was deleted`, () =>
-    withTeam([[...new Set([kvstore, type])]], async (team, ann, ben) => {
+    withTeam([...new Set([kvstore, type])], async (mesh, ann, ben) => {
       await createPruned(ann, type);
-      await team.pause(3_000);
-      await steps.leak(ben.methods(service));
-      await team.pause(3_000);
+      await mesh.pass(3_000);
+      await steps.leak(methods(ben, service));
+      await mesh.pass(3_000);
       await ann.client.store.erase(PRUNED);
-      await team.pause(2 * WINDOW_MS);
+      await mesh.pass(2 * WINDOW_MS);
       const { intentionCount, window } = await ann.client.store.status(PRUNED);
       await ann.client.store.erase(PRUNED);
       expect(await ann.client.store.status(PRUNED), "a second one writes nothing").toMatchObject({
         intentionCount,
         window: { coveredCount: window!.coveredCount },
       });
-      await team.pause(2 * WINDOW_MS);
+      await mesh.pass(2 * WINDOW_MS);
       for (const member of [ann, ben]) {
-        expect(await steps.shown(member.methods(service))).toEqual(steps.expected);
+        expect(await steps.shown(methods(member, service))).toEqual(steps.expected);
         expect((await member.client.store.verify(PRUNED)).problems).toEqual([]);
       }
       for (const member of [ann, ben]) {
-        const bytes = await textOnDisk(member);
+        const bytes = await member.diskText();
         expect([bytes.includes("kept"), bytes.match(/secret-\w+/g)]).toEqual([true, null]);
       }
     }));
@@ -314,9 +271,9 @@ erasure(rows, RowsClient, {
 });
 
 it("an erasure of rows leaves a late deletion its effect, and takes what late writes had left", () =>
-  withTeam([[kvstore, rows]], async (team, ann, ben) => {
+  withTeam([kvstore, rows], async (mesh, ann, ben) => {
     await createPruned(ann, rows);
-    const [ofAnn, gone] = [ann.methods(RowsClient), { ...row, id: "gone" }];
+    const [ofAnn, gone] = [methods(ann, RowsClient), { ...row, id: "gone" }];
     const [typed, deleted] = edits("secret-late") as [Uint8Array, Uint8Array];
     await tagged(ofAnn, "{}", { add: ['"secret-tag"'] });
     for (const id of ["late", "gone"]) {
@@ -325,34 +282,34 @@ it("an erasure of rows leaves a late deletion its effect, and takes what late wr
       });
       for (const update of [typed, deleted]) await ofAnn.pushText({ ...row, id, field: "body", update });
     }
-    await team.pause(3_000);
-    await ann.machine.stop();
-    await tagged(ben.methods(RowsClient), "{}", { remove: ['"secret-tag"'] });
-    await ben.methods(RowsClient).delete({ ...row, id: "late" });
-    await ben.methods(RowsClient).update({ ...gone, fields: '{"body":"kept secret-words"}' });
-    await ben.machine.stop();
+    await mesh.pass(3_000);
+    await ann.stop();
+    await tagged(methods(ben, RowsClient), "{}", { remove: ['"secret-tag"'] });
+    await methods(ben, RowsClient).delete({ ...row, id: "late" });
+    await methods(ben, RowsClient).update({ ...gone, fields: '{"body":"kept secret-words"}' });
+    await ben.stop();
     await ann.start();
-    await tagged(ann.methods(RowsClient), "{}", { remove: ['"secret-tag"'] });
-    await ann.methods(RowsClient).delete(gone);
+    await tagged(methods(ann, RowsClient), "{}", { remove: ['"secret-tag"'] });
+    await methods(ann, RowsClient).delete(gone);
     await ann.client.store.erase({ ...PRUNED, force: true });
     await ben.start();
-    await team.pause(5_000);
+    await mesh.pass(5_000);
     await ann.client.store.erase(PRUNED);
-    await team.pause(2 * WINDOW_MS);
-    const listed = await ben.methods(RowsClient).list({ table: "t" });
+    await mesh.pass(2 * WINDOW_MS);
+    const listed = await methods(ben, RowsClient).list({ table: "t" });
     expect(listed.rows.map(({ id, conflicts }) => [id, conflicts])).toEqual([
       ["a", []],
       ["gone", []],
     ]);
-    expect((await ben.methods(RowsClient).conflicts({})).conflicts).toEqual([]);
-    expect((await textOnDisk(ann)).match(/secret-\w+/g)).toBeNull();
+    expect((await methods(ben, RowsClient).conflicts({})).conflicts).toEqual([]);
+    expect((await ann.diskText()).match(/secret-\w+/g)).toBeNull();
   }));
 
 it("a watch that resumes from before a checkpoint gets a gap, because a deletion may be gone", () =>
-  withTeam([[kvstore]], async (team, ann) => {
+  withTeam([kvstore], async (mesh, ann) => {
     const { WatchEvent_Kind: Kind } = kvstoreV1;
     await createPruned(ann, kvstore);
-    const keys = ann.methods(KvStoreClient);
+    const keys = methods(ann, KvStoreClient);
     const watch = async (resume?: Uint8Array): Promise<kvstoreV1.WatchEvent[]> => {
       const events: kvstoreV1.WatchEvent[] = [];
       for await (const event of keys.watch(resume ? { resume } : {}))
@@ -360,10 +317,10 @@ it("a watch that resumes from before a checkpoint gets a gap, because a deletion
       return events;
     };
     const { hash } = await keys.put({ key, value: utf8("v") });
-    await prune(team, ann);
+    await pruneAll(mesh, ann, "pruned");
     const { resume } = (await watch()).at(-1)!;
     await keys.delete({ key });
-    await prune(team, ann);
+    await pruneAll(mesh, ann, "pruned");
     expect((await watch(resume)).map(({ kind }) => kind)).toEqual([Kind.GAP, Kind.READY]);
     await expect(keys.getVersion({ key, version: toHex(hash) })).rejects.toThrow(
       "a checkpoint has pruned it",
@@ -371,27 +328,27 @@ it("a watch that resumes from before a checkpoint gets a gap, because a deletion
   }));
 
 it("a log keeps only its last entries on every node, once a checkpoint covers the rule", () =>
-  withTeam([[kvstore, logstore]], async (team, ann, ben) => {
+  withTeam([kvstore, logstore], async (mesh, ann, ben) => {
     await createPruned(ann, logstore);
-    await team.pause(3_000);
-    const contents = async (member: Member): Promise<string> =>
-      (await member.methods(LogStoreClient).read({})).entries.map(({ content }) => text(content)).join("");
-    for (const letter of "abcd") await ben.methods(LogStoreClient).append({ content: utf8(letter) });
-    await team.pause(WINDOW_MS + 1_000);
-    const retain = (member: Member): Promise<unknown> => member.methods(LogStoreClient).retain({ last: 2 });
+    await mesh.pass(3_000);
+    const contents = async (member: Device): Promise<string> =>
+      (await methods(member, LogStoreClient).read({})).entries.map(({ content }) => text(content)).join("");
+    for (const letter of "abcd") await methods(ben, LogStoreClient).append({ content: utf8(letter) });
+    await mesh.pass(WINDOW_MS + 1_000);
+    const retain = (member: Device): Promise<unknown> => methods(member, LogStoreClient).retain({ last: 2 });
     await expect(retain(ben)).rejects.toMatchObject({ code: "permission-denied" });
     await expect(retain(ann)).rejects.toThrow("upgrade");
     await ann.client.store.upgrade(PRUNED);
     await retain(ann);
     await ann.client.store.prune(PRUNED);
     expect(await contents(ann)).toBe("abcd");
-    await prune(team, ann);
-    await team.pause(3_000);
+    await pruneAll(mesh, ann, "pruned");
+    await mesh.pass(3_000);
     expect([await contents(ann), await contents(ben)]).toEqual(["cd", "cd"]);
   }));
 
 it("a type with tracksSeen cannot have a window without idsInState", () =>
-  withTeam([[kvstore, { ...set, idsInState: undefined }]], async (_team, ann) => {
+  withTeam([kvstore, { ...set, idsInState: undefined }], async (_, ann) => {
     await expect(createPruned(ann, set)).rejects.toThrow("not the hook idsInState");
   }));
 
@@ -402,51 +359,37 @@ const oldCounter: StoreType = {
     counter.apply(tx, { ...op, payload: { ...op.payload, name: op.payload.name.toUpperCase() } }),
 };
 
-async function updateAfterCheckpoint(team: Team, ann: Member, ben: Member): Promise<void> {
+async function updateAfterCheckpoint(mesh: Mesh, newCounter: StoreType): Promise<void> {
+  const [ann, ben] = [mesh.device("ann"), mesh.device("ben")];
   await createPruned(ann, counter);
-  await ben.machine.stop();
-  await ann.methods(CountersClient).add({ name, amount: 5n });
-  await prune(team, ann);
-  await ann.methods(CountersClient).add({ name, amount: 1n });
-  await ann.machine.stop();
-  for (const member of [ann, ben]) {
-    member.machine.isUpdated = true;
-    await member.start();
-  }
-  await team.pause(5_000);
+  await ben.stop();
+  await methods(ann, CountersClient).add({ name, amount: 5n });
+  await pruneAll(mesh, ann, "pruned");
+  await methods(ann, CountersClient).add({ name, amount: 1n });
+  await ann.stop();
+  for (const member of [ann, ben]) await member.start({ types: [kvstore, newCounter] });
+  await mesh.pass(5_000);
 }
 
 it("convertRow reads the snapshot of an older layout, from the disk and from a peer", () => {
   const convertRow: StoreType["convertRow"] = (tx, old, layout) =>
     tx.table(old.table).put(layout === 1 ? old.key.with(0, old.key[0]! | 0x20) : old.key, old.value);
-  return withTeam(
-    [
-      [kvstore, oldCounter],
-      [kvstore, { ...counter, layout: 2, convertRow }],
-    ],
-    async (team, ann, ben) => {
-      await updateAfterCheckpoint(team, ann, ben);
-      const values = () =>
-        Promise.all([ann, ben].map(async (each) => (await each.methods(CountersClient).get({ name })).value));
-      expect(await values()).toEqual([6n, 6n]);
-      await prune(team, ann);
-      await team.pause(3_000);
-      expect(await values()).toEqual([6n, 6n]);
-      await ben.methods(CountersClient).reset({ name });
-      await team.pause(1_000);
-      expect(await values()).toEqual([0n, 0n]);
-    },
-  );
+  return withTeam([kvstore, oldCounter], async (mesh, ann, ben) => {
+    await updateAfterCheckpoint(mesh, { ...counter, layout: 2, convertRow });
+    const values = () =>
+      Promise.all([ann, ben].map(async (each) => (await methods(each, CountersClient).get({ name })).value));
+    expect(await values()).toEqual([6n, 6n]);
+    await pruneAll(mesh, ann, "pruned");
+    await mesh.pass(3_000);
+    expect(await values()).toEqual([6n, 6n]);
+    await methods(ben, CountersClient).reset({ name });
+    await mesh.pass(1_000);
+    expect(await values()).toEqual([0n, 0n]);
+  });
 });
 
 it("a new layout without convertRow names the hook", () =>
-  withTeam(
-    [
-      [kvstore, oldCounter],
-      [kvstore, { ...counter, layout: 2 }],
-    ],
-    async (team, ann, ben) => {
-      await updateAfterCheckpoint(team, ann, ben);
-      await expect(ann.methods(CountersClient).get({ name })).rejects.toThrow("it needs the hook convertRow");
-    },
-  ));
+  withTeam([kvstore, oldCounter], async (mesh, ann) => {
+    await updateAfterCheckpoint(mesh, { ...counter, layout: 2 });
+    await expect(methods(ann, CountersClient).get({ name })).rejects.toThrow("it needs the hook convertRow");
+  }));
