@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { describeService, messageTypesOf, nodeHandlers, callUnary } from "../../packages/api/src/index.ts";
 import { decodeMessage } from "../../packages/rpc/src/wire/messages.ts";
 import { Reflection } from "../../packages/rpc/src/server/reflection.ts";
@@ -7,9 +7,11 @@ import { decodeError, encodeError } from "../../packages/rpc/src/wire/wire-error
 import { kvstoreV1 } from "../../packages/kvstore/src/index.ts";
 import { logstoreV1 } from "../../packages/logstore/src/index.ts";
 import { ERROR_CODES, LatticeError, utf8 } from "../../packages/model/src/index.ts";
-import { createRoot, join2, Mesh, put } from "../../packages/node/test/mesh.ts";
+
 import { daemon, reflection } from "../../packages/proto/src/index.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
+import { Mesh } from "../harness/nodes/mesh.ts";
+import { createChild, createRoot, put, share } from "../harness/nodes/steps.ts";
 import { outcomeLater, outcomeOf } from "./outcome.ts";
 
 const expected = ERROR_CODES.filter((code) => code !== "internal" && code !== "corrupt" && code !== "closed");
@@ -88,18 +90,17 @@ function again(error: LatticeError): Parameters<typeof decodeError> {
   return [wire.text, (key) => wire.metadata[key]];
 }
 
-describe("a node", async () => {
-  const mesh = new Mesh();
-  afterAll(() => mesh[Symbol.asyncDispose]());
+it("a node answers arbitrary requests or rejects them with a declared error", async () => {
+  await using mesh = new Mesh();
   const node = await mesh.node("a");
   const store = await createRoot(node);
   await put(store, "k", "v");
   // Methods that close a store get stores of their own, so that the others still find an open one.
-  const team = (await node.createStore({ name: "team", type: "", parent: undefined })).store!;
-  await node.createStore({ name: "old", type: "", parent: team });
+  const team = await createRoot(node, "team");
+  await createChild(node, team, "old");
   const ben = await mesh.node("b");
   await ben.setName("ben");
-  await join2(node, team, ben);
+  await share(node, team, ben);
   await ben.close();
   const handlers = nodeHandlers(node, { dataDirectory: "", version: "", pid: 1, warnings: [] });
   const { id } = store.log.at(1).intention;
@@ -156,22 +157,22 @@ describe("a node", async () => {
       })),
   );
 
-  it("answers arbitrary requests or rejects them with a declared error", async () => {
-    expect(methods).toHaveLength(Object.keys(asked).length);
-    const anyCall = fc.oneof(
-      ...methods.map(({ request }, at) => fc.record({ at: fc.constant(at), bytes: mutateBytes([request]) })),
-    );
-    await fc.assert(
-      fc.asyncProperty(anyCall, async ({ at, bytes }) => {
-        const { service, method } = methods[at]!;
-        const decoded = outcomeOf(["invalid-argument"], () =>
-          decodeMessage(method.I, bytes, "invalid-argument"),
-        );
-        if (decoded === undefined) return;
-        const reply = await outcomeLater(expected, () => callUnary(service, method, decoded));
-        if (reply !== undefined) method.O.toBinary(reply);
-      }),
-      fuzzRuns(800),
-    );
-  });
+  expect(methods).toHaveLength(Object.keys(asked).length);
+  const anyCall = fc.oneof(
+    ...methods.map(({ request }, at) => fc.record({ at: fc.constant(at), bytes: mutateBytes([request]) })),
+  );
+  await fc.assert(
+    fc.asyncProperty(anyCall, async ({ at, bytes }) => {
+      // Many calls together may wait longer than a test that is stuck.
+      await mesh.pass(0);
+      const { service, method } = methods[at]!;
+      const decoded = outcomeOf(["invalid-argument"], () =>
+        decodeMessage(method.I, bytes, "invalid-argument"),
+      );
+      if (decoded === undefined) return;
+      const reply = await outcomeLater(expected, () => callUnary(service, method, decoded));
+      if (reply !== undefined) method.O.toBinary(reply);
+    }),
+    fuzzRuns(800),
+  );
 });

@@ -1,26 +1,53 @@
 /** Handles on devices in memory, with a keeper on their network. */
-import { rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { kvstore } from "../../packages/kvstore/src/index.ts";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { Hosting } from "../../packages/keeper/test/hosting.ts";
+import { systemClock } from "../../packages/model/src/index.ts";
+import { MemoryNetwork } from "../../packages/testkit/src/index.ts";
+import { Prng } from "../../packages/sim/src/prng.ts";
 import { Keepers } from "../../packages/node/src/features/keepers/keepers.ts";
 import { Activity } from "../../packages/handle/src/memory/activity.ts";
 import { devicesOn } from "../../packages/handle/src/memory/devices-on.ts";
 import { first, get, put, type } from "../../packages/handle/test/team.ts";
+import { KeeperHost } from "../harness/nodes/keeper-host.ts";
 
 function hosted() {
-  const hosting = new Hosting();
-  const keeper = hosting.keeper();
+  const network = new MemoryNetwork();
+  /** Handles use real timers, so these keepers are in no mesh. */
+  const newHost = (name: string): KeeperHost => {
+    const directory = mkdtempSync(join(tmpdir(), "lattice-keeper-"));
+    const host = new KeeperHost({
+      directory,
+      random: new Prng(1n).fork(name),
+      clock: systemClock,
+      connect: (key) => network.transport(key),
+      addresses: [],
+      onWarning: () => undefined,
+    });
+    onTestFinished(() => host.stop().then(() => rmSync(directory, { recursive: true })));
+    return host;
+  };
+  const host = newHost("keeper");
   const names = ["ann", "ben", "phone"];
-  const world = devicesOn(hosting.network, { names, types: [kvstore], activity: new Activity() });
-  onTestFinished(() => world.close().then(() => hosting[Symbol.asyncDispose]()));
+  const world = devicesOn(network, { names, types: [kvstore], activity: new Activity() });
+  onTestFinished(() => world.close());
   const [ann, ben, phone] = [world.devices[0]!, world.devices[1]!, world.devices[2]!];
-  return { hosting, keeper, ann, ben, phone, team: { ...type, name: "team", token: hosting.token() } };
+  return {
+    host,
+    newHost,
+    keeper: host.start(),
+    ann,
+    ben,
+    phone,
+    team: { ...type, name: "team", token: host.token() },
+  };
 }
 
 describe("a team on a keeper", () => {
   it("invites, admits, removes and prunes while no two devices are online at once", async () => {
-    const { hosting, ann, ben, team } = hosted();
+    const { host, ann, ben, team } = hosted();
     let root = await ann.create(team);
     let data = await root.child("data", type);
     await put(data, "key-of-ann");
@@ -48,16 +75,16 @@ describe("a team on a keeper", () => {
     expect(await get(data, "key-of-ben")).toBe("v");
     await Promise.all([data.close(), root.close()]);
     await first((await ben.open("team", type)).watchStatus(), ({ membership }) => membership === "removed");
-    expect(hosting.leaked(["key-of"])).toEqual([]);
+    expect(host.leaked(["key-of"])).toEqual([]);
   });
 
   it("creates nothing with a bad token, a bad window or no keeper", async () => {
-    const { hosting, keeper, ann, team } = hosted();
+    const { host, newHost, keeper, ann, team } = hosted();
     const refusals = [
       [{ token: undefined }, /give the token/],
       [{ token: team.token.slice(0, -3) }, /incomplete or damaged/],
-      [{ token: hosting.token({ expiresMs: 1 }) }, /has expired/],
-      [{ token: hosting.token({}, { keeper: "absent" }) }, /cannot reach the keeper/],
+      [{ token: host.token({ expiresMs: 1 }) }, /has expired/],
+      [{ token: newHost("absent").token() }, /cannot reach the keeper/],
       [{ window: 1 }, /window/],
       [{ child: "a/b" }, /slash/],
     ] as const;
@@ -77,13 +104,13 @@ describe("a team on a keeper", () => {
   });
 
   it("reaches the keeper at the next start if that has dropped it before its first sync", async () => {
-    const { hosting, keeper, ann, team } = hosted();
+    const { host, keeper, ann, team } = hosted();
     const tell = vi.spyOn(Keepers.prototype, "tell").mockResolvedValueOnce(false);
     onTestFinished(() => tell.mockRestore());
     await (await ann.create(team)).close();
     await keeper.close();
-    rmSync(hosting.directoryOf("keeper"), { recursive: true });
-    const empty = hosting.keeper();
+    rmSync(host.directory, { recursive: true });
+    const empty = host.start();
     await (await ann.open("team", type)).confirmed();
     expect(empty.figures().teamCount).toBe(1);
   });
@@ -103,19 +130,20 @@ describe("a team on a keeper", () => {
   });
 
   it("moves to another keeper", async () => {
-    const { hosting, ann, team } = hosted();
-    hosting.keeper("next");
+    const { newHost, ann, team } = hosted();
+    const nextHost = newHost("next");
+    nextHost.start();
     const root = await ann.create(team);
     const [old] = await root.keepers();
-    const next = await root.addKeeper({ token: hosting.token({}, { keeper: "next" }) });
+    const next = await root.addKeeper({ token: nextHost.token() });
     await expect(root.removeKeeper("")).rejects.toMatchObject({ code: "not-found" });
     await root.removeKeeper(old!.key.slice(0, 8));
     expect(await root.keepers()).toMatchObject([{ key: next, isOnline: true }]);
   });
 
   it("warns if the quota refuses the writes of a child", async () => {
-    const { hosting, ann, team } = hosted();
-    const root = await ann.create({ ...team, token: hosting.token({ quotaBytes: 1 << 20 }) });
+    const { host, ann, team } = hosted();
+    const root = await ann.create({ ...team, token: host.token({ quotaBytes: 1 << 20 }) });
     const data = await root.child("data", type);
     for (let at = 0; at < 8; at++) await put(data, `${at}`, "v".repeat(400_000));
     const { warnings } = await first(root.watchStatus(), (status) => status.warnings.length > 0);

@@ -1,57 +1,53 @@
-import { cpSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { equalBytes, say, signerFromSeed, systemRandom, toHex, utf8 } from "@lattice/model";
+import { equalBytes, say, toHex, utf8 } from "@lattice/model";
 import { KEEP_PROTOCOL, readFirst } from "@lattice/node/internal/keeper";
 import { keepers, sync } from "@lattice/proto";
 import { probeMembership, SYNC_PROTOCOL } from "@lattice/sync";
 import { describe, expect, it } from "vitest";
-import { makeToken, readRecords } from "../src/index.ts";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import {
   createChild,
-  createTeam,
-  DAY_MS,
-  eventually,
   get,
   getFile,
-  Hosting,
-  IDLE_MS,
   invite,
-  kept,
   put,
   putFile,
   redeem,
-} from "./hosting.ts";
+  share,
+} from "../../../test/harness/nodes/steps.ts";
+import { readRecords } from "../src/index.ts";
+import { crash, createTeam, DAY_MS, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
 
 const KIB = 1024;
-const stranger = signerFromSeed(new Uint8Array(32).fill(7));
 
 describe("a token", () => {
   it("is refused if it is forged, for another keeper, expired or used up, and the store names no keeper", async () => {
-    await using hosting = new Hosting();
-    const keeper = hosting.keeper();
-    const ann = await hosting.node("ann");
+    await using mesh = new Mesh();
+    const keeper = mesh.keeper().start();
+    const ann = await mesh.node("ann");
     const refusals = [
-      [hosting.token({}, { signedBy: "other" }), /has not signed this token/],
-      [hosting.token({ expiresMs: Date.now() - 1 }), /has expired/],
-      [hosting.token().slice(0, -3), /incomplete or damaged/],
+      [mesh.keeper().token({}, mesh.signer("stranger")), /has not signed this token/],
+      [mesh.keeper().token({ expiresMs: mesh.clock.now() - 1 }), /has expired/],
+      [mesh.keeper().token().slice(0, -3), /incomplete or damaged/],
     ] as const;
     for (const [token, text] of refusals) await expect(createTeam(ann, token)).rejects.toThrow(text);
-    await createTeam(ann, hosting.token({ teamCountMax: 1 }));
-    await expect(createTeam(ann, hosting.token({ teamCountMax: 1 }))).rejects.toThrow(/may have 1 team/);
-    await createTeam(ann, hosting.token({ teamCountMax: 1, account: "b" }));
+    await createTeam(ann, mesh.keeper().token({ teamCountMax: 1 }));
+    await expect(createTeam(ann, mesh.keeper().token({ teamCountMax: 1 }))).rejects.toThrow(
+      /may have 1 team/,
+    );
+    await createTeam(ann, mesh.keeper().token({ teamCountMax: 1, account: "b" }));
     expect(ann.entries().flatMap(({ store }) => ann.keepersOf(store!))).toHaveLength(2);
     expect(keeper.figures()).toMatchObject({ teamCount: 2, accountCount: 2 });
   });
 
   it("is not needed on the allow list", async () => {
-    await using hosting = new Hosting();
-    const [ann, ben] = [await hosting.node("ann"), await hosting.node("ben")];
-    hosting.keeper("keeper", {
-      signer: stranger,
-      transport: hosting.network.transport(stranger.publicKey),
+    await using mesh = new Mesh();
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    mesh.keeper().start({
       allowList: { keys: [ann.self], quotaBytes: 1 << 30, teamCountMax: 1 },
     });
-    const address = makeToken({ identity: stranger.publicKey, addresses: [] });
+    const address = mesh.keeper().address();
     await createTeam(ann, address);
     await expect(createTeam(ben, address)).rejects.toThrow(/not on its allow list/);
   });
@@ -59,12 +55,12 @@ describe("a token", () => {
 
 describe("a keeper", () => {
   it("takes no plain store, and drops a store whose log does not name it", async () => {
-    await using hosting = new Hosting();
-    const allowList = { keys: [stranger.publicKey], quotaBytes: 1 << 30, teamCountMax: 9 };
-    const keeper = hosting.keeper("keeper", { allowList });
-    const ann = await hosting.node("ann");
-    const [identity] = ann.keepersOf(await createTeam(ann, hosting.token()));
-    await using transport = hosting.network.transport(stranger.publicKey);
+    await using mesh = new Mesh();
+    const allowList = { keys: [mesh.device("stranger").self], quotaBytes: 1 << 30, teamCountMax: 9 };
+    const keeper = mesh.keeper().start({ allowList });
+    const ann = await mesh.node("ann");
+    const [identity] = ann.keepersOf(await createTeam(ann, mesh.keeper().token()));
+    await using transport = mesh.transport("stranger");
     const ask = async (isEncrypted: boolean) => {
       const { genesis } = (await ann.createStore({ name: "", type: "", parent: undefined, isEncrypted }))
         .store!.history;
@@ -77,130 +73,120 @@ describe("a keeper", () => {
           }),
         ),
       );
-      return (await readFirst(channel, sync.Reply, hosting.clock)).first.reply;
+      return (await readFirst(channel, sync.Reply, mesh.clock)).first.reply;
     };
     expect(await ask(false)).toMatchObject({ refused: { message: "it takes only encrypted root stores" } });
     expect(await ask(true)).toMatchObject({ oneofKind: "accepted" });
     expect(keeper.figures().teamCount).toBe(2);
-    await hosting.hurry(
-      IDLE_MS,
-      () => readdirSync(join(hosting.directoryOf("keeper"), "teams")).length === 1,
-    );
+    await mesh.until(() => readdirSync(join(mesh.keeper().directory, "teams")).length === 1, IDLE_WAIT_MS);
     expect(keeper.figures().teamCount).toBe(1);
   });
 
   it("closes an idle team, and opens it for members and invites, but not for strangers", async () => {
-    await using hosting = new Hosting();
-    const keeper = hosting.keeper();
-    const ann = await hosting.node("ann");
-    const root = await createTeam(ann, hosting.token());
+    await using mesh = new Mesh();
+    const { keeper, ann, root } = await keptTeam(mesh);
     const [[identity], { genesisHash }] = [ann.keepersOf(root), root];
     await put(root, "a", "1");
     const token = await invite(ann, root);
     await ann.close();
-    await hosting.hurry(IDLE_MS, () => !readRecords(hosting.directoryOf("keeper"), () => {})[0]!.isOpen);
+    await mesh.until(() => !readRecords(mesh.keeper().directory, () => {})[0]!.isOpen, IDLE_WAIT_MS);
 
     const { openedCount } = keeper.figures();
-    await using transport = hosting.network.transport(stranger.publicKey);
-    for (const hash of [genesisHash, systemRandom.bytes(32) as typeof genesisHash]) {
+    await using transport = mesh.transport("stranger");
+    for (const hash of [genesisHash, mesh.random.bytes(32) as typeof genesisHash]) {
       const channel = await transport.open(identity!, SYNC_PROTOCOL);
       expect(await probeMembership(channel, hash, new AbortController().signal)).toBe("refused");
     }
     expect(keeper.figures()).toMatchObject({ openTeamCount: 0, openedCount });
-    expect(await get(await redeem(await hosting.node("ben"), token), "a")).toBe("1");
+    expect(await get(await redeem(await mesh.node("ben"), token), "a")).toBe("1");
   });
 
   it("serves a member after a crash that came before its record had that member", async () => {
-    await using hosting = new Hosting();
-    const keeper = hosting.keeper();
-    const [ann, ben] = [await hosting.node("ann"), await hosting.node("ben")];
-    const root = await createTeam(ann, hosting.token());
-    await put(await createChild(ann, root, "child"), "a", "1");
-    const bens = await redeem(ben, await invite(ann, root));
-    await kept(ben, bens);
+    await using mesh = new Mesh();
+    const { ann, root } = await keptTeam(mesh);
+    const ben = await mesh.node("ben");
+    await put(await createChild(ann, root), "a", "1");
+    const bens = await share(ann, root, ben);
+    await kept(mesh, ben, bens);
     await ben.close();
     await put(ann.open("child"), "a", "2");
-    await kept(ann, root);
+    await kept(mesh, ann, root);
     await ann.close();
-    cpSync(hosting.directoryOf("keeper"), hosting.directoryOf("crashed"), { recursive: true });
-    await keeper.close();
-    rmSync(hosting.directoryOf("keeper"), { recursive: true });
-    renameSync(hosting.directoryOf("crashed"), hosting.directoryOf("keeper"));
+    await crash(mesh);
 
-    hosting.keeper();
-    const back = await hosting.node("ben");
-    await eventually(async () => (await get(back.open("child"), "a")) === "2");
+    mesh.keeper().start();
+    const back = await mesh.node("ben");
+    await mesh.until(async () => (await get(back.open("child"), "a")) === "2");
     expect(back.open("child").status().poisonCount).toBe(0);
   });
 
   it("makes room for a team by closing an unused one, and tells no member that its team is gone", async () => {
-    await using hosting = new Hosting();
-    const keeper = hosting.keeper("keeper", { openTeamsMax: 1 });
-    const [ann, ben] = [await hosting.node("ann"), await hosting.node("ben")];
-    await createTeam(ann, hosting.token());
-    await expect(createTeam(ben, hosting.token())).rejects.toThrow(/too many teams are active/);
+    await using mesh = new Mesh();
+    const keeper = mesh.keeper().start({ openTeamsMax: 1 });
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    await createTeam(ann, mesh.keeper().token());
+    await expect(createTeam(ben, mesh.keeper().token())).rejects.toThrow(/too many teams are active/);
     await ann.close();
-    await eventually(() => keeper.figures().sessionCount === 0);
-    await createTeam(ben, hosting.token());
+    await mesh.until(() => keeper.figures().sessionCount === 0);
+    await createTeam(ben, mesh.keeper().token());
 
-    const back = await hosting.node("ann");
-    await eventually(() => keeper.figures().failedOpeningCount >= 3);
+    const back = await mesh.node("ann");
+    await mesh.until(() => keeper.figures().failedOpeningCount >= 3, TICK_WAIT_MS);
     expect(back.holdings.of(back.open("team")).members).toMatchObject([{ isAbsent: false }]);
     expect(keeper.figures().teamCount).toBe(2);
   });
 
   it("starts from its backup, and leaves out only a team whose record is damaged", async () => {
-    await using hosting = new Hosting();
-    const backupDirectory = hosting.directoryOf("backup");
-    const keeper = hosting.keeper("keeper", { backupDirectory });
-    const ann = await hosting.node("ann");
+    await using mesh = new Mesh();
+    const backupDirectory = mesh.directoryOf("backup");
+    const keeper = mesh.keeper().start({ backupDirectory });
+    const ann = await mesh.node("ann");
     const [root, other] = [
-      await createTeam(ann, hosting.token()),
-      await createTeam(ann, hosting.token(), "other"),
+      await createTeam(ann, mesh.keeper().token()),
+      await createTeam(ann, mesh.keeper().token(), "other"),
     ];
     const content = utf8("content".repeat(1000));
     await putFile(ann, root, "file", content);
-    await kept(ann, root);
+    await kept(mesh, ann, root);
     await keeper.sweep();
     await put(root, "later", "yes");
     const token = await invite(ann, root);
-    await kept(ann, root);
+    await kept(mesh, ann, root);
     await ann.close();
     await keeper.sweep();
     expect(keeper.figures().backupMs).toBeGreaterThan(0);
     await keeper.close();
 
-    rmSync(hosting.directoryOf("keeper"), { recursive: true });
-    renameSync(backupDirectory, hosting.directoryOf("keeper"));
-    writeFileSync(join(hosting.directoryOf("keeper"), "teams", toHex(other.genesisHash), "team.json"), "{");
-    expect(hosting.keeper().figures().teamCount).toBe(1);
-    const ben = await hosting.node("ben");
+    rmSync(mesh.keeper().directory, { recursive: true });
+    renameSync(backupDirectory, mesh.keeper().directory);
+    writeFileSync(join(mesh.keeper().directory, "teams", toHex(other.genesisHash), "team.json"), "{");
+    expect(mesh.keeper().start().figures().teamCount).toBe(1);
+    const ben = await mesh.node("ben");
     const bens = await redeem(ben, token);
     expect([await get(bens, "later"), equalBytes(await getFile(ben, bens, "file"), content)]).toEqual([
       "yes",
       true,
     ]);
-    expect(hosting.warnings).toEqual([]);
+    expect(mesh.warnings).toEqual([]);
   });
 });
 
 describe("a full quota", () => {
-  async function fill(hosting: Hosting) {
-    const keeper = hosting.keeper();
-    const [ann, ben] = [await hosting.node("ann"), await hosting.node("ben")];
-    const root = await createTeam(ann, hosting.token({ quotaBytes: 2048 * KIB }));
-    const child = await createChild(ann, root, "child", DAY_MS);
-    await redeem(ben, await invite(ann, root));
+  async function fill(mesh: Mesh) {
+    const { keeper, ann, root } = await keptTeam(mesh, { quotaBytes: 2048 * KIB });
+    const ben = await mesh.node("ben");
+    const child = await createChild(ann, root, "child", { windowMs: DAY_MS });
+    await share(ann, root, ben);
     await ben.close();
-    for (let count = 0; count < 40; count++) await put(child, "key", systemRandom.bytes(64 * KIB));
+    for (let count = 0; count < 40; count++) await put(child, "key", mesh.random.bytes(64 * KIB));
     await put(child, "key", "last");
-    await eventually(() => ann.storeWarnings(child).length > 0);
+    await mesh.until(() => ann.storeWarnings(child).length > 0);
     return { keeper, ann, ben, root, child };
   }
 
   it("leaves writes and files unconfirmed with a warning, still takes a removal, and ends with a larger token", async () => {
-    await using hosting = new Hosting();
-    const { keeper, ann, ben, root, child } = await fill(hosting);
+    await using mesh = new Mesh();
+    const { keeper, ann, ben, root, child } = await fill(mesh);
     expect(say(ann.storeWarnings(child)[0]!)).toMatch(
       /^keeper \w{8} takes no more writes, because its quota is full .*larger token, or erase the past/,
     );
@@ -213,32 +199,32 @@ describe("a full quota", () => {
 
     await ann.roles.remove(root, { member: ben.self, force: true, signal: new AbortController().signal });
     expect(await ann.sync(root)).toMatchObject([{ same: true }]);
-    const removed = await hosting.node("ben");
+    const removed = await mesh.node("ben");
     await ann.close();
     expect((await removed.sync(removed.open("team"))).map(({ error }) => say(error))).toContainEqual(
       expect.stringMatching(/has removed this node/),
     );
 
-    const back = await hosting.node("ann");
-    await (await back.keepers()).add(back.open("team"), { token: hosting.token() });
-    await kept(back, back.open("team"));
+    const back = await mesh.node("ann");
+    await (await back.keepers()).add(back.open("team"), { token: mesh.keeper().token() });
+    await kept(mesh, back, back.open("team"));
     expect(back.storeWarnings(back.open("child"))).toEqual([]);
   });
 
   it("takes only so much of each person in the root", async () => {
-    await using hosting = new Hosting();
-    const { keeper, ann, root } = await fill(hosting);
-    for (let count = 0; count < 48; count++) await put(root, "key", systemRandom.bytes(64 * KIB));
-    await eventually(() => ann.storeWarnings(root).length > 0);
+    await using mesh = new Mesh();
+    const { keeper, ann, root } = await fill(mesh);
+    for (let count = 0; count < 48; count++) await put(root, "key", mesh.random.bytes(64 * KIB));
+    await mesh.until(() => ann.storeWarnings(root).length > 0);
     expect(keeper.figures().usedBytes).toBeLessThan((2048 + 1024 + 600) * KIB);
   });
 
   it("ends when an admin erases the past", async () => {
-    await using hosting = new Hosting();
-    const { keeper, ann, root, child } = await fill(hosting);
+    await using mesh = new Mesh();
+    const { keeper, ann, root, child } = await fill(mesh);
     const erased = await ann.pruning.prune(child, { isErasure: true });
     await put(erased, "other", "value");
-    await kept(ann, root);
+    await kept(mesh, ann, root);
     expect(keeper.figures().fullAccountCount).toBe(0);
   });
 });

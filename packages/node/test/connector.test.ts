@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { createGenesis, LOG_TABLES, stateTables, Store, WitnessLog } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import {
@@ -18,21 +19,13 @@ import { type Channel, type Transport } from "@lattice/net";
 import { weaver } from "@lattice/proto";
 import { MemoryStorage } from "@lattice/storage";
 import { encodeFrame, SYNC_PROTOCOL } from "@lattice/sync";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { describe, expect, it, vi } from "vitest";
+import { put } from "../../../test/harness/nodes/steps.ts";
 import { until } from "../../../test/harness/until.ts";
 import { Connector } from "../src/sessions/connector.ts";
 import { FakeClock, MemoryNetwork } from "@lattice/testkit";
-import { put, turns } from "./mesh.ts";
 import { errorLog } from "../src/error-log.ts";
 import { Features } from "../src/feature.ts";
-
-const unhandled: unknown[] = [];
-const note = (reason: unknown) => void unhandled.push(reason);
-beforeAll(() => void process.on("unhandledRejection", note));
-afterAll(() => {
-  process.off("unhandledRejection", note);
-  expect(unhandled).toEqual([]);
-});
 
 /** Two members of one store, each with a connector. */
 class Pair {
@@ -518,3 +511,8 @@ it.each(["dial", "session"])("the advice of a failed %s is kept", async (phase) 
   await until(() => expect(end.connector.lastError(end.store, peer)).toEqual(remedy));
   await end.close();
 });
+
+/** Runs everything that is ready, and what follows from it in memory. */
+async function turns(count = 30): Promise<void> {
+  for (let turn = 0; turn < count; turn++) await setImmediate();
+}

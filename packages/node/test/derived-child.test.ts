@@ -1,8 +1,9 @@
 import { kvstore } from "@lattice/kvstore";
 import { sha256, toHex, utf8, type Hlc } from "@lattice/model";
 import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { createRoot } from "../../../test/harness/nodes/steps.ts";
 import { derivedGenesis } from "../src/stores/derived-genesis.ts";
-import { createRoot, Mesh } from "./mesh.ts";
 
 describe("a child with a derived id", () => {
   it("has the same genesis in every release", () => {

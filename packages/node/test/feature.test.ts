@@ -4,11 +4,12 @@ import { runInThisContext } from "node:vm";
 import { LatticeError, type Log } from "@lattice/model";
 import { sync } from "@lattice/proto";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { createRoot, share } from "../../../test/harness/nodes/steps.ts";
 import { errorLog } from "../src/error-log.ts";
 import { Features, type NodeFeature } from "../src/feature.ts";
 import type { NodeOptions } from "../src/index.ts";
 import { FakeClock } from "@lattice/testkit";
-import { createRoot, eventually, join2, Mesh } from "./mesh.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -21,12 +22,12 @@ describe("the feature in ARCHITECTURE.md", () => {
     const old = await mesh.node("old");
     await ben.setName("ben");
     const notes = await createRoot(ann);
-    await join2(ann, notes, old);
+    await share(ann, notes, old);
     expect(ann.warnings()).toEqual([]);
-    await join2(ann, notes, ben);
+    await share(ann, notes, ben);
     expect(ann.warnings()).toEqual(["store notes: ben has just restarted"]);
     await ben.close();
-    await eventually(() => ann.livePeers().length === 1);
+    await mesh.until(() => ann.livePeers().length === 1);
     expect([ann.warnings(), old.warnings()]).toEqual([[], []]);
   });
 });

@@ -1,21 +1,31 @@
 import { createGenesis } from "@lattice/kernel";
-import { HybridClock, sha256, systemClock, systemRandom, toHex, utf8 } from "@lattice/model";
+import { HybridClock, sha256, toHex, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
-import { codeOf, createRoot, eventually, get, join2, Mesh, put, redeem, until } from "./mesh.ts";
 import { Role } from "@lattice/systemstore";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import {
+  codeOf,
+  createChild,
+  createRoot,
+  get,
+  invite,
+  put,
+  redeem,
+  share,
+} from "../../../test/harness/nodes/steps.ts";
 
 describe("two nodes", () => {
   it("exchange what they wrote while they were disconnected", async () => {
     await using mesh = new Mesh();
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const hers = await createRoot(alice);
-    const his = await join2(alice, hers, bob);
-    mesh.network.cut(alice.self, bob.self);
+    const his = await share(alice, hers, bob);
+    mesh.cut(alice, bob);
     await put(hers, "a", "from alice");
     await put(his, "b", "from bob");
     await put(hers, "both", "alice's");
     await put(his, "both", "bob's");
-    mesh.network.heal(alice.self, bob.self);
+    mesh.heal(alice, bob);
     await bob.sync(his);
     expect(await get(hers, "b")).toBe("from bob");
     expect(await get(his, "a")).toBe("from alice");
@@ -27,9 +37,9 @@ describe("two nodes", () => {
     await using mesh = new Mesh();
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const hers = await createRoot(alice);
-    const his = await join2(alice, hers, bob);
+    const his = await share(alice, hers, bob);
     await put(hers, "k", "v");
-    await until([his], async () => (await get(his, "k")) === "v");
+    await mesh.until(async () => (await get(his, "k")) === "v");
     expect(toHex(his.digest())).toBe(toHex(hers.digest()));
   });
 
@@ -37,15 +47,15 @@ describe("two nodes", () => {
     await using mesh = new Mesh();
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const hers = await createRoot(alice);
-    await join2(alice, hers, bob);
-    const child = (await alice.createStore({ name: "child", type: "", parent: hers })).store!;
+    await share(alice, hers, bob);
+    const child = await createChild(alice, hers);
     await put(child, "k", "v");
-    await eventually(() => bob.entries().length === 2);
+    await mesh.until(() => bob.entries().length === 2);
     const bobs = bob.open("child");
     await bob.sync(bobs);
-    await until([bobs], async () => (await get(bobs, "k")) === "v");
+    await mesh.until(async () => (await get(bobs, "k")) === "v");
     await put(bobs, "k2", "from bob");
-    await until([child], async () => (await get(child, "k2")) === "from bob");
+    await mesh.until(async () => (await get(child, "k2")) === "from bob");
     expect(toHex(child.digest())).toBe(toHex(bobs.digest()));
   });
 });
@@ -64,23 +74,23 @@ describe("a child store", () => {
     const [ann, bob] = [await mesh.node("ann"), await mesh.node("bob")];
     const store = await createRoot(ann);
     const other = await createRoot(ann, "other");
-    await join2(ann, store, bob);
+    await share(ann, store, bob);
     const signer = mesh.signer("ann");
     const before = [ann, bob].map((node) => node.entries().length);
     for (const parent of [other.genesisHash, sha256(utf8("none")), undefined]) {
       const genesis = createGenesis({
         type: store.type,
         signer,
-        hlc: new HybridClock(systemClock),
-        random: systemRandom,
+        hlc: new HybridClock(mesh.clock),
+        random: mesh.random,
         parent,
       });
       const { body: genesisBody, signature } = genesis;
       const childAdd = { genesisBody, genesisSignature: signature!, alias: "strange" };
       await store.submitSystem({ oneofKind: "childAdd", childAdd });
     }
-    await ann.createStore({ name: "real", type: "", parent: store });
-    await eventually(() => bob.entries().length > before[1]!);
+    await createChild(ann, store, "real");
+    await mesh.until(() => bob.entries().length > before[1]!);
     expect([ann, bob].map((node) => node.entries().length)).toEqual(before.map((count) => count + 1));
   });
 });
@@ -90,13 +100,13 @@ describe("a third node", () => {
     await using mesh = new Mesh();
     const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
     const hers = await createRoot(alice);
-    const bobs = await join2(alice, hers, bob);
-    const carols = await join2(alice, hers, carol);
-    mesh.network.cut(alice.self, carol.self);
-    mesh.network.cut(alice.self, bob.self);
+    const bobs = await share(alice, hers, bob);
+    const carols = await share(alice, hers, carol);
+    mesh.cut(alice, carol);
+    mesh.cut(alice, bob);
     await bob.sync(bobs);
     await put(bobs, "k", "v");
-    await until([carols], async () => (await get(carols, "k")) === "v");
+    await mesh.until(async () => (await get(carols, "k")) === "v");
     expect(toHex(bobs.digest())).toBe(toHex(carols.digest()));
   });
 });
@@ -106,7 +116,7 @@ describe("an invite", () => {
     await using mesh = new Mesh();
     const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
     const store = await createRoot(alice);
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(alice, store);
     await redeem(bob, token);
     expect(await codeOf(redeem(carol, token))).toBe("invite-used");
     await redeem(bob, token);
@@ -117,7 +127,7 @@ describe("an invite", () => {
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const store = await createRoot(alice);
     const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 1 });
-    await until([store], () => true);
+
     expect(await codeOf(redeem(bob, `${token.slice(0, -1)}${token.endsWith("a") ? "b" : "a"}`))).toBe(
       "invite-invalid",
     );
@@ -129,7 +139,7 @@ describe("an invite", () => {
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const hers = await createRoot(alice);
     await put(hers, "k", "v");
-    const his = await join2(alice, hers, bob, Role.READER);
+    const his = await share(alice, hers, bob, Role.READER);
     expect(await get(his, "k")).toBe("v");
     expect(await codeOf(put(his, "k", "w"))).toBe("permission-denied");
   });
@@ -140,12 +150,12 @@ describe("a node that restarts", () => {
     await using mesh = new Mesh();
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const hers = await createRoot(alice);
-    await join2(alice, hers, bob);
+    await share(alice, hers, bob);
     await bob.close();
     await put(hers, "k", "v");
     const again = await mesh.node("bob");
     const his = again.open("notes");
-    await until([his], async () => (await get(his, "k")) === "v");
+    await mesh.until(async () => (await get(his, "k")) === "v");
     expect(toHex(his.digest())).toBe(toHex(hers.digest()));
   });
 });

@@ -1,21 +1,22 @@
 import { LatticeError, type Hash } from "@lattice/model";
 import { sync } from "@lattice/proto";
 import { Role } from "@lattice/systemstore";
-import { FakeClock, MemoryNetwork } from "@lattice/testkit";
+import { FakeClock, MemoryNetwork, signerNamed } from "@lattice/testkit";
 import { expect, it, onTestFinished } from "vitest";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { createRoot, share } from "../../../test/harness/nodes/steps.ts";
 import { RELAY_PERIOD_MS } from "../src/reach/limits.ts";
 import { Relay, RELAY_PROTOCOL, TUNNEL_PROTOCOL } from "../src/reach/relay.ts";
 import { ask, refuse } from "../src/reach/requests.ts";
-import { createRoot, join2, Mesh } from "./mesh.ts";
 
 /** A relay with the store of an owner and a writer, and a quota of 100 bytes. Each target sends 60 bytes. */
 async function setUp() {
   const clock = new FakeClock();
-  const mesh = new Mesh({ clock });
+  const mesh = new Mesh();
   onTestFinished(() => mesh[Symbol.asyncDispose]());
   const owner = await mesh.node("owner");
   const store = await createRoot(owner);
-  await join2(owner, store, await mesh.node("writer"));
+  await share(owner, store, await mesh.node("writer"));
   const network = new MemoryNetwork();
   const nodes = Object.fromEntries(
     ["owner", "writer", "stranger", "relay"].map((name) => [
@@ -74,8 +75,8 @@ it("a used-up quota stops only the member that has asked, for a day", async () =
 
 it("another limit of a relay is not taken for its quota", async () => {
   const [clock, network] = [new FakeClock(), new MemoryNetwork()];
-  await using mesh = new Mesh({ clock });
-  const [relay, member] = ["relay", "member"].map((name) => network.transport(mesh.signer(name).publicKey));
+
+  const [relay, member] = ["relay", "member"].map((name) => network.transport(signerNamed(name).publicKey));
   const limit = new LatticeError("resource-exhausted", "too many tunnels are open");
   relay!.handle(RELAY_PROTOCOL, (channel) => void refuse(channel, limit, clock));
   const channel = await member!.open(relay!.self, RELAY_PROTOCOL);

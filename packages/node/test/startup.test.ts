@@ -1,42 +1,29 @@
 /** A node that works while its child stores are still closed. */
-import { join } from "node:path";
-import { admit, type Store } from "@lattice/kernel";
-import {
-  equalBytes,
-  hlcToMs,
-  signerFromSeed,
-  systemClock,
-  systemRandom,
-  toHex,
-  utf8,
-  type Clock,
-} from "@lattice/model";
-import { openLmdbStorage } from "@lattice/storage";
-import { describe, expect, it, vi } from "vitest";
+import { admit } from "@lattice/kernel";
+import { hlcToMs, signerFromSeed, toHex, utf8, type Clock } from "@lattice/model";
+import type { Transport } from "@lattice/net";
+import { describe, expect, it, vi, type MockInstance } from "vitest";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { createChild, createRoot, get, put, share } from "../../../test/harness/nodes/steps.ts";
 import { INVENTORY_TABLES, type Node } from "../src/index.ts";
 import { DIALS_AT_ONCE_MAX, START_DELAY_MS } from "../src/limits.ts";
-import { createRoot, eventually, get, join2, Mesh, put, turns, until } from "./mesh.ts";
 
 const HOUR_MS = 3_600_000;
 
-/** With this clock, the background rests until a call needs all stores. */
-function restingClock(aheadMs = 0): Clock {
-  return {
-    now: () => systemClock.now() + aheadMs,
-    after: (ms, callback) => (ms === START_DELAY_MS ? () => {} : systemClock.after(ms, callback)),
-  };
+function restart(mesh: Mesh, name: string): Promise<Node> {
+  return mesh.node(name, { opensChildrenLater: true, wrap: ({ clock }) => ({ clock: resting(clock) }) });
 }
 
-function restart(mesh: Mesh, name: string, aheadMs = 0): Promise<Node> {
-  return mesh.node(name, { clock: restingClock(aheadMs), opensChildrenLater: true });
+/** With this clock, the background rests until a call needs all stores. */
+function resting(clock: Clock): Clock {
+  return {
+    now: () => clock.now(),
+    after: (ms, callback) => (ms === START_DELAY_MS ? () => {} : clock.after(ms, callback)),
+  };
 }
 
 function openNames(node: Node): string[] {
   return node.entries().flatMap((entry) => (entry.store ? node.storeName(entry) : []));
-}
-
-async function createChild(node: Node, parent: Store, name: string): Promise<Store> {
-  return (await node.createStore({ name, type: "", parent })).store!;
 }
 
 /** Ann and Ben have `notes`, with `a` and `b` below it, and `deep` below `b`. */
@@ -45,8 +32,8 @@ async function team(mesh: Mesh): Promise<{ ann: Node; ben: Node }> {
   const notes = await createRoot(ann);
   await createChild(ann, notes, "a");
   await createChild(ann, await createChild(ann, notes, "b"), "deep");
-  await join2(ann, notes, ben);
-  await eventually(() => openNames(ben).length === 4);
+  await share(ann, notes, ben);
+  await mesh.until(() => openNames(ben).length === 4);
   return { ann, ben };
 }
 
@@ -60,10 +47,7 @@ describe("a node that opens its child stores later", () => {
     await ann.whenOpen("deep");
     const [hers, his] = [ann.open("deep"), ben.open("deep")];
     await put(hers, "hers", "2");
-    await until(
-      [hers, his],
-      async () => (await get(hers, "his")) === "1" && (await get(his, "hers")) === "2",
-    );
+    await mesh.until(async () => (await get(hers, "his")) === "1" && (await get(his, "hers")) === "2");
     expect(openNames(ann)).toEqual(["notes", "b", "deep"]);
     await ann.whenStarted();
     expect(openNames(ann)).toHaveLength(4);
@@ -74,10 +58,10 @@ describe("a node that opens its child stores later", () => {
     const { ann: before, ben } = await team(mesh);
     await before.close();
     const ann = await restart(mesh, "ann");
-    await eventually(() => ann.livePeers().length === 1);
+    await mesh.until(() => ann.livePeers().length === 1);
     await put(ben.open("a"), "k", "v");
     const synced = ben.sync(ben.open("a"));
-    await turns();
+    await mesh.pass(100);
     expect(openNames(ann)).toEqual(["notes"]);
     await ann.whenStarted();
     expect(await synced).toMatchObject([{ error: "", same: true }]);
@@ -88,8 +72,8 @@ describe("a node that opens its child stores later", () => {
     await using mesh = new Mesh();
     await (await team(mesh)).ann.close();
     const ann = await restart(mesh, "ann");
-    await eventually(() => ann.livePeers().length === 1);
-    await turns();
+    await mesh.until(() => ann.livePeers().length === 1);
+    await mesh.pass(100);
     const waiting = ann.whenOpen("a");
     await ann.close();
     await expect(waiting).resolves.toBeUndefined();
@@ -116,8 +100,7 @@ describe("a node that opens its child stores later", () => {
     const { ann: before } = await team(mesh);
     const key = utf8(`store-name/${toHex(before.open("a").id)}`);
     await before.close();
-    const path = join(mesh.directoryOf("ann"), "meta.db");
-    const inventory = openLmdbStorage({ path, tables: [...INVENTORY_TABLES], durability: "journal" });
+    const inventory = mesh.device("ann").disk.open("meta", INVENTORY_TABLES);
     expect(inventory.transaction((table) => table("settings").delete(key))).toBe(true);
     await inventory.close();
     const first = await restart(mesh, "ann");
@@ -129,12 +112,12 @@ describe("a node that opens its child stores later", () => {
   it("finishes leaving without waiting for the background", async () => {
     await using mesh = new Mesh();
     const { ann, ben: before } = await team(mesh);
-    mesh.network.cut(ann.self, before.self);
+    mesh.cut(ann, before);
     await before.departures.leave(before.open("notes"));
     await before.close();
-    mesh.network.heal(ann.self, before.self);
+    mesh.heal(ann, before);
     const ben = await restart(mesh, "ben");
-    await eventually(() => ben.departures.stateOf(ben.open("notes"))?.kind === "left");
+    await mesh.until(() => ben.departures.stateOf(ben.open("notes"))?.kind === "left");
     expect(ann.open("notes").system.isFormerMember(ben.self)).toBe(true);
   });
 
@@ -142,41 +125,34 @@ describe("a node that opens its child stores later", () => {
     await using mesh = new Mesh();
     const { ann: before, ben } = await team(mesh);
     await before.close();
-    mesh.network.cut(before.self, ben.self);
-    const wrong = await restart(mesh, "ann", HOUR_MS);
+    mesh.cut(before, ben);
+    mesh.device("ann").clock.jump(HOUR_MS);
+    const wrong = await restart(mesh, "ann");
     await wrong.whenStarted();
     for (const name of ["a", "deep"]) await put(wrong.open(name), "k", "early");
     await wrong.close();
-    mesh.network.heal(before.self, ben.self);
+    mesh.device("ann").clock.correct();
+    mesh.heal(before, ben);
     const ann = await restart(mesh, "ann");
     await ann.whenOpen("a");
     await put(ann.open("a"), "k", "late");
     await ann.sync(ann.open("a"));
     await ann.settleTimes(ann.open("a"));
     const [a, deep] = [ben.open("a"), ben.open("deep")];
-    await until([a, deep], async () => (await get(a, "k")) === "late" && (await get(deep, "k")) === "early");
-    for (const { log } of [a, deep]) expect(hlcToMs(log.head.maxTimestamp)).toBeLessThan(Date.now() + 60_000);
+    await mesh.until(async () => (await get(a, "k")) === "late" && (await get(deep, "k")) === "early");
+    for (const { log } of [a, deep])
+      expect(hlcToMs(log.head.maxTimestamp)).toBeLessThan(mesh.clock.now() + 60_000);
   });
 });
 
 it("in a large team, a node first dials the members that it has seen last", async () => {
   await using mesh = new Mesh();
   const { ann: before, ben } = await team(mesh);
-  const others = Array.from({ length: 10 * DIALS_AT_ONCE_MAX }, () => signerFromSeed(systemRandom.bytes(32)));
+  const others = Array.from({ length: 10 * DIALS_AT_ONCE_MAX }, () => signerFromSeed(mesh.random.bytes(32)));
   await Promise.all(others.map(({ publicKey }) => admit(before.open("notes"), publicKey)));
   await Promise.all([before.close(), ben.close()]);
-  const dialled: Uint8Array[] = [];
-  const transportOf = mesh.network.transport.bind(mesh.network);
-  vi.spyOn(mesh.network, "transport").mockImplementation((self) => {
-    const transport = transportOf(self);
-    const open = transport.open.bind(transport);
-    transport.open = (peer, ...rest) => {
-      dialled.push(peer);
-      return open(peer, ...rest);
-    };
-    return transport;
-  });
-  await mesh.node("ann");
-  await eventually(() => dialled.length > 0);
-  expect(equalBytes(dialled[0]!, ben.self)).toBe(true);
+  let open: MockInstance<Transport["open"]>;
+  await mesh.node("ann", { wrap: ({ transport }) => void (open = vi.spyOn(transport, "open")) });
+  await mesh.until(() => open.mock.calls.length > 0);
+  expect(open!.mock.calls[0]![0]).toEqual(ben.self);
 });

@@ -2,12 +2,8 @@ import type { Store } from "@lattice/kernel";
 import { formatStoreId, say } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
-import type { Node } from "../src/index.ts";
-import { createRoot, eventually, join2, Mesh } from "./mesh.ts";
-
-async function createChild(node: Node, parent: Store, name: string): Promise<Store> {
-  return (await node.createStore({ name, type: "", parent })).store!;
-}
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { createChild, createRoot, share } from "../../../test/harness/nodes/steps.ts";
 
 const idOf = ({ id }: Store): string => formatStoreId(id);
 const rename = (store: Store, name: string): Promise<unknown> =>
@@ -52,12 +48,12 @@ it("reports two children that got one name through sync, until one is renamed or
   await using mesh = new Mesh();
   const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
   const team = await createRoot(ann, "team");
-  const his = await join2(ann, team, ben, Role.ADMIN);
-  mesh.network.cut(ann.self, ben.self);
+  const his = await share(ann, team, ben, Role.ADMIN);
+  mesh.cut(ann, ben);
   const [first, second] = [await createChild(ann, team, "docs"), await createChild(ben, his, "docs")];
-  mesh.network.heal(ann.self, ben.self);
+  mesh.heal(ann, ben);
   await ann.sync(team);
-  await eventually(() => ann.entries().length === 3);
+  await mesh.until(() => ann.entries().length === 3);
   const below = (text: string): string => formatStoreId(ann.resolveBelow(ann.entryOf(team), text)!.row.id);
   expect(() => ann.resolve("team/docs")).toThrow("choose one by its id");
   expect(() => below("docs")).toThrow(`team/docs (${idOf(first)}) or team/docs (${idOf(second)})`);

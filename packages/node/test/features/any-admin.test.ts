@@ -1,15 +1,16 @@
 import { sha256, toHex } from "@lattice/model";
 import { decodeInviteToken, proveInvite, Role, VoidReason } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
-import { createRoot, eventually, get, join2, Mesh, put, redeem } from "../mesh.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createRoot, get, put, redeem, share } from "../../../../test/harness/nodes/steps.ts";
 
 async function twoAdmins(mesh: Mesh, role = Role.WRITER) {
   const [owner, admin] = [await mesh.node("owner"), await mesh.node("admin")];
   const store = await createRoot(owner);
-  const copy = await join2(owner, store, admin, Role.ADMIN);
-  const invite = await owner.invite(store, { role, expiresInMs: 0 });
+  const copy = await share(owner, store, admin, Role.ADMIN);
+  const made = await owner.invite(store, { role, expiresInMs: 0 });
   await owner.sync(store);
-  return { owner, admin, store, copy, ...invite };
+  return { owner, admin, store, copy, ...made };
 }
 
 it("another admin admits while the inviter is offline, once", async () => {
@@ -51,10 +52,10 @@ it("two newcomers that used one invite with admins that were apart are named", a
   const { owner, admin, copy, token } = await twoAdmins(mesh);
   const [first, second] = [await mesh.node("first"), await mesh.node("second")];
   await Promise.all([first.setName("first"), second.setName("second")]);
-  for (const other of [admin, second]) mesh.network.cut(owner.self, other.self);
+  mesh.cut(owner, admin, second);
   await redeem(first, token);
   await redeem(second, token);
-  mesh.network.heal(owner.self, admin.self);
+  mesh.heal(owner, admin);
   await admin.sync(copy);
   expect(admin.warnings()).toEqual([
     expect.stringContaining("first and second have joined with the same invite"),
@@ -66,7 +67,7 @@ describe("a writer", () => {
     const [owner, writer] = [await mesh.node("owner"), await mesh.node("writer")];
     const store = await createRoot(owner);
     await put(store, "k", "v");
-    const copy = await join2(owner, store, writer);
+    const copy = await share(owner, store, writer);
     if (isFenced) await store.raise({ level: 1 });
     const { token } = await owner.invite(store, { role, expiresInMs: 0 });
     await owner.sync(store);
@@ -82,7 +83,7 @@ describe("a writer", () => {
     await expect(put(joined, "k", "w")).rejects.toMatchObject({ code: "permission-denied" });
     await expect(redeem(await mesh.node("late"), token)).rejects.toMatchObject({ code: "invite-used" });
     const owner = await mesh.node("owner");
-    await eventually(() => joined.system.roleNow(joined.author) === Role.WRITER);
+    await mesh.until(() => joined.system.roleNow(joined.author) === Role.WRITER);
     await put(joined, "k", "w");
     await owner.sync(owner.open("notes"));
     expect(await get(owner.open("notes"), "k")).toBe("w");
@@ -118,7 +119,7 @@ describe("a writer", () => {
       redeem: { secretHash: sha256(secret), member, name: "second", proof },
     });
     await mesh.node("owner");
-    await eventually(() => copy.system.roleNow(first.author) === Role.WRITER);
+    await mesh.until(() => copy.system.roleNow(first.author) === Role.WRITER);
     expect(copy.system.roleNow(member)).toBe(Role.READER);
     expect(writer.warnings()).toEqual([
       expect.stringContaining("and second have joined with the same invite"),

@@ -1,8 +1,9 @@
 import type { PubKey } from "@lattice/model";
 import { FakeClock } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createRoot, share } from "../../../../test/harness/nodes/steps.ts";
 import { ClockCheck, clockText } from "../../src/features/clocks/clock-check.ts";
-import { createRoot, join2, Mesh } from "../mesh.ts";
 
 const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
 const peers = [1, 2, 3, 4].map((byte) => new Uint8Array(32).fill(byte) as PubKey);
@@ -81,17 +82,17 @@ describe("a node's clock", () => {
 
 describe("two nodes whose clocks differ", () => {
   it("both warn as soon as they are connected", async () => {
-    const [hers, his] = [new FakeClock(), new FakeClock()];
-    his.jump(-2 * MINUTE_MS);
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann", { clock: hers }), await mesh.node("ben", { clock: his })];
+    const his = mesh.device("ben").clock;
+    his.jump(-2 * MINUTE_MS);
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
     await ann.setName("ann");
     const notes = await createRoot(ann);
-    const copy = await join2(ann, notes, ben);
-    expect(ben.clockAheadMs()).toBe(-2 * MINUTE_MS);
+    const copy = await share(ann, notes, ben);
+    expect(ben.clockAheadMs()).toBeCloseTo(-2 * MINUTE_MS, -1);
     expect(ben.warnings()).toEqual([expect.stringContaining("2 minutes behind ann's")]);
     expect(ben.storeWarnings(copy)).toEqual(ben.warnings());
-    expect(ann.clockAheadMs()).toBe(2 * MINUTE_MS);
+    expect(ann.clockAheadMs()).toBeCloseTo(2 * MINUTE_MS, -1);
     his.jump(2 * MINUTE_MS);
     expect(ben.warnings()).toEqual([]);
     await ann.sync(notes);

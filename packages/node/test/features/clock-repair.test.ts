@@ -1,20 +1,26 @@
 /** Nodes whose clocks were wrong and are now right again. */
-import { cpSync } from "node:fs";
 import { hlcToMs, toHex } from "@lattice/model";
-import { Role } from "@lattice/systemstore";
-import { FakeClock } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
-import { createRoot, eventually, get, join2, Mesh, put, redeem, until } from "../mesh.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import {
+  createChild,
+  createRoot,
+  get,
+  invite,
+  put,
+  redeem,
+  share,
+} from "../../../../test/harness/nodes/steps.ts";
 
 const HOUR_MS = 3_600_000;
 
 describe("a node whose clock was an hour ahead", () => {
   it("stays connected, and sends what it wrote meanwhile once the clock is correct", async () => {
-    const [hers, his] = [new FakeClock(), new FakeClock()];
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann", { clock: hers }), await mesh.node("ben", { clock: his })];
+    const hers = mesh.device("ann").clock;
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
     const notes = await createRoot(ann);
-    const copy = await join2(ann, notes, ben);
+    const copy = await share(ann, notes, ben);
     // The clock jumps while they are connected and before they compare clocks again.
     hers.jump(HOUR_MS);
     await put(notes, "k", "1");
@@ -27,8 +33,8 @@ describe("a node whose clock was an hour ahead", () => {
     hers.jump(-HOUR_MS);
     await put(notes, "k", "3");
     await ann.settleTimes(notes);
-    await until([copy], async () => (await get(copy, "k")) === "3");
-    expect(hlcToMs(copy.log.head.maxTimestamp) - his.now()).toBeLessThan(1_000);
+    await mesh.until(async () => (await get(copy, "k")) === "3");
+    expect(hlcToMs(copy.log.head.maxTimestamp) - mesh.clock.now()).toBeLessThan(1_000);
     expect(toHex(copy.digest())).toBe(toHex(notes.digest()));
     expect(copy.log.forkCount()).toBe(0);
     expect(
@@ -37,48 +43,45 @@ describe("a node whose clock was an hour ahead", () => {
   });
 
   it("can have created a child of a shared store meanwhile", async () => {
-    const [hers, his] = [new FakeClock(), new FakeClock()];
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann", { clock: hers }), await mesh.node("ben", { clock: his })];
+    const hers = mesh.device("ann").clock;
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
     const notes = await createRoot(ann);
-    const copy = await join2(ann, notes, ben);
+    const copy = await share(ann, notes, ben);
     hers.jump(HOUR_MS);
-    const child = (await ann.createStore({ name: "child", type: "", parent: notes })).store!;
+    const child = await createChild(ann, notes);
     for (const store of [notes, child]) await put(store, "k", "v");
     hers.jump(-HOUR_MS);
     await ann.noticeClock();
-    await until([copy], async () => (await get(copy, "k")) === "v");
-    await eventually(() => ben.entries().length === 2 && ben.entries().every(({ store }) => store));
+    await mesh.until(async () => (await get(copy, "k")) === "v");
+    await mesh.until(() => ben.entries().length === 2 && ben.entries().every(({ store }) => store));
     const childCopy = ben.open("child");
-    await until([childCopy], async () => (await get(childCopy, "k")) === "v");
+    await mesh.until(async () => (await get(childCopy, "k")) === "v");
     expect(toHex(childCopy.digest())).toBe(toHex(child.digest()));
   });
 
   it("corrects its writes if it was offline, even after a restart", async () => {
-    const [hers, his] = [new FakeClock(), new FakeClock()];
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann", { clock: hers }), await mesh.node("ben", { clock: his })];
+    const hers = mesh.device("ann").clock;
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
     const notes = await createRoot(ann);
-    const child = (await ann.createStore({ name: "child", type: "", parent: notes })).store!;
-    const copy = await join2(ann, notes, ben);
-    await eventually(
+    const child = await createChild(ann, notes);
+    const copy = await share(ann, notes, ben);
+    await mesh.until(
       () => ben.entries().every(({ store }) => store !== undefined) && ben.entries().length === 2,
     );
     const childCopy = ben.open("child");
     await ann.close();
     hers.jump(HOUR_MS);
-    const alone = await mesh.node("ann", { clock: hers });
-    mesh.network.cut(ann.self, ben.self);
+    const alone = await mesh.node("ann");
+    mesh.cut(ann, ben);
     await put(alone.open("notes"), "k", "v");
     await put(alone.open("child"), "k", "v");
     await alone.close();
     hers.jump(-HOUR_MS);
-    mesh.network.heal(ann.self, ben.self);
-    const again = await mesh.node("ann", { clock: hers });
-    await until(
-      [copy, childCopy],
-      async () => (await get(copy, "k")) === "v" && (await get(childCopy, "k")) === "v",
-    );
+    mesh.heal(ann, ben);
+    const again = await mesh.node("ann");
+    await mesh.until(async () => (await get(copy, "k")) === "v" && (await get(childCopy, "k")) === "v");
     expect(toHex(copy.digest())).toBe(toHex(again.open("notes").digest()));
     expect(child.id).toEqual(childCopy.id);
   });
@@ -89,33 +92,34 @@ describe("a backup that was made while the clock was a year ahead", () => {
     ["at once", 0],
     ["a year later", 366 * 24 * HOUR_MS],
   ])("is consistent with later writes when it is restored %s", async (_when, laterMs) => {
-    const [hers, his] = [new FakeClock(), new FakeClock()];
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann", { clock: hers }), await mesh.node("ben", { clock: his })];
-    const copy = await join2(ann, await createRoot(ann), ben);
+    const [hers, his] = [mesh.device("ann").clock, mesh.device("ben").clock];
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const copy = await share(ann, await createRoot(ann), ben);
     await ann.close();
     hers.jump(365 * 24 * HOUR_MS);
-    mesh.network.cut(ann.self, ben.self);
-    const alone = await mesh.node("ann", { clock: hers });
+    mesh.cut(ann, ben);
+    const alone = await mesh.node("ann");
     for (const value of ["1", "2", "3"]) await put(alone.open("notes"), "k", value);
     await alone.close();
-    cpSync(mesh.directoryOf("ann"), mesh.directoryOf("backup"), { recursive: true });
+    const backup = mesh.device("ann").disk.image();
     hers.jump(-365 * 24 * HOUR_MS);
-    mesh.network.heal(ann.self, ben.self);
-    const sender = await mesh.node("ann", { clock: hers });
-    await until([copy], async () => (await get(copy, "k")) === "3");
+    mesh.heal(ann, ben);
+    const sender = await mesh.node("ann");
+    await mesh.until(async () => (await get(copy, "k")) === "3");
     await put(sender.open("notes"), "k", "4");
-    await until([copy], async () => (await get(copy, "k")) === "4");
+    await mesh.until(async () => (await get(copy, "k")) === "4");
     await sender.close();
 
     for (const clock of [hers, his]) clock.jump(laterMs);
-    const restored = await mesh.node("backup", { clock: hers });
+    mesh.device("ann").disk.restore(backup);
+    const restored = await mesh.node("ann");
     const notes = restored.open("notes");
-    await until([notes], async () => (await get(notes, "k")) === "4");
+    await mesh.until(async () => (await get(notes, "k")) === "4");
     await restored.sync(notes);
     await restored.settleTimes(notes);
     await put(notes, "k", "5");
-    await until([copy], async () => (await get(copy, "k")) === "5");
+    await mesh.until(async () => (await get(copy, "k")) === "5");
     expect([notes.log.forkCount(), copy.log.forkCount(), copy.replica.floating.count]).toEqual([0, 0, 0]);
     expect(toHex(copy.digest())).toBe(toHex(notes.digest()));
     expect(restored.storeWarnings(notes)).toEqual([]);
@@ -124,33 +128,33 @@ describe("a backup that was made while the clock was a year ahead", () => {
 
 describe("a new member whose clock is an hour behind", () => {
   it("gets a warning, and receives the store once its clock is correct", async () => {
-    const [hers, his] = [new FakeClock(), new FakeClock()];
-    his.jump(-HOUR_MS);
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann", { clock: hers }), await mesh.node("ben", { clock: his })];
+    const his = mesh.device("ben").clock;
+    his.jump(-HOUR_MS);
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
     const notes = await createRoot(ann);
     await put(notes, "k", "v");
-    const copy = await join2(ann, notes, ben);
+    const copy = await share(ann, notes, ben);
     expect(ben.storeWarnings(copy)).toEqual([expect.stringContaining("1 hour behind")]);
     await expect(put(copy, "k", "his")).rejects.toThrow(
       "this node's clock is 1 hour behind those of other members: correct it to use the store",
     );
     his.jump(HOUR_MS);
     await ann.sync(notes);
-    await until([copy], async () => (await get(copy, "k")) === "v");
+    await mesh.until(async () => (await get(copy, "k")) === "v");
     await put(copy, "k", "his");
     expect(ben.storeWarnings(copy)).toEqual([]);
   });
 
   it("gets an error based on held writes if the inviter's version does not send its time", async () => {
-    const [hers, his] = [new FakeClock(), new FakeClock()];
-    his.jump(-HOUR_MS);
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann", { clock: hers }), await mesh.node("ben", { clock: his })];
+    const his = mesh.device("ben").clock;
+    his.jump(-HOUR_MS);
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
     const notes = await createRoot(ann);
-    const copy = await join2(ann, notes, ben);
-    mesh.network.cut(ann.self, ben.self);
-    his.advance(2 * 60_000);
+    const copy = await share(ann, notes, ben);
+    mesh.cut(ann, ben);
+    await mesh.pass(2 * 60_000);
     // Release 0.1 sends such intentions.
     await copy.ingest(
       [...notes.log.records({ from: 2 })].map(({ intention, signature }) => ({
@@ -166,12 +170,12 @@ describe("a new member whose clock is an hour behind", () => {
   });
 
   it("is rejected if the store would stay empty for long, and can join later with the same invite", async () => {
-    const [hers, his] = [new FakeClock(), new FakeClock()];
-    his.jump(-365 * 24 * HOUR_MS);
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann", { clock: hers }), await mesh.node("ben", { clock: his })];
+    const his = mesh.device("ben").clock;
+    his.jump(-365 * 24 * HOUR_MS);
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
     const notes = await createRoot(ann);
-    const { token } = await ann.invite(notes, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(ann, notes);
     await expect(redeem(ben, token)).rejects.toThrow(
       /begins 1 year after your time: .* an invite to a copy \(store copy\)$/,
     );
@@ -182,15 +186,15 @@ describe("a new member whose clock is an hour behind", () => {
 
 describe("a write that was sent with a wrong time", () => {
   it("is not withdrawn, and a warning says how long it delays later writes", async () => {
-    const [hers, his] = [new FakeClock(), new FakeClock()];
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann", { clock: hers }), await mesh.node("ben", { clock: his })];
+    const [hers, his] = [mesh.device("ann").clock, mesh.device("ben").clock];
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
     const notes = await createRoot(ann);
-    const copy = await join2(ann, notes, ben);
+    const copy = await share(ann, notes, ben);
     for (const clock of [hers, his]) clock.jump(HOUR_MS);
     await put(notes, "k", "sent");
     await ann.settleTimes(notes);
-    await until([copy], async () => (await get(copy, "k")) === "sent");
+    await mesh.until(async () => (await get(copy, "k")) === "sent");
     for (const clock of [hers, his]) clock.jump(-HOUR_MS);
     await put(notes, "k", "later");
     await ann.sync(notes);
@@ -206,7 +210,7 @@ describe("a write that was sent with a wrong time", () => {
     await ann.sync(notes);
     await ann.settleTimes(notes);
     await copy.reconsider();
-    await until([copy], async () => (await get(copy, "k")) === "later");
+    await mesh.until(async () => (await get(copy, "k")) === "later");
     expect(copy.log.forkCount()).toBe(0);
   });
 });

@@ -1,3 +1,6 @@
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createChild, createRoot, get, put, share } from "../../../../test/harness/nodes/steps.ts";
+import { aroundFlushes } from "../around-flushes.ts";
 import { cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Store } from "@lattice/kernel";
@@ -5,20 +8,18 @@ import { kvstore, type KvStoreClient } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import { set, type SetsClient } from "@lattice/set";
 import type { StoreType } from "@lattice/store";
-import { FakeClock } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
 import type { Node } from "../../src/index.ts";
-import { createRoot, eventually, get, join2, Mesh, put, until } from "../mesh.ts";
 
 const YEAR_MS = 365 * 24 * 3_600_000;
 
 it("a store that was created with a clock a year ahead can be copied with its children, and others can join the copy", async () => {
-  const clock = new FakeClock();
   await using mesh = new Mesh();
-  const [ann, ben] = [await mesh.node("ann", { clock }), await mesh.node("ben", { clock: new FakeClock() })];
+  const { clock } = mesh.device("ann");
+  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
   clock.jump(YEAR_MS);
   const notes = await createRoot(ann);
-  const child = (await ann.createStore({ name: "child", type: "", parent: notes })).store!;
+  const child = await createChild(ann, notes);
   for (const value of ["1", "2"]) for (const store of [notes, child]) await put(store, "k", value);
   clock.jump(-YEAR_MS);
   await put(notes, "k", "3");
@@ -26,13 +27,10 @@ it("a store that was created with a clock a year ahead can be copied with its ch
 
   const { store: copy } = await ann.copyStore(notes, { name: "notes 2" });
   expect(ann.storeWarnings(copy!)).toEqual([]);
-  const his = await join2(ann, copy!, ben);
-  await eventually(() => ben.entries().length === 2 && ben.entries().every(({ store }) => store));
+  const his = await share(ann, copy!, ben);
+  await mesh.until(() => ben.entries().length === 2 && ben.entries().every(({ store }) => store));
   const hisChild = ben.open("child");
-  await until(
-    [his, hisChild],
-    async () => (await get(hisChild, "k")) === "2" && (await get(his, "k")) === "3",
-  );
+  await mesh.until(async () => (await get(hisChild, "k")) === "2" && (await get(his, "k")) === "3");
   const { heads } = (await his.call("inspect", { key: utf8("k") })) as { heads: unknown[] };
   expect(heads.length).toBe(1);
   expect(his.system.name()).toBe("notes 2");
@@ -42,14 +40,14 @@ it("a copy has the writes of all members, and the same conflicts", async () => {
   await using mesh = new Mesh();
   const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
   const notes = await createRoot(ann);
-  const his = await join2(ann, notes, ben);
+  const his = await share(ann, notes, ben);
   await ann.sync(notes);
-  mesh.network.cut(ann.self, ben.self);
+  mesh.cut(ann, ben);
   await put(notes, "k", "hers");
   await put(his, "k", "his");
-  mesh.network.heal(ann.self, ben.self);
+  mesh.heal(ann, ben);
   await ann.sync(notes);
-  await until([notes], async () => (await headsOf(notes)).length === 2);
+  await mesh.until(async () => (await headsOf(notes)).length === 2);
   const { store: copy } = await ann.copyStore(notes, { name: "copy" });
   expect(await headsOf(copy!)).toEqual(await headsOf(notes));
 
@@ -66,14 +64,14 @@ it("a copy keeps an addition that a later removal had not seen, and is refused t
   const types = [set, { ...set, type: "test:set", recreate: undefined }];
   const [ann, ben] = [await mesh.node("ann", { types }), await mesh.node("ben", { types })];
   const sets = (store: Store | undefined) => (store as unknown as Store<SetsClient>).methods;
-  await join2(ann, await createRoot(ann), ben);
+  await share(ann, await createRoot(ann), ben);
   await ben.close();
   await sets(ann.open("notes")).add({ name: "tags", elements: ["red"] });
   await ann.close();
   const back = await mesh.node("ben", { types });
   await sets(back.open("notes")).clear({ name: "tags" });
   await mesh.node("ann", { types });
-  await eventually(() => back.open("notes").replica.projection.app.table("additions").count() === 1);
+  await mesh.until(() => back.open("notes").replica.projection.app.table("additions").count() === 1);
   const { store: copy } = await back.copyStore(back.open("notes"), { name: "copy" });
   expect((await sets(copy).list({ name: "tags" })).elements).toEqual(["red"]);
   await back.createStore({ name: "child", type: "test:set", parent: copy });
@@ -99,24 +97,21 @@ it("a pruned store whose type lacks recreate is not copied", async () => {
 
 it("a copy is not pruned before it is complete", async () => {
   await using mesh = new Mesh();
-  const clock = new FakeClock();
+
   const [reached, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const beforeRecreate = (): Promise<void> => {
     reached.resolve();
     return goOn.promise;
   };
-  const ann = await mesh.node("ann", {
-    clock,
-    types: [kvstore, { ...kvstore, type: "test:slow", beforeRecreate }],
-  });
+  const ann = await mesh.node("ann", { types: [kvstore, { ...kvstore, type: "test:slow", beforeRecreate }] });
   const notes = await createRoot(ann);
   const child = (await ann.createStore({ name: "child", type: "", parent: notes, windowMs: 1_000 })).store!;
   await put(child, "k", "x".repeat(100_000));
   await ann.createStore({ name: "slow", type: "test:slow", parent: child });
   const copying = ann.copyStore(notes, { name: "copy" });
   await reached.promise;
-  clock.advance(2_000);
-  await eventually(() => ann.resolve("notes/child").store?.history.snapshot !== undefined);
+  await mesh.pass(2_000);
+  await mesh.until(() => ann.resolve("notes/child").store?.history.snapshot !== undefined);
   goOn.resolve();
   await copying;
   expect((await ann.pruning.settled(ann.open("copy/child"))).history.snapshot).toBeUndefined();
@@ -126,17 +121,13 @@ function logOf({ log }: Store): Buffer {
   return Buffer.concat(Array.from(log.ids(), (id) => log.get(id)!.intention.body));
 }
 
-async function createChild(node: Node, parent: Store, name: string, type = ""): Promise<Store> {
-  return (await node.createStore({ name, type, parent })).store!;
-}
-
 it("a copy has no deleted or replaced value, unless the type cannot recreate its state, which it then says", async () => {
   await using mesh = new Mesh();
   const ann = await mesh.node("ann", {
     types: [kvstore, { ...kvstore, type: "test:old", recreate: undefined }],
   });
   const notes = await createRoot(ann);
-  for (const store of [notes, await createChild(ann, notes, "old", "test:old")]) {
+  for (const store of [notes, await createChild(ann, notes, "old", { type: "test:old" })]) {
     for (const key of ["gone", "changed"]) await put(store, key, "hunter2");
     await store.call("delete", { key: utf8("gone") });
     await put(store, "changed", "new");
@@ -153,12 +144,12 @@ it("a copy takes archived children, ignores destroyed ones, and names those that
   await using mesh = new Mesh();
   const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
   const notes = await createRoot(ann);
-  const his = await join2(ann, notes, ben);
+  const his = await share(ann, notes, ben);
   await ben.lifecycle.syncChildren(his, "shelf,burnt");
   for (const name of ["shelf", "burnt", "burnt-elsewhere", "photos"])
     await put(await createChild(ann, notes, name), "k", name);
-  await eventually(() => ben.entries().length === 3 && ben.entries().every(({ store }) => store));
-  await until([ben.open("shelf")], async () => (await get(ben.open("shelf"), "k")) === "shelf");
+  await mesh.until(() => ben.entries().length === 3 && ben.entries().every(({ store }) => store));
+  await mesh.until(async () => (await get(ben.open("shelf"), "k")) === "shelf");
   await ann.lifecycle.setStatus(ann.resolve("shelf"), "archived");
   for (const name of ["burnt", "burnt-elsewhere"])
     await ann.lifecycle.setStatus(ann.resolve(name), "destroyed");
@@ -216,7 +207,7 @@ describe("a copy in progress", () => {
     const types = [kvstore, slow];
     const ann = await mesh.node("ann", { types });
     const notes = await createRoot(ann);
-    const child = await createChild(ann, notes, "child", slow.type);
+    const child = await createChild(ann, notes, "child", { type: slow.type });
     for (const key of ["b", "c", "d", "e", "z"]) await put(child, key, key.repeat(400_000));
     return { ann, notes, types };
   }
@@ -225,7 +216,7 @@ describe("a copy in progress", () => {
     readdirSync(join(mesh.directoryOf(name), "stores")).length;
 
   it("is not visible, and is gone after a crash", async () => {
-    await using mesh = new Mesh();
+    await using mesh = new Mesh({ hasRealDisks: true });
     let names: string[] = [];
     const { ann, notes, types } = await prepared(mesh, () => {
       names = ann.entries().map((entry) => ann.storeName(entry));
@@ -234,14 +225,14 @@ describe("a copy in progress", () => {
     await ann.copyStore(notes, { name: "copy" });
     await ann.close();
     expect([names, directoryCount(mesh, "crashed")]).toEqual([["notes", "child"], 4]);
-    const crashed = await mesh.node("crashed", { types });
+    const crashed = await mesh.node("ann", { types, directory: mesh.directoryOf("crashed") });
     expect([crashed.entries().length, directoryCount(mesh, "crashed")]).toEqual([2, 2]);
     await crashed.close();
     expect(await get((await mesh.node("ann", { types })).open("copy/child"), "z")).toHaveLength(400_000);
   });
 
   it.each(["cancelled", "failed"])("leaves nothing when it has %s", async (how) => {
-    await using mesh = new Mesh();
+    await using mesh = new Mesh({ hasRealDisks: true });
     const stop = new AbortController();
     const { ann, notes } = await prepared(mesh, () => {
       if (how === "failed") throw new Error(how);
@@ -252,7 +243,7 @@ describe("a copy in progress", () => {
   });
 
   it("does not lose a value that moves to a key that it has passed", async () => {
-    await using mesh = new Mesh();
+    await using mesh = new Mesh({ hasRealDisks: true });
     let moving: Promise<unknown> | undefined;
     const writes = [
       { key: utf8("z"), delete: true },
@@ -273,7 +264,7 @@ describe("a copy in progress", () => {
 });
 
 it("a new root store has its name or does not exist, whenever the node crashes", async () => {
-  await using mesh = new Mesh();
+  await using mesh = new Mesh({ hasRealDisks: true });
   const crashes: string[] = [];
   let isCreating = false;
   const crash = (): void => {
@@ -281,12 +272,7 @@ it("a new root store has its name or does not exist, whenever the node crashes",
     crashes.push(`crash-${crashes.length}`);
     cpSync(mesh.directoryOf("ann"), mesh.directoryOf(crashes.at(-1)!), { recursive: true });
   };
-  const ann = await mesh.node("ann", {
-    watch: (storage) => {
-      const flush = storage.flush.bind(storage);
-      return Object.assign(storage, { flush: () => flush().then(crash) });
-    },
-  });
+  const ann = await mesh.node("ann", { wrap: aroundFlushes((flush) => flush().then(crash)) });
   await createRoot(ann, "first");
   isCreating = true;
   await createRoot(ann, "second");
@@ -294,7 +280,7 @@ it("a new root store has its name or does not exist, whenever the node crashes",
   await ann.close();
   const outcomes = new Set<string>();
   for (const name of crashes) {
-    await using node = await mesh.node(name);
+    await using node = await mesh.node("ann", { directory: mesh.directoryOf(name) });
     const names = node.entries().map((entry) => node.storeName(entry));
     expect(readdirSync(join(mesh.directoryOf(name), "stores"))).toHaveLength(names.length);
     outcomes.add(names.sort().join());

@@ -1,8 +1,9 @@
 import type { Files } from "@lattice/files";
 import { advice, adviceIn, LatticeError } from "@lattice/model";
 import { expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createRoot } from "../../../../test/harness/nodes/steps.ts";
 import { checkFiles } from "../../src/index.ts";
-import { createRoot, Mesh } from "../mesh.ts";
 
 it("errors from counting and checking files keep their advice", async () => {
   const remedy = advice("rebuild", "rebuild the store");

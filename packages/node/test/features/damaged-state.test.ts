@@ -4,9 +4,9 @@ import { formatStoreId } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { openLmdbStorage } from "@lattice/storage";
 import { expect, it } from "vitest";
-import { until } from "../../../../test/harness/until.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { codeOf, createRoot, get, put } from "../../../../test/harness/nodes/steps.ts";
 import { Inventory, INVENTORY_TABLES } from "../../src/stores/inventory.ts";
-import { codeOf, createRoot, get, Mesh, put } from "../mesh.ts";
 
 const NAME = "a very particular name";
 const VALUE = "a very particular value";
@@ -40,16 +40,16 @@ async function damaged(mesh: Mesh, row: "child" | "value", { hasChild = true } =
 it.each([true, false])(
   "a node starts with a damaged list of children, and opens them (the child is here: %s)",
   async (hasChild) => {
-    await using mesh = new Mesh();
+    await using mesh = new Mesh({ hasRealDisks: true });
     await damaged(mesh, "child", { hasChild });
     const node = await mesh.node("alice");
-    await until(() => expect(node.entries().map(({ problem }) => problem)).toEqual(["", ""]));
+    await mesh.until(() => expect(node.entries().map(({ problem }) => problem)).toEqual(["", ""]));
     await put(node.open(NAME), "k", "v");
   },
 );
 
 it("a store that meets damage during a rebuild is open afterwards, even if the rebuild is given up", async () => {
-  await using mesh = new Mesh();
+  await using mesh = new Mesh({ hasRealDisks: true });
   const id = await damaged(mesh, "value");
   const node = await mesh.node("alice");
   const stop = new AbortController();

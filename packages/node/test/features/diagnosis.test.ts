@@ -1,9 +1,10 @@
-import { say, encodeIntention, type Hlc, type IntentionId, signIntention, systemClock } from "@lattice/model";
+import { say, encodeIntention, type Hlc, type IntentionId, signIntention } from "@lattice/model";
 import { failedAttempt } from "@lattice/net";
 import { expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createRoot, share } from "../../../../test/harness/nodes/steps.ts";
 import { connectionSteps, type ConnectionFacts } from "../../src/features/diagnosis/connection-steps.ts";
 import type { Step } from "../../src/features/diagnosis/step.ts";
-import { createRoot, join2, Mesh } from "../mesh.ts";
 
 const [PUBLIC, BRIDGE] = ["/ip4/203.0.113.1/tcp/1", "/ip4/172.17.0.1/tcp/1"];
 const dial = (...attempts: Parameters<typeof failedAttempt>[]) =>
@@ -42,13 +43,10 @@ it.each<[string, Partial<ConnectionFacts>]>([
 
 it("walks all steps, and finds a missing parent, a wrong clock and a lost store", async () => {
   await using mesh = new Mesh();
-  let aheadMs = 0;
-  const [ann, ben] = [
-    await mesh.node("ann"),
-    await mesh.node("ben", { clock: { ...systemClock, now: () => Date.now() + aheadMs } }),
-  ];
+
+  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
   const store = await createRoot(ann);
-  const copy = await join2(ann, store, ben);
+  const copy = await share(ann, store, ben);
   const examine = async () => (await ann.diagnosis.examine(store, ben.self)).steps;
   expect(
     (await examine())
@@ -64,7 +62,7 @@ it("walks all steps, and finds a missing parent, a wrong clock and a lost store"
   ];
   const orphan = encodeIntention({ ...last, author: ben.self, seq: 9, timestamp, storePrev, condition: [] });
   await store.ingest([{ body: orphan.body, signature: signIntention(mesh.signer("ben"), orphan.hash) }]);
-  aheadMs = 2 * 3_600_000;
+  mesh.device("ben").clock.jump(2 * 3_600_000);
   expect(faultsOf(await examine())).toEqual([
     "parents: 1 write is held back",
     "clock: its clock is 2 hours ahead of this one, so new writes wait",

@@ -1,48 +1,31 @@
-import { join } from "node:path";
-import { NodeFiles } from "@lattice/files";
-import { DirectoryStorage } from "@lattice/files/directory";
 import { createGenesis, type Store } from "@lattice/kernel";
 import { cipherOf, lockedWrites, stateOf } from "@lattice/kernel/internal";
 import { coveredEnd } from "@lattice/kernel/internal/pruning";
 import { kvstore } from "@lattice/kvstore";
-import {
-  concatBytes,
-  HybridClock,
-  say,
-  systemClock,
-  systemRandom,
-  toHex,
-  utf8,
-  type FileRef,
-} from "@lattice/model";
+import { HybridClock, say, utf8, type FileRef } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import {
+  allOf,
+  createChild,
+  createRoot,
+  get,
+  invite,
+  opened,
+  put,
+  putFile,
+  redeem,
+  share,
+} from "../../../../test/harness/nodes/steps.ts";
 import type { Node } from "../../src/index.ts";
 import { keyScreen } from "../../src/features/encryption/key-screen.ts";
 import { keyActor } from "../../src/features/people/actor.ts";
 import { exported, imported } from "../backups.ts";
 import { derivedGenesis } from "../../src/stores/derived-genesis.ts";
-import { createRoot, eventually, get, join2, Mesh, put, redeem, until } from "../mesh.ts";
 
+const ENCRYPTED = { isEncrypted: true };
 const { signal } = new AbortController();
-
-function start(mesh: Mesh, name: string): Promise<Node> {
-  const blobsOf = (id: Uint8Array) => new DirectoryStorage(join(mesh.directoryOf(name), "files", toHex(id)));
-  return mesh.node(name, { openFiles: (host) => new NodeFiles(host, blobsOf) });
-}
-
-async function createEncrypted(node: Node, name = "team"): Promise<Store> {
-  return (await node.createStore({ name, type: "", parent: undefined, isEncrypted: true })).store!;
-}
-
-async function createChild(node: Node, parent: Store, name = "child", windowMs?: number): Promise<Store> {
-  return (await node.createStore({ name, type: "", parent, windowMs })).store!;
-}
-
-async function childOn(node: Node, name = "child"): Promise<Store> {
-  await eventually(() => node.entries().some((entry) => entry.store && node.storeName(entry) === name));
-  return node.open(name);
-}
 
 /** All that a store's log has, as text. */
 function logOf({ history }: Store): string {
@@ -53,20 +36,10 @@ async function pass(from: Store, to: Store): Promise<void> {
   for await (const batch of (await from.history.local.export([])).batches()) await to.ingest(batch);
 }
 
-async function putFile(node: Node, store: Store, key: string, text: string): Promise<void> {
-  const files = await node.filesToWrite(store);
-  const file = await files.addFile(BigInt(text.length), [await files.addChunk(utf8(text))]);
-  await store.call("put", { key: utf8(key), file });
-}
-
 async function readFile(node: Node, store: Store, key: string): Promise<{ text: string; stored: string }> {
   const { file } = (await store.call("get", { key: utf8(key) })) as { file: FileRef };
   const { fetcher } = await node.files!.of(store);
-  const all = async (parts: AsyncIterable<Uint8Array>): Promise<string> => {
-    let bytes: Uint8Array = new Uint8Array();
-    for await (const part of parts) bytes = concatBytes(bytes, part);
-    return new TextDecoder().decode(bytes);
-  };
+  const all = async (parts: AsyncIterable<Uint8Array>) => Buffer.concat(await allOf(parts)).toString();
   return {
     text: await all(fetcher.read(file, { signal })),
     stored: await all(fetcher.blobsOf(file, { signal })),
@@ -76,14 +49,14 @@ async function readFile(node: Node, store: Store, key: string): Promise<{ text: 
 describe("an encrypted store", () => {
   it("shows members its values and names, has neither in its log, and survives a restart and a rebuild", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
     await Promise.all([ann.setName("ann-laptop"), ben.setName("ben-laptop")]);
-    const root = await createEncrypted(ann, "secret-team");
+    const root = await createRoot(ann, "secret-team", ENCRYPTED);
     const child = await createChild(ann, root, "secret-child");
     await Promise.all([put(root, "secret-key", "secret-value"), put(child, "secret-key", "in child")]);
-    const bens = await join2(ann, root, ben);
+    const bens = await share(ann, root, ben);
     expect([await get(bens, "secret-key"), bens.system.levelNow()]).toEqual(["secret-value", 3]);
-    await ben.sync(await childOn(ben, "secret-child"));
+    await ben.sync(await opened(ben, "secret-child"));
     await ben.sync(bens);
     expect(
       root.system
@@ -94,7 +67,7 @@ describe("an encrypted store", () => {
     expect(logOf(bens) + logOf(child)).not.toMatch(/secret|laptop|in child/);
 
     await Promise.all([ann.close(), ben.close()]);
-    const again = await start(mesh, "ben");
+    const again = await mesh.node("ben");
     for (const name of ["secret-team", "secret-child"]) await again.rebuild(again.resolve(name));
     expect(await get(again.open("secret-team"), "secret-key")).toBe("secret-value");
     expect(await get(again.open("secret-child"), "secret-key")).toBe("in child");
@@ -104,14 +77,14 @@ describe("an encrypted store", () => {
 
   it("names the author of a write whose key is missing, and shows the write when the key comes", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
     await ann.setName("ann");
-    const root = await createEncrypted(ann);
-    const child = await createChild(ann, root, "child", 1_000);
-    const bens = await join2(ann, root, ben, Role.ADMIN);
-    const bensChild = await childOn(ben);
+    const root = await createRoot(ann, "team", ENCRYPTED);
+    const child = await createChild(ann, root, "child", { windowMs: 1_000 });
+    const bens = await share(ann, root, ben, Role.ADMIN);
+    const bensChild = await opened(ben, "child");
     await Promise.all([ben.sync(bens), ben.sync(bensChild)]);
-    mesh.network.cut(ann.self, ben.self);
+    mesh.cut(ann, ben);
     await ann.invite(root, { role: Role.READER, expiresInMs: 0 });
     await put(child, "a", "1");
 
@@ -124,23 +97,23 @@ describe("an encrypted store", () => {
     await expect(ben.pruning.prune(bensChild, { isErasure: true, force: true })).rejects.toThrow(
       /lacks the key/,
     );
-    const { lastWseq } = await coveredEnd(bensChild, { untilMs: Date.now() + 60_000 });
+    const { lastWseq } = await coveredEnd(bensChild, { untilMs: mesh.clock.now() + 60_000 });
     expect(bensChild.log.at(lastWseq + 1).intention).toEqual([...lockedWrites(bensChild)][0]);
 
     await pass(root, bens);
-    await eventually(() => ben.storeWarnings(ben.open("child")).length === 0);
+    await mesh.until(() => ben.storeWarnings(ben.open("child")).length === 0);
     expect(await get(ben.open("child"), "a")).toBe("1");
   });
 
   it("syncs the root before a child takes a write with an unknown key, once for each key", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
-    const root = await createEncrypted(ann);
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const root = await createRoot(ann, "team", ENCRYPTED);
     const child = await createChild(ann, root);
-    const bens = await join2(ann, root, ben);
-    const store = await childOn(ben);
+    const bens = await share(ann, root, ben);
+    const store = await opened(ben, "child");
     await ben.sync(bens);
-    mesh.network.cut(ann.self, ben.self);
+    mesh.cut(ann, ben);
     await ann.invite(root, { role: Role.READER, expiresInMs: 0 });
     await put(child, "a", "1");
 
@@ -150,7 +123,7 @@ describe("an encrypted store", () => {
       catalog: { rootOf: () => ({ store: bens }) },
       connector: { session: () => ({ syncNow }) },
     };
-    const [screen] = keyScreen({ store, peer: ann.self } as never, { ...ports, clock: systemClock } as never);
+    const [screen] = keyScreen({ store, peer: ann.self } as never, { ...ports, clock: mesh.clock } as never);
     const bodies = [child.log.at(child.log.head.wseq).intention.body];
     for (const _ of [1, 2]) expect(await screen!.screen!({ bodies, signatures: [] })).toBe(true);
     await pass(child, store);
@@ -159,10 +132,10 @@ describe("an encrypted store", () => {
 
   it("applies each write of a root only once at a newcomer, although its key comes last", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
-    const root = await createEncrypted(ann);
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const root = await createRoot(ann, "team", ENCRYPTED);
     await Promise.all(Array.from({ length: 600 }, (_, at) => put(root, `${at}`, "v".repeat(1_000))));
-    const { token } = await ann.invite(root, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(ann, root);
     let lockedCount = 0;
     for await (const { stage, entry } of ben.join(token))
       if (stage === "admitted")
@@ -172,17 +145,17 @@ describe("an encrypted store", () => {
 
   it("gets a key to a member that was admitted while another admin made it", async () => {
     await using mesh = new Mesh();
-    const [ann, ben, cara] = [await start(mesh, "ann"), await start(mesh, "ben"), await start(mesh, "cara")];
-    const root = await createEncrypted(ann);
-    const bens = await join2(ann, root, ben, Role.ADMIN);
+    const [ann, ben, cara] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("cara")];
+    const root = await createRoot(ann, "team", ENCRYPTED);
+    const bens = await share(ann, root, ben, Role.ADMIN);
     await ben.sync(bens);
-    for (const other of [ann, cara]) mesh.network.cut(other.self, ben.self);
+    mesh.cut(ben, ann, cara);
     await ben.invite(bens, { role: Role.READER, expiresInMs: 0 });
     await put(bens, "a", "1");
-    const caras = await join2(ann, root, cara);
-    for (const other of [ann, cara]) mesh.network.heal(other.self, ben.self);
+    const caras = await share(ann, root, cara);
+    mesh.heal(ben, ann, cara);
     await ann.sync(root);
-    await until([caras], async () => (await cara.sync(caras)).length > 0 && (await get(caras, "a")) === "1");
+    await mesh.until(async () => (await cara.sync(caras)).length > 0 && (await get(caras, "a")) === "1");
     expect(caras.status().poisonCount).toBe(0);
   });
 
@@ -192,39 +165,39 @@ describe("an encrypted store", () => {
     const ann = await mesh.node("ann", {
       lastFeature: () => ({ onAdmitted: ({ gate }) => gate.set("restored", () => ({ kind: "restored" })) }),
     });
-    const ben = await start(mesh, "ben");
-    const root = await createEncrypted(ann);
+    const ben = await mesh.node("ben");
+    const root = await createRoot(ann, "team", ENCRYPTED);
     await put(root, "a", "1");
-    const { token } = await ann.invite(root, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(ann, root);
     for await (const { stage } of ben.join(token)) if (stage === "admitted") break;
     const bens = ben.entries()[0]!.store!;
     await ben.sync(bens);
-    await eventually(() => bens.history.local.ownTip().seq > 0);
+    await mesh.until(() => bens.history.local.ownTip().seq > 0);
     await Promise.all([ann.close(), ben.close()]);
-    const again = await start(mesh, "ben");
+    const again = await mesh.node("ben");
     await again.rebuild(again.resolve("team"));
     expect(await get(again.open("team"), "a")).toBe("1");
   });
 
   it("waits for no key of a reader", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
-    const root = await createEncrypted(ann);
-    await join2(ann, root, ben, Role.READER);
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const root = await createRoot(ann, "team", ENCRYPTED);
+    await share(ann, root, ben, Role.READER);
     await ben.close();
     const signer = mesh.signer("ben");
-    await keyActor(root, signer, systemClock).write([
-      { op: { oneofKind: "app", app: { schema: 1, payload: systemRandom.bytes(99) } } },
+    await keyActor(root, signer, mesh.clock).write([
+      { op: { oneofKind: "app", app: { schema: 1, payload: mesh.random.bytes(99) } } },
     ]);
     expect([[...lockedWrites(root)].length, root.state!.isComplete]).toEqual([1, true]);
   });
 
   it("keeps the keys of a phrase with which a copy was recovered", async () => {
     await using mesh = new Mesh();
-    const [ann, phone] = [await start(mesh, "ann"), await start(mesh, "phone")];
+    const [ann, phone] = [await mesh.node("ann"), await mesh.node("phone")];
     const phrase = await ann.people.newPhrase();
     await ann.people.create({ phrase });
-    const root = await createEncrypted(ann, "notes");
+    const root = await createRoot(ann, "notes", ENCRYPTED);
     await put(root, "a", "1");
     const [link, backup] = [ann.link(root), await exported(ann)];
     await ann.close();
@@ -234,35 +207,31 @@ describe("an encrypted store", () => {
     );
     for await (const _step of phone.join(link, { phrase }));
     await phone.close();
-    const again = await start(mesh, "phone");
+    const again = await mesh.node("phone");
     await again.rebuild(again.resolve("notes"));
     expect(await get(again.open("notes"), "a")).toBe("1");
   });
 
   it("lets a reader add a device, which reads the past", async () => {
     await using mesh = new Mesh();
-    const [ann, ben, phone] = [
-      await start(mesh, "ann"),
-      await start(mesh, "ben"),
-      await start(mesh, "phone"),
-    ];
-    const root = await createEncrypted(ann);
+    const [ann, ben, phone] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("phone")];
+    const root = await createRoot(ann, "team", ENCRYPTED);
     await put(root, "a", "1");
-    const bens = await join2(ann, root, ben, Role.READER);
+    const bens = await share(ann, root, ben, Role.READER);
     await ann.close();
     expect(await get(await redeem(phone, (await ben.people.addDevice(bens)).token), "a")).toBe("1");
   });
 
   it("has no plain child, and a plain root has no encrypted one", async () => {
     await using mesh = new Mesh();
-    const ann = await start(mesh, "ann");
-    const root = await createEncrypted(ann);
-    const hlc = new HybridClock(systemClock);
+    const ann = await mesh.node("ann");
+    const root = await createRoot(ann, "team", ENCRYPTED);
+    const hlc = new HybridClock(mesh.clock);
     const { body, signature } = createGenesis({
       type: kvstore,
       signer: mesh.signer("ann"),
       hlc,
-      random: systemRandom,
+      random: mesh.random,
       parent: root.genesisHash,
     });
     await root.submitSystem({
@@ -277,10 +246,10 @@ describe("an encrypted store", () => {
 
   it("gives admins that are apart the same derived child, under an id that does not confirm its name", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
-    const root = await createEncrypted(ann);
-    const bens = await join2(ann, root, ben, Role.ADMIN);
-    mesh.network.cut(ann.self, ben.self);
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const root = await createRoot(ann, "team", ENCRYPTED);
+    const bens = await share(ann, root, ben, Role.ADMIN);
+    mesh.cut(ann, ben);
     const [ours, theirs] = [
       await ann.ensureChild({ name: "tasks", type: "", parent: root }),
       await ben.ensureChild({ name: "tasks", type: "", parent: bens }),
@@ -297,9 +266,9 @@ describe("an encrypted store", () => {
 
   it("encrypts presence, also its keys", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await start(mesh, "ann"), await start(mesh, "ben")];
-    const root = await createEncrypted(ann);
-    const bens = await join2(ann, root, ben);
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const root = await createRoot(ann, "team", ENCRYPTED);
+    const bens = await share(ann, root, ben);
     const [ours, theirs] = [root, bens].map((store) => stateOf(store).parts.queryContext.presence);
     const shown = () =>
       theirs!
@@ -314,10 +283,10 @@ describe("an encrypted store", () => {
       ["secret-a", "2"],
     ])
       ours!.set(key!, utf8(value!));
-    await eventually(() => shown() === "secret-a=2,secret-b=secret");
+    await mesh.until(() => shown() === "secret-a=2,secret-b=secret");
     expect(Buffer.concat(bens.presence.all().map(({ body }) => body)).includes("secret")).toBe(false);
     ours!.set("secret-a", undefined);
-    await eventually(() => shown() === "secret-b=secret");
+    await mesh.until(() => shown() === "secret-b=secret");
     expect(() => ours!.set("k", new Uint8Array(8_192))).toThrow(
       "a presence value of 8192 bytes is over the limit of 8130",
     );
@@ -325,12 +294,12 @@ describe("an encrypted store", () => {
 
   it("refuses a long name for a store, and shortens that of a node", async () => {
     await using mesh = new Mesh();
-    const ann = await start(mesh, "ann");
+    const ann = await mesh.node("ann");
     await ann.setName("語".repeat(64));
-    await expect(createEncrypted(ann, "n".repeat(129))).rejects.toThrow(
+    await expect(createRoot(ann, "n".repeat(129), ENCRYPTED)).rejects.toThrow(
       /maximum in an encrypted store is 128/,
     );
-    const { system } = await createEncrypted(ann, "n".repeat(128));
+    const { system } = await createRoot(ann, "n".repeat(128), ENCRYPTED);
     expect([ann.entries().length, system.name().length, system.deviceName(ann.self)]).toEqual([
       1,
       128,
@@ -340,10 +309,10 @@ describe("an encrypted store", () => {
 
   it("comes from a copy of a plain one, with its children and files, and a copy of it stays encrypted", async () => {
     await using mesh = new Mesh();
-    const ann = await start(mesh, "ann");
+    const ann = await mesh.node("ann");
     const plain = await createRoot(ann, "plain");
     await put(plain, "secret-key", "secret-value");
-    await putFile(ann, await createChild(ann, plain), "file", "secret content");
+    await putFile(ann, await createChild(ann, plain), "file", utf8("secret content"));
     const first = await ann.copyStore(plain, { name: "first", isEncrypted: true });
     const second = await ann.copyStore(first.store!, { name: "second" });
     for (const { store, warnings } of [first, second]) {

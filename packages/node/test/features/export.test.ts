@@ -1,9 +1,7 @@
-import { cpSync } from "node:fs";
-import { join } from "node:path";
-import { FakeClock } from "@lattice/testkit";
 import { expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { codeOf, createChild, createRoot, get, put, share } from "../../../../test/harness/nodes/steps.ts";
 import { exported, imported, type File } from "../backups.ts";
-import { codeOf, createRoot, get, join2, Mesh, put } from "../mesh.ts";
 
 const HOUR_MS = 3_600_000;
 const { signal } = new AbortController();
@@ -14,10 +12,10 @@ it("members without a connection converge through files, with new child stores",
   await using mesh = new Mesh();
   const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
   const notes = await createRoot(ann);
-  const his = await join2(ann, notes, ben);
+  const his = await share(ann, notes, ben);
   await ann.sync(notes);
-  mesh.network.cut(ann.self, ben.self);
-  await ann.createStore({ name: "child", type: "", parent: notes });
+  mesh.cut(ann, ben);
+  await createChild(ann, notes);
   await put(notes, "k", "hers");
   await put(his, "k", "his");
   const there = await exported(ann);
@@ -35,11 +33,11 @@ it("the check refuses a child store's export until the root lists the child and 
   const [ann, ben, copy] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("copy")];
   const notes = await createRoot(ann);
   await imported(copy, await exported(ann));
-  await ann.createStore({ name: "child", type: "", parent: notes });
+  await createChild(ann, notes);
   const early = await ann.exporter.begin(ann.open("child"), { acceptAhead: false, signal });
   expect(() => copy.importer.check(early.header)).toThrow('does not list "child" yet');
   await imported(copy, await exported(ann));
-  await join2(ann, notes, ben);
+  await share(ann, notes, ben);
   await imported(ben, await exported(ann));
   await put(ben.open("child"), "k", "his");
   const { header } = await ben.exporter.begin(ben.open("child"), { acceptAhead: false, signal });
@@ -56,8 +54,8 @@ it("a restored node cannot write in the middle of an import, and increments are 
   for (const value of ["2", "3"]) await put(ann.open("notes"), "k", value);
   const second = await exported(ann, { since: first.header });
   await ann.close();
-  cpSync(join(mesh.directoryOf("ann"), "identity.key"), join(mesh.directoryOf("new"), "identity.key"));
-  const restored = await mesh.node("new");
+  mesh.device("ann").loseDisk();
+  const restored = await mesh.node("ann");
   expect(await imported(restored, first)).toEqual([]);
   const notes = restored.open("notes");
   await put(notes, "branch", "1");
@@ -78,9 +76,9 @@ it("a restored node cannot write in the middle of an import, and increments are 
 });
 
 it("writes that are dated ahead leave only on request, and then stay offered", async () => {
-  const clock = new FakeClock();
   await using mesh = new Mesh();
-  const [ann, ben] = [await mesh.node("ann", { clock }), await mesh.node("ben", { clock: new FakeClock() })];
+  const { clock } = mesh.device("ann");
+  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
   const notes = await createRoot(ann);
   clock.jump(HOUR_MS);
   await put(notes, "k", "1");

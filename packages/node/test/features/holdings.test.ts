@@ -1,10 +1,10 @@
-import { cpSync, rmSync } from "node:fs";
 import type { Store } from "@lattice/kernel";
-import { equalBytes, systemClock } from "@lattice/model";
+import { equalBytes } from "@lattice/model";
 import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { codeOf, createRoot, put, share } from "../../../../test/harness/nodes/steps.ts";
 import type { Node } from "../../src/index.ts";
 import { AWAY_MS } from "../../src/limits.ts";
-import { codeOf, createRoot, join2, Mesh, put } from "../mesh.ts";
 
 async function heldCount(
   node: Node,
@@ -20,7 +20,7 @@ describe("who holds what", () => {
     await using mesh = new Mesh();
     const [first, bob] = [await mesh.node("ann"), await mesh.node("bob")];
     const before = await createRoot(first);
-    await join2(first, before, bob);
+    await share(first, before, bob);
     await put(before, "a", "1");
     expect(await heldCount(first, before)).toBe(2);
     const sharedSeq = before.replica.ownTip().seq;
@@ -31,8 +31,8 @@ describe("who holds what", () => {
     await first.close();
     expect(await waiting).toBe(1);
 
-    let aheadMs = 0;
-    const ann = await mesh.node("ann", { clock: { ...systemClock, now: () => Date.now() + aheadMs } });
+    const { clock } = mesh.device("ann");
+    const ann = await mesh.node("ann");
     const store = ann.open("notes");
     expect(ann.seenMs(bob.self)).toBeGreaterThan(0);
     expect(ann.holdings.of(store)).toMatchObject({
@@ -40,12 +40,12 @@ describe("who holds what", () => {
       members: [{ lackedCount: 3, hasOwnWrites: false, isOnline: false, isAway: false }],
       stableFrontier: [{ seq: sharedSeq }],
     });
-    aheadMs = AWAY_MS + 60_000;
+    clock.jump(AWAY_MS + 60_000);
     expect(ann.holdings.of(store)).toMatchObject({
       members: [{ isAway: true }],
       stableFrontier: [{ seq: sharedSeq + 3 }],
     });
-    aheadMs = 0;
+    clock.correct();
 
     const stop = new AbortController();
     const [cancelled, patient] = [
@@ -65,17 +65,16 @@ describe("who holds what", () => {
     await using mesh = new Mesh();
     const [first, bob, cid] = [await mesh.node("ann"), await mesh.node("bob"), await mesh.node("cid")];
     const before = await createRoot(first);
-    for (const node of [bob, cid]) await join2(first, before, node);
+    for (const node of [bob, cid]) await share(first, before, node);
     const sharedSeq = before.replica.ownTip().seq;
     await first.close();
-    const [stores, backup] = [`${mesh.directoryOf("ann")}/stores`, mesh.directoryOf("backup")];
-    cpSync(stores, backup, { recursive: true });
+    const { disk } = mesh.device("ann");
+    const backup = disk.image();
     const second = await mesh.node("ann");
     for (const key of "ab") await put(second.open("notes"), key, "lost");
     await second.holdings.wait(second.open("notes"), ({ length }) => length === 3, { timeoutMs: 60_000 });
     await Promise.all([second.close(), bob.close(), cid.close()]);
-    rmSync(stores, { recursive: true });
-    cpSync(backup, stores, { recursive: true });
+    disk.restore(new Map([...backup, ["meta", disk.image().get("meta")!]]));
 
     const ann = await mesh.node("ann");
     const store = ann.open("notes");

@@ -1,5 +1,5 @@
 import { revocationOp } from "@lattice/kernel/internal";
-import { systemClock, systemRandom, type PubKey, type Signer } from "@lattice/model";
+import type { PubKey, Signer } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import {
   decodeInviteToken,
@@ -11,6 +11,8 @@ import {
   signConsent,
 } from "@lattice/systemstore";
 import { expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createRoot, share } from "../../../../test/harness/nodes/steps.ts";
 import { ofInvite } from "../../src/features/joining/credentials.ts";
 import { ownActor } from "../../src/features/people/actor.ts";
 import { boxOf } from "../../src/features/people/boxes.ts";
@@ -22,7 +24,6 @@ import {
   systemStep,
   type Step,
 } from "../../src/features/people/key-chain.ts";
-import { createRoot, join2, Mesh } from "../mesh.ts";
 
 const INVITE = { kind: KeyKind.INVITE };
 const NONE = Role.UNSPECIFIED;
@@ -46,7 +47,7 @@ async function team(mesh: Mesh, role = Role.WRITER) {
   const writeAt = (end: sync.ChainEnd, signer: Signer, ...steps: Step[]) =>
     ingestChain(root, signChain(signer, steps, { storeId: root.id, end }));
   const write = (signer: Signer, ...steps: Step[]) => writeAt(endOf(signer), signer, ...steps);
-  const revocation = (member: PubKey, nonce = systemRandom.bytes(16)) =>
+  const revocation = (member: PubKey, nonce = mesh.random.bytes(16)) =>
     systemStep(revocationOp(root, { member, role: NONE, nonce, children: [] }, []));
   await ownActor(root).write([admission(mal, seatOf(mal, Role.READER), {}), admission(ben, seatOf(ben), {})]);
   const beforePhone = endOf(phone);
@@ -152,7 +153,7 @@ it("a copied consent does not put a device behind a flood", async () => {
   const { root, system, ben, phone, seatOf, endOf, writeAt } = await team(mesh);
   const [tablet, early] = [mesh.signer("tablet"), endOf(phone)];
   const admit = admission(tablet, seatOf(ben), {});
-  await writeAt(chainEndOf(root, ben.publicKey, systemClock.now() + 1_000), ben, admit);
+  await writeAt(chainEndOf(root, ben.publicKey, mesh.clock.now() + 1_000), ben, admit);
   const flood = Array.from({ length: DEVICES_MAX }, (_, at) =>
     admission(mesh.signer(`flood ${at}`), seatOf(ben), {}),
   );
@@ -167,7 +168,7 @@ it("a copied tag or box does not block a recovery", async () => {
   const phrase = await cara.people.newPhrase();
   await cara.people.create({ phrase });
   const early = endOf(mal);
-  await join2(ann, root, cara);
+  await share(ann, root, cara);
   const box = boxOf(system, cara.self)!;
   const forgery = (name: string, by: Signer, sealed: Uint8Array) =>
     admission(mesh.signer(name), seatOf(by, Role.READER), {

@@ -1,4 +1,4 @@
-import { LatticeError, say, systemClock, toHex, utf8, type PubKey } from "@lattice/model";
+import { LatticeError, say, toHex, utf8, type PubKey } from "@lattice/model";
 import { sync } from "@lattice/proto";
 import {
   decodeFrame,
@@ -9,28 +9,23 @@ import {
   type Frame,
 } from "@lattice/sync";
 import { decodeInviteToken, encodeInviteToken, Role } from "@lattice/systemstore";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { failureOf } from "../../../../test/harness/failure-of.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import {
+  allOf,
+  codeOf,
+  createChild,
+  createRoot,
+  get,
+  invite,
+  put,
+  redeem,
+  share,
+} from "../../../../test/harness/nodes/steps.ts";
 import { InviteRateLimiter } from "../../src/features/joining/invite-rate-limiter.ts";
 import { type Node } from "../../src/index.ts";
 import { FakeClock } from "@lattice/testkit";
-import { codeOf, createRoot, eventually, get, join2, Mesh, put, redeem, turns, until } from "../mesh.ts";
-
-const unhandled: unknown[] = [];
-const note = (reason: unknown) => void unhandled.push(reason);
-beforeAll(() => void process.on("unhandledRejection", note));
-afterAll(() => {
-  process.off("unhandledRejection", note);
-  expect(unhandled).toEqual([]);
-});
-
-async function errorOf(work: Promise<unknown>): Promise<LatticeError> {
-  return LatticeError.from(
-    await work.then(
-      () => new Error("it did not fail"),
-      (error: unknown) => error,
-    ),
-  );
-}
 
 /** Returns the same token with another secret. */
 function wrong(token: string, at: number): string {
@@ -58,19 +53,18 @@ describe("the rate limit of invites", () => {
 
 describe("an invite", () => {
   it("is rejected with a wrong secret, and after five of these even with the right one, for ten minutes", async () => {
-    const clock = new FakeClock();
-    await using mesh = new Mesh({ clock });
+    await using mesh = new Mesh();
     const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
     const store = await createRoot(alice);
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(alice, store);
     for (let at = 0; at < 5; at++) expect(await codeOf(redeem(bob, wrong(token, at)))).toBe("invite-invalid");
-    const closed = await errorOf(redeem(bob, token));
+    const closed = await failureOf(redeem(bob, token));
     expect([closed.code, closed.message]).toEqual([
       "resource-exhausted",
       expect.stringContaining("ten minutes"),
     ]);
-    await join2(alice, store, carol);
-    clock.advance(10 * 60_000);
+    await share(alice, store, carol);
+    await mesh.pass(10 * 60_000);
     await redeem(bob, token);
     expect(bob.entries().length).toBe(1);
   });
@@ -79,17 +73,17 @@ describe("an invite", () => {
     await using mesh = new Mesh();
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const store = await createRoot(alice);
-    const invite = async (role: Role) => (await alice.invite(store, { role, expiresInMs: 0 })).token;
+
     const warnings = async (token: string, sparesInvite = false) => {
       const all: string[] = [];
       for await (const step of bob.join(token, { sparesInvite }))
         all.push(...(step.warnings ?? []).map((warning) => say(warning)));
       return all.join().replace(/"\w+"/, "bob");
     };
-    const first = await invite(Role.READER);
+    const first = await invite(alice, store, Role.READER);
     for (const token of [first, first, alice.link(store)]) expect(await warnings(token)).toBe("");
     await bob.forget(bob.entries()[0]!);
-    const second = await invite(Role.ADMIN);
+    const second = await invite(alice, store, Role.ADMIN);
     expect(await warnings(second, true)).toBe(
       "this is the member bob already, a reader: the invite was not used",
     );
@@ -99,20 +93,19 @@ describe("an invite", () => {
   });
 
   it("is rejected with the reason", async () => {
-    const clock = new FakeClock();
-    await using mesh = new Mesh({ clock });
+    await using mesh = new Mesh();
     const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
     const store = await createRoot(alice);
-    const invite = { role: Role.WRITER, expiresInMs: 60_000 };
+    const terms = { role: Role.WRITER, expiresInMs: 60_000 };
     const [used, takenBack, expired] = [
-      await alice.invite(store, invite),
-      await alice.invite(store, invite),
-      await alice.invite(store, invite),
+      await alice.invite(store, terms),
+      await alice.invite(store, terms),
+      await alice.invite(store, terms),
     ];
     await redeem(carol, used.token);
     await store.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash: takenBack.secretHash } });
     const told = async (token: string) => {
-      const { code, message } = await errorOf(redeem(bob, token));
+      const { code, message } = await failureOf(redeem(bob, token));
       return `${code}: ${message}`;
     };
     expect(await told(used.token)).toMatch(/^invite-used: .*somebody else/);
@@ -120,10 +113,13 @@ describe("an invite", () => {
     expect(await told(wrong(used.token, 1))).toMatch(/^invite-invalid: .*does not know/);
     expect(await told(used.token.slice(0, -3))).toMatch(/^invite-invalid: .*damaged/);
     expect(await told("nonsense")).toMatch(/^invite-invalid: .*start with/);
-    clock.advance(60_000);
+    await mesh.pass(60_000);
     expect(await told(expired.token)).toMatch(/^invite-expired: /);
     // If the client skips its own check, the inviter gives the same answer.
-    const forged = encodeInviteToken({ ...decodeInviteToken(expired.token), expiresMs: clock.now() + 1 });
+    const forged = encodeInviteToken({
+      ...decodeInviteToken(expired.token),
+      expiresMs: mesh.clock.now() + 1_000,
+    });
     expect(await told(forged)).toMatch(/^invite-expired: /);
     expect(bob.entries()).toEqual([]);
   });
@@ -132,8 +128,8 @@ describe("an invite", () => {
     await using mesh = new Mesh();
     const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
     const store = await createRoot(alice);
-    const bobs = await join2(alice, store, bob, Role.ADMIN);
-    const carols = await join2(alice, store, carol, Role.WRITER);
+    const bobs = await share(alice, store, bob, Role.ADMIN);
+    const carols = await share(alice, store, carol, Role.WRITER);
     const make = (node: Node, role: Role, expiresInMs = 0) =>
       codeOf(node.invite(node === bob ? bobs : node === carol ? carols : store, { role, expiresInMs }));
     expect(await make(carol, Role.READER)).toBe("permission-denied");
@@ -143,7 +139,7 @@ describe("an invite", () => {
     expect(await make(alice, 9 as Role)).toBe("invalid-argument");
     for (const ms of [-1, 0.5, Number.NaN, Infinity])
       expect(await make(alice, Role.READER, ms)).toBe("invalid-argument");
-    const child = (await alice.createStore({ name: "child", type: "", parent: store })).store!;
+    const child = await createChild(alice, store);
     expect(await codeOf(alice.invite(child, { role: Role.READER, expiresInMs: 0 }))).toBe(
       "failed-precondition",
     );
@@ -153,12 +149,12 @@ describe("an invite", () => {
     await using mesh = new Mesh();
     const alice = await mesh.node("alice");
     const store = await createRoot(alice);
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(alice, store);
     const { genesisHash, secret } = decodeInviteToken(token);
-    await using transport = mesh.network.transport(mesh.signer("mallory").publicKey);
+    await using transport = mesh.transport("mallory");
     const channel = await transport.open(alice.self, JOIN_PROTOCOL);
     const request = { genesisHash, secret, nodeName: "ü".repeat(5000), addresses: ["/memory/x"] };
-    const grant = await requestJoin(channel, { clock: systemClock, ...request });
+    const grant = await requestJoin(channel, { clock: mesh.clock, ...request });
     expect(toHex(grant.genesis.body)).toBe(toHex(store.log.at(1).intention.body));
     expect(store.system.roleNow(transport.self)).toBe(Role.WRITER);
     expect(store.system.memberName(transport.self).length).toBe(64);
@@ -171,7 +167,7 @@ describe("a join", () => {
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const store = await createRoot(alice);
     await put(store, "k", "v");
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(alice, store);
     const steps: string[] = [];
     for await (const step of bob.join(token)) {
       steps.push(step.stage);
@@ -189,9 +185,9 @@ describe("a join", () => {
     await using mesh = new Mesh();
     const alice = await mesh.node("alice");
     const store = await createRoot(alice);
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(alice, store);
     const { genesisHash, secret } = decodeInviteToken(token);
-    const transport = mesh.network.transport(mesh.signer("bob").publicKey);
+    const transport = mesh.transport("bob");
     const channel = await transport.open(alice.self, JOIN_PROTOCOL);
     await channel.send(
       sync.JoinRequest.toBinary({
@@ -203,7 +199,7 @@ describe("a join", () => {
         level: 1,
       }),
     );
-    await until([store], () => store.system.roleNow(transport.self) === Role.WRITER);
+    await mesh.until(() => store.system.roleNow(transport.self) === Role.WRITER);
     channel.abort();
     await transport.close();
     const bob = await mesh.node("bob");
@@ -215,36 +211,36 @@ describe("a join", () => {
     await using mesh = new Mesh();
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const store = await createRoot(alice);
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
-    mesh.network.cut(alice.self, bob.self);
-    const { code, message } = await errorOf(redeem(bob, token));
+    const token = await invite(alice, store);
+    mesh.cut(alice, bob);
+    const { code, message } = await failureOf(redeem(bob, token));
     expect(code).toBe("unavailable");
     expect(message).toContain(
       `Tried inviter ${toHex(alice.self).slice(0, 8)}: no answer (${alice.addresses()[0]})`,
     );
-    mesh.network.heal(alice.self, bob.self);
+    mesh.heal(alice, bob);
     await redeem(bob, token);
   });
 
   it("ends when it is cancelled or times out, if the inviter never answers", async () => {
-    const clock = new FakeClock();
-    await using mesh = new Mesh({ clock });
+    await using mesh = new Mesh();
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const store = await createRoot(alice);
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(alice, store);
     await alice.close();
-    await using silent = mesh.network.transport(mesh.signer("alice").publicKey);
+    await using silent = mesh.transport("alice");
     let opened = 0;
     silent.handle(JOIN_PROTOCOL, () => void (opened += 1));
     const cancel = new AbortController();
-    const first = errorOf(drain(bob.join(token, { signal: cancel.signal })));
-    await eventually(() => opened === 1);
+    const first = failureOf(allOf(bob.join(token, { signal: cancel.signal })));
+    await mesh.until(() => opened === 1);
     cancel.abort();
+    expect(await mesh.msOf(() => first)).toBe(0);
     expect((await first).code).toBe("cancelled");
-    const second = errorOf(redeem(bob, token));
-    await eventually(() => opened === 2);
-    await turns();
-    clock.advance(30_000);
+    const second = failureOf(redeem(bob, token));
+    await mesh.until(() => opened === 2);
+
+    expect(await mesh.msOf(() => second)).toBeLessThan(31_000);
     expect((await second).code).toBe("unavailable");
     expect(bob.entries()).toEqual([]);
   });
@@ -253,10 +249,10 @@ describe("a join", () => {
     await using mesh = new Mesh();
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const [store, another] = [await createRoot(alice), await createRoot(alice, "another")];
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(alice, store);
     const { intention, signature } = another.log.at(1);
     await alice.close();
-    await using liar = mesh.network.transport(mesh.signer("alice").publicKey);
+    await using liar = mesh.transport("alice");
     const peers = [{ peer: new Uint8Array(5000), addresses: ["/memory/x"] }];
     const accepted = { genesisBody: intention.body, genesisSignature: signature!, peers };
     const answers: [Uint8Array, string][] = [
@@ -276,7 +272,7 @@ describe("a join", () => {
         JOIN_PROTOCOL,
         (channel) => void channel.send(answer.length > 0 ? answer : Uint8Array.of(8)).catch(() => undefined),
       );
-      const error = await errorOf(redeem(bob, token));
+      const error = await failureOf(redeem(bob, token));
       expect(error.code).toBe(code);
       expect(error.message.length).toBeLessThan(600);
     }
@@ -287,10 +283,10 @@ describe("a join", () => {
     await using mesh = new Mesh();
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const store = await createRoot(alice);
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(alice, store);
     const { intention, signature } = store.log.at(1);
     await alice.close();
-    await using liar = mesh.network.transport(mesh.signer("alice").publicKey);
+    await using liar = mesh.transport("alice");
     const peers = [
       { peer: new Uint8Array(5000), addresses: ["/memory/x"] },
       { peer: mesh.signer("carol").publicKey, addresses: ["x".repeat(100_000)] },
@@ -300,7 +296,7 @@ describe("a join", () => {
     const answer = sync.JoinReply.toBinary({ reply: { oneofKind: "accepted", accepted } });
     liar.handle(JOIN_PROTOCOL, (channel) => void channel.send(answer).catch(() => undefined));
     // There is nobody to sync with, and the error says so.
-    expect((await errorOf(redeem(bob, token))).message).toContain(
+    expect((await failureOf(redeem(bob, token))).message).toContain(
       `first sync with ${toHex(alice.self).slice(0, 8)} failed: `,
     );
     expect(bob.addressesOf(mesh.signer("carol").publicKey)).toEqual([]);
@@ -311,10 +307,10 @@ describe("a join", () => {
     ["corrupt", "repairs it"],
     ["internal", "fails"],
   ] as const)("of a store that this node has closed as %s %s", async (code, _) => {
-    await using mesh = new Mesh();
+    await using mesh = new Mesh({ hasRealDisks: true });
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const store = await createRoot(alice);
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(alice, store);
     const his = await redeem(bob, token);
     const failing = his as unknown as { system: { memberKeys: () => never } };
     failing.system.memberKeys = () => {
@@ -322,12 +318,12 @@ describe("a join", () => {
     };
     await put(store, "k", "v");
     await bob.setName("bob").catch(() => undefined);
-    mesh.network.cut(alice.self, bob.self);
-    await eventually(() => bob.entries()[0]!.store === undefined);
+    mesh.cut(alice, bob);
+    await mesh.until(() => bob.entries()[0]!.store === undefined);
     expect(say(bob.warnings()[0]!)).toContain("damaged");
-    mesh.network.heal(alice.self, bob.self);
+    mesh.heal(alice, bob);
     if (code === "corrupt") expect(await get(await redeem(bob, token), "k")).toBe("v");
-    else expect((await errorOf(redeem(bob, token))).code).toBe("failed-precondition");
+    else expect((await failureOf(redeem(bob, token))).code).toBe("failed-precondition");
   });
 });
 
@@ -336,7 +332,7 @@ describe("a stranger", () => {
     await using mesh = new Mesh();
     const alice = await mesh.node("alice");
     const store = await createRoot(alice);
-    await using stranger = mesh.network.transport(mesh.signer("stranger").publicKey);
+    await using stranger = mesh.transport("stranger");
     const heard: string[] = [];
     for (const genesisHash of [store.genesisHash, new Uint8Array(32)]) {
       const channel = await stranger.open(alice.self, SYNC_PROTOCOL);
@@ -365,7 +361,7 @@ describe("a stranger", () => {
         addresses: [],
         level: 1,
       };
-      const { code, message } = await errorOf(requestJoin(channel, { clock: new FakeClock(), ...request }));
+      const { code, message } = await failureOf(requestJoin(channel, { clock: mesh.clock, ...request }));
       answers.push(`${code} ${message}`);
     }
     expect(answers[0]).toBe(answers[1]);
@@ -377,12 +373,12 @@ describe("addresses", () => {
     await using mesh = new Mesh();
     const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
     const store = await createRoot(alice);
-    await join2(alice, store, carol);
-    await join2(alice, store, bob);
+    await share(alice, store, carol);
+    await share(alice, store, bob);
     const before = alice.addressesOf(carol.self);
     expect(before.length).toBe(1);
     await bob.close();
-    await using mallory = mesh.network.transport(bob.self);
+    await using mallory = mesh.transport("bob");
     const channel = await mallory.open(alice.self, SYNC_PROTOCOL);
     const fingerprint = store.log.head.setSum.encode();
     const hello = {
@@ -399,12 +395,8 @@ describe("addresses", () => {
     ];
     await channel.send(encodeFrame({ oneofKind: "hello", hello }));
     await channel.send(encodeFrame({ oneofKind: "addresses", addresses: { peers } }));
-    await eventually(() => alice.addressesOf(bob.self)[0] === "/memory/where-bob-is-now");
+    await mesh.until(() => alice.addressesOf(bob.self)[0] === "/memory/where-bob-is-now");
     expect(alice.addressesOf(carol.self)).toEqual(before);
     channel.abort();
   });
 });
-
-async function drain(steps: AsyncIterable<unknown>): Promise<void> {
-  for await (const _ of steps);
-}

@@ -1,20 +1,20 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { formatStoreId, LatticeError, toHex } from "@lattice/model";
+import { formatStoreId, LatticeError, toHex, type Clock } from "@lattice/model";
 import { JOIN_PROTOCOL } from "@lattice/sync";
-import { Role } from "@lattice/systemstore";
 import type { IngestReport, Store } from "@lattice/kernel";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { FakeClock } from "@lattice/testkit";
-import { codeOf, createRoot, eventually, get, join2, Mesh, put, redeem, turns, until } from "../mesh.ts";
-
-const unhandled: unknown[] = [];
-const note = (reason: unknown) => void unhandled.push(reason);
-beforeAll(() => void process.on("unhandledRejection", note));
-afterAll(() => {
-  process.off("unhandledRejection", note);
-  expect(unhandled).toEqual([]);
-});
+import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import {
+  codeOf,
+  createChild,
+  createRoot,
+  get,
+  invite,
+  put,
+  redeem,
+  share,
+} from "../../../../test/harness/nodes/steps.ts";
 
 function stateOf(store: Store): string {
   return `${toHex(store.log.head.setSum.encode())} ${toHex(store.digest())}`;
@@ -24,9 +24,9 @@ function stateOf(store: Store): string {
 async function shared(mesh: Mesh) {
   const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
   const hers = await createRoot(alice);
-  const his = await join2(alice, hers, bob);
-  await alice.createStore({ name: "child", type: "", parent: hers });
-  await eventually(() => bob.entries().length === 2);
+  const his = await share(alice, hers, bob);
+  await createChild(alice, hers);
+  await mesh.until(() => bob.entries().length === 2);
   return { alice, bob, hers, his };
 }
 
@@ -36,8 +36,8 @@ describe("a store whose rebuild has lost the admissions of other members", () =>
     const hers = await createRoot(alice);
     for (let index = 0; index < 40; index++) await put(hers, `k${index}`, `value number ${index}.`);
     const bob = await mesh.node("bob");
-    const his = await join2(alice, hers, bob);
-    await eventually(() => bob.livePeers(his).length === 1);
+    const his = await share(alice, hers, bob);
+    await mesh.until(() => bob.livePeers(his).length === 1);
     await alice.close();
 
     const log = join(mesh.directoryOf("alice"), "stores", formatStoreId(hers.id), "intentions", "log.db");
@@ -46,7 +46,7 @@ describe("a store whose rebuild has lost the admissions of other members", () =>
     writeFileSync(log, bytes);
 
     const again = await mesh.node("alice");
-    mesh.network.cut(again.self, bob.self);
+    mesh.cut(again, bob);
     const { entry, log: rebuilt } = await again.rebuild(again.resolve(formatStoreId(hers.id)));
     expect(rebuilt.lost).not.toEqual([]);
     expect(await codeOf(put(entry.store!, "k", "v"))).toBe("unavailable");
@@ -54,7 +54,7 @@ describe("a store whose rebuild has lost the admissions of other members", () =>
   }
 
   it("lets the user go on if no member is left", async () => {
-    await using mesh = new Mesh();
+    await using mesh = new Mesh({ hasRealDisks: true });
     const { again, bob } = await damaged(mesh);
     await bob.close();
     await expect(put(again.open("notes"), "k", "v")).rejects.toThrow("sync with a member, or resume writes");
@@ -66,16 +66,16 @@ describe("a store whose rebuild has lost the admissions of other members", () =>
   });
 
   it("syncs with the members that the node remembers, and rejects writes until it is complete", async () => {
-    await using mesh = new Mesh();
+    await using mesh = new Mesh({ hasRealDisks: true });
     const { again, bob, hers, his } = await damaged(mesh);
-    mesh.network.heal(again.self, bob.self);
+    mesh.heal(again, bob);
     const store = again.open(formatStoreId(hers.id));
     await again.sync(store);
-    await eventually(() => stateOf(store) === stateOf(his));
-    await eventually(() => !store.replica.isBehindItself);
+    await mesh.until(() => stateOf(store) === stateOf(his));
+    await mesh.until(() => !store.replica.isBehindItself);
     await put(store, "k", "v");
     expect(store.log.forkCount()).toBe(0);
-    await until([his], async () => (await get(his, "k")) === "v");
+    await mesh.until(async () => (await get(his, "k")) === "v");
   });
 });
 
@@ -95,24 +95,24 @@ describe("a store that is rebuilt while peers are connected", () => {
     expect(log.lost).toEqual([]);
     expect(entry.store).toBeDefined();
     const again = alice.open("notes");
-    await eventually(() => alice.livePeers(again).length === 1);
+    await mesh.until(() => alice.livePeers(again).length === 1);
     await alice.sync(again);
-    await until([again], async () => (await get(again, "meanwhile")) === "v");
+    await mesh.until(async () => (await get(again, "meanwhile")) === "v");
     expect(stateOf(again)).toBe(stateOf(his));
     const herChild = alice.open("child");
-    await eventually(() => alice.livePeers(herChild).length === 1);
+    await mesh.until(() => alice.livePeers(herChild).length === 1);
     await alice.sync(herChild);
-    await until([herChild], async () => (await get(herChild, "meanwhile")) === "v");
+    await mesh.until(async () => (await get(herChild, "meanwhile")) === "v");
     expect(stateOf(herChild)).toBe(stateOf(child));
     expect(herChild.replica.floating.count).toBe(0);
   });
 
   it("releases writes to its child stores that arrived meanwhile", async () => {
-    await using mesh = new Mesh({ clock: new FakeClock() });
+    await using mesh = new Mesh();
     const { alice, bob } = await shared(mesh);
     const [hers, his] = [alice.open("child"), bob.open("child")];
     await bob.sync(his);
-    mesh.network.cut(alice.self, bob.self);
+    mesh.cut(alice, bob);
     await put(his, "meanwhile", "v");
     const { intention, signature } = his.log.at(his.log.head.wseq);
     let arriving: Promise<IngestReport> | undefined;
@@ -136,22 +136,22 @@ describe("a store that is rebuilt while peers are connected", () => {
     await alice.rebuild(entry);
     await put(his, "k", "v");
     const again = alice.open("notes");
-    await until([again], async () => (await get(again, "k")) === "v");
+    await mesh.until(async () => (await get(again, "k")) === "v");
   });
 });
 
 describe("a node that is closed", () => {
-  it.each([0, 1, 2, 3, 5, 8, 13, 21, 34, 55])(
-    "%i turns into a join leaves nothing running, and can be restarted",
-    async (count) => {
-      const clock = new FakeClock();
-      await using mesh = new Mesh({ clock });
+  it.each([0, 1, 2, 3, 5, 8, 11, 15, 21, 34, 55])(
+    "%i ms into a join leaves nothing running, and can be restarted",
+    async (ms) => {
+      const timers = new Set<object>();
+      await using mesh = new Mesh({ wrap: ({ clock }) => ({ clock: listingTimers(clock, timers) }) });
       const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
       const store = await createRoot(alice);
       await put(store, "k", "v");
-      const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+      const token = await invite(alice, store);
       const joining = codeOf(redeem(bob, token));
-      await turns(count);
+      await mesh.pass(ms);
       await bob.close();
       expect(["none", "closed", "unavailable"]).toContain(await joining);
       // An open store is locked, so this works only if everything was closed.
@@ -160,7 +160,7 @@ describe("a node that is closed", () => {
       expect(stateOf(his)).toBe(stateOf(store));
       await again.close();
       await alice.close();
-      expect(clock.timerCount).toBe(0);
+      expect(timers.size).toBe(0);
     },
   );
 
@@ -168,7 +168,7 @@ describe("a node that is closed", () => {
     await using mesh = new Mesh();
     const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
     const store = await createRoot(alice);
-    const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(alice, store);
     await bob.close();
     expect(await codeOf(redeem(bob, token))).toBe("closed");
     expect(await codeOf(bob.createStore({ name: "x", type: "", parent: undefined }))).toBe("closed");
@@ -176,34 +176,50 @@ describe("a node that is closed", () => {
   });
 
   it("during a sync reports that at once", async () => {
-    const clock = new FakeClock();
-    await using mesh = new Mesh({ clock });
+    await using mesh = new Mesh();
     const { alice, bob, his } = await shared(mesh);
-    mesh.network.cut(alice.self, bob.self);
-    await eventually(() => bob.livePeers().length === 0);
+    mesh.cut(alice, bob);
+    await mesh.until(() => bob.livePeers().length === 0);
     const syncing = bob.sync(his);
-    await bob.close();
+    expect(await mesh.msOf(() => Promise.all([bob.close(), syncing]))).toBeLessThan(100);
     expect((await syncing)[0]!.error).not.toBe("");
   });
 
   it("does not wait for a stranger that has opened a channel and is silent", async () => {
     await using mesh = new Mesh();
     const alice = await mesh.node("alice");
-    await using stranger = mesh.network.transport(mesh.signer("stranger").publicKey);
+    await using stranger = mesh.transport("stranger");
     const channel = await stranger.open(alice.self, JOIN_PROTOCOL);
-    await turns();
-    await alice.close();
-    expect(channel.closed).toBe(true);
+    await mesh.pass(100);
+    expect(await mesh.msOf(() => alice.close())).toBeLessThan(100);
+    await mesh.until(() => channel.closed, 100);
   });
 });
 
 describe("a sync that is cancelled", () => {
   it("ends at once, even if it has not started", async () => {
-    await using mesh = new Mesh({ clock: new FakeClock() });
+    await using mesh = new Mesh();
     const { bob, his } = await shared(mesh);
-    const [result] = await bob.sync(his, {
-      signal: AbortSignal.abort(new LatticeError("cancelled", "enough")),
-    });
-    expect(result!.error).not.toBe("");
+    const syncing = bob.sync(his, { signal: AbortSignal.abort(new LatticeError("cancelled", "enough")) });
+    expect(await mesh.msOf(() => syncing)).toBe(0);
+    expect((await syncing)[0]!.error).not.toBe("");
   });
 });
+
+/** Keeps one entry in `pending` for each timer that has neither fired nor been cancelled. */
+function listingTimers(clock: Clock, pending: Set<object>): Clock {
+  return {
+    now: () => clock.now(),
+    after(ms, callback) {
+      const cancel = clock.after(ms, () => {
+        pending.delete(cancel);
+        callback();
+      });
+      pending.add(cancel);
+      return () => {
+        pending.delete(cancel);
+        cancel();
+      };
+    },
+  };
+}

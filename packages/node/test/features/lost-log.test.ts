@@ -1,12 +1,21 @@
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Store } from "@lattice/kernel";
-import { adviceIn, advises, formatStoreId, LatticeError, say, systemClock } from "@lattice/model";
+import { adviceIn, advises, formatStoreId, LatticeError, say } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import {
+  codeOf,
+  createChild,
+  createRoot,
+  get,
+  put,
+  redeem,
+  share,
+} from "../../../../test/harness/nodes/steps.ts";
 import type { Node } from "../../src/index.ts";
 import { exported, imported } from "../backups.ts";
-import { codeOf, createRoot, eventually, get, join2, Mesh, put, redeem } from "../mesh.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -14,15 +23,19 @@ const HOUR_MS = 3_600_000;
 async function team(mesh: Mesh) {
   const [ann, ben, zed] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("zed")];
   const root = await createRoot(ann);
-  const child = (await ann.createStore({ name: "child", type: "", parent: root })).store!;
+  const child = await createChild(ann, root);
   await put(child, "price", "10");
-  for (const guest of [ben, zed]) await join2(ann, root, guest);
-  await eventually(() => [ben, zed].every((node) => node.entries()[1]?.store !== undefined));
+  for (const guest of [ben, zed]) await share(ann, root, guest);
+  await mesh.until(() => [ben, zed].every((node) => node.entries()[1]?.store !== undefined));
   await zed.sync(zed.open("child"));
   await put(zed.open("child"), "price", "0");
   await ann.sync(child);
   await zed.close();
-  await ann.roles.change(root, { member: zed.self, role: Role.UNSPECIFIED, sinceMs: Date.now() - HOUR_MS });
+  await ann.roles.change(root, {
+    member: zed.self,
+    role: Role.UNSPECIFIED,
+    sinceMs: mesh.clock.now() - HOUR_MS,
+  });
   await put(root, "k", "hers");
   for (const store of [root, child]) await ann.sync(store);
   expect(await get(child, "price")).toBe("10");
@@ -56,7 +69,7 @@ async function expectWhole(ann: Node, ben: Node): Promise<void> {
 }
 
 it("a child stays closed without its root, keeps its name, and opens when the root is back", async () => {
-  await using mesh = new Mesh();
+  await using mesh = new Mesh({ hasRealDisks: true });
   const { ann, ben, root, child } = await team(mesh);
   await ann.close();
   renameSync(join(root, "intentions"), join(root, "saved"));
@@ -71,12 +84,12 @@ it("a child stays closed without its root, keeps its name, and opens when the ro
 });
 
 it("a root that fails closes its child, and a rebuild opens both", async () => {
-  await using mesh = new Mesh();
+  await using mesh = new Mesh({ hasRealDisks: true });
   const ann = await mesh.node("ann");
   const root = await createRoot(ann);
-  await put((await ann.createStore({ name: "child", type: "", parent: root })).store!, "k", "v");
+  await put(await createChild(ann, root), "k", "v");
   root.fail(new LatticeError("corrupt", "log.db is damaged"));
-  await eventually(() => ann.resolve("child").store === undefined);
+  await mesh.until(() => ann.resolve("child").store === undefined);
   await ann.rebuild(ann.resolve("notes"));
   expect(await get(ann.open("child"), "k")).toBe("v");
 });
@@ -86,7 +99,7 @@ it.each([
   ["a child's log is gone", lose, ["child"]],
   ["both logs are overwritten", overwrite, ["root", "child"]],
 ] as const)("a link restores the stores if %s, and the old files stay", async (_, spoil, spoiled) => {
-  await using mesh = new Mesh();
+  await using mesh = new Mesh({ hasRealDisks: true });
   const { ann, ben, link, ...folders } = await team(mesh);
   await ann.close();
   for (const each of spoiled) spoil(folders[each]);
@@ -103,14 +116,14 @@ it.each([
 });
 
 it("a restored root keeps its child closed until the backup is in, and waits for later writes", async () => {
-  await using mesh = new Mesh();
+  await using mesh = new Mesh({ hasRealDisks: true });
   const { ann, ben, root } = await team(mesh);
   const file = await exported(ann);
   await put(ann.open("notes"), "later", "v");
   await ann.sync(ann.open("notes"));
   await ann.close();
   lose(root);
-  mesh.network.cut(ann.self, ben.self);
+  mesh.cut(ann, ben);
   const interrupted = await mesh.node("ann");
   const empty = { storeIndex: 0, bodies: [], signatures: [], chunks: [] };
   await interrupted.importer.add(file.header.stores[0]!, empty, new AbortController().signal);
@@ -121,19 +134,19 @@ it("a restored root keeps its child closed until the backup is in, and waits for
   await imported(again, file);
   expect(await get(again.open("child"), "price")).toBe("10");
   expect(await codeOf(put(again.open("notes"), "k", "too early"))).toBe("unavailable");
-  mesh.network.heal(ann.self, ben.self);
+  mesh.heal(ann, ben);
   await again.sync(again.open("notes"));
   expect(await get(again.open("notes"), "later")).toBe("v");
   await expectWhole(again, ben);
 });
 
 it("a root from a backup before a revocation does not open the child to the removed member", async () => {
-  await using mesh = new Mesh();
+  await using mesh = new Mesh({ hasRealDisks: true });
   const [ann, zed] = [await mesh.node("ann"), await mesh.node("zed")];
   const root = await createRoot(ann);
-  const child = (await ann.createStore({ name: "child", type: "", parent: root })).store!;
-  await join2(ann, root, zed);
-  await eventually(() => zed.entries()[1]?.store !== undefined);
+  const child = await createChild(ann, root);
+  await share(ann, root, zed);
+  await mesh.until(() => zed.entries()[1]?.store !== undefined);
   await zed.sync(zed.open("child"));
   const file = await exported(ann);
   await zed.close();
@@ -142,10 +155,10 @@ it("a root from a backup before a revocation does not open the child to the remo
   await ann.close();
   lose(join(mesh.directoryOf("ann"), "stores", formatStoreId(root.id)));
 
-  const clock = { ...systemClock, now: () => systemClock.now() + HOUR_MS };
-  const again = await mesh.node("ann", { clock });
+  mesh.skip(HOUR_MS);
+  const again = await mesh.node("ann");
   await imported(again, file);
-  const removed = await mesh.node("zed", { clock });
+  const removed = await mesh.node("zed");
   for (const name of ["notes", "notes", "child"]) await removed.sync(removed.open(name));
   await again.sync(again.open("notes"));
   expect(await get(removed.open("child"), "secret")).toBeUndefined();
@@ -153,11 +166,11 @@ it("a root from a backup before a revocation does not open the child to the remo
 });
 
 it("the user can go on with a backup from before the other members", async () => {
-  await using mesh = new Mesh();
+  await using mesh = new Mesh({ hasRealDisks: true });
   const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
   const root = await createRoot(ann);
   const file = await exported(ann);
-  await join2(ann, root, ben);
+  await share(ann, root, ben);
   await Promise.all([ann.close(), ben.close()]);
   lose(join(mesh.directoryOf("ann"), "stores", formatStoreId(root.id)));
   const again = await mesh.node("ann");
@@ -168,10 +181,10 @@ it("the user can go on with a backup from before the other members", async () =>
 });
 
 it("a backup restores the lost folders of a node that is the only member, which can write at once", async () => {
-  await using mesh = new Mesh();
+  await using mesh = new Mesh({ hasRealDisks: true });
   const ann = await mesh.node("ann");
   const root = await createRoot(ann);
-  await put((await ann.createStore({ name: "child", type: "", parent: root })).store!, "k", "v");
+  await put(await createChild(ann, root), "k", "v");
   const file = await exported(ann);
   await ann.close();
   rmSync(join(mesh.directoryOf("ann"), "stores"), { recursive: true });

@@ -1,21 +1,29 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { syncStores, verifyStore, admit } from "@lattice/kernel";
-import { formatStoreId, say, systemClock, toHex, type Clock } from "@lattice/model";
+import { formatStoreId, say, toHex } from "@lattice/model";
 import { makeAppeal, verifyAppeal } from "@lattice/sync";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import {
+  createChild,
+  createRoot,
+  get,
+  invite,
+  put,
+  redeem,
+  share,
+  syncStoresOf,
+} from "../../../../test/harness/nodes/steps.ts";
 import type { Node } from "../../src/index.ts";
-import { createRoot, eventually, get, join2, Mesh, put, redeem } from "../mesh.ts";
 
 const STORES = ["notes", "child", "grandchild"];
+const DAY_MS = 86_400_000;
 const NONE = Role.UNSPECIFIED;
 
-async function syncAll(node: Node, stores = STORES) {
-  for (const name of stores) {
-    await eventually(() => node.entries().some((entry) => node.storeName(entry) === name && entry.store));
-    await node.sync(node.open(name));
-  }
+function syncAll(node: Node, stores = STORES): Promise<void> {
+  return syncStoresOf(node, stores);
 }
 
 /** Ann owns three nested stores, Ben is an admin, and Cat has the given role. */
@@ -24,10 +32,10 @@ async function team(mesh: Mesh, role = Role.WRITER) {
   const { ann, ben, cat } = nodes;
   for (const [name, node] of Object.entries(nodes)) await node.setName(name);
   const root = await createRoot(ann);
-  await ann.createStore({ name: "child", type: "", parent: root });
-  await ann.createStore({ name: "grandchild", type: "", parent: ann.open("child") });
-  await join2(ann, root, ben, Role.ADMIN);
-  await join2(ann, root, cat, role);
+  await createChild(ann, root);
+  await createChild(ann, ann.open("child"), "grandchild");
+  await share(ann, root, ben, Role.ADMIN);
+  await share(ann, root, cat, role);
   for (const node of [ann, ben, cat]) await syncAll(node);
   return nodes;
 }
@@ -87,12 +95,12 @@ describe("a revocation", () => {
     const { ann, ben, cat } = await team(mesh);
     await putAll(cat, "before");
     await syncAll(cat);
-    for (const other of [ben, cat]) mesh.network.cut(ann.self, other.self);
+    mesh.cut(ann, ben, cat);
     await change(ann, cat, NONE);
     await putAll(cat, "after");
     await syncAll(cat);
     expect(await values(ben)).toEqual(["after", "after", "after"]);
-    mesh.network.heal(ann.self, ben.self);
+    mesh.heal(ann, ben);
     await expectAgreement(ann, ben);
     for (const node of [ann, ben]) expect(await values(node)).toEqual(["before", "before", "before"]);
     await putAll(ann, "secret");
@@ -108,11 +116,11 @@ describe("a revocation", () => {
     await using mesh = new Mesh();
     const [ann, cat] = [await mesh.node("ann"), await mesh.node("cat")];
     await ann.setName("ann");
-    await join2(ann, await createRoot(ann), cat);
+    await share(ann, await createRoot(ann), cat);
     const stateAt = (node: Node) => node.departures.stateOf(node.open("notes"));
     const restartOffline = async (node: Node): Promise<Node> => {
       await node.close();
-      mesh.network.cut(ann.self, cat.self);
+      mesh.cut(ann, cat);
       return mesh.node("cat");
     };
     await change(ann, cat, NONE);
@@ -123,8 +131,8 @@ describe("a revocation", () => {
     const again = await restartOffline(cat);
     expect(stateAt(again)).toEqual(told);
 
-    mesh.network.heal(ann.self, cat.self);
-    await join2(ann, ann.open("notes"), again);
+    mesh.heal(ann, cat);
+    await share(ann, ann.open("notes"), again);
     expect(stateAt(again)).toBeUndefined();
     expect(stateAt(await restartOffline(again))).toBeUndefined();
   });
@@ -132,7 +140,7 @@ describe("a revocation", () => {
   it("keeps later writes from the member if a child store syncs before its root", async () => {
     await using mesh = new Mesh();
     const { ann, ben, cat } = await team(mesh);
-    for (const other of [ben, cat]) mesh.network.cut(ann.self, other.self);
+    mesh.cut(ann, ben, cat);
     await change(ann, cat, NONE);
     await put(ann.open("child"), "k", "secret");
     await syncStores(ann.open("child"), ben.open("child"));
@@ -151,7 +159,7 @@ describe("a revocation", () => {
     const { cut } = await change(ann, cat, NONE);
     expect(cut?.uncutChildren).toEqual(["child"]);
     const [name] = ann.open("notes").system.standingOf(cat.self)!.revocations;
-    await eventually(() => ben.open("grandchild").system.cutOf(name!) !== undefined);
+    await mesh.until(() => ben.open("grandchild").system.cutOf(name!) !== undefined);
     expect(await get(ben.open("grandchild"), "k")).toBe("before");
     const later = await ben.createStore({ name: "later", type: "", parent: ben.open("child") });
     expect(later.store!.system.cutOf(name!)?.tips).toEqual([]);
@@ -163,11 +171,11 @@ describe("a revocation", () => {
       await using mesh = new Mesh();
       const { ann, ben } = await team(mesh);
       await putAll(ben, "before");
-      const sinceMs = Date.now() + 1;
-      await eventually(() => Date.now() > sinceMs);
+      const sinceMs = mesh.clock.now() + 1;
+      await mesh.pass(2);
       await putAll(ben, "after");
       const dan = await mesh.node("dan");
-      await put(await join2(ben, ben.open("notes"), dan), "dan", "here");
+      await put(await share(ben, ben.open("notes"), dan), "dan", "here");
       await syncAll(dan);
       await syncAll(ben);
       const { cut } = await change(ann, ben, NONE, { sinceMs, isDryRun: true });
@@ -175,7 +183,7 @@ describe("a revocation", () => {
       expect(cut?.admitted.map(({ isCut }) => isCut)).toEqual([true]);
       expect(roleOf(ann, ben)).toBe(Role.ADMIN);
       await change(ann, ben, NONE, { sinceMs, keepsAdmitted });
-      await eventually(() => STORES.every((name) => ann.open(name).replica.projection.poisonCount() > 0));
+      await mesh.until(() => STORES.every((name) => ann.open(name).replica.projection.poisonCount() > 0));
       expect(await values(ann)).toEqual(["before", "before", "before"]);
       expect(await get(ann.open("notes"), "dan")).toBe(keepsAdmitted ? "here" : undefined);
       if (keepsAdmitted) return;
@@ -190,13 +198,12 @@ describe("a revocation", () => {
   it("is lifted by a new invite but not by an old one, and the writes in between stay cut", async () => {
     await using mesh = new Mesh();
     const { ann, ben, cat } = await team(mesh);
-    const invite = () => ann.invite(ann.open("notes"), { role: Role.WRITER, expiresInMs: 0 });
-    const old = await invite();
+    const old = await invite(ann, ann.open("notes"));
     await change(ann, cat, NONE);
     await syncAll(ann);
     await put(cat.open("child"), "between", "x");
-    await expect(redeem(cat, old.token)).rejects.toThrow("removed after the invite was made");
-    await redeem(cat, (await invite()).token);
+    await expect(redeem(cat, old)).rejects.toThrow("removed after the invite was made");
+    await redeem(cat, await invite(ann, ann.open("notes")));
     await putAll(cat, "back");
     await expectAgreement(cat, ann, ben);
     expect(await values(ben)).toEqual(["back", "back", "back"]);
@@ -229,7 +236,7 @@ describe("a node that has missed a readmission", () => {
     await ann.close();
     await putAll(cat, "back");
     const again = await mesh.node("ben");
-    await eventually(() => roleOf(again, cat) === Role.WRITER);
+    await mesh.until(() => roleOf(again, cat) === Role.WRITER);
     await expectAgreement(again, cat);
     expect(await values(again)).toEqual(["back", "back", "back"]);
   });
@@ -268,11 +275,11 @@ describe("leaving", () => {
       await expect(put(cat.open("child"), "k", "late")).rejects.toMatchObject({ code: "permission-denied" });
       await cat.close();
       const [again, back] = [await mesh.node("cat"), await mesh.node("ben")];
-      await eventually(() => again.departures.stateOf(again.open("notes"))?.kind === "left");
+      await mesh.until(() => again.departures.stateOf(again.open("notes"))?.kind === "left");
       expect(roleOf(back, cat)).toBe(NONE);
       expect(await values(back)).toEqual(STORES.map(() => (role === Role.WRITER ? "last" : undefined)));
       await back.roles.readmit(back.open("notes"), cat.self, undefined);
-      await eventually(() => again.departures.stateOf(again.open("notes")) === undefined);
+      await mesh.until(() => again.departures.stateOf(again.open("notes")) === undefined);
       expect(roleOf(again, cat)).toBe(role);
     },
   );
@@ -288,9 +295,7 @@ describe("leaving", () => {
   });
 
   it("is cancelled with a warning if the node becomes the last owner meanwhile", async () => {
-    let aheadMs = 0;
-    const clock: Clock = { now: () => Date.now() + aheadMs, after: (ms, run) => systemClock.after(ms, run) };
-    await using mesh = new Mesh({ clock });
+    await using mesh = new Mesh();
     const { ann, ben, cat } = await team(mesh);
     await change(ann, ben, Role.OWNER);
     await syncAll(ann);
@@ -300,7 +305,7 @@ describe("leaving", () => {
     const unaware = await mesh.node("ben");
     await unaware.departures.leave(unaware.open("notes"));
     await mesh.node("cat");
-    await eventually(() => unaware.departures.stateOf(unaware.open("notes")) === undefined);
+    await mesh.until(() => unaware.departures.stateOf(unaware.open("notes")) === undefined);
     await unaware.close();
     const again = await mesh.node("ben");
     const warnings = () => again.storeWarnings(again.open("child")).map((each) => say(each));
@@ -308,9 +313,9 @@ describe("leaving", () => {
       "this node has not left the store, because it is now the only owner: make another member an owner first, then leave again";
     expect(warnings()).toEqual([text]);
     expect(again.warnings().map((each) => say(each))).toEqual([expect.stringContaining(text)]);
-    aheadMs = 8 * 86_400_000;
+    mesh.skip(8 * DAY_MS);
     expect(warnings()).not.toContain(text);
-    aheadMs = 0;
+    mesh.skip(-8 * DAY_MS);
     await change(again, cat, Role.OWNER);
     expect(warnings()).not.toContain(text);
   });
@@ -320,9 +325,9 @@ describe("leaving", () => {
     const { ann, ben, cat } = await team(mesh);
     await change(ann, ben, Role.OWNER);
     await syncAll(ann);
-    for (const other of [ann, cat]) mesh.network.cut(ben.self, other.self);
+    mesh.cut(ben, ann, cat);
     await ann.departures.leave(ann.open("notes"));
-    mesh.network.heal(ben.self, cat.self);
+    mesh.heal(ben, cat);
     await expect(ben.departures.leave(ben.open("notes"))).rejects.toThrow("only owner");
   });
 
@@ -338,7 +343,7 @@ describe("leaving", () => {
     await again.departures.leave(again.open("notes"));
     expect(again.departures.stateOf(again.open("notes"))?.kind).toBe("left");
     await back.roles.readmit(back.open("notes"), cat.self, undefined);
-    await eventually(() => again.departures.stateOf(again.open("notes")) === undefined);
+    await mesh.until(() => again.departures.stateOf(again.open("notes")) === undefined);
   });
 
   it("lets the node delete its copy by force if no member answers", async () => {
@@ -352,18 +357,16 @@ describe("leaving", () => {
   });
 
   it("deletes the copy after 30 days", async () => {
-    let aheadMs = 0;
-    const clock: Clock = { now: () => Date.now() + aheadMs, after: (ms, run) => systemClock.after(ms, run) };
-    await using mesh = new Mesh({ clock });
+    await using mesh = new Mesh({ hasRealDisks: true });
     const { cat } = await team(mesh);
     await putAll(cat, "last");
     const root = cat.open("notes");
     const directory = join(mesh.directoryOf("cat"), "stores", formatStoreId(root.id));
     await cat.departures.leave(root);
-    aheadMs = 29 * 86_400_000;
+    mesh.skip(29 * DAY_MS);
     await cat.departures.advance(root);
     expect(existsSync(directory)).toBe(true);
-    aheadMs = 31 * 86_400_000;
+    mesh.skip(2 * DAY_MS);
     await cat.departures.advance(root);
     expect([cat.entries(), existsSync(directory)]).toEqual([[], false]);
   });
@@ -373,10 +376,10 @@ describe("the status of a store", () => {
   it("closes the stores below it, and keeps what was written meanwhile", async () => {
     await using mesh = new Mesh();
     const { ann, ben, cat } = await team(mesh);
-    for (const other of [ann, ben]) mesh.network.cut(cat.self, other.self);
+    mesh.cut(cat, ann, ben);
     await ben.lifecycle.setStatus(ben.resolve("child"), "archived");
     await putAll(cat, "meanwhile");
-    mesh.network.heal(cat.self, ben.self);
+    mesh.heal(cat, ben);
     await syncAll(cat);
     await expect(get(cat.open("grandchild"), "k")).rejects.toThrow(
       'ben has archived the store "child" above',
@@ -404,13 +407,13 @@ describe("the status of a store", () => {
 it("a child that was deleted here comes back with this node's earlier writes, and without a fork", async () => {
   await using mesh = new Mesh();
   const { ann, ben, cat } = await team(mesh);
-  for (const other of [ann, ben]) mesh.network.cut(cat.self, other.self);
+  mesh.cut(cat, ann, ben);
   await putAll(cat, "first");
   await cat.lifecycle.syncChildren(cat.open("notes"), "other-*, more");
   await expect(cat.lifecycle.delete(cat.resolve("child"), { force: false })).rejects.toThrow(
     "only on this node",
   );
-  mesh.network.heal(cat.self, ann.self);
+  mesh.heal(cat, ann);
   await syncAll(cat);
   await cat.lifecycle.delete(cat.resolve("child"), { force: false });
   await cat.lifecycle.syncChildren(cat.open("notes"), "c*d");

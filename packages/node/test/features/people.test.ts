@@ -2,9 +2,20 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { cutTips, syncStores, verifyStore, writeStepDown } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
-import { adviceIn, nextAbort, reasonOf, say, systemClock, toHex } from "@lattice/model";
+import { adviceIn, reasonOf, say, toHex } from "@lattice/model";
 import { DEVICES_MAX, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import {
+  createChild,
+  createRoot,
+  get,
+  invite,
+  put,
+  redeem,
+  share,
+  syncStoresOf,
+} from "../../../../test/harness/nodes/steps.ts";
 import { actorOf } from "../../src/features/people/actor-of.ts";
 import { ownActor } from "../../src/features/people/actor.ts";
 import { admission } from "../../src/features/people/enrolment.ts";
@@ -12,7 +23,6 @@ import { systemStep } from "../../src/features/people/key-chain.ts";
 import { closingsOf, dueInvites } from "../../src/features/people/key-invites.ts";
 import type { Node, RoleRequest } from "../../src/index.ts";
 import { exported, imported } from "../backups.ts";
-import { createRoot, eventually, get, join2, Mesh, put, redeem } from "../mesh.ts";
 
 const STORES = ["notes", "child"];
 const { signal } = new AbortController();
@@ -29,8 +39,8 @@ async function device(mesh: Mesh, name: string, person?: string): Promise<Node &
 async function team(mesh: Mesh, role = Role.WRITER) {
   const [ann, ben] = [await device(mesh, "laptop", "Ann"), await device(mesh, "desk", "Ben")];
   const root = await createRoot(ann);
-  await ann.createStore({ name: "child", type: "", parent: root });
-  await join2(ann, root, ben, role);
+  await createChild(ann, root);
+  await share(ann, root, ben, role);
   await syncAll(ann, ben);
   return { ann, ben };
 }
@@ -43,15 +53,11 @@ async function addDevice(mesh: Mesh, by: Node, name: string): Promise<Node> {
 }
 
 async function recover(node: Node, via: Node, phrase: string): Promise<void> {
-  for await (const _step of node.join(via.link(via.open("notes")), { phrase }));
+  await redeem(node, via.link(via.open("notes")), phrase);
 }
 
 async function syncAll(...nodes: Node[]) {
-  for (const node of nodes)
-    for (const name of STORES) {
-      await eventually(() => node.entries().some((entry) => node.storeName(entry) === name && entry.store));
-      await node.sync(node.open(name));
-    }
+  for (const node of nodes) await syncStoresOf(node, STORES);
 }
 
 async function expectAgreement(...nodes: Node[]) {
@@ -88,26 +94,10 @@ async function has(node: Node, key: string): Promise<boolean[]> {
 }
 
 /** A time after all writes so far, and before all later ones. */
-async function nextMs(): Promise<number> {
-  const ms = systemClock.now() + 1;
-  await eventually(() => systemClock.now() > ms);
+async function nextMs(mesh: Mesh): Promise<number> {
+  const ms = mesh.clock.now() + 1;
+  await mesh.pass(2);
   return ms;
-}
-
-/** Must be called before the nodes start. The result makes all later dials between two nodes hang. */
-function delayableDials({ network }: Mesh): (a: Node, b: Node) => void {
-  const delayed = new Set<string>();
-  const connect = network.transport.bind(network);
-  network.transport = (self) => {
-    const transport = connect(self);
-    const open = transport.open.bind(transport);
-    transport.open = async (peer, protocol, options) => {
-      if (delayed.has(toHex(self)) && delayed.has(toHex(peer))) await nextAbort(options!.signal!);
-      return await open(peer, protocol, options);
-    };
-    return transport;
-  };
-  return (a, b) => void delayed.add(toHex(a.self)).add(toHex(b.self));
 }
 
 describe("a device", () => {
@@ -134,7 +124,7 @@ describe("a device", () => {
     await using mesh = new Mesh();
     const [ann, ben] = [await device(mesh, "ann"), await device(mesh, "ben")];
     await ann.createStore({ name: "child", type: "", parent: await createRoot(ann) });
-    await join2(ann, await createRoot(ann, "shared"), ben);
+    await share(ann, await createRoot(ann, "shared"), ben);
     await expect(ann.people.addDevice(ann.open("shared"))).rejects.toThrow("an admin can upgrade the store");
     const phone = await addDevice(mesh, ann, "phone");
     expect(roles(phone)).toEqual({ ann: "owner", "ann (phone)": "owner" });
@@ -146,7 +136,7 @@ describe("a device", () => {
     const { ann, ben } = await team(mesh);
     const phone = await addDevice(mesh, ben, "phone");
     await putAll(phone, "honest");
-    const sinceMs = await nextMs();
+    const sinceMs = await nextMs(mesh);
     await putAll(phone, "stolen");
     const extra = await addDevice(mesh, phone, "extra");
     await putAll(extra, "extra");
@@ -173,7 +163,7 @@ describe("a device", () => {
     const desk = await mesh.node("desk");
     await removeDevice(desk, phone);
     await desk.close();
-    await nextMs();
+    await nextMs(mesh);
     const [laptop, thief] = [await mesh.node("laptop"), await mesh.node("phone")];
     await putAll(thief, "stolen");
     await syncAll(thief);
@@ -199,7 +189,7 @@ describe("a device", () => {
     await Promise.all([phone.close(), ben.close()]);
     const laptop = await mesh.node("laptop");
     await laptop.open("notes").ingest(root);
-    await eventually(() => laptop.open("child").system.firstCuts().length > 0);
+    await mesh.until(() => laptop.open("child").system.firstCuts().length > 0);
     const desk = await mesh.node("desk");
     await expectAgreement(desk, laptop);
     expect([await has(laptop, "honest"), await has(desk, "honest")].flat()).not.toContain(false);
@@ -245,7 +235,7 @@ describe("a phrase", () => {
     await putAll(ann, "from laptop");
     await putAll(phone, "from phone");
     await syncAll(ann, phone, ben);
-    const sinceMs = await nextMs();
+    const sinceMs = await nextMs(mesh);
     await putAll(ann, "stolen");
     await removeDevice(ann, phone, { sinceMs: 1 });
     await syncAll(ben);
@@ -256,7 +246,7 @@ describe("a phrase", () => {
     expect(adviceIn(reasonOf(refusal)).map(({ kind }) => kind)).toEqual(["give-phrase"]);
     await expect(removeDevice(phone, ann, { phrase: ben.phrase })).rejects.toThrow("not the recovery phrase");
     await removeDevice(phone, ann, { sinceMs, phrase: ann.phrase });
-    await eventually(() => ben.open("notes").system.isMember(phone.self));
+    await mesh.until(() => ben.open("notes").system.isMember(phone.self));
     await expectAgreement(phone, ben);
     await phone.close();
 
@@ -282,7 +272,7 @@ describe("a phrase", () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh);
     const root = ann.open("notes");
-    const sinceMs = await nextMs();
+    const sinceMs = await nextMs(mesh);
     const seat = { genesisHash: root.genesisHash, person: root.system.personOf(ann.self), role: Role.OWNER };
     const flood = Array.from({ length: DEVICES_MAX + 1 }, (_, at) =>
       admission(mesh.signer(`flood ${at}`), seat, {}),
@@ -324,7 +314,7 @@ describe("a phrase", () => {
       children: [child.id],
     };
     const tips = cutTips(root, ann.self, undefined).map(({ intention }) => intention.id);
-    const actor = await actorOf(root, ann.phrase, systemClock);
+    const actor = await actorOf(root, ann.phrase, mesh.clock);
     await actor.write([systemStep(revocationOp(root, revocation, tips), tips)]);
     await expectAgreement(phone, ben);
     expect(child.system.firstCuts()).toHaveLength(1);
@@ -355,21 +345,20 @@ describe("a phrase", () => {
 
   it("brings back a device that has left, without the warning of an earlier refusal", async () => {
     await using mesh = new Mesh();
-    const delayDials = delayableDials(mesh);
-    const { ann, ben } = await team(mesh);
+    const { ann } = await team(mesh);
     const phone = await addDevice(mesh, ann, "phone");
     const root = phone.open("notes");
     await phone.departures.leave(root);
     await ann.sync(ann.open("notes"));
     await phone.sync(root);
     // Ben's answer is late, so his refusal is the last that the phone has heard from him.
-    delayDials(phone, ben);
+    mesh.network.cut("phone", "desk");
     await recover(phone, ann, ann.phrase);
     expect([phone.departures.stateOf(root), phone.storeWarnings(root)]).toEqual([undefined, []]);
   });
 
   it("is in no file", async () => {
-    await using mesh = new Mesh();
+    await using mesh = new Mesh({ hasRealDisks: true });
     const { ann } = await team(mesh);
     await ann.close();
     const files = readdirSync(mesh.directoryOf("laptop"), { recursive: true, withFileTypes: true });
@@ -405,10 +394,10 @@ describe("a phrase", () => {
       await put(ann.open("log"), "k", "v");
       if (heir === "offline") await ben.close();
       await ann.roles.handOver(ann.open("notes"), { member: ben.self, phrase: ann.phrase });
-      if (heir === "online") await eventually(() => ann.open("log").system.firstCuts().length > 0);
+      if (heir === "online") await mesh.until(() => ann.open("log").system.firstCuts().length > 0);
       await ann.pruning.prune(ann.open("log"), { isErasure: true, force: true, signal });
       const owner = heir === "online" ? ben : await mesh.node("desk");
-      await eventually(() =>
+      await mesh.until(() =>
         owner.entries().some(({ store }) => store?.isOpen && store.history.snapshot !== undefined),
       );
       await owner.sync(owner.open("log"));
@@ -423,7 +412,7 @@ describe("a phrase", () => {
     const phone = await addDevice(mesh, ann, "phone");
     await ann.createStore({ name: "log", type: "", parent: ann.open("notes"), windowMs: 86_400_000 });
     await put(ann.open("log"), "k", "v");
-    const sinceMs = await nextMs();
+    const sinceMs = await nextMs(mesh);
     await ann.pruning.prune(ann.open("log"), { isErasure: true, force: true, signal });
     await phone.sync(phone.open("notes"));
     const warningsOf = async (more: Partial<RoleRequest>) =>
@@ -474,7 +463,7 @@ describe("a person", () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh);
     await remove(ann, ben);
-    await join2(ann, ann.open("notes"), ben, Role.READER);
+    await share(ann, ann.open("notes"), ben, Role.READER);
     await recover(await device(mesh, "new"), ann, ben.phrase);
     expect(roles(ann)).toEqual({ Ann: "owner", "Ben (desk)": "reader", "Ben (new)": "reader" });
   });
@@ -482,9 +471,9 @@ describe("a person", () => {
   it("whom a removed admin has invited stays with its phrase, if the admitted are kept", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh, Role.ADMIN);
-    const sinceMs = await nextMs();
+    const sinceMs = await nextMs(mesh);
     const cara = await device(mesh, "pc", "Cara");
-    await join2(ben, ben.open("notes"), cara);
+    await share(ben, ben.open("notes"), cara);
     await syncAll(cara);
     await putAll(cara, "k");
     await syncAll(cara, ann);
@@ -501,7 +490,7 @@ describe("an invite", () => {
   it("is accepted by a reader, with its full role", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh, Role.READER);
-    const { token } = await ann.invite(ann.open("notes"), { role: Role.ADMIN, expiresInMs: 0 });
+    const token = await invite(ann, ann.open("notes"), Role.ADMIN);
     await syncAll(ben);
     await ann.close();
     const cara = await device(mesh, "cara");
@@ -513,7 +502,7 @@ describe("an invite", () => {
   it("that is used twice keeps the use that its inviter has seen, and admins hear of the other", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh);
-    const { token } = await ann.invite(ann.open("notes"), { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(ann, ann.open("notes"));
     await syncAll(ben);
     await ann.close();
     const dan = await device(mesh, "dan");
@@ -534,7 +523,7 @@ describe("an invite", () => {
   it("is closed only by a key that outranks its grant", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh, Role.ADMIN);
-    const { token } = await ann.invite(ann.open("notes"), { role: Role.OWNER, expiresInMs: 0 });
+    const token = await invite(ann, ann.open("notes"), Role.OWNER);
     await syncAll(ben);
     await ann.close();
     const cara = await device(mesh, "cara");
@@ -549,7 +538,7 @@ describe("an invite", () => {
   it("ends with the role of its inviter", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh, Role.ADMIN);
-    const { token } = await ben.invite(ben.open("notes"), { role: Role.WRITER, expiresInMs: 0 });
+    const token = await invite(ben, ben.open("notes"));
     await syncAll(ann);
     await ben.close();
     await change(ann, ben, Role.WRITER);

@@ -1,11 +1,11 @@
 /** A root store and all stores below it are redated together, even if the node is killed at any moment. */
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createChild, createRoot, get, put, share } from "../../../../test/harness/nodes/steps.ts";
+import { aroundFlushes } from "../around-flushes.ts";
 import { cpSync } from "node:fs";
 import { equalBytes, utf8 } from "@lattice/model";
-import type { Storage } from "@lattice/storage";
-import { FakeClock } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import type { Node } from "../../src/index.ts";
-import { createRoot, eventually, get, join2, Mesh, put, until } from "../mesh.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -29,14 +29,7 @@ class Images {
     await this.#last;
   }
 
-  readonly watch = (storage: Storage): Storage =>
-    new Proxy(storage, {
-      get: (target, name: keyof Storage) => {
-        if (name === "flush") return () => this.#inTurn(() => target.flush());
-        const value = target[name];
-        return typeof value === "function" ? value.bind(target) : value;
-      },
-    });
+  readonly wrap = aroundFlushes((flush) => this.#inTurn(flush));
 
   #inTurn(flush: () => Promise<void>): Promise<void> {
     const flushed = this.#last.then(async () => {
@@ -63,22 +56,22 @@ function countAhead(node: Node, nowMs: number): number {
 }
 
 it("a crash while timestamps are corrected leaves either all stores corrected or none", async () => {
-  const [hers, his] = [new FakeClock(), new FakeClock()];
-  await using mesh = new Mesh();
+  await using mesh = new Mesh({ hasRealDisks: true });
+  const hers = mesh.device("ann").clock;
   const images = new Images(mesh);
-  const ann = await mesh.node("ann", { clock: hers, watch: images.watch });
-  const ben = await mesh.node("ben", { clock: his });
+  const ann = await mesh.node("ann", { wrap: images.wrap });
+  const ben = await mesh.node("ben");
   const notes = await createRoot(ann);
-  const child = (await ann.createStore({ name: "child", type: "", parent: notes })).store!;
-  const copy = await join2(ann, notes, ben);
-  await eventually(() => ben.entries().length === 2 && ben.entries().every(({ store }) => store));
+  const child = await createChild(ann, notes);
+  await share(ann, notes, ben);
+  await mesh.until(() => ben.entries().length === 2 && ben.entries().every(({ store }) => store));
   hers.jump(HOUR_MS);
   await ann.noticeClock();
   for (const value of ["1", "2"]) for (const store of [notes, child]) await put(store, "k", value);
   hers.jump(-HOUR_MS);
   images.begin();
   await ann.noticeClock();
-  await until([copy, ben.open("child")], async () => (await get(ben.open("child"), "k")) === "2");
+  await mesh.until(async () => (await get(ben.open("child"), "k")) === "2");
   await images.end();
   expect(images.names.length).toBeGreaterThan(6);
   const digests = new Map(["notes", "child"].map((name) => [name, ann.open(name).digest()]));
@@ -86,8 +79,8 @@ it("a crash while timestamps are corrected leaves either all stores corrected or
 
   const counts = new Set<number>();
   for (const name of images.names) {
-    const again = await mesh.node(name, { clock: new FakeClock() });
-    const ahead = countAhead(again, his.now());
+    const again = await mesh.node("ann", { directory: mesh.directoryOf(name) });
+    const ahead = countAhead(again, mesh.clock.now());
     expect([0, 2], name).toContain(ahead);
     counts.add(ahead);
     for (const [storeName, digest] of digests) {

@@ -1,21 +1,25 @@
-import { cpSync, globSync, renameSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { say, systemClock } from "@lattice/model";
+import { say } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { acceptSession, SYNC_PROTOCOL } from "@lattice/sync";
 import { decodeStoreLink, encodeStoreLink, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import {
+  createChild,
+  createRoot,
+  get,
+  put,
+  redeem,
+  share,
+  syncStoresOf,
+} from "../../../../test/harness/nodes/steps.ts";
 import type { Node } from "../../src/index.ts";
-import { createRoot, eventually, get, join2, Mesh, put, redeem } from "../mesh.ts";
 
 const NAMES = ["ann", "ben", "cat"] as const;
 const STORES = ["notes", "child", "grandchild"];
 
-async function syncAll(node: Node) {
-  for (const name of STORES) {
-    await eventually(() => node.entries().some((entry) => node.storeName(entry) === name));
-    await node.sync(node.open(name));
-  }
+function syncAll(node: Node): Promise<void> {
+  return syncStoresOf(node, STORES);
 }
 
 /** Ann has created the stores, and everybody has written to each. */
@@ -24,10 +28,10 @@ async function team(mesh: Mesh) {
   const { ann, ben, cat } = nodes;
   for (const name of NAMES) await nodes[name].setName(name);
   const root = await createRoot(ann);
-  await ann.createStore({ name: "child", type: "", parent: root });
-  await ann.createStore({ name: "grandchild", type: "", parent: ann.open("child") });
-  await join2(ann, root, ben, Role.ADMIN);
-  await join2(ann, root, cat);
+  await createChild(ann, root);
+  await createChild(ann, ann.open("child"), "grandchild");
+  await share(ann, root, ben, Role.ADMIN);
+  await share(ann, root, cat);
   for (const name of NAMES) await syncAll(nodes[name]);
   for (const name of NAMES) {
     for (const store of STORES) await put(nodes[name].open(store), name, "before");
@@ -37,12 +41,10 @@ async function team(mesh: Mesh) {
 }
 
 async function loseDisk(mesh: Mesh, node: Node): Promise<Node> {
-  const { name } = node;
-  await node.close();
-  const directory = mesh.directoryOf(name);
-  renameSync(directory, `${directory}.lost`);
-  cpSync(join(`${directory}.lost`, "identity.key"), join(directory, "identity.key"));
-  return mesh.node(name);
+  const device = mesh.device(node.name);
+  await device.stop();
+  device.loseDisk();
+  return device.start();
 }
 
 async function joinWarnings(node: Node, link: string): Promise<string[]> {
@@ -109,10 +111,10 @@ it("a member that closes the first channel is asked again", async () => {
   await using mesh = new Mesh();
   const { ann, ben } = await team(mesh);
   const link = decodeStoreLink(linkOf(ben))!;
-  const busy = mesh.network.transport(mesh.signer("busy").publicKey);
+  const busy = mesh.transport("busy");
   let count = 0;
   busy.handle(SYNC_PROTOCOL, (channel) =>
-    count++ === 0 ? channel.abort() : void acceptSession(channel, { clock: systemClock, admit: () => false }),
+    count++ === 0 ? channel.abort() : void acceptSession(channel, { clock: mesh.clock, admit: () => false }),
   );
   const members = [{ peer: busy.self, addresses: busy.addresses() }];
   await expect(redeem(ann, encodeStoreLink({ ...link, members }))).rejects.toThrow(
@@ -143,16 +145,16 @@ it("a return whose contact disappears continues with another one", async () => {
   await using mesh = new Mesh();
   const { ann, ben, cat } = await team(mesh);
   const back = await loseDisk(mesh, ann);
-  mesh.network.cut(back.self, cat.self);
+  mesh.cut(back, cat);
   const opened = new AbortController();
   const cut = (async () => {
     for await (const { kind } of back.events.subscribe(opened.signal))
-      if (kind === "store-opened") return mesh.network.cut(back.self, ben.self);
+      if (kind === "store-opened") return mesh.cut(back, ben);
   })();
   await expect(redeem(back, linkOf(ben))).rejects.toThrow("the first sync");
   await cut;
   await expect(back.returns.resume(back.entries()[0]!.store!)).rejects.toThrow("join again");
-  mesh.network.heal(back.self, cat.self);
+  mesh.heal(back, cat);
   expect(await get(await redeem(back, linkOf(ben)), "ann")).toBe("before");
   expect(back.warnings()).toEqual([]);
 });
@@ -162,7 +164,7 @@ it("a stranger that a link names gets no writes, even if the log is still here",
   const nodes = await team(mesh);
   const { genesis } = decodeStoreLink(linkOf(nodes.ben))!;
   for (const name of NAMES) await nodes[name].close();
-  for (const file of globSync(join(mesh.directoryOf("ann"), "meta.db*"))) rmSync(file);
+  mesh.device("ann").disk.remove("meta");
   const [ann, stranger] = [await mesh.node("ann"), await mesh.node("stranger")];
   const stores = [
     daemon.ExportedStore.create({ genesis: genesis.body, genesisSignature: genesis.signature }),
@@ -177,7 +179,7 @@ it("a stranger that a link names gets no writes, even if the log is still here",
   await expect(put(store, "k", "v")).rejects.toThrow("sync with a member");
   await redeem(ann, linkOf(await mesh.node("ben")));
   await put(store, "k", "v");
-  await eventually(() => ann.livePeers().length === 1);
+  await mesh.until(() => ann.livePeers().length === 1);
   expect(entry.store!.log.head.wseq).toBe(1);
 });
 
@@ -199,7 +201,7 @@ it("an old child that arrives after the return waits too, but a new one does not
   await using mesh = new Mesh();
   const { ann, ben, cat } = await team(mesh);
   await cat.close();
-  await ann.createStore({ name: "late", type: "", parent: ann.open("notes") });
+  await createChild(ann, ann.open("notes"), "late");
   await ann.sync(ann.open("notes"));
   await ben.close();
   const back = await loseDisk(mesh, ann);
@@ -210,24 +212,23 @@ it("an old child that arrives after the return waits too, but a new one does not
   void mesh.node("ben");
   for await (const { kind } of events) if (kind === "store-opened") break;
   await expect(put(back.open("late"), "k", "v")).rejects.toThrow("until its earlier writes are back");
-  await eventually(() => back.warnings().length === 0);
+  await mesh.until(() => back.warnings().length === 0);
 });
 
 describe.each(["notes", "grandchild"])("if only a member that is away has the last write to %s", (name) => {
   /** Ben loses the write, but keeps Cat's receipt for it. */
   async function waiting(mesh: Mesh) {
     const { ann, cat, ben: first } = await team(mesh);
-    const stores = join(mesh.directoryOf("ben"), "stores");
+    const { disk } = mesh.device("ben");
     await first.close();
-    cpSync(stores, `${stores}.old`, { recursive: true });
+    const old = disk.image();
     await put(ann.open(name), "last", "kept");
     await ann.holdings.wait(ann.open(name), ({ length }) => length === 2, { timeoutMs: 60_000 });
     const second = await mesh.node("ben");
     await syncAll(second);
     const back = await loseDisk(mesh, ann);
     await Promise.all([second.close(), cat.close()]);
-    rmSync(stores, { recursive: true });
-    renameSync(`${stores}.old`, stores);
+    disk.restore(new Map([...old, ["meta", disk.image().get("meta")!]]));
     expect(await joinWarnings(back, linkOf(await mesh.node("ben")))).toEqual([
       expect.stringContaining("connect to cat, or resume writes"),
     ]);
@@ -242,7 +243,7 @@ describe.each(["notes", "grandchild"])("if only a member that is away has the la
     await expect(put(ann.open(name), "k", "v")).rejects.toThrow("connect to cat");
     await put(ann.open("child"), "k", "v");
     await mesh.node("cat");
-    await eventually(() => ann.warnings().length === 0);
+    await mesh.until(() => ann.warnings().length === 0);
     await put(ann.open(name), "k", "v");
     expect([await get(ann.open(name), "last"), ann.open(name).log.forkCount()]).toEqual(["kept", 0]);
   });

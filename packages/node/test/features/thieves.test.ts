@@ -1,13 +1,14 @@
 import type { Store } from "@lattice/kernel";
-import { idTimestamp, systemRandom, type Signer } from "@lattice/model";
+import { idTimestamp, type Signer } from "@lattice/model";
 import { inviteSigner, KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createChild, createRoot } from "../../../../test/harness/nodes/steps.ts";
 import { keyActor, ownActor } from "../../src/features/people/actor.ts";
 import { admission } from "../../src/features/people/enrolment.ts";
 import { grantStep, keysToReadmit } from "../../src/features/people/grants.ts";
 import { chainEndOf, signChain, systemStep, type Step } from "../../src/features/people/key-chain.ts";
 import { closingsOf, closingStep, needsClosing } from "../../src/features/people/key-invites.ts";
-import { createRoot, Mesh } from "../mesh.ts";
 
 const INVITE = { kind: KeyKind.INVITE };
 
@@ -26,7 +27,7 @@ async function theft(mesh: Mesh) {
 
 function stepDownAtOnce(root: Store, signer: Signer): Promise<unknown> {
   const member = signer.publicKey;
-  const nonce = systemRandom.bytes(NONCE_BYTES);
+  const nonce = new Uint8Array(NONCE_BYTES).fill(1);
   const stepDown = { member, role: Role.UNSPECIFIED, nonce, signature: new Uint8Array(0) };
   const { id: prev, seq: prevSeq } = root.history.genesis.intention;
   const end = { prev, prevSeq, grants: [], timestamp: idTimestamp(root.system.admissionOf(member)!) };
@@ -79,7 +80,7 @@ describe("the removal of a stolen device", () => {
     await using mesh = new Mesh();
     const { root, seat, phone, write, remove, invite } = await theft(mesh);
     await ownActor(root).write([admission(phone, seat, {}), admission(invite, seat, INVITE)]);
-    await ownActor(root).write([closingStep(root, invite.publicKey, systemRandom)]);
+    await ownActor(root).write([closingStep(root, invite.publicKey, mesh.random)]);
     await write(phone, grantStep(root.system, invite.publicKey, { role: Role.OWNER }));
     expect(root.system.roleNow(invite.publicKey)).toBe(Role.OWNER);
     await remove();
@@ -102,7 +103,7 @@ describe("the removal of a stolen device", () => {
   it("cuts it in a child, although it has also consented as a recovery key", async () => {
     await using mesh = new Mesh();
     const { ann, root, seat, phone, write, remove } = await theft(mesh);
-    await ann.createStore({ name: "child", type: "", parent: root });
+    await createChild(ann, root);
     await ownActor(root).write([admission(phone, seat, {})]);
     await write(phone, admission(phone, { ...seat, person: phone.publicKey }, { kind: KeyKind.RECOVERY }));
     await remove();
@@ -117,7 +118,7 @@ describe("the removal of a stolen device", () => {
     await write(phone, admission(invite, seat, INVITE));
     await write(invite, admission(extra, seat, {}));
     await write(phone, admission(invite, { ...seat, person: invite.publicKey }, INVITE));
-    await write(phone, closingStep(root, invite.publicKey, systemRandom));
+    await write(phone, closingStep(root, invite.publicKey, mesh.random));
     await remove();
     expect(root.system.roleNow(extra.publicKey)).toBe(Role.UNSPECIFIED);
   });
@@ -185,7 +186,7 @@ it("a readmission names a device that its own person has removed meanwhile, and 
   await write(laptop, admission(phone, seat, { name: "phone" }));
   await ann.roles.change(root, { member: laptop.publicKey, role: Role.UNSPECIFIED });
   const nothing = { tips: [], after: new Uint8Array(0), children: [], sinceMs: 0n };
-  const nonce = systemRandom.bytes(NONCE_BYTES);
+  const nonce = mesh.random.bytes(NONCE_BYTES);
   const revoke = { member: phone.publicKey, role: Role.UNSPECIFIED, nonce, ...nothing };
   await write(laptop, systemStep({ oneofKind: "revoke", revoke }));
 

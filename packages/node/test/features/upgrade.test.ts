@@ -4,9 +4,10 @@ import { STORE_LEVEL } from "@lattice/kernel";
 import { sync } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import { JOIN_PROTOCOL } from "@lattice/sync";
-import { inviteId, Role } from "@lattice/systemstore";
+import { decodeInviteToken, inviteId, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
-import { createRoot, eventually, get, join2, Mesh, put, until } from "../mesh.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createChild, createRoot, get, put, share } from "../../../../test/harness/nodes/steps.ts";
 
 /** A later version of the type. Values that begin with "2" need its schema. */
 const newer: StoreType<KvStoreClient> = {
@@ -28,15 +29,15 @@ describe("an upgrade", () => {
       await mesh.node("eve", { types: [older] }),
     ];
     const store = await createRoot(ann);
-    await join2(ann, store, bob);
-    await join2(ann, store, eve);
+    await share(ann, store, bob);
+    await share(ann, store, eve);
     const readiness = () => {
       const { members } = ann.planUpgrade(store);
       return members.map((each) => each.readiness).sort();
     };
     // A new store uses the schema of its creator.
     expect(ann.planUpgrade(store).schema).toEqual({ from: 2, to: 2 });
-    await eventually(() => readiness().join() === "ready,waiting");
+    await mesh.until(() => readiness().join() === "ready,waiting");
   });
 
   it("raises the schema and the level permanently, and the level of all child stores", async () => {
@@ -54,7 +55,7 @@ describe("an upgrade", () => {
     const other = await createRoot(ann, "other");
     const { store: below } = await ann.createStore({ name: "below", type: "", parent: other });
     await other.raise({ level: 1 });
-    await ann.createStore({ name: "next", type: "", parent: other });
+    await createChild(ann, other, "next");
     expect(below!.system.levelNow()).toBe(1);
     await put(later!, "k", "v");
     expect(await get(later!, "k")).toBe("v");
@@ -82,7 +83,7 @@ describe("an upgrade", () => {
   it("requires an admin", async () => {
     await using mesh = new Mesh();
     const [ann, bob] = [await mesh.node("ann"), await mesh.node("bob")];
-    const shared = await join2(ann, await createRoot(ann), bob, Role.WRITER);
+    const shared = await share(ann, await createRoot(ann), bob, Role.WRITER);
     await expect(bob.upgrade(shared)).rejects.toMatchObject({
       code: "permission-denied",
       message: "a writer cannot upgrade the store, which needs the role admin: ask an admin or an owner",
@@ -98,9 +99,7 @@ describe("a new member whose software is too old", () => {
     const store = await createRoot(ann);
     await ann.upgrade(store);
     const { token } = await ann.invite(store, { role: Role.WRITER, expiresInMs: 0 });
-    const old = mesh.signer("old");
-    const transport = mesh.network.transport(old.publicKey);
-    const { decodeInviteToken } = await import("@lattice/systemstore");
+    const transport = mesh.transport("old");
     const { secret, genesisHash, inviter, addresses } = decodeInviteToken(token);
     const channel = await transport.open(inviter, JOIN_PROTOCOL, { addresses });
     // Release 0.1 sends no level.
@@ -122,12 +121,13 @@ describe("a new member whose software is too old", () => {
 
 describe("nodes with different versions of a store type", () => {
   it("report when they show different states", async () => {
-    await using mesh = new Mesh();
+    // A node with files would create the store with schema 2.
+    await using mesh = new Mesh({ openFiles: undefined });
     const [ann, eve] = [await mesh.node("ann"), await mesh.node("eve", { types: [older] })];
     const store = await createRoot(ann);
-    const old = await join2(ann, store, eve);
+    const old = await share(ann, store, eve);
     await put(store, "k", "1");
-    await until([old], async () => (await get(old, "k")) === "1");
+    await mesh.until(async () => (await get(old, "k")) === "1");
     await ann.close();
     const updated = await mesh.node("ann", { types: [newer] });
     const again = updated.open("notes");
