@@ -79,7 +79,7 @@ describe("a child with a window", () => {
 describe("during switches", () => {
   it("no call fails, and no write is lost", async () => {
     const { ann, ben, anns, bens, settled } = await withWindow();
-    const content = new Blob([new Uint8Array(2_000).fill(7)]);
+    const content = new Blob([new Uint8Array(600_000).fill(7)]);
     const file = await anns.uploadFile(content);
     await anns.client.put({ key: utf8("file"), file });
     await settled();
@@ -101,7 +101,7 @@ describe("during switches", () => {
       repeat(() => root.confirmed()),
     ]);
     const erasing = async (): Promise<void> => {
-      for (let count = 0; count < 2; count++) await anns.erase().then(() => bens.confirmed());
+      for (let count = 0; count < 3; count++) await anns.erase().then(() => bens.confirmed());
     };
     await Promise.all([erasing().finally(() => (isErasing = false)), ...work]);
     await settled();
