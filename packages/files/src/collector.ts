@@ -10,12 +10,14 @@ import type { Blobs } from "./disk/blobs.ts";
 import { GRACE_MS, SWEEP_MS, UPLOAD_MS } from "./limits.ts";
 import type { Notes } from "./notes.ts";
 import type { Reference, StoreHost } from "./store-host.ts";
-import { Timer } from "./timers.ts";
+import type { Tasks } from "./tasks.ts";
+import type { Timer } from "./timers.ts";
 
 interface CollectorOptions {
   readonly host: StoreHost;
   readonly blobs: Blobs;
   readonly notes: Notes;
+  readonly tasks: Tasks;
   readonly closing: AbortSignal;
 }
 
@@ -29,8 +31,7 @@ export class Collector {
   constructor(options: CollectorOptions) {
     this.#options = options;
     // A sweep that fails leaves unused chunks for the next one.
-    this.#timer = new Timer(options.host.clock, () => void this.sweep().catch(() => undefined));
-    options.closing.addEventListener("abort", () => this.#timer.stop());
+    this.#timer = options.tasks.timer("free unused chunks", () => this.sweep());
   }
 
   /** Must be called before a blob is stored. Its grace period starts again. */

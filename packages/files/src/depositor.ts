@@ -4,12 +4,14 @@ import type { Copies } from "./copies.ts";
 import { POLL_MS, RETRY_MS_MAX } from "./limits.ts";
 import type { Prefetcher } from "./prefetcher.ts";
 import type { StoreHost } from "./store-host.ts";
-import { Timer } from "./timers.ts";
+import type { Tasks } from "./tasks.ts";
+import type { Timer } from "./timers.ts";
 
 interface DepositorOptions {
   readonly host: StoreHost;
   readonly copies: Copies;
   readonly prefetcher: Prefetcher;
+  readonly tasks: Tasks;
   readonly closing: AbortSignal;
 }
 
@@ -22,9 +24,7 @@ export class Depositor {
 
   constructor(options: DepositorOptions) {
     this.#options = options;
-    // An error means that the store has closed or failed, which it reports itself.
-    this.#timer = new Timer(options.host.clock, () => void this.#run().catch(() => undefined));
-    options.closing.addEventListener("abort", () => this.#timer.stop());
+    this.#timer = options.tasks.timer("deposit files", () => this.#run());
   }
 
   /** To be called when there may be new files or keepers. */

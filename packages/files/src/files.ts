@@ -26,6 +26,7 @@ import type { FetchMode, StoreHost } from "./store-host.ts";
 /** The parts of a node that its files use. */
 export interface FilesHost {
   readonly clock: Clock;
+  readonly logged: StoreHost["logged"];
   readonly transport: Pick<Transport, "handle">;
   readonly catalog: {
     entryOf(
@@ -117,17 +118,12 @@ export class NodeFiles {
 
   /** See `StoreFiles.wake`. */
   wake(store: Store, member?: PubKey): void {
-    this.#stores
-      .get(store)
-      ?.then((files) => files.wake(member))
-      // If opening fails, the next use of a file tries again and reports the error.
-      .catch(ignore);
+    this.#whenOpen(store, "wake the files", (files) => files.wake(member));
   }
 
   /** See `StoreFiles.forgetHolder`. */
   forgetHolder(store: Store, member: PubKey): void {
-    // See `wake` for a failure to open.
-    this.#stores.get(store)?.then((files) => files.forgetHolder(member), ignore);
+    this.#whenOpen(store, "forget a holder of files", (files) => files.forgetHolder(member));
   }
 
   /** Takes chunks and chunk lists from a backup. Resolves when they are durable. With `onlyUsed`, it skips those that the state does not refer to. */
@@ -157,17 +153,21 @@ export class NodeFiles {
   #open(store: Store): Promise<StoreFiles> {
     const opening = StoreFiles.open(this.#hostOf(store), this.#storageOf(store.id));
     this.#stores.set(store, opening);
-    opening.then(
-      (files) => follow(store, files),
-      () => this.#stores.has(store) && this.#stores.set(store, undefined),
-    );
+    opening.catch(() => this.#stores.has(store) && this.#stores.set(store, undefined));
+    this.#whenOpen(store, "follow the writes to files", (files) => follow(store, files));
     return opening;
+  }
+
+  #whenOpen(store: Store, task: string, use: (files: StoreFiles) => unknown): void {
+    // If opening fails, the next use of a file tries again and reports the error.
+    this.#stores.get(store)?.then(use, ignore).catch(this.#host.logged(task));
   }
 
   #hostOf(store: Store): StoreHost {
     const { clock, catalog, membership, receipts, fetchModes, connector, reach, encryption } = this.#host;
     return {
       clock,
+      logged: this.#host.logged,
       genesisHash: store.genesisHash,
       references: referencesOf(store),
       isSettled: () => {
@@ -222,11 +222,11 @@ export class NodeFiles {
   }
 }
 
-function follow(store: Store, files: StoreFiles): void {
+async function follow(store: Store, files: StoreFiles): Promise<void> {
   const note = (): void => files.noteWrite();
   store.listen({ witnessed: note, systemChanged: note, takenBack: note, projectionPaused: note });
   // The store reports a rebuild that fails.
-  if (store.gate.find("rebuilding")) store.state?.rebuilt().then(note, ignore);
+  if (store.gate.find("rebuilding")) await store.state?.rebuilt().then(note, ignore);
 }
 
 function ignore(): void {}

@@ -9,13 +9,15 @@ import type { Fetcher } from "./fetcher.ts";
 import { RETRY_MS_MAX, RETRY_MS_MIN } from "./limits.ts";
 import type { Notes } from "./notes.ts";
 import type { StoreHost } from "./store-host.ts";
-import { Timer } from "./timers.ts";
+import type { Tasks } from "./tasks.ts";
+import type { Timer } from "./timers.ts";
 
 interface PrefetcherOptions {
   readonly host: StoreHost;
   readonly blobs: Blobs;
   readonly notes: Notes;
   readonly fetcher: Fetcher;
+  readonly tasks: Tasks;
   readonly closing: AbortSignal;
 }
 
@@ -35,8 +37,7 @@ export class Prefetcher {
 
   constructor(options: PrefetcherOptions) {
     this.#options = options;
-    this.#timer = new Timer(options.host.clock, () => this.retry());
-    options.closing.addEventListener("abort", () => this.#timer.stop());
+    this.#timer = options.tasks.timer("fetch files", () => this.retry());
   }
 
   /** The file must be among the references. Returns false if there is no room for it. */
@@ -61,8 +62,7 @@ export class Prefetcher {
 
   wake(): void {
     this.#isDue = true;
-    // An error here means that the store has failed, which it reports itself.
-    if (!this.#isRunning) this.#run().catch(() => undefined);
+    if (!this.#isRunning) this.#options.tasks.start("fetch files", () => this.#run());
   }
 
   async #run(): Promise<void> {

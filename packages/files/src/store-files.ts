@@ -41,11 +41,12 @@ import { Prefetcher } from "./prefetcher.ts";
 import { SETTLE_MS } from "./limits.ts";
 import { hasFetchAlways } from "./compat/old-notes.ts";
 import { Notes } from "./notes.ts";
+import { Tasks } from "./tasks.ts";
 import { Peers } from "./wire/peers.ts";
 import { Responder } from "./wire/responder.ts";
 import { Replicator } from "./replicator.ts";
 import type { FetchMode, Reference, StoreHost } from "./store-host.ts";
-import { Timer } from "./timers.ts";
+import type { Timer } from "./timers.ts";
 import { UsedBlobs } from "./used-blobs.ts";
 
 export interface FileStatus extends Reference {
@@ -81,6 +82,7 @@ export class StoreFiles {
   readonly #prefetcher: Prefetcher;
   readonly #collector: Collector;
   readonly #depositor: Depositor;
+  readonly #tasks: Tasks;
   readonly #settling: Timer;
   readonly #closing = new AbortController();
   #settled: unknown;
@@ -97,11 +99,13 @@ export class StoreFiles {
       extraBytes: host.cipher?.extraBytes ?? 0,
     });
     this.#peers = new Peers(host);
+    this.#tasks = new Tasks(host, this.#closing.signal);
     const parts = {
       host,
       notes,
       blobs: this.#blobs,
       peers: this.#peers,
+      tasks: this.#tasks,
       closing: this.#closing.signal,
       isReleasing: (key: string) =>
         host.isWithdrawn() || host.isFreeing?.(key) === true || this.#dropper.isDropping(key),
@@ -116,7 +120,7 @@ export class StoreFiles {
         notes.held.add(keyOf(file));
         this.noteWrite();
         this.#depositor.wake();
-        void copies.survey([file], [...sources]);
+        this.#tasks.start("announce a file", () => copies.survey([file], [...sources]));
       },
     }));
     const prefetcher = (this.#prefetcher = new Prefetcher({ ...parts, fetcher }));
@@ -131,7 +135,7 @@ export class StoreFiles {
       free: (names) => this.#collector.free(names),
     });
     // If this fails, chunks stay and notes are saved after a later write.
-    this.#settling = new Timer(host.clock, () => void this.#settle().catch(() => undefined));
+    this.#settling = this.#tasks.timer("follow the references to files", () => this.#settle());
     this.noteWrite();
   }
 
@@ -283,7 +287,11 @@ export class StoreFiles {
   /** To be called when the fetch mode has changed, or with a member that has connected. */
   wake(member?: PubKey): void {
     this.#prefetcher.retry();
-    if (member !== undefined) void this.copies.recheck(member).then(() => this.#depositor.wake());
+    if (member === undefined) return;
+    this.#tasks.start("ask a member about its files", async () => {
+      await this.copies.recheck(member);
+      this.#depositor.wake();
+    });
   }
 
   /** To be called when a member turns out not to have the store. */
@@ -294,7 +302,6 @@ export class StoreFiles {
 
   async close(): Promise<void> {
     this.#closing.abort(storeClosed());
-    this.#settling.stop();
     this.#peers.close();
     // The notes must list an upload even if the program ends right after it. If this fails, the next start lists it.
     if (this.#hasUploaded) await this.#noteHeld().catch(() => undefined);

@@ -22,6 +22,8 @@ export interface ChunkCipher {
 export interface StoreHost {
   readonly genesisHash: Hash;
   readonly clock: Clock;
+  /** Returns the function that takes the errors of a task that nobody waits for. */
+  readonly logged: (task: string) => (error: unknown) => void;
   /** By `keyOf`. It is the same object as long as the same things refer to the same files. Empty during a rebuild. */
   references(): ReadonlyMap<string, Reference>;
   /** False while the state may lack references, so that nothing may be freed. */

@@ -1,11 +1,11 @@
 /** The files of one store on several nodes: real directories, a network in memory, and a state that the test sets. */
-import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { CHUNK_BYTES, equalBytes, sha256, toHex, utf8, type FileRef, type PubKey } from "@lattice/model";
 import { type Transport } from "@lattice/net";
 import { FakeClock, MemoryNetwork } from "@lattice/testkit";
 import { onTestFinished } from "vitest";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { keyOf } from "../src/disk/chunk-list.ts";
 import { DirectoryStorage } from "../src/disk/directory-storage.ts";
 import { FILES_PROTOCOL, type FileRequest } from "../src/wire/protocol.ts";
@@ -43,8 +43,10 @@ export class Team {
 
 export class Holder {
   readonly key: PubKey;
-  readonly directory = join(mkdtempSync(join(tmpdir(), "lattice-files-")), "files");
+  readonly directory = join(temporaryDirectory(), "files");
   readonly requests: FileRequest[] = [];
+  /** The errors of tasks that nobody waits for. */
+  readonly errors: unknown[] = [];
   files!: StoreFiles;
   isMember = true;
   isWithdrawn = false;
@@ -66,19 +68,16 @@ export class Holder {
     };
     const options = { clock: team.clock, find: () => Promise.resolve({ answer }) };
     this.#transport.handle(FILES_PROTOCOL, (channel) => void serveChannel(channel, options));
-    onTestFinished(async () => {
-      await this.files.close();
-      rmSync(dirname(this.directory), { recursive: true });
-    });
+    onTestFinished(() => this.files.close());
   }
 
-  async start(): Promise<void> {
+  async start(changes: Partial<StoreHost> = {}): Promise<void> {
     await this.files?.close();
     const storage = new DirectoryStorage(this.directory);
     const real = storage.roomBytes.bind(storage);
     storage.roomBytes = async () =>
       this.roomBytes === undefined ? await real() : this.roomBytes - this.#usedBytes();
-    this.files = await StoreFiles.open(this.#host(), storage);
+    this.files = await StoreFiles.open({ ...this.#host(), ...changes }, storage);
   }
 
   async put(content: Uint8Array): Promise<FileRef> {
@@ -112,6 +111,7 @@ export class Holder {
     return {
       genesisHash: sha256(utf8("store")),
       clock: team.clock,
+      logged: () => (error) => void this.errors.push(error),
       references: () => team.references,
       isSettled: () => team.isSettled,
       isWithdrawn: () => this.isWithdrawn,

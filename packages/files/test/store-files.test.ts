@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CHUNK_BYTES, FILE_BYTES_MAX, say, sha256, toHex, utf8 } from "@lattice/model";
+import { CHUNK_BYTES, FILE_BYTES_MAX, LatticeError, say, sha256, toHex, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { until } from "../../../test/harness/until.ts";
 import {
@@ -389,5 +389,26 @@ describe("freeing", () => {
       await expect(ann.files.free()).rejects.toThrow("cannot tell which files are unused");
     }
     expect(await ann.read(file)).toBe(nameOf(SMALL));
+  });
+});
+
+describe("a task that nobody waits for", () => {
+  const closed = new LatticeError("closed", "the storage is closed");
+  const fail = (): never => {
+    throw closed;
+  };
+
+  it("logs that the store has failed while it waited for a member", async () => {
+    const { ann, ben } = await withFile(SMALL);
+    await ann.start({ keepers: fail });
+    ann.files.wake(ben.key);
+    await until(() => expect(ann.errors).toEqual([closed]));
+  });
+
+  it("logs that the store has failed before its timer", async () => {
+    const { team, ann } = await withFile(SMALL);
+    await ann.start({ references: fail });
+    team.clock.advance(SETTLE_MS);
+    await until(() => expect(ann.errors).toEqual([closed]));
   });
 });
