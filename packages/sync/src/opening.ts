@@ -48,6 +48,8 @@ export interface OpeningOptions {
   readonly ownMs: () => number;
   /** Number of received intentions that were new to this node. */
   readonly newCount: () => number;
+  /** Drops what the peer claimed about this node's own chain, even if the store is closed. */
+  readonly dropClaim: () => void;
   /** The peer's hello is valid. Called before anything else is sent. */
   readonly onHello: (hello: sync.Hello) => void;
   readonly onSilence: () => void;
@@ -167,10 +169,10 @@ export class Opening {
    * the claim is dropped.
    */
   #limitWaitForOwnChain(): void {
-    const { store, peer, newCount } = this.#options;
+    const { newCount, dropClaim } = this.#options;
     const before = newCount();
     this.#startTimer(OWN_CHAIN_WAIT_MS, () => {
-      if (newCount() === before) store.ownChain.dropClaim(peer);
+      if (newCount() === before) dropClaim();
       else this.#limitWaitForOwnChain();
     });
   }

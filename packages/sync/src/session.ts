@@ -118,6 +118,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
       onlyReceives: options.onlyReceives === true,
       ownMs: () => this.#peerClock.ownMs,
       newCount: () => this.#intake.newCount,
+      dropClaim: () => this.#dropClaim(),
       onHello: (hello) => this.#onHello(hello),
       onSilence: () => this.#finish({ kind: "closed", message: "the peer said nothing" }),
       onDone: () => {
@@ -264,7 +265,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     this.#opening.close();
     this.#comparison.close();
     for (const extension of this.#active) extension.close?.();
-    this.#forgetClaims();
+    this.#dropClaim();
     this.#options.channel.abort();
     const isOwn = end.kind === "closed" && end.isDiskFull;
     for (const waiter of this.#syncWaiters)
@@ -272,12 +273,13 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     return end;
   }
 
-  /** Drops what the peer claimed about this node's own chain. The store may be closed by now. */
-  #forgetClaims(): void {
+  /** Drops what the peer claimed about this node's own chain. No caller could take an error. */
+  #dropClaim(): void {
     try {
       this.#options.store.ownChain.dropClaim(this.peer);
     } catch (error) {
-      if (LatticeError.from(error).code !== "closed") throw error;
+      // The store is closed or damaged. It reports that itself, and takes no more writes.
+      if (!(error instanceof LatticeError)) throw error;
     }
   }
 

@@ -8,6 +8,7 @@ import {
   type IntentionId,
 } from "@lattice/model";
 import { sync } from "@lattice/proto";
+import type { MemoryStorage } from "@lattice/storage";
 import fc from "fast-check";
 import { fuzzRuns, signerNamed } from "@lattice/testkit";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
@@ -16,6 +17,7 @@ import { setOf, stateOf } from "../../../test/harness/stores/picture.ts";
 import { connect } from "../../../test/harness/stores/sessions.ts";
 import { put, signerOf, Team, type Crafted } from "../../../test/harness/stores/team.ts";
 import { atRest, Wire } from "../../../test/harness/stores/wire.ts";
+import { memoryLog } from "../../../test/harness/stores/world.ts";
 import { acceptSession, PresenceExtension, PushTree } from "../src/index.ts";
 import { decodeFrame, encodeFrame, toBatchFrame, type Frame } from "../src/frames.ts";
 import { CONTROL_COUNT_MAX, FRONTIER_COUNT_MAX, RECONCILE_ROUNDS_MAX } from "../src/limits.ts";
@@ -385,15 +387,24 @@ describe("a frontier", () => {
     expect(await codeOf(put(store, "k", "v"))).toBe("none");
   });
 
-  it("that claims more of this node's chain does not prevent the session from ending with the store", async () => {
-    const fake = peer();
-    await fake.hello({ fingerprint: new Uint8Array(SET_SUM_BYTES) });
-    await fake.say(frontier([{ author: store.replica.self, seq: 1_000_000, id: idOf(1) }]));
-    await fake.rest();
-    await store.close();
-    fake.session.close();
-    expect((await fake.ended).kind).toBe("closed");
-  });
+  it.each<[string, (log: MemoryStorage) => unknown]>([
+    ["closed", () => store.close()],
+    ["damaged", (log) => log.fail(new LatticeError("corrupt", "a page is damaged"))],
+  ])(
+    "that claims more of this node's chain throws in no timer and at no end if the log is %s",
+    async (_, spoil) => {
+      const log = memoryLog(team);
+      store = await team.member(0, { log });
+      const fake = peer();
+      await fake.hello({ fingerprint: new Uint8Array(SET_SUM_BYTES) });
+      await fake.say(frontier([{ author: store.replica.self, seq: 1_000_000, id: idOf(1) }]));
+      await fake.rest();
+      await spoil(log);
+      team.clock.advance(30_000);
+      fake.session.close();
+      expect((await fake.ended).kind).toBe("closed");
+    },
+  );
 
   it("that falsely claims more of this node's chain stops its writes for a limited time", async () => {
     const fake = peer();
