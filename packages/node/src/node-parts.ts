@@ -15,6 +15,7 @@ import { Pruning } from "#pruning";
 import { sessionCode } from "#session-code";
 import { Admissions } from "./features/joining/admissions.ts";
 import { ClockRepair } from "./features/clocks/clock-repair.ts";
+import { loggingClock } from "./logging-clock.ts";
 import { Connector } from "./sessions/connector.ts";
 import { Drafts } from "./stores/drafts.ts";
 import { Listings } from "./stores/listings.ts";
@@ -116,10 +117,11 @@ class NodePorts {
   readonly logged: Logged;
 
   constructor(options: NodeOptions) {
-    this.options = options;
+    this.logged = errorLog(options.log);
+    this.clock = loggingClock(options.clock, this.logged);
+    this.options = { ...options, clock: this.clock };
     this.self = options.signer.publicKey;
     this.signer = options.signer;
-    this.clock = options.clock;
     this.random = options.random;
     this.transport = options.transport;
     this.placeOf = options.placeOf;
@@ -127,7 +129,6 @@ class NodePorts {
     this.receiptsSaveMs = options.receiptsSaveMs;
     this.seed = options.seed;
     this.keeping = options.keeping;
-    this.logged = errorLog(options.log);
   }
 }
 

@@ -118,12 +118,7 @@ export class Directory {
     );
     this.#cancelTimer ??= this.#options.clock.after(delayMs, () => {
       this.#cancelTimer = undefined;
-      try {
-        this.#tellAll();
-      } catch (error) {
-        // The inventory cannot be read. The next change tries again.
-        if (!(error instanceof LatticeError)) throw error;
-      }
+      this.#tellAll();
     });
   }
 

@@ -156,7 +156,8 @@ export class Stores {
     for (const [key, { id }] of this.#toReopen) {
       this.#toReopen.delete(key);
       const row = this.#catalog.get(id)?.row;
-      if (row && this.#options.repairs.of(id) === undefined) void this.reopen(row);
+      if (row && this.#options.repairs.of(id) === undefined)
+        this.reopen(row).catch(this.#options.logged("open a store again"));
     }
   }
 

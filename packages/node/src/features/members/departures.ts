@@ -169,23 +169,21 @@ export class Departures implements NodeFeature {
     return this.#handovers.get(root)!;
   }
 
-  extend({ store, peer }: SessionPort): SessionExtension {
+  extend({ store, peer }: Pick<SessionPort, "store" | "peer">): SessionExtension {
     const leave = (notice: sync.Leave): void => {
       checkShape("leave", notice.signature.length === SIGNATURE_BYTES);
-      void this.#noteLeave(store, peer, notice);
+      this.#noteLeave(store, peer, notice).catch(this.#options.logged("record that a reader has left"));
     };
     return { receive: { leave } };
   }
 
-  /** Writes the notice of a reader, which cannot write itself. Never rejects; the reader sends it again. */
+  /** Writes the notice of a reader, which cannot write itself. If this fails, the reader sends it again. */
   async #noteLeave(root: Store, member: PubKey, { nonce, signature }: sync.Leave): Promise<void> {
     const stepDown = { member, role: Role.UNSPECIFIED, nonce, signature };
     if (root.parent !== undefined || !root.roster.can(member, "read")) return;
     if (!verifyNotice(stepDown, root.genesisHash) || hasStepDown(root, member, nonce)) return;
     if (root.gate.check("automatic-write")) return;
-    await root
-      .submitSystem({ oneofKind: "stepDown", stepDown })
-      .catch(this.#options.logged("record that a reader has left"));
+    await root.submitSystem({ oneofKind: "stepDown", stepDown });
   }
 
   /** Whether this node has left a root store, or was removed from it. */

@@ -78,7 +78,7 @@ export class Pruning implements Pick<Loaded, keyof Loaded> {
     if (this.#loaded !== undefined) return this.#loaded.attach(store);
     if (store.history.windowMs === undefined) return;
     this.#waiting.add(store);
-    void this.onTick();
+    this.onTick().catch(this.#options.logged("load the code for windows"));
   }
 
   detach(store: Store): void {

@@ -253,7 +253,7 @@ export class Pruning implements NodeFeature {
     const mayWrite = async (): Promise<boolean> => store.isOpen && (await checkpointer.isDue(store));
     const isDue = (await mayWrite()) && (await checkpointer.syncFirst(store)) && (await mayWrite());
     if (isDue) await checkpointer.write(store, {});
-    else void switches.follow(store);
+    else switches.follow(store).catch(this.#options.logged("follow a checkpoint"));
   }
 
   /** Also waits for a first session, because the node may just have started. */

@@ -84,15 +84,18 @@ export class Switches {
     return other !== undefined && isBetter(other, own) && idTimestamp(other.id) > coveredUntil;
   }
 
-  /** Never rejects. */
+  /** Notes a switch that fails. Rejects only if the store or its root cannot be read. */
   async follow(store: Store): Promise<void> {
     const { turns } = this.#options;
     if (this.#following.has(store) || this.#best(store) === undefined) return;
     this.#following.add(store);
     await turns.take(store.id, async () => {
-      for (let next = this.#best(store); next !== undefined; next = this.#best(store))
-        await this.#fetch(store, next);
-      this.#following.delete(store);
+      try {
+        for (let next = this.#best(store); next !== undefined; next = this.#best(store))
+          await this.#fetch(store, next);
+      } finally {
+        this.#following.delete(store);
+      }
     });
   }
 
