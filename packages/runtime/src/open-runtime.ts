@@ -103,7 +103,8 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
     opened.add(() => node.close());
     const { tracing, log, wording } = options;
     if (log !== undefined) opened.add(inBackground((signal) => logEvents(node, { log, wording }, signal)));
-    if (tracing !== undefined) opened.add(inBackground((signal) => traceSyncs(node, tracing, signal)));
+    if (tracing !== undefined)
+      opened.add(inBackground((signal) => traceSyncs(node, { tracing, log }, signal)));
     let web: (HttpServer & DeviceAccess) | undefined;
     const services = nodeHandlers(node, {
       dataDirectory,

@@ -1,6 +1,14 @@
 /** Traces how long a node and a peer take to get in sync after they connect. */
 import type { Tracing } from "@lattice/api";
-import { bytesKey, formatStoreId, LatticeError, toHex, type PubKey, type StoreId } from "@lattice/model";
+import {
+  bytesKey,
+  formatStoreId,
+  LatticeError,
+  toHex,
+  type Log,
+  type PubKey,
+  type StoreId,
+} from "@lattice/model";
 import type { Node, NodeEvent } from "@lattice/node";
 
 /** Further sessions are not traced. */
@@ -17,9 +25,21 @@ interface Moved {
 }
 
 /** Runs until the signal aborts. */
-export async function traceSyncs(node: Node, tracing: Tracing, signal: AbortSignal): Promise<void> {
+export async function traceSyncs(
+  node: Node,
+  { tracing, log }: { tracing: Tracing; log: Log | undefined },
+  signal: AbortSignal,
+): Promise<void> {
   const tracer = new SyncTracer(node, tracing);
-  for await (const event of node.events.subscribe(signal)) tracer.take(event);
+  for await (const event of node.events.subscribe(signal)) {
+    try {
+      tracer.take(event);
+    } catch (error) {
+      // The figures read all stores, and one of them may have failed since the event.
+      const { code, message } = LatticeError.from(error);
+      log?.("warn", "cannot trace a sync", { code, text: message });
+    }
+  }
 }
 
 class SyncTracer {
