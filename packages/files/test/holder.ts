@@ -1,11 +1,13 @@
 /** The files of one store on several nodes: real directories, a network in memory, and a state that the test sets. */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { CHUNK_BYTES, equalBytes, sha256, toHex, utf8, type FileRef, type PubKey } from "@lattice/model";
 import { type Transport } from "@lattice/net";
 import { FakeClock, MemoryNetwork } from "@lattice/testkit";
 import { onTestFinished } from "vitest";
 import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
+import type { BlobStorage } from "../src/disk/blob-storage.ts";
 import { keyOf } from "../src/disk/chunk-list.ts";
 import { DirectoryStorage } from "../src/disk/directory-storage.ts";
 import { FILES_PROTOCOL, type FileRequest } from "../src/wire/protocol.ts";
@@ -14,6 +16,8 @@ import { StoreFiles } from "../src/store-files.ts";
 import type { FetchMode, Reference, StoreHost } from "../src/store-host.ts";
 
 export const NEVER = new AbortController().signal;
+/** After this many turns of the event loop, all work in memory waits for something. */
+const REST_TURNS = 10;
 
 export class Team {
   readonly clock = new FakeClock();
@@ -21,6 +25,7 @@ export class Team {
   readonly holders: Holder[] = [];
   references: ReadonlyMap<string, Reference> = new Map();
   isSettled = true;
+  readonly diskCalls: Promise<unknown>[] = [];
 
   async add(name: string): Promise<Holder> {
     const holder = new Holder(this, name);
@@ -34,10 +39,21 @@ export class Team {
     for (const { files: each } of this.holders) each.noteWrite();
   }
 
-  /** Lets time pass in small steps until the work has ended. */
+  /** Lets time pass in small steps until the work has ended. The disks take no time, however slow they are. */
   async during<T>(work: Promise<T>, stepMs: number): Promise<T> {
-    const timer = setInterval(() => this.clock.advance(stepMs), 5);
-    return await work.finally(() => clearInterval(timer));
+    let isOver = false;
+    void Promise.allSettled([work]).then(() => (isOver = true));
+    while (await this.#rest(() => isOver)) this.clock.advance(stepMs);
+    return await work;
+  }
+
+  /** Returns whether the work waits for nothing but the clock. */
+  async #rest(isOver: () => boolean): Promise<boolean> {
+    do {
+      await Promise.allSettled(this.diskCalls.splice(0));
+      for (let count = 0; count < REST_TURNS; count++) await nextTurn();
+    } while (this.diskCalls.length > 0 && !isOver());
+    return !isOver();
   }
 }
 
@@ -77,7 +93,25 @@ export class Holder {
     const real = storage.roomBytes.bind(storage);
     storage.roomBytes = async () =>
       this.roomBytes === undefined ? await real() : this.roomBytes - this.#usedBytes();
-    this.files = await StoreFiles.open({ ...this.#host(), ...changes }, storage);
+    this.files = await StoreFiles.open({ ...this.#host(), ...changes }, this.#watched(storage));
+  }
+
+  #watched(storage: DirectoryStorage): BlobStorage {
+    const note = <T>(call: Promise<T>): Promise<T> => {
+      this.#team.diskCalls.push(call);
+      return call;
+    };
+    return {
+      open: () => note(storage.open()),
+      read: (...given) => note(storage.read(...given)),
+      has: (name) => note(storage.has(name)),
+      write: (...given) => note(storage.write(...given)),
+      remove: (name) => note(storage.remove(name)),
+      flush: () => note(storage.flush()),
+      roomBytes: () => note(storage.roomBytes()),
+      readNotes: () => note(storage.readNotes()),
+      writeNotes: (text) => note(storage.writeNotes(text)),
+    };
   }
 
   async put(content: Uint8Array): Promise<FileRef> {

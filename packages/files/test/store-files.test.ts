@@ -1,8 +1,9 @@
-import { randomBytes } from "node:crypto";
 import { mkdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHUNK_BYTES, FILE_BYTES_MAX, LatticeError, say, sha256, toHex, utf8 } from "@lattice/model";
+import { FakeRandom } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { SEED } from "../../../test/harness/effort.ts";
 import { until } from "../../../test/harness/until.ts";
 import {
   GRACE_MS,
@@ -18,7 +19,8 @@ import { DirectoryStorage } from "../src/disk/directory-storage.ts";
 import { Answer, blobFrames, decodeRequest, encodeRequest, heldFrame } from "../src/wire/protocol.ts";
 import { nameOf, NEVER, Team } from "./holder.ts";
 
-const CONTENT = randomBytes(2 * CHUNK_BYTES + 1000);
+const random = new FakeRandom(SEED);
+const CONTENT = random.bytes(2 * CHUNK_BYTES + 1000);
 const [FIRST, SECOND] = [0, 1].map((at) =>
   nameOf(CONTENT.subarray(at * CHUNK_BYTES, (at + 1) * CHUNK_BYTES)),
 );
@@ -262,7 +264,7 @@ describe("the reserve", () => {
 
   it("stays free if the files fit only one by one, but not against the owner's own reads", async () => {
     const { team, ann, ben, file } = await withFile();
-    const second = await ann.put(randomBytes(CONTENT.length));
+    const second = await ann.put(random.bytes(CONTENT.length));
     team.refer(file, second);
     ben.roomBytes = CONTENT.length * 1.5;
     const { full } = await team.during(ann.files.replicator.replicate([file, second], wish), POLL_MS / 20);
