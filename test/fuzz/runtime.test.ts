@@ -1,8 +1,7 @@
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import {
   decodeIdentity,
   encodeIdentity,
@@ -13,10 +12,10 @@ import {
 import { sha256, signerFromSeed, systemRandom, toHex, utf8 } from "../../packages/model/src/index.ts";
 import { acquireLock } from "../../packages/storage/src/lock-file.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
+import { suiteDirectory } from "../harness/temporary-directory.ts";
 import { outcomeOf } from "./outcome.ts";
 
-const directory = mkdtempSync(join(tmpdir(), "lattice-fuzz-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = suiteDirectory();
 
 describe("an identity file", () => {
   it("of arbitrary bytes is rejected or read as a seed, and does not change", () => {

@@ -1,9 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import fc from "fast-check";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { toHex, utf8 } from "../../packages/model/src/index.ts";
 import { openLmdbStorage } from "../../packages/storage/src/index.ts";
 import {
@@ -16,10 +15,10 @@ import {
 import { Journal } from "../../packages/storage/src/lmdb/journal/journal.ts";
 import { prepareFile } from "../../packages/storage/src/lmdb/prepare-file.ts";
 import { fuzzRuns, mutateBytes } from "../../packages/testkit/src/mutate-bytes.ts";
+import { suiteDirectory } from "../harness/temporary-directory.ts";
 import { outcomeOf } from "./outcome.ts";
 
-const directory = mkdtempSync(join(tmpdir(), "lattice-fuzz-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = suiteDirectory();
 
 const salt = utf8("salt and");
 const HEADER_BYTES = 24;

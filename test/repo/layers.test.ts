@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { checkLayers, drawLayers, findUnusedPermissions, layers, readPlaces } from "../../scripts/layers.ts";
 import { readSource } from "../../scripts/structure/read-source.ts";
+import { temporaryDirectory } from "../harness/temporary-directory.ts";
 
 const repository = join(import.meta.dirname, "../..");
 
@@ -77,15 +77,11 @@ describe("the check of the layers", () => {
   let root: string;
 
   beforeEach(() => {
-    root = mkdtempSync(join(tmpdir(), "lattice-layers-"));
+    root = temporaryDirectory();
     addPackage("model", [], { exports: { ".": {}, "./testing": {} } });
     addPackage("store", ["model"]);
     addPackage("kvstore", ["model", "store"]);
     addPackage("kernel", ["model", "store"]);
-  });
-
-  afterEach(() => {
-    rmSync(root, { recursive: true });
   });
 
   function write(file: string, text: string): void {

@@ -1,15 +1,14 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { checkStructure } from "../../scripts/structure/check-structure.ts";
 import { findCrowdedFolders } from "../../scripts/structure/crowded-folders.ts";
 import { linesWithDroppedErrors } from "../../scripts/structure/dropped-errors.ts";
 import { findImportCycles } from "../../scripts/structure/import-cycles.ts";
+import { temporaryDirectory } from "../harness/temporary-directory.ts";
 
 function workspaceWith(files: Readonly<Record<string, string>>): string {
-  const root = mkdtempSync(join(tmpdir(), "lattice-structure-"));
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = temporaryDirectory();
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(dirname(join(root, file)), { recursive: true });
     writeFileSync(join(root, file), text);

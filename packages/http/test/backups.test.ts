@@ -2,6 +2,7 @@
 import { LatticeError, utf8 } from "@lattice/model";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { aborted } from "../../../test/harness/nodes/fake-handlers.ts";
+import { until } from "../../../test/harness/until.ts";
 import { BACKUPS_MAX } from "../src/limits.ts";
 import { serve, TOKEN, type Served } from "./served.ts";
 
@@ -12,8 +13,8 @@ async function begin(served: Served, query = ""): Promise<string> {
   return `/api/backups/${json["id"] as string}`;
 }
 
-function expectStatus(served: Served, path: string) {
-  return expect.poll(async () => (await served.ask(path, { headers })).json, { timeout: 20_000 });
+async function statusOf(served: Served, path: string): Promise<unknown> {
+  return (await served.ask(path, { headers })).json;
 }
 
 function exporting(missing: string[] = []): Promise<Served> {
@@ -30,7 +31,7 @@ function exporting(missing: string[] = []): Promise<Served> {
 test("a backup is fetched once, with a cookie alone as WebKit does", async () => {
   const served = await exporting();
   const [path, cookie] = [await begin(served), await served.cookie()];
-  await expectStatus(served, path).toMatchObject({ state: "ready" });
+  await until(async () => expect(await statusOf(served, path)).toMatchObject({ state: "ready" }));
   const file = (sent: object) => served.ask(`${path}/file`, { headers: { ...sent } });
   expect((await file({})).status).toBe(401);
   expect((await file({ cookie, referer: "http://localhost:1/" })).status).toBe(403);
@@ -40,27 +41,38 @@ test("a backup is fetched once, with a cookie alone as WebKit does", async () =>
     text: "all of notes",
     headers: { "content-disposition": "attachment" },
   });
-  await expectStatus(served, path).toEqual({ state: "done", bytes: 12, missing: [] });
+  await until(async () =>
+    expect(await statusOf(served, path)).toEqual({ state: "done", bytes: 12, missing: [] }),
+  );
   expect((await file({ cookie })).json).toMatchObject({ code: "failed-precondition" });
 });
 
 test("an incomplete export is sent only if that is accepted", async () => {
   const served = await exporting(["a file"]);
   const refused = await begin(served);
-  await expectStatus(served, refused).toMatchObject({ state: "incomplete", missing: ["a file"] });
+  await until(async () =>
+    expect(await statusOf(served, refused)).toMatchObject({ state: "incomplete", missing: ["a file"] }),
+  );
   expect((await served.ask(`${refused}/file`, { headers })).json).toMatchObject({
     code: "failed-precondition",
   });
   const accepted = await begin(served, "&accept_incomplete=true");
-  await expectStatus(served, accepted).toMatchObject({ state: "ready", missing: ["a file"] });
+  await until(async () =>
+    expect(await statusOf(served, accepted)).toMatchObject({ state: "ready", missing: ["a file"] }),
+  );
 });
 
 test("a refusal is the state of the backup, and old outcomes make room", async () => {
   const served = await serve();
   const first = await begin(served);
-  await expectStatus(served, first).toMatchObject({ state: "failed", problem: { detail: "no export here" } });
+  await until(async () =>
+    expect(await statusOf(served, first)).toMatchObject({
+      state: "failed",
+      problem: { detail: "no export here" },
+    }),
+  );
   for (let count = 0; count < BACKUPS_MAX; count++) await begin(served);
-  await expectStatus(served, first).toMatchObject({ code: "not-found" });
+  await until(async () => expect(await statusOf(served, first)).toMatchObject({ code: "not-found" }));
 });
 
 test("a failure in the middle cuts the connection", async () => {
@@ -73,9 +85,11 @@ test("a failure in the middle cuts the connection", async () => {
     },
   });
   const path = await begin(served);
-  await expectStatus(served, path).toMatchObject({ state: "ready" });
+  await until(async () => expect(await statusOf(served, path)).toMatchObject({ state: "ready" }));
   await expect(served.ask(`${path}/file`, { headers })).rejects.toThrow(/aborted|hang up/);
-  await expectStatus(served, path).toMatchObject({ state: "failed", problem: { code: "corrupt" } });
+  await until(async () =>
+    expect(await statusOf(served, path)).toMatchObject({ state: "failed", problem: { code: "corrupt" } }),
+  );
 });
 
 test.each(["cancelled", "timeout"])("an export that is not read to its end stops: %s", async (code) => {
@@ -94,11 +108,13 @@ test.each(["cancelled", "timeout"])("an export that is not read to its end stops
   );
   const path = await begin(served);
   if (code === "cancelled") {
-    await expectStatus(served, path).toMatchObject({ state: "ready" });
+    await until(async () => expect(await statusOf(served, path)).toMatchObject({ state: "ready" }));
     await (await fetch(`${served.origin}${path}/file`, { headers })).body!.cancel();
   }
   await stopped.promise;
-  await expectStatus(served, path).toMatchObject({ state: "failed", problem: { code } });
+  await until(async () =>
+    expect(await statusOf(served, path)).toMatchObject({ state: "failed", problem: { code } }),
+  );
 });
 
 test("a preparation goes on while somebody asks for it, and stops afterwards", async () => {

@@ -6,6 +6,7 @@ import { HTTP_STATUS_OF_CODE } from "@lattice/rpc";
 import { ERROR_CODES, LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { aborted } from "../../../test/harness/nodes/fake-handlers.ts";
+import { until } from "../../../test/harness/until.ts";
 import { BINARY_BYTES_MAX, JSON_BYTES_MAX } from "../src/limits.ts";
 import { NODE_STATUS, serve, TOKEN } from "./served.ts";
 
@@ -328,8 +329,10 @@ describe("limits", () => {
     // The limit applies only once the node has read the first part of the slow body.
     const other = async () =>
       await served.call("DynamicStoreService/Call", {}, { body: new Uint8Array(50_000), headers: BINARY });
-    let answer = await other();
-    while (answer.status !== 429) answer = await other();
+    const answer = await until(async () => {
+      const each = await other();
+      return each.status === 429 && each;
+    });
     expect(answer.json).toMatchObject({ code: "resource-exhausted", retry: true });
     slow.write(message.subarray(80_000));
     const [head] = (await once(slow, "data")) as [Buffer];

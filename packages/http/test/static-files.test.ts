@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { brotliCompressSync } from "node:zlib";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { serve } from "./served.ts";
 
 const PAGE = {
@@ -14,8 +14,7 @@ const PAGE = {
 };
 
 function folder(files: Record<string, string | Uint8Array>): string {
-  const base = mkdtempSync(join(tmpdir(), "lattice-page-"));
-  onTestFinished(() => rmSync(base, { recursive: true, force: true }));
+  const base = temporaryDirectory();
   writeFileSync(join(base, "secret.txt"), "secret");
   for (const [name, text] of Object.entries(files)) {
     const path = join(base, "page", name);

@@ -4,6 +4,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { aborted, type FakeMethods } from "../../../test/harness/nodes/fake-handlers.ts";
+import { until } from "../../../test/harness/until.ts";
 import { serve, TOKEN, type Served } from "./served.ts";
 
 const EVENTS = "/api/lattice.daemon.v1.NodeService/Events";
@@ -261,8 +262,7 @@ describe("a slow reader", () => {
     const reading = open(served);
     await reading.until("retry:");
     reading.socket.pause();
-    while (!counts.isOver) await new Promise((resolve) => setImmediate(resolve));
-    expect(counts.isOver).toBe(true);
+    await until(() => expect(counts.isOver).toBe(true));
   });
 });
 

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { toHex } from "@lattice/model";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import type { Answer, Ask } from "./served.ts";
 import { BEARER, Notes } from "./notes.ts";
 
@@ -176,8 +176,7 @@ describe("a browser", () => {
     [{ accept: "*/*" }, "<script>"],
     [{}, "<script>"],
   ])("gets the page if it navigates: %j gives %s", async (headers, expected) => {
-    const directory = mkdtempSync(join(tmpdir(), "lattice-page-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = temporaryDirectory();
     writeFileSync(join(directory, "index.html"), "page");
     const notes = await Notes.open(directory);
     await notes.ask("a.html", { method: "PUT", body: "<script>" });

@@ -1,14 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { kvstore } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { openStore } from "../src/index.ts";
 
 it("a second session waits for the writes that the first one has just released", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-session-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   await using store = await openStore({ directory, type: kvstore });
   await store.methods.put({ key: utf8("k"), value: utf8("v") });
   expect(store.replica.offered.setSum.count).toBe(1);

@@ -23,6 +23,7 @@ import type { Storage, Table, TableReader } from "@lattice/storage";
 import { Role } from "@lattice/systemstore";
 import { FakeClock, signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
+import { effort } from "../../../test/harness/effort.ts";
 import { admitOps, putOps, system } from "../../../test/harness/stores/ops.ts";
 import { idsOf, picture } from "../../../test/harness/stores/picture.ts";
 import {
@@ -675,7 +676,7 @@ class CountingStorage implements Storage {
 
 /** Returns how the number of reads grows when the size is four times as large. */
 function growth(run: (size: number, log: Storage) => () => unknown): number {
-  const [small, large] = [150, 600].map((size) => {
+  const [small, large] = effort([75, 300], [150, 600]).map((size) => {
     const storage = new CountingStorage(memoryLog(world));
     const measured = run(size, storage);
     const before = storage.reads;

@@ -1,25 +1,17 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { kvstore, mapOf } from "@lattice/kvstore";
 import { signerNamed } from "@lattice/testkit";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { admit, directoryPlace, openStore, openStoreAt, revoke, syncStores } from "../src/index.ts";
 import { MissingType } from "../src/internal.ts";
 
 const type = new MissingType(kvstore.type);
 const signer = signerNamed("keeper");
 
-function folder(): string {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-missing-type-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
-}
-
 it("a store without its type forwards writes and follows the members, and has a state once the type is there", async () => {
-  await using ann = await openStore({ directory: folder(), type: kvstore });
-  await using ben = await openStore({ directory: folder(), type: kvstore, copyOf: ann });
-  const place = directoryPlace(folder());
+  await using ann = await openStore({ directory: temporaryDirectory(), type: kvstore });
+  await using ben = await openStore({ directory: temporaryDirectory(), type: kvstore, copyOf: ann });
+  const place = directoryPlace(temporaryDirectory());
   const { intention, signature } = ann.log.at(1);
   const genesis = { body: intention.body, signature };
 
@@ -44,5 +36,7 @@ it("a store without its type forwards writes and follows the members, and has a 
 });
 
 it("a store cannot be created without its type", async () => {
-  await expect(openStoreAt({ place: directoryPlace(folder()), type, signer })).rejects.toThrow("is gone");
+  await expect(openStoreAt({ place: directoryPlace(temporaryDirectory()), type, signer })).rejects.toThrow(
+    "is gone",
+  );
 });

@@ -1,18 +1,13 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { utf8 } from "@lattice/model";
 import { kvstore } from "@lattice/kvstore";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { openLmdbStorage, type Table } from "@lattice/storage";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { LOG_TABLES, openStore, storePaths } from "../src/index.ts";
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "lattice-kernel-"));
-});
-afterEach(() => {
-  rmSync(directory, { recursive: true });
+  directory = temporaryDirectory();
 });
 
 const key = utf8("hello");

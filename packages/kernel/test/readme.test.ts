@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 
 const folder = fileURLToPath(new URL("..", import.meta.url));
 
@@ -17,7 +17,7 @@ it("the README's program has at most 25 lines", () => {
 });
 
 it("the README's program runs as shown", () => {
-  const scratch = mkdtempSync(join(tmpdir(), "lattice-readme-"));
+  const scratch = temporaryDirectory();
   // Located in the package, so that its imports resolve as for a user.
   const file = join(folder, "test", `readme-${process.pid}.ts`);
   try {
@@ -30,6 +30,5 @@ it("the README's program runs as shown", () => {
     expect(stdout).toBe("hello = world\nhello = world\nhi = from the phone\n");
   } finally {
     rmSync(file, { force: true });
-    rmSync(scratch, { recursive: true });
   }
 });

@@ -1,5 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hlcFromMs, LatticeError, systemRandom, utf8, type Clock } from "@lattice/model";
 import { kvstore, type KvStoreClient } from "@lattice/kvstore";
@@ -11,6 +10,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { admitOps, putOps } from "../../../test/harness/stores/ops.ts";
 import { picture } from "../../../test/harness/stores/picture.ts";
 import { memoryLog, START_MS, World } from "../../../test/harness/stores/world.ts";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import {
   directoryPlace,
   LOG_TABLES,
@@ -39,8 +39,7 @@ async function open(directory: string, clock: Clock = new FakeClock()): Promise<
 }
 
 async function filled({ aheadMs = 0 } = {}): Promise<{ store: KvStore; directory: string }> {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-upkeep-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory();
   const clock = new FakeClock();
   const store = await open(directory, clock);
   clock.jump(aheadMs);

@@ -1,16 +1,19 @@
 import { decodeOps, directoryPlace, openStoreAt, verifyStore } from "@lattice/kernel";
 import { lockedWrites, MissingType } from "@lattice/kernel/internal";
 import { kvstore } from "@lattice/kvstore";
-import { hlcFromMs, isIdentityKey, sha256, storeIdOf, systemRandom, utf8 } from "@lattice/model";
+import { hlcFromMs, isIdentityKey, sha256, storeIdOf, utf8 } from "@lattice/model";
 import { type StoreType } from "@lattice/store";
 import { Role } from "@lattice/systemstore";
-import { signerNamed } from "@lattice/testkit";
+import { FakeRandom, signerNamed } from "@lattice/testkit";
 import { expect, it } from "vitest";
+import { SEED } from "../../../test/harness/effort.ts";
 import { Device } from "../../../test/harness/stores/device.ts";
 import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { basisOf, keyIn, StoreKey, toSystemOp, wrap } from "../src/index.ts";
 import { OLDER_COUNT_MAX } from "../src/limits.ts";
 
+/** The devices have another seed, or these keys would repeat theirs. */
+const random = new FakeRandom(SEED + 1);
 const HOUR_MS = 3_600_000;
 const found = (): Promise<Device> => Device.found("ann", { isEncrypted: true });
 const bytesOf = (device: Device): Buffer => Buffer.concat(device.all().map(({ body }) => body));
@@ -107,7 +110,7 @@ it("does not pass a key on to a removed member after the log has lost the remova
   await ben.pull(ann);
   const [{ id }] = ben.cipher.keyring.all() as [StoreKey];
   ben.cipher.follow(backup.root);
-  await backup.root.submitNote(ben.cipher.keyring.makeKey(systemRandom));
+  await backup.root.submitNote(ben.cipher.keyring.makeKey(random));
   await cat.pull(backup);
   expect(cat.cipher.keyring.all()).toHaveLength(1);
   expect(cat.cipher.keyring.get(id)).toBeUndefined();
@@ -124,7 +127,7 @@ it("reaches a member whose identity begins like another", async () => {
     name: "",
   };
   await ann.root.submitSystem({ oneofKind: "admit", admit });
-  await ann.root.submitNote(ann.cipher.keyring.makeKey(systemRandom));
+  await ann.root.submitNote(ann.cipher.keyring.makeKey(random));
   expect([ann.root.system.memberKeys().length, ann.cipher.keyring.hasGoodKey()]).toEqual([2, true]);
 });
 
@@ -139,9 +142,9 @@ it("gives a stream another position once a locked write has an effect", async ()
 });
 
 it("gives a corrected payload the same bytes, in one step or in two, and keeps one that has not changed", () => {
-  const key = new StoreKey(systemRandom.bytes(32), sha256(utf8("root")));
+  const key = new StoreKey(random.bytes(32), sha256(utf8("root")));
   const origin = { storeId: storeIdOf(key.root), author: signerNamed("ann").publicKey };
-  const sealed = key.seal(utf8("a"), origin, systemRandom);
+  const sealed = key.seal(utf8("a"), origin, random);
   expect(key.reseal(sealed, utf8("a"), origin)).toEqual(sealed);
   const between = key.reseal(sealed, utf8("b"), origin);
   expect(key.reseal(between, utf8("c"), origin)).toEqual(key.reseal(sealed, utf8("c"), origin));
@@ -171,7 +174,7 @@ it("encrypts a write again, with another nonce, when its time is corrected", asy
 
 it("passes on more keys than one op can enclose, and then stops", async () => {
   const ann = await found();
-  const newKey = (): StoreKey => new StoreKey(systemRandom.bytes(32), ann.root.genesisHash);
+  const newKey = (): StoreKey => new StoreKey(random.bytes(32), ann.root.genesisHash);
   const given = Array.from({ length: OLDER_COUNT_MAX + 1 }, newKey);
   await Promise.all(
     given.map((key) =>
@@ -194,8 +197,8 @@ it("passes on more keys than one op can enclose, and then stops", async () => {
 it("still writes if a thief has made a wrong key with this identity", async () => {
   const ann = await found();
   await ann.admit("ben");
-  const right = keyIn(ann.cipher.keyring.makeKey(systemRandom))!;
-  const key = new StoreKey(systemRandom.bytes(32), ann.root.genesisHash);
+  const right = keyIn(ann.cipher.keyring.makeKey(random))!;
+  const key = new StoreKey(random.bytes(32), ann.root.genesisHash);
   await ann.root.submitNote(toSystemOp({ ...right, id: key.id, wraps: wrap(key, ann.signer.publicKey) }));
   await ann.put("k", "v");
   expect(keyCount(ann)).toBe(2);

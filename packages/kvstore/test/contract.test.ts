@@ -1,3 +1,4 @@
+import { effort } from "../../../test/harness/effort.ts";
 import { readHeads } from "../src/registers/read-registers.ts";
 import { readRegisters } from "../src/registers/register-tables.ts";
 import { idHash, toHex, utf8, type IntentionId } from "@lattice/model";
@@ -78,6 +79,7 @@ async function valuesOf(on: KvReplica) {
 }
 
 describeStore<KvStoreClient>(kvstore, {
+  runs: effort(25, 60),
   ops: fc.oneof({ weight: 9, arbitrary: writes(anyNamed) }, { weight: 1, arbitrary: outOfBounds }),
   requests: { batch, resolve: resolution, getVersion: version, restore: version },
   pruning: { ops: writes(fc.constant(undefined)), contentOf: valuesOf },

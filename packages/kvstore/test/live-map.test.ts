@@ -18,13 +18,13 @@ async function follow(live: Live<ReadonlyMap<string, string>>) {
   const now = (): Texts => Object.fromEntries(live.getSnapshot().value);
   await live.ready();
   stops.push(live.subscribe(() => calls.push(now())));
-  const until = (isReached: (texts: Texts) => boolean): Promise<void> =>
+  const notified = (isReached: (texts: Texts) => boolean): Promise<void> =>
     new Promise((resolve) => {
       const check = (): void => void (isReached(now()) && resolve());
       stops.push(live.subscribe(check));
       check();
     });
-  return { calls, now, until };
+  return { calls, now, notified };
 }
 
 function batch(on: KvReplica, texts: Texts) {
@@ -47,10 +47,10 @@ describe("a live map", () => {
 
   it("calls once for each write, also for one that needs several messages", async () => {
     const alice = replica("alice");
-    const { calls, until } = await follow(mapOf(alice.methods).live());
+    const { calls, notified } = await follow(mapOf(alice.methods).live());
     await batch(alice, Object.fromEntries(Array.from({ length: 1500 }, (_, at) => [`${at}`, "x"])));
     await remove(alice, "7");
-    await until((texts) => "8" in texts && !("7" in texts));
+    await notified((texts) => "8" in texts && !("7" in texts));
     expect(calls.map((texts) => Object.keys(texts).length)).toEqual([1500, 1499]);
   });
 
@@ -58,7 +58,7 @@ describe("a live map", () => {
     const alice = replica("alice");
     await put(alice, "k", "a");
     const map = mapOf(alice.methods);
-    const { calls, now, until } = await follow(map.live());
+    const { calls, now, notified } = await follow(map.live());
     alice.holdsChanges = true;
     const writes: Promise<unknown>[] = [map.set("k", "b")];
     expect(now()).toEqual({ k: "b" });
@@ -67,7 +67,7 @@ describe("a live map", () => {
     alice.holdsChanges = false;
     alice.flush();
     await batch(alice, { k: "of another", absent: "no more" });
-    await until(({ absent, k }) => absent === "no more" && k === "of another");
+    await notified(({ absent, k }) => absent === "no more" && k === "of another");
     expect(calls).toEqual([{ k: "b" }, {}, { k: "a" }, { k: "of another", absent: "no more" }]);
   });
 
@@ -85,13 +85,13 @@ describe("a live map", () => {
   it("drops the keys that were deleted during a gap", async () => {
     const alice = replica("alice");
     await put(alice, "gone", "x");
-    const { now, until } = await follow(mapOf(alice.methods).live());
+    const { now, notified } = await follow(mapOf(alice.methods).live());
     alice.holdsChanges = true;
     for (let count = 0; count < 1100; count++) await put(alice, `${count % 50}`, "x");
     await remove(alice, "gone");
     await put(alice, "last", "x");
     alice.flush();
-    await until((texts) => "last" in texts);
+    await notified((texts) => "last" in texts);
     expect(Object.keys(now())).toHaveLength(51);
   });
 
@@ -100,9 +100,9 @@ describe("a live map", () => {
     await batch(alice, { a: "1", b: "2" });
     const watch: KvReplica["methods"]["watch"] = (request, options) =>
       alice.methods.watch({ ...request, batched: false }, options);
-    const { now, until } = await follow(mapOf({ ...alice.methods, watch }).live());
+    const { now, notified } = await follow(mapOf({ ...alice.methods, watch }).live());
     await remove(alice, "a");
-    await until((texts) => !("a" in texts));
+    await notified((texts) => !("a" in texts));
     expect(now()).toEqual({ b: "2" });
   });
 

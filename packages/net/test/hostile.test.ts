@@ -1,10 +1,10 @@
 /**
  * Vitest fails the run on any unhandled rejection or uncaught exception.
  */
+import { createHash } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { connect as connectSocket, createServer, type Socket } from "node:net";
 import { once } from "node:events";
-import { randomBytes } from "node:crypto";
 import { quic } from "@chainsafe/libp2p-quic";
 import { generateKeyPair } from "@libp2p/crypto/keys";
 import type { Stream } from "@libp2p/interface";
@@ -15,10 +15,13 @@ import { multiaddr } from "@multiformats/multiaddr";
 import { FRAME_BYTES_MAX } from "@lattice/model";
 import { encodeFrame, openLibp2pTransport, type Channel, type Transport } from "@lattice/net";
 import { codeOf } from "../../../test/harness/code-of.ts";
+import { SEED } from "../../../test/harness/effort.ts";
 import { seedOf } from "./seed-of.ts";
 import { createLibp2p, type Libp2p } from "libp2p";
 import { afterEach, describe, expect, it } from "vitest";
 
+const garbage = (count: number): Uint8Array =>
+  createHash("shake256", { outputLength: count }).update(`${SEED} ${count}`).digest();
 const PROTOCOL = "/lattice/test/1";
 const closers: (() => unknown)[] = [];
 let made = 2000;
@@ -93,7 +96,7 @@ describe("a node keeps serving its peers", () => {
       const gone = new Promise((resolve) => socket.once("close", resolve));
       await once(socket, "connect").catch(() => undefined);
       socket.write(heads[index % heads.length] ?? "");
-      socket.write(randomBytes(2000));
+      socket.write(garbage(2000));
       socket.resume();
       if (index % 3 === 0) socket.resetAndDestroy();
       else if (index % 3 === 1) socket.end();
@@ -119,7 +122,7 @@ describe("a node keeps serving its peers", () => {
     const send = async (datagram: Uint8Array): Promise<void> =>
       await new Promise((resolve) => socket.send(datagram, port, "127.0.0.1", () => resolve()));
     for (let index = 0; index < 3000; index++) {
-      const datagram = randomBytes(1 + (index % 1400));
+      const datagram = garbage(1 + (index % 1400));
       // Half of them start like an Initial packet of QUIC version 1.
       if (index % 2 === 0 && datagram.length > 5) datagram.set([0xc0 | (index & 0x0f), 0, 0, 0, 1]);
       await send(datagram);
@@ -132,7 +135,7 @@ describe("a node keeps serving its peers", () => {
     node.handle(PROTOCOL, () => expect.unreachable("a peer without an identity got a channel"));
     const peer = await stranger("secp256k1");
     for (const address of node.addresses()) {
-      const stream = peer.dialProtocol(multiaddr(address), PROTOCOL, { signal: AbortSignal.timeout(20_000) });
+      const stream = peer.dialProtocol(multiaddr(address), PROTOCOL);
       await expect(stream).rejects.toThrow();
     }
     await expectServes(node);
@@ -222,7 +225,7 @@ describe("a broken network", () => {
     const near = await a.open(b.self, PROTOCOL, { addresses: [`/ip4/127.0.0.1/tcp/${port}`] });
     const far = await accepted;
     const sending = (async () => {
-      for (;;) await near.send(randomBytes(100_000));
+      for (;;) await near.send(new Uint8Array(100_000));
     })();
     sending.catch(() => undefined);
     const atNear = readAll(near);

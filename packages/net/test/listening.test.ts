@@ -13,7 +13,7 @@ const opened: Transport[] = [];
 let made = 1000;
 
 async function open(...listen: ListenAddress[]): Promise<Transport> {
-  const transport = await openLibp2pTransport({ seed: seedOf(made++), listen, dialTimeoutMs: 3_000 });
+  const transport = await openLibp2pTransport({ seed: seedOf(made++), listen });
   opened.push(transport);
   return transport;
 }

@@ -1,9 +1,9 @@
 /** Real servers and clients with fake handlers. */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { fakeHandlers, type FakeMethods } from "../../../test/harness/nodes/fake-handlers.ts";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import {
   connect,
   inProcessClient,
@@ -13,9 +13,10 @@ import {
   type ServeGrpcOptions,
 } from "../src/index.ts";
 
+/** Its path has spaces, which the address of a socket must survive. */
 export async function scratchDirectory(): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), "lattice api "));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
+  const directory = join(temporaryDirectory(), "an api ");
+  await mkdir(directory, { mode: 0o700 });
   return directory;
 }
 

@@ -1,10 +1,9 @@
 /** A process with many storages closes the files that it does not use, and its callers do not notice. */
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync, renameSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readSeqBe, u64be } from "@lattice/model";
-import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
+import { suiteDirectory, temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage, type LmdbStorage, type LmdbStorageOptions } from "../src/index.ts";
 import { IDLE_OVERLAY_BYTES_MAX, OPEN_FILES_COUNT_MAX } from "../src/limits.ts";
 
@@ -31,7 +30,7 @@ const mapped = (): string[] => readFileSync("/proc/self/maps", "utf8").split("\n
 const isOpen = (path: string): boolean => mapped().some((line) => line.endsWith(path));
 
 describe.runIf(process.platform === "linux")("with more storages than open files", () => {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-storage-"));
+  const directory = suiteDirectory();
   const others: LmdbStorage[] = [];
   /** Takes turns in direction, so that only the last one has to open its file. */
   const useOthers = (): void => others.reverse().forEach((other) => other.table("t").get(u64be(1)));
@@ -43,7 +42,6 @@ describe.runIf(process.platform === "linux")("with more storages than open files
 
   afterAll(async () => {
     await Promise.all(others.map((other) => other.close()));
-    rmSync(directory, { recursive: true });
   });
 
   it.each(["journal", "lazy"] as const)(
@@ -56,9 +54,9 @@ describe.runIf(process.platform === "linux")("with more storages than open files
       useOthers();
       expect(isOpen(path)).toBe(false);
       expect(keysOf(storage)).toEqual([1, 2]);
-      expect(
-        mapped().filter((line) => line.includes("lattice-storage-") && line.endsWith(".db")),
-      ).toHaveLength(OPEN_FILES_COUNT_MAX);
+      expect(mapped().filter((line) => line.includes("lattice-") && line.endsWith(".db"))).toHaveLength(
+        OPEN_FILES_COUNT_MAX,
+      );
       await put(storage, 3);
       useOthers();
       await storage.close();

@@ -30,57 +30,53 @@ const anyRange: fc.Arbitrary<Range> = fc.oneof(
   fc.record({ gt: longKey, lte: longKey, reverse: fc.boolean() }, { requiredKeys: [] }),
 );
 
-it(
-  "long keys are sorted and counted, and leave nothing behind when they are deleted",
-  { timeout: 120_000 },
-  async () => {
-    const directory = temporaryDirectory();
-    let run = 0;
-    await fc.assert(
-      fc.asyncProperty(rounds, fc.array(anyRange, { maxLength: 8 }), async (changes, ranges) => {
-        const path = join(directory, `${run++}.db`);
-        const file = LmdbFile.open({ path, tables: ["a", "b"], sync: false });
-        const tables = ["a", "b"].map((name) => file.tables.get(name)!);
-        const memory = new MemoryStorage({ tables: ["a"] });
-        for (const round of changes) {
-          file.write(1, () => {
-            for (const { key, isDeleted } of round) {
-              for (const table of tables) {
-                if (isDeleted) table.remove(key);
-                else table.put(key, key.subarray(0, 3));
-              }
-            }
-          });
-          memory.transaction((table) => {
-            for (const { key, isDeleted } of round) {
-              if (isDeleted) table("a").delete(key);
-              else table("a").put(key, key.subarray(0, 3));
-            }
-          });
-          const expected = memory.table("a");
-          const keys = [...expected.range()].map(([key]) => key);
-          for (const table of tables) {
-            expect(table.count()).toBe(keys.length);
-            for (const range of [...ranges, ...rangesAt(keys)]) {
-              const found = [...table.range(range)].map(({ key, value }) => rowText(key, value));
-              expect(found).toEqual([...expected.range(range)].map(([key, value]) => rowText(key, value)));
+it("long keys are sorted and counted, and leave nothing behind when they are deleted", async () => {
+  const directory = temporaryDirectory();
+  let run = 0;
+  await fc.assert(
+    fc.asyncProperty(rounds, fc.array(anyRange, { maxLength: 8 }), async (changes, ranges) => {
+      const path = join(directory, `${run++}.db`);
+      const file = LmdbFile.open({ path, tables: ["a", "b"], sync: false });
+      const tables = ["a", "b"].map((name) => file.tables.get(name)!);
+      const memory = new MemoryStorage({ tables: ["a"] });
+      for (const round of changes) {
+        file.write(1, () => {
+          for (const { key, isDeleted } of round) {
+            for (const table of tables) {
+              if (isDeleted) table.remove(key);
+              else table.put(key, key.subarray(0, 3));
             }
           }
-        }
-        file.write(2, () => {
-          for (const [key] of memory.table("a").range()) for (const table of tables) table.remove(key);
         });
-        expect(tables.map((table) => [table.count(), table.longCount])).toEqual([
-          [0, 0],
-          [0, 0],
-        ]);
-        await file.close();
-        expect(entryCounts(path)).toEqual([0, 0, 0]);
-      }),
-      { numRuns: RUNS },
-    );
-  },
-);
+        memory.transaction((table) => {
+          for (const { key, isDeleted } of round) {
+            if (isDeleted) table("a").delete(key);
+            else table("a").put(key, key.subarray(0, 3));
+          }
+        });
+        const expected = memory.table("a");
+        const keys = [...expected.range()].map(([key]) => key);
+        for (const table of tables) {
+          expect(table.count()).toBe(keys.length);
+          for (const range of [...ranges, ...rangesAt(keys)]) {
+            const found = [...table.range(range)].map(({ key, value }) => rowText(key, value));
+            expect(found).toEqual([...expected.range(range)].map(([key, value]) => rowText(key, value)));
+          }
+        }
+      }
+      file.write(2, () => {
+        for (const [key] of memory.table("a").range()) for (const table of tables) table.remove(key);
+      });
+      expect(tables.map((table) => [table.count(), table.longCount])).toEqual([
+        [0, 0],
+        [0, 0],
+      ]);
+      await file.close();
+      expect(entryCounts(path)).toEqual([0, 0, 0]);
+    }),
+    { numRuns: RUNS },
+  );
+});
 
 it("a failed write does not change the count", async () => {
   const file = LmdbFile.open({ path: join(temporaryDirectory(), "log.db"), tables: ["a"], sync: false });

@@ -1,14 +1,11 @@
-import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { u64be } from "@lattice/model";
+import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage } from "../src/index.ts";
 
-function directoryBesideExt4() {
-  const directory = mkdtempSync("/dev/shm/lattice-");
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
-}
+const directoryBesideExt4 = (): string => temporaryDirectory("/dev/shm");
 
 it.runIf(process.platform === "linux").each(["journal", "lazy", "checkpoint"] as const)(
   "LMDB does not write to its lock file, since a full disk would then crash the process: %s",

@@ -39,9 +39,10 @@ import {
 } from "@lattice/testkit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { effort } from "../../../test/harness/effort.ts";
 import { anyNote, applyNote, notes, rowOf, withApply, withMethod, type Note } from "./notes.ts";
 
-describeStore(notes, { ops: anyNote });
+describeStore(notes, { ops: anyNote, runs: effort(15, 60) });
 
 type StoreCheck = (under: StoreUnderTest) => void | Promise<void>;
 

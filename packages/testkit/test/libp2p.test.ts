@@ -8,7 +8,6 @@ async function openOn(carrier: "quic" | "tcp"): Promise<Transport> {
   const transport = await openLibp2pTransport({
     seed: seedNamed(`node ${made++}`),
     listen: [{ host: "127.0.0.1" }],
-    dialTimeoutMs: 1_500,
   });
   const all = transport.addresses.bind(transport);
   return Object.assign(transport, {

@@ -1,5 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
   openLmdbStorage,
@@ -15,10 +14,9 @@ import {
   type CheckpointedStorageUnderTest,
   type StorageUnderTest,
 } from "@lattice/testkit";
-import { afterAll } from "vitest";
+import { suiteDirectory } from "../../../test/harness/temporary-directory.ts";
 
-const root = mkdtempSync(join(tmpdir(), "lattice-testkit-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = suiteDirectory();
 let made = 0;
 
 function newPath(): string {

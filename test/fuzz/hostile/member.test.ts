@@ -1,8 +1,6 @@
 /** A member with a small heap gets crowded requests from a client that has not logged in. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { suiteDirectory } from "../../harness/temporary-directory.ts";
 import { until } from "../../harness/until.ts";
 import { LATTICE } from "../../../apps/cli/demo/node-process.ts";
 import { daemon } from "../../../packages/proto/src/index.ts";
@@ -30,7 +28,7 @@ const program: ServerProgram = {
 };
 
 function sharedMember(...flags: string[]): () => EtcdClient {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-"));
+  const directory = suiteDirectory();
   let cluster: TestCluster;
   let client: EtcdClient;
   beforeAll(async () => {
@@ -43,7 +41,6 @@ function sharedMember(...flags: string[]): () => EtcdClient {
   afterAll(async () => {
     client.close();
     await cluster.end();
-    rmSync(directory, { recursive: true });
   });
   return () => client;
 }

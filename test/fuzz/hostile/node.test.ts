@@ -1,8 +1,7 @@
 /** A node and a command with a small heap get crowded requests and files. */
-import { createReadStream, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createReadStream, readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:http2";
 import { connect as connectSocket } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { ExportWriter } from "../../../packages/rpc/src/backup/export-file.ts";
@@ -13,6 +12,7 @@ import { daemon } from "../../../packages/proto/src/index.ts";
 import { Daemon, KeyValues } from "../../harness/daemons/index.ts";
 import { app } from "../../harness/stores/ops.ts";
 import { World } from "../../harness/stores/world.ts";
+import { suiteDirectory } from "../../harness/temporary-directory.ts";
 import * as crowded from "./crowded.ts";
 
 const { emptyItems, field, jsonList, repeated, unknownFields } = crowded;
@@ -20,7 +20,7 @@ const LARGE = 8_000_000;
 const has = (excess: string): string => `the request has more than ${excess}: send less at once`;
 const TOO_MANY = has("65536 elements");
 
-const directory = mkdtempSync(join(tmpdir(), "lattice-"));
+const directory = suiteDirectory();
 const node = new Daemon({
   directory: join(directory, "data"),
   env: { NODE_OPTIONS: crowded.SMALL_HEAP, LATTICE_WEB: "0" },
@@ -37,7 +37,6 @@ afterEach(() => keys.put("still", "there"));
 afterAll(async () => {
   await keys.client.close();
   await node.kill();
-  rmSync(directory, { recursive: true });
 });
 
 /** Returns the text of the status. */

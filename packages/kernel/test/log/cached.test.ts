@@ -1,17 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { kvstore, type KvStoreClient } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import type { Cache, QueryContext, StoreMethod, StoreType } from "@lattice/store";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { admit, openStore, syncStores, writeRevocation } from "../../src/index.ts";
-
-function directory(): string {
-  const path = mkdtempSync(join(tmpdir(), "lattice-cached-"));
-  onTestFinished(() => rmSync(path, { recursive: true }));
-  return path;
-}
 
 it("a cached value is built once, follows the writes, and is built again after a cut", async () => {
   const calls: string[] = [];
@@ -30,8 +22,8 @@ it("a cached value is built once, follows the writes, and is built again after a
   const cachedCount = { ...count, run: ({ cached }: QueryContext<object>) => ({ ...cached(keys) }) };
   const methods = new Map([...kvstore.methods, ["count", cachedCount]]);
   const type = Object.assign({ ...kvstore }, { methods }) as StoreType<KvStoreClient>;
-  await using ann = await openStore({ directory: directory(), type });
-  await using ben = await openStore({ directory: directory(), type, copyOf: ann });
+  await using ann = await openStore({ directory: temporaryDirectory(), type });
+  await using ben = await openStore({ directory: temporaryDirectory(), type, copyOf: ann });
   const counted = async () => [(await ann.methods.count({})).count, ...calls.splice(0)];
   await admit(ann, ben.author);
   await syncStores(ann, ben);

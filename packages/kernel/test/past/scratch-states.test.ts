@@ -1,11 +1,11 @@
 /** The life of the states that a replay builds, on a real disk. */
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { kvstore } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import { FakeClock, signerNamed } from "@lattice/testkit";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { until } from "../../../../test/harness/until.ts";
 import { PAST_KEPT_MS, PAST_STATE_COUNT_MAX } from "../../src/base/limits.ts";
 import { directoryPlace, openStoreAt, type StorePlace } from "../../src/index.ts";
@@ -28,7 +28,7 @@ class ExpiringClock extends FakeClock {
 
 /** Write number n is dated n milliseconds after the genesis. */
 async function filled() {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-past-"));
+  const directory = temporaryDirectory();
   const real = directoryPlace(directory);
   const drafts = { openedCount: 0, openCount: 0, openCountMax: 0, onOpen: (): void => {} };
   const openDraftState: StorePlace["openDraftState"] = (tables) => {
@@ -41,10 +41,7 @@ async function filled() {
   const clock = new ExpiringClock();
   const place = { ...real, openDraftState };
   const store = await openStoreAt({ place, type: kvstore, signer: signerNamed("ann"), clock });
-  onTestFinished(async () => {
-    await store.close();
-    rmSync(directory, { recursive: true });
-  });
+  onTestFinished(() => store.close());
   for (let number = 1; number <= WRITE_COUNT; number++) {
     clock.jump(1);
     await store.methods.put({ key: utf8(`k${number}`), value: VALUE });

@@ -1,7 +1,6 @@
 import {
   chmodSync,
   existsSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -9,16 +8,16 @@ import {
   truncateSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HybridClock, LatticeError, systemRandom, toHex, u64be, utf8 } from "@lattice/model";
 import { kvstore, type KvStoreClient } from "@lattice/kvstore";
 import { openLmdbStorage, type Table } from "@lattice/storage";
 import { FakeClock, seededRandom, signerNamed } from "@lattice/testkit";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { putOps } from "../../../../test/harness/stores/ops.ts";
 import { picture } from "../../../../test/harness/stores/picture.ts";
 import { noRandom, START_MS, unsigned, World, type Forged } from "../../../../test/harness/stores/world.ts";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import {
   loadIdentity,
   LOG_TABLES,
@@ -64,15 +63,9 @@ const parts = () => {
 
 const open = (directory: string) => openStore<KvStoreClient>({ directory, ...parts() });
 
-function temporary(): string {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-damage-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
-
 /** Creates a closed store with the whole history. */
 async function written(): Promise<{ directory: string; want: Record<string, unknown> }> {
-  const directory = temporary();
+  const directory = temporaryDirectory();
   const store = await open(directory);
   // Alice's first writes wait for her admission, so each keeps its own signature.
   const start = history.slice(0, 20);
@@ -388,7 +381,7 @@ describe("state.db", () => {
 
     /** A large state is not checked at opening. */
     async function changed({ isLarge }: { isLarge: boolean }): Promise<string> {
-      const directory = temporary();
+      const directory = temporaryDirectory();
       const store = await open(directory);
       await store.methods.put({ key, value });
       for (let at = 0; isLarge && at < 5; at++)
@@ -468,7 +461,7 @@ describe("state.db", () => {
   });
 
   it("is rebuilt if it belongs to another log", async () => {
-    const [one, two] = [await written(), temporary()];
+    const [one, two] = [await written(), temporaryDirectory()];
     const other = await open(two);
     await other.ingest(history.slice(0, 10));
     await other.close();
@@ -501,11 +494,13 @@ describe("a store directory", () => {
 
   it("accepts only a signed genesis", async () => {
     const genesis = { ...world.genesis, signature: new Uint8Array(64) };
-    await expect(openStore({ directory: temporary(), ...parts(), genesis })).rejects.toMatchObject({
+    await expect(openStore({ directory: temporaryDirectory(), ...parts(), genesis })).rejects.toMatchObject({
       code: "invite-invalid",
     });
     const notOne = world.admit(alice);
-    await expect(openStore({ directory: temporary(), ...parts(), genesis: notOne })).rejects.toMatchObject({
+    await expect(
+      openStore({ directory: temporaryDirectory(), ...parts(), genesis: notOne }),
+    ).rejects.toMatchObject({
       code: "invalid-argument",
     });
   });
@@ -519,7 +514,7 @@ describe("a store directory", () => {
 
 describe("an identity file", () => {
   it("is created once, readable only by its owner, and then reused", () => {
-    const path = join(temporary(), "below", "identity.key");
+    const path = join(temporaryDirectory(), "below", "identity.key");
     const made = loadIdentity(path);
     expect(statSync(path).mode & 0o777).toBe(0o600);
     expect(statSync(path).size).toBe(32);
@@ -528,14 +523,14 @@ describe("an identity file", () => {
   });
 
   it.each([0, 31, 33])("is rejected and not overwritten if it has %i bytes", (size) => {
-    const path = join(temporary(), "identity.key");
+    const path = join(temporaryDirectory(), "identity.key");
     writeFileSync(path, new Uint8Array(size), { mode: 0o600 });
     expect(() => loadIdentity(path)).toThrow(/has \d+ bytes/);
     expect(existsSync(path) && statSync(path).size).toBe(size);
   });
 
   it.each([0o640, 0o604, 0o660])("is rejected if others can read it", (mode) => {
-    const path = join(temporary(), "identity.key");
+    const path = join(temporaryDirectory(), "identity.key");
     loadIdentity(path);
     chmodSync(path, mode);
     expect(() => loadIdentity(path)).toThrow(/chmod 600/);

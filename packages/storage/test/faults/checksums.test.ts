@@ -4,12 +4,13 @@ import fc from "fast-check";
 import { open as openLmdb } from "lmdb";
 import { describe, expect, it } from "vitest";
 import { sha256Parts, toHex, utf8, type LatticeError } from "@lattice/model";
+import { effort } from "../../../../test/harness/effort.ts";
 import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage, type CheckpointedStorage, type LmdbStorageOptions } from "../../src/index.ts";
 import { verifyFile } from "../../src/lmdb/checksums/verify-file.ts";
 
 const PAGE_BYTES = 4096;
-const FLIP_COUNT = Number(process.env["LATTICE_FLIPS"] ?? 600);
+const FLIP_COUNT = effort(300, 6_000);
 const TABLES = ["a", "b"];
 const CORRUPT = expect.objectContaining({ code: "corrupt" }) as Error;
 
@@ -47,52 +48,45 @@ function flip(path: string, text: string, offset: number): void {
   closeSync(fd);
 }
 
-it(
-  "a flipped bit anywhere in a closed file is found at opening, or does no harm",
-  { timeout: 3_600_000 },
-  async () => {
-    const original = await written();
-    const whole = readFileSync(original);
-    await using sound = open(original);
-    const expected = contentOf(sound);
-    const path = join(temporaryDirectory(), "state.db");
-    // LMDB's own numbers are at the start of pages and between the rows.
-    const places = [...whole.keys()].filter(
-      (at) => at % PAGE_BYTES < 200 || ![0, 0x2e, 7].includes(whole[at]!),
-    );
-    let foundCount = 0;
-    for (const [at, bit] of fc.sample(
-      fc.noBias(fc.tuple(fc.nat(places.length - 1), fc.nat(7))),
-      FLIP_COUNT,
-    )) {
-      const bytes = Buffer.from(whole);
-      bytes[places[at]!]! ^= 1 << bit;
-      writeFileSync(path, bytes);
-      const where = `bit ${bit} of byte ${places[at]}`;
-      let storage;
-      try {
-        storage = openLmdbStorage({
-          path,
-          tables: TABLES,
-          checksums: true,
-          durability: "lazy",
-          syncsOnClose: false,
-        });
-      } catch (error) {
-        expect(error, where).toEqual(CORRUPT);
-        foundCount += 1;
-        continue;
-      }
-      expect(contentOf(storage), where).toBe(expected);
-      storage.transaction((table) => {
-        for (let key = 0; key < 300; key += 25) table("a").put(keyOf(key), valueOf(key));
+it("a flipped bit anywhere in a closed file is found at opening, or does no harm", async () => {
+  const original = await written();
+  const whole = readFileSync(original);
+  await using sound = open(original);
+  const expected = contentOf(sound);
+  const path = join(temporaryDirectory(), "state.db");
+  // LMDB's own numbers are at the start of pages and between the rows.
+  const places = [...whole.keys()].filter(
+    (at) => at % PAGE_BYTES < 200 || ![0, 0x2e, 7].includes(whole[at]!),
+  );
+  let foundCount = 0;
+  for (const [at, bit] of fc.sample(fc.noBias(fc.tuple(fc.nat(places.length - 1), fc.nat(7))), FLIP_COUNT)) {
+    const bytes = Buffer.from(whole);
+    bytes[places[at]!]! ^= 1 << bit;
+    writeFileSync(path, bytes);
+    const where = `bit ${bit} of byte ${places[at]}`;
+    let storage;
+    try {
+      storage = openLmdbStorage({
+        path,
+        tables: TABLES,
+        checksums: true,
+        durability: "lazy",
+        syncsOnClose: false,
       });
-      await storage.close();
-      expect(() => verifyFile(path), where).not.toThrow();
+    } catch (error) {
+      expect(error, where).toEqual(CORRUPT);
+      foundCount += 1;
+      continue;
     }
-    expect(foundCount).toBeGreaterThan(FLIP_COUNT / 5);
-  },
-);
+    expect(contentOf(storage), where).toBe(expected);
+    storage.transaction((table) => {
+      for (let key = 0; key < 300; key += 25) table("a").put(keyOf(key), valueOf(key));
+    });
+    await storage.close();
+    expect(() => verifyFile(path), where).not.toThrow();
+  }
+  expect(foundCount).toBeGreaterThan(FLIP_COUNT / 5);
+});
 
 describe("a bit that flips while the file is open", () => {
   type Read = (storage: Pick<CheckpointedStorage, "table">) => unknown;
@@ -208,5 +202,5 @@ it("finds nothing wrong under random writes, and knows the size of each table", 
     const rows = [...storage.table("a").range()].flat();
     expect(storage.size().tables!.get("a")).toBe(rows.reduce((sum, { length }) => sum + length, 0));
   });
-  await fc.assert(property, { numRuns: Number(process.env["LATTICE_FLIP_RUNS"] ?? 6) });
+  await fc.assert(property, { numRuns: effort(4, 30) });
 });

@@ -3,6 +3,7 @@ import type { IntentionId, StoreMethod } from "@lattice/store";
 import { describeStore, PHANTOM_IDS } from "@lattice/testkit";
 import fc from "fast-check";
 import * as Y from "yjs";
+import { effort } from "../../../../test/harness/effort.ts";
 import { rows, type RowsClient, type rowsV1 } from "../src/index.ts";
 import { BIRTH, cellKey, cellOf, CELLS, EXISTENCE } from "../src/state/keys.ts";
 import { loadEditing } from "../src/text/load-editing.ts";
@@ -112,7 +113,7 @@ const any = withRow(fc.constant({}));
 describeStore<RowsClient>(
   { ...rows, methods },
   {
-    runs: 8,
+    runs: effort(4, 16),
     ops: fc.oneof({ weight: 9, arbitrary: ops(anyNamed) }, { weight: 1, arbitrary: invalid }),
     pruning: { ops: ops(fc.constant(undefined)) },
     requests: {

@@ -1,21 +1,15 @@
 /** Rows in real stores, whose changes are published late and whose state is rebuilt in steps. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { admit, openStore, revoke, syncStores, verifyStore } from "@lattice/kernel";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { rows } from "../src/index.ts";
 import { changeOf, fileNamed, INSERT } from "./replicas.ts";
 
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-rows-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  return directory;
-}
-
 test("a saved store of schema 1 opens whole, and its log gives the same state again", async () => {
-  const directory = newDirectory();
+  const directory = temporaryDirectory();
   for (const [folder, name] of Object.entries({ intentions: "log.db", state: "state.db" })) {
     mkdirSync(join(directory, folder));
     const saved = readFileSync(join(import.meta.dirname, `schema-1/${name}.gz`));
@@ -37,14 +31,14 @@ test("a saved store of schema 1 opens whole, and its log gives the same state ag
 });
 
 test("a long result lets other work run, and a revocation meanwhile is a gap", async () => {
-  await using ann = await openStore({ directory: newDirectory(), type: rows });
-  await using ben = await openStore({ directory: newDirectory(), type: rows, copyOf: ann });
+  await using ann = await openStore({ directory: temporaryDirectory(), type: rows });
+  await using ben = await openStore({ directory: temporaryDirectory(), type: rows, copyOf: ann });
   await admit(ann, ben.author);
   await syncStores(ann, ben);
   const changes = Array.from({ length: 450 }, (_, n) => changeOf({ kind: INSERT, id: `r${n}` }));
   await ann.methods.write({ changes });
   await ben.methods.write({ changes: [changeOf({ kind: INSERT, id: "cut" })] });
-  await using cara = await openStore({ directory: newDirectory(), type: rows, copyOf: ann });
+  await using cara = await openStore({ directory: temporaryDirectory(), type: rows, copyOf: ann });
   await admit(ann, cara.author);
   await syncStores(ann, cara);
   await revoke(ann, ben.author);

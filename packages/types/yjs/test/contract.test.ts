@@ -1,6 +1,7 @@
 import { describeStore } from "@lattice/testkit";
 import fc from "fast-check";
 import * as Y from "yjs";
+import { effort } from "../../../../test/harness/effort.ts";
 import { documents } from "../src/index.ts";
 import { readDocument } from "../src/open-document.ts";
 import { updateOf, type Replica } from "./replicas.ts";
@@ -35,7 +36,7 @@ const snapshots = fc
   });
 
 describeStore(documents, {
-  runs: 25,
+  runs: effort(8, 25),
   ops: fc.oneof(edits, edits, snapshots, fc.record({ name, part, update: fc.constant(Uint8Array.of(0)) })),
   requests: {
     text: fc.record({ name }),

@@ -2,9 +2,10 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { effort } from "../../../../test/harness/effort.ts";
 import { docOn, name, replicaOf, updateOf } from "./replicas.ts";
 
-const numRuns = Number(process.env["LATTICE_FUZZ_RUNS"] ?? 30);
+const numRuns = effort(30, 300);
 
 const EDITS: readonly ((doc: Y.Doc, at: number) => unknown)[] = [
   (doc, at) => doc.getText("text").insert(at % (doc.getText("text").length + 1), `<${at}>`),

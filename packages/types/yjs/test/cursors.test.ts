@@ -8,6 +8,7 @@ import {
   removeAwarenessStates,
 } from "y-protocols/awareness";
 import * as Y from "yjs";
+import { until } from "../../../../test/harness/until.ts";
 import { LatticeProvider, type DocumentsClient } from "../src/index.ts";
 import { name, replicaOf } from "./replicas.ts";
 
@@ -19,8 +20,6 @@ afterEach(() => {
   for (const doc of docs.splice(0)) doc.destroy();
   vi.unstubAllGlobals();
 });
-
-const expectSoon = <T>(read: () => T) => expect.poll(read, { interval: 5, timeout: 10_000 });
 
 interface EditorOptions {
   readonly name?: string;
@@ -60,9 +59,9 @@ it("removes the cursor of an editor whose stream ends without a goodbye", async 
   };
   const viewer = editorOn(methods);
   editorOn(dying, "one");
-  await expectSoon(() => usersOf(viewer)).toEqual(["one"]);
+  await until(() => expect(usersOf(viewer)).toEqual(["one"]));
   death.abort();
-  await expectSoon(() => usersOf(viewer)).toEqual([]);
+  await until(() => expect(usersOf(viewer)).toEqual([]));
 });
 
 it("keeps a cursor until the last stream of its editor ends", async () => {
@@ -88,9 +87,9 @@ it("shows its cursor again if its client continues the stream in another tab", a
     setAwareness: (request) => (takeover.signal.aborted ? second : first).methods.setAwareness(request),
   };
   editorOn(client, "one");
-  await expectSoon(() => first.presence.list()).toHaveLength(1);
+  await until(() => expect(first.presence.list()).toHaveLength(1));
   takeover.abort();
-  await expectSoon(() => second.presence.list()).toHaveLength(1);
+  await until(() => expect(second.presence.list()).toHaveLength(1));
 });
 
 it("saves its edits and leaves when its page is hidden, and returns with the page", async () => {
@@ -104,12 +103,12 @@ it("saves its edits and leaves when its page is hidden, and returns with the pag
   provider.awareness.setLocalStateField("user", "one");
   doc.getText("text").insert(0, "a");
   await provider.flush();
-  await expectSoon(() => usersOf(viewer)).toEqual(["one"]);
+  await until(() => expect(usersOf(viewer)).toEqual(["one"]));
   doc.getText("text").insert(1, "b");
   page.dispatchEvent(new Event("pagehide"));
-  await expectSoon(() => [usersOf(viewer), viewer.doc.getText("text").toJSON()]).toEqual([[], "ab"]);
+  await until(() => expect([usersOf(viewer), viewer.doc.getText("text").toJSON()]).toEqual([[], "ab"]));
   page.dispatchEvent(new Event("pageshow"));
-  await expectSoon(() => usersOf(viewer)).toEqual(["one"]);
+  await until(() => expect(usersOf(viewer)).toEqual(["one"]));
 });
 
 it("lets another provider pass on that an editor has left", async () => {
@@ -117,16 +116,16 @@ it("lets another provider pass on that an editor has left", async () => {
   const [viewer, other] = [editorOn(methods), editorOn(methods, undefined, { name: "other" })];
   bridge(viewer.awareness, other.awareness);
   const one = editorOn(methods, "one");
-  await expectSoon(() => usersOf(other)).toEqual(["one"]);
+  await until(() => expect(usersOf(other)).toEqual(["one"]));
   one.destroy();
-  await expectSoon(() => [viewer, other].map(usersOf)).toEqual([[], []]);
+  await until(() => expect([viewer, other].map(usersOf)).toEqual([[], []]));
   expect(viewer.status).toBe("connected");
 });
 
 it("sends the true clock, so that it does not hide a later state from another provider", async () => {
   const { methods } = replicaOf("ann");
   const [viewer, one] = [editorOn(methods), editorOn(methods, "old")];
-  await expectSoon(() => usersOf(viewer)).toEqual(["old"]);
+  await until(() => expect(usersOf(viewer)).toEqual(["old"]));
   one.awareness.setLocalStateField("user", "new");
   applyAwarenessUpdate(viewer.awareness, encodeAwarenessUpdate(one.awareness, [one.doc.clientID]), "bridge");
   expect(usersOf(viewer)).toEqual(["new"]);
@@ -137,9 +136,9 @@ it("sends the true clock, so that it does not hide a later state from another pr
 it("keeps an editor that only another provider has lost", async () => {
   const { methods } = replicaOf("ann");
   const [viewer, one] = [editorOn(methods), editorOn(methods, "one")];
-  await expectSoon(() => usersOf(viewer)).toEqual(["one"]);
+  await until(() => expect(usersOf(viewer)).toEqual(["one"]));
   removeAwarenessStates(viewer.awareness, [one.doc.clientID], "bridge");
-  await expectSoon(() => usersOf(viewer)).toEqual(["one"]);
+  await until(() => expect(usersOf(viewer)).toEqual(["one"]));
 });
 
 it("shows an editor whose clock starts again, and leaves a given Awareness alive", async () => {
@@ -152,7 +151,7 @@ it("shows an editor whose clock starts again, and leaves a given Awareness alive
     [1, "second"],
   ] as const) {
     await methods.setAwareness({ name, client: 7, clock, state: JSON.stringify({ user }) });
-    await expectSoon(() => usersOf(viewer)).toEqual([user, "viewer"]);
+    await until(() => expect(usersOf(viewer)).toEqual([user, "viewer"]));
   }
   viewer.destroy();
   expect(usersOf(viewer)).toEqual(["viewer"]);
@@ -176,7 +175,7 @@ it("keeps the cursors of one client in two documents apart, also without an edit
   for (const each of names)
     await methods.setAwareness({ name: each, client: 7, clock: 1, state: `{"user":"${each.at(-1)}"}` });
   const viewers = names.map((each) => editorOn(methods, undefined, { name: each }));
-  await expectSoon(() => viewers.map(usersOf)).toEqual([["a"], ["b"]]);
+  await until(() => expect(viewers.map(usersOf)).toEqual([["a"], ["b"]]));
 });
 
 it("gives each subdocument a cursor, once it has a state", async () => {
@@ -188,11 +187,11 @@ it("gives each subdocument a cursor, once it has a state", async () => {
   });
   await idle!.flush();
   edited!.awareness.setLocalStateField("user", "child");
-  await expectSoon(() => presence.list()).toHaveLength(2);
+  await until(() => expect(presence.list()).toHaveLength(2));
   const viewers = [name, "edited"].map((each) => editorOn(methods, undefined, { name: each }));
-  await expectSoon(() => viewers.map(usersOf)).toEqual([["parent"], ["child"]]);
+  await until(() => expect(viewers.map(usersOf)).toEqual([["parent"], ["child"]]));
   edited!.doc.destroy();
-  await expectSoon(() => viewers.map(usersOf)).toEqual([["parent"], []]);
+  await until(() => expect(viewers.map(usersOf)).toEqual([["parent"], []]));
 });
 
 it("follows the new clientID of a subdocument that is loaded again", async () => {
@@ -208,5 +207,5 @@ it("follows the new clientID of a subdocument that is loaded again", async () =>
   expect(clientID).not.toBe(first.doc.clientID);
   const clientsOf = ({ awareness }: LatticeProvider): number[] =>
     [...awareness.getStates()].filter(([, { user }]) => user === "one").map(([client]) => client);
-  await expectSoon(() => [viewer, again].map(clientsOf)).toEqual([[clientID], [clientID]]);
+  await until(() => expect([viewer, again].map(clientsOf)).toEqual([[clientID], [clientID]]));
 });

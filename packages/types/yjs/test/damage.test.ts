@@ -2,10 +2,11 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { effort } from "../../../../test/harness/effort.ts";
 import { encodeUpdate } from "../src/update.ts";
 import { docOn, name, replicaOf, rowCount, textOn, updateOf, type Replica } from "./replicas.ts";
 
-const numRuns = Number(process.env["LATTICE_FUZZ_RUNS"] ?? 100);
+const numRuns = effort(100, 1_000);
 const [ANN, EVE] = [1, 2];
 
 const BETWEEN_TWO_TYPES = Uint8Array.of(1, 1, 2, 0, 196, 1, 0, 1, 6, 2, 97, 98, 0);

@@ -1,6 +1,7 @@
 import { LatticeError, type ErrorCode, type Methods } from "@lattice/store";
 import { afterEach, expect, it } from "vitest";
 import * as Y from "yjs";
+import { until } from "../../../../test/harness/until.ts";
 import { LatticeProvider, type DocumentsClient, type ProviderOptions } from "../src/index.ts";
 import { edit, name, replicaOf, textOn, type Replica } from "./replicas.ts";
 
@@ -46,8 +47,6 @@ function editorOn(replica: Replica, options: ProviderOptions = {}, doc = new Y.D
   return { line, provider, errors, text: doc.getText("text") };
 }
 
-const expectSoon = <T>(read: () => T) => expect.poll(read, { interval: 5, timeout: 60_000 });
-
 it("sends what the document had before, gets the rest, and echoes nothing", async () => {
   const store = replicaOf("ann");
   await store.methods.append({ name, text: "stored" });
@@ -65,7 +64,7 @@ it("sends what the document had before, gets the rest, and echoes nothing", asyn
     { text: "early" },
   ]);
   await edit(store, (other) => other.delete(0, 1));
-  await expectSoon(() => text.toJSON()).toBe("tored");
+  await until(() => expect(text.toJSON()).toBe("tored"));
   provider.disconnect();
   provider.connect();
   await provider.flush();
@@ -100,7 +99,7 @@ it("carries a paste that is larger than a write", async () => {
   const [one, two] = [editorOn(store), editorOn(store)];
   await two.provider.whenSynced;
   one.text.insert(0, "ä".repeat(700_000));
-  await expectSoon(() => two.text.length).toBe(700_000);
+  await until(() => expect(two.text.length).toBe(700_000));
 });
 
 it("loses and doubles nothing when the stream breaks and a reply is lost", async () => {
@@ -112,7 +111,7 @@ it("loses and doubles nothing when the stream breaks and a reply is lost", async
   text.insert(0, "mine");
   await store.methods.append({ name, field: "title", text: "theirs" });
   await provider.flush();
-  await expectSoon(() => provider.doc.getText("title").toJSON()).toBe("theirs");
+  await until(() => expect(provider.doc.getText("title").toJSON()).toBe("theirs"));
   expect([await textOn(store), errors]).toEqual(["mine", []]);
 });
 
@@ -124,7 +123,7 @@ it("catches up after a gap", async () => {
   other.on("update", (update) => store.submit({ name, update }));
   for (let count = 0; count < 1100; count++) other.getText("text").insert(0, "x");
   other.getText("text").delete(0, 100);
-  await expectSoon(() => text.length).toBe(1000);
+  await until(() => expect(text.length).toBe(1000));
 });
 
 it("gives a store that was restored from a backup what it has lost", async () => {
@@ -150,7 +149,7 @@ it.each(["permission-denied", "disk-full"] as const)("reports %s, and keeps the 
   await expect(provider.flush()).rejects.toMatchObject({ code });
   expect([errors, provider.hasUnsavedEdits]).toEqual([[code], true]);
   if (code === "permission-denied") await provider.flush();
-  await expectSoon(() => textOn(store)).toBe("kept");
+  await until(async () => expect(await textOn(store)).toBe("kept"));
 });
 
 it("sends its last edits when it is destroyed, and rejects a flush that cannot end", async () => {
@@ -161,8 +160,8 @@ it("sends its last edits when it is destroyed, and rejects a flush that cannot e
   const flushing = offline.provider.flush();
   for (const { provider } of [online, offline]) provider.doc.destroy();
   await expect(flushing).rejects.toMatchObject({ code: "closed" });
-  await expectSoon(() => textOn(store)).toBe("last");
-  await expectSoon(() => store.subscriptionCount).toBe(0);
+  await until(async () => expect(await textOn(store)).toBe("last"));
+  await until(() => expect(store.subscriptionCount).toBe(0));
 });
 
 it("gives up on a name that the store refuses", async () => {
@@ -177,7 +176,7 @@ it("does not bring back what a revocation has cut", async () => {
   await store.methods.append({ name, text: "good words" });
   const { provider, text } = editorOn(store);
   await edit(store, (other) => other.applyDelta([{ delete: 5 }, { retain: 5 }, { insert: " SPAM" }]));
-  await expectSoon(() => text.toJSON()).toBe("words SPAM");
+  await until(() => expect(text.toJSON()).toBe("words SPAM"));
   const stale = new Promise<void>((resolve) => provider.once("stale", resolve));
   store.reapply([{ id: store.log[1]!.op.id, role: "cut" }]);
   await stale;
@@ -192,11 +191,11 @@ it("shows the cursors of those who are connected, and ignores damaged ones", asy
   const seen = () => two.awareness.getStates().get(one.doc.clientID);
   store.presence.receive(replicaOf("eve").author, "1", Uint8Array.of(255));
   one.awareness.setLocalStateField("user", "one");
-  await expectSoon(seen).toEqual({ user: "one" });
+  await until(() => expect(seen()).toEqual({ user: "one" }));
   one.disconnect();
-  await expectSoon(seen).toBeUndefined();
+  await until(() => expect(seen()).toBeUndefined());
   one.connect();
-  await expectSoon(seen).toEqual({ user: "one" });
+  await until(() => expect(seen()).toEqual({ user: "one" }));
   one.destroy();
-  await expectSoon(seen).toBeUndefined();
+  await until(() => expect(seen()).toBeUndefined());
 });
