@@ -1,8 +1,8 @@
 import type { Log } from "@lattice/model";
 import { expect, it } from "vitest";
-import { Mesh } from "../../../test/harness/nodes/mesh.ts";
-import { createRoot } from "../../../test/harness/nodes/steps.ts";
-import { traceSyncs } from "../src/telemetry/trace-syncs.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createRoot } from "../../../../test/harness/nodes/steps.ts";
+import { traceSyncs } from "../../src/telemetry/trace-syncs.ts";
 
 const never = (): never => expect.unreachable();
 
