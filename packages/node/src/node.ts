@@ -412,6 +412,16 @@ export class Node implements AsyncDisposable {
     return this.#parts.repairs.whenSwitched(text);
   }
 
+  /** See `Repairs.whenReopened`. */
+  whenReopened(text: string): Promise<void> | undefined {
+    return this.#parts.repairs.whenReopened(text);
+  }
+
+  /** See `Repairs.whenAllReopened`. */
+  whenAllReopened(): Promise<void> | undefined {
+    return this.#parts.repairs.whenAllReopened();
+  }
+
   /** See `Repairs.whenAllSwitched`. */
   whenAllSwitched(): Promise<void> | undefined {
     return this.#parts.repairs.whenAllSwitched();

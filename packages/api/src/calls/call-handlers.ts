@@ -31,7 +31,7 @@ export async function call(
     const isUntouched = known.code === "closed" && !hasWritten;
     if (!isUntouched && !isRepaired(known, kind)) throw error;
     // A slow call may notice a switch only after its end.
-    const switched = node.whenSwitched(store);
+    const switched = node.whenReopened(store);
     if (switched === undefined && (opened.isOpen || (await node.reopened(opened)) === undefined)) throw error;
     await switched;
     return await call(node, request, signal);

@@ -4,10 +4,10 @@ import type { Node } from "@lattice/node";
 /** Runs work that may run twice, until no store has closed under it. The work may concern several stores. */
 export async function betweenSwitches<T>(node: Node, work: () => T | Promise<T>): Promise<T> {
   for (;;) {
-    await node.whenAllSwitched();
+    await node.whenAllReopened();
     const open = node.entries().flatMap(({ store }) => (store?.isOpen === true ? store : []));
     const isSteady = (): boolean =>
-      node.whenAllSwitched() === undefined && open.every(({ isOpen }) => isOpen);
+      node.whenAllReopened() === undefined && open.every(({ isOpen }) => isOpen);
     try {
       const result = await work();
       if (isSteady()) return result;

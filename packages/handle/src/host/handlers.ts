@@ -40,7 +40,7 @@ export function handlersOf(host: Host): Handlers {
   const once =
     <Request, Reply>(handler: (request: Request, signal: AbortSignal) => Promise<Reply>) =>
     async (request: Request, signal?: AbortSignal): Promise<Reply> => {
-      await node.whenAllSwitched();
+      await node.whenAllReopened();
       return await handler(request, signal!);
     };
   const createChild: Handlers["createChild"] = once(async ({ parent, name, type, windowMs }) =>
@@ -57,7 +57,7 @@ export function handlersOf(host: Host): Handlers {
     ) =>
     async (request: Request, signal?: AbortSignal): Promise<Reply> => {
       const handler = pick(await memberCalls());
-      await node.whenAllSwitched();
+      await node.whenAllReopened();
       return await handler(host, writable(request), signal!);
     };
   const join: Handlers["join"] = (request, signal) => joinOnce(host, request, signal);

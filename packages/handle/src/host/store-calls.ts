@@ -12,7 +12,7 @@ const NONE = new Uint8Array(0);
 
 export async function callMethod(host: Host, request: MethodCall, signal: AbortSignal): Promise<Uint8Array> {
   const { node } = host;
-  await node.whenSwitched(request.store);
+  await node.whenReopened(request.store);
   const store = openedStore(host, request.store);
   if (checkedMethod(host, store, request).kind === "command") assertMember(node, store);
   return (await call(node, { stale: false, resume: NONE, ...request }, signal)).message;
@@ -25,7 +25,7 @@ export async function* streamMethod(
   signal: AbortSignal,
 ): AsyncIterable<StreamEvent> {
   const { node } = host;
-  await node.whenSwitched(request.store);
+  await node.whenReopened(request.store);
   let store = openedStore(host, request.store);
   const method = checkedMethod(host, store, request);
   let { first, resume = NONE } = request;

@@ -23,7 +23,7 @@ export interface WatchOptions<T> {
 /** Yields the value now, and whenever it has changed. Ends when the signal aborts or the store stays closed. */
 export async function* watch<T>(host: Host, id: string, options: WatchOptions<T>): AsyncIterable<T> {
   const { node } = host;
-  await node.whenSwitched(id);
+  await node.whenReopened(id);
   let store: Store | undefined = openedStore(host, id);
   const { signal, read, stores = (own) => [own], causes, tellsFiles = false, againMs } = options;
   const ended = new AbortController();

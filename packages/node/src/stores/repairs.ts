@@ -17,6 +17,8 @@ export class Repairs {
   readonly #options: RepairsOptions;
   readonly #running = new Map<string, Promise<unknown>>();
   readonly #switching = new Map<string, Promise<void>>();
+  /** Unlike `#switching`, this keeps the switches that take too long. */
+  readonly #unfinishedSwitches = new Map<string, Promise<void>>();
 
   constructor(options: RepairsOptions) {
     this.#options = options;
@@ -48,8 +50,14 @@ export class Repairs {
       resolve();
     };
     const cancel = this.#options.clock.after(SWITCH_WAIT_MS, end);
+    const finished = Promise.withResolvers<void>();
     this.#switching.set(bytesKey(id), promise);
-    return end;
+    this.#unfinishedSwitches.set(bytesKey(id), finished.promise);
+    return () => {
+      end();
+      this.#unfinishedSwitches.delete(bytesKey(id));
+      finished.resolve();
+    };
   }
 
   /**
@@ -57,7 +65,16 @@ export class Repairs {
    * long. Otherwise returns undefined.
    */
   whenSwitched(text: string): Promise<void> | undefined {
-    if (this.#switching.size === 0) return undefined;
+    return this.#endOf(this.#switching, text);
+  }
+
+  /** Like `whenSwitched`, however long it takes. It is for callers that must not notice a switch, and can cancel. */
+  whenReopened(text: string): Promise<void> | undefined {
+    return this.#endOf(this.#unfinishedSwitches, text);
+  }
+
+  #endOf(switching: ReadonlyMap<string, Promise<void>>, text: string): Promise<void> | undefined {
+    if (switching.size === 0) return undefined;
     const { catalog } = this.#options;
     let rows: StoreRow[];
     try {
@@ -67,14 +84,20 @@ export class Repairs {
       // A closed store may have the name of its child.
       rows = catalog.entries().map(({ row }) => row);
     }
-    const switches = rows.flatMap(({ id }) => this.#switching.get(bytesKey(id)) ?? []);
+    const switches = rows.flatMap(({ id }) => switching.get(bytesKey(id)) ?? []);
     return switches.length === 0 ? undefined : Promise.all(switches).then(() => undefined);
   }
 
-  /** Resolves at a moment when no store is closed for a switch. Returns undefined if that is now. */
+  /** Resolves at a moment when each switch is done or has taken too long. Returns undefined if that is now. */
   whenAllSwitched(): Promise<void> | undefined {
     if (this.#switching.size === 0) return undefined;
     return Promise.all(this.#switching.values()).then(() => this.whenAllSwitched());
+  }
+
+  /** Resolves at a moment when no store is closed for a switch, however long that takes. Returns undefined if that is now. */
+  whenAllReopened(): Promise<void> | undefined {
+    if (this.#unfinishedSwitches.size === 0) return undefined;
+    return Promise.all(this.#unfinishedSwitches.values()).then(() => this.whenAllReopened());
   }
 
   /** Whether a switch of its files has closed this `Store`, or is closing it. */

@@ -15,6 +15,7 @@ import {
   redeem,
   share,
 } from "../../../../test/harness/nodes/steps.ts";
+import { SWITCH_WAIT_MS } from "../../src/limits.ts";
 
 function stateOf(store: Store): string {
   return `${toHex(store.log.head.setSum.encode())} ${toHex(store.digest())}`;
@@ -124,6 +125,22 @@ describe("a store that is rebuilt while peers are connected", () => {
     expect((await arriving)?.heldByReason.get("not-a-member")).toBe(1);
     expect(hers.replica.floating.count).toBe(0);
     expect(stateOf(hers)).toBe(stateOf(his));
+  });
+
+  it("says when it is open again, even if the switch of its files takes longer than other calls wait", async () => {
+    await using mesh = new Mesh();
+    const { alice } = await shared(mesh);
+    const { disk } = mesh.device("alice");
+    disk.flushMs = [2 * SWITCH_WAIT_MS, 2 * SWITCH_WAIT_MS];
+    const rebuilding = alice.rebuild(alice.resolve("notes"));
+    await mesh.until(() => alice.resolve("notes").store === undefined, 50 * SWITCH_WAIT_MS);
+    const problem = () => alice.resolve("notes").problem;
+    const reopened = [alice.whenReopened("child"), alice.whenAllReopened()].map((wait) =>
+      wait!.then(problem),
+    );
+    await alice.whenSwitched("notes");
+    expect([problem(), ...(await Promise.all(reopened))]).toEqual(["it is being rebuilt", "", ""]);
+    await rebuilding;
   });
 
   it("cannot be rebuilt twice at the same time", async () => {
