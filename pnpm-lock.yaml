@@ -637,6 +637,13 @@ importers:
       '@protobuf-ts/runtime-rpc':
         specifier: 2.11.1
         version: 2.11.1
+    devDependencies:
+      '@lattice/kvstore':
+        specifier: workspace:*
+        version: link:../kvstore
+      '@lattice/logstore':
+        specifier: workspace:*
+        version: link:../logstore
 
   packages/app:
     dependencies:

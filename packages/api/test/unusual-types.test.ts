@@ -1,34 +1,16 @@
 /** Store types whose optional parts fail, and stores that need an update. Neither may hide what else a node reports. */
-import { methodsOfStore } from "@lattice/api";
-import { kvstore, KvStoreClient } from "@lattice/kvstore";
+import { kvstore } from "@lattice/kvstore";
 import { LatticeError, utf8 } from "@lattice/model";
-import { expect, it, onTestFinished } from "vitest";
-import { until } from "../../../test/harness/until.ts";
-import { openRuntime, type Runtime } from "../src/index.ts";
-import { dataDirectory } from "./data-directories.ts";
+import { expect, it } from "vitest";
+import { join, put } from "../../../test/harness/nodes/client-steps.ts";
+import type { Settings } from "../../../test/harness/nodes/device.ts";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { founder, store } from "./team.ts";
 
-const store = "team";
 const type = "test:unusual";
 
-async function open(changes: object, directory = dataDirectory()): Promise<Runtime> {
-  const runtime = await openRuntime({
-    dataDirectory: directory,
-    listen: [{ host: "127.0.0.1" }],
-    serve: false,
-    types: [{ ...kvstore, type, ...changes }],
-  });
-  onTestFinished(() => runtime.close());
-  return runtime;
-}
-
-async function founder(changes: object): Promise<Runtime> {
-  const runtime = await open(changes);
-  await runtime.client.store.create({ name: store, type });
-  return runtime;
-}
-
-function put({ client }: Runtime, key: string) {
-  return methodsOfStore(client, { store, service: KvStoreClient }).put({ key: utf8(key), value: utf8("v") });
+function withType(changes: object): Settings {
+  return { types: [{ ...kvstore, type, ...changes }] };
 }
 
 it.each<[string, () => unknown]>([
@@ -40,8 +22,9 @@ it.each<[string, () => unknown]>([
   ["a promise", async () => [{ action: "set", subject: "a" }]],
   ["a rejected promise", () => Promise.reject(new Error("broken"))],
 ])("lists a write as a change if `describe` returns %s", async (_, describe) => {
-  const ann = await founder({ describe });
-  await put(ann, "a");
+  await using mesh = new Mesh();
+  const ann = await founder(mesh, withType({ describe }));
+  await put(ann, "a", "v", store);
   expect((await ann.client.store.activity({ store })).changes[0]!.text).toBe("made a change");
   const { intentions } = await ann.client.store.history({ store });
   expect(intentions.map(({ text }) => text)).toContain("made a change");
@@ -52,25 +35,28 @@ it.each([
   [new LatticeError("permission-denied", "only for admins"), ["alone"]],
   [new Error("broken"), ["unchecked", "alone"]],
 ])("keeps the other concerns if the query `Conflicts` throws %s", async (error, kinds) => {
+  await using mesh = new Mesh();
   const run = (): never => {
     throw error;
   };
   const methods = new Map<string, object>(kvstore.methods);
   methods.set("conflicts", { ...methods.get("conflicts"), run });
-  const { concerns } = await (await founder({ methods })).client.node.attention({});
+  const { concerns } = await (await founder(mesh, withType({ methods }))).client.node.attention({});
   expect(concerns.filter(({ storeId }) => storeId.length > 0).map(({ kind }) => kind)).toEqual(kinds);
 });
 
 it("keeps the position of a store that needs an update, and lists its changes afterwards", async () => {
-  const [bens, schema] = [dataDirectory(), kvstore.schema + 1];
+  await using mesh = new Mesh();
+  const schema = kvstore.schema + 1;
   const newer = { schema, schemaOf: () => schema };
-  const ann = await founder(newer);
+  const ann = await founder(mesh, withType(newer));
   const { token } = await ann.client.store.invite({ store });
-  const old = await open({}, bens);
+  const old = mesh.device("ben");
+  await old.start(withType({}));
   const { position } = await old.client.store.activity({});
-  for await (const _ of old.client.node.join({ token }));
+  await join(old, token);
   await ann.client.store.upgrade({ store });
-  await put(ann, "a");
+  await put(ann, "a", "v", store);
   await old.client.store.sync({ store });
   const request = { prefix: utf8("a"), since: position };
   await expect(old.client.store.activity({ ...request, store })).rejects.toMatchObject({
@@ -78,9 +64,9 @@ it("keeps the position of a store that needs an update, and lists its changes af
   });
   const paused = await old.client.store.activity(request);
   expect(paused.changes).toEqual([]);
-  await old.close();
-  const { client } = await open(newer, bens);
-  await until(async () =>
+  await old.start(withType(newer));
+  const { client } = old;
+  await mesh.until(async () =>
     expect((await client.store.activity({ ...request, since: paused.position })).changes).toMatchObject([
       { text: "added a" },
     ]),
