@@ -1,18 +1,12 @@
-/** Tests the built command like a user. Skipped without `pnpm build`. */
+/** Tests the built command like a user. It needs `pnpm build`. */
 import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from "node:child_process";
-import { accessSync, closeSync, constants, existsSync, mkdtempSync, openSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { accessSync, closeSync, constants, existsSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { once } from "node:events";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { temporaryDirectory } from "./harness.ts";
 
 const ENTRY = join(import.meta.dirname, "../dist/lattice.js");
-
-function dataDirectory(): string {
-  const path = mkdtempSync(join(tmpdir(), "lattice-built-"));
-  onTestFinished(() => rmSync(path, { recursive: true }));
-  return path;
-}
 
 function lattice(data: string, argv: readonly string[], input = "") {
   const { status, stdout, stderr } = spawnSync(process.execPath, [ENTRY, "--data", data, ...argv], {
@@ -44,7 +38,7 @@ async function startDaemon(
   return daemon;
 }
 
-describe.skipIf(!existsSync(ENTRY))("the built command", () => {
+describe("the built command", () => {
   test("is executable and prints its help", () => {
     accessSync(ENTRY, constants.X_OK);
     expect(spawnSync(process.execPath, [ENTRY, "--help"], { encoding: "utf8" })).toMatchObject({
@@ -54,7 +48,7 @@ describe.skipIf(!existsSync(ENTRY))("the built command", () => {
   });
 
   test("runs a script on an embedded node, and finds the data again later", () => {
-    const data = dataDirectory();
+    const data = temporaryDirectory();
     const script = "store create --root\nput hello world\nget hello\n";
     expect(lattice(data, ["--embedded"], script)).toEqual({ code: 0, out: "world\n", err: "" });
     expect(lattice(data, ["--embedded", "get", "hello"])).toEqual({ code: 0, out: "world\n", err: "" });
@@ -78,7 +72,7 @@ describe.skipIf(!existsSync(ENTRY))("the built command", () => {
   );
 
   test("does not start a node with an invalid cluster endpoint", () => {
-    expect(lattice(dataDirectory(), ["--embedded", "--endpoints", "a:b:c", "node", "status"])).toEqual({
+    expect(lattice(temporaryDirectory(), ["--embedded", "--endpoints", "a:b:c", "node", "status"])).toEqual({
       code: 1,
       out: "",
       err: 'error: "a:b:c" is not an endpoint; write HOST:PORT, http://HOST:PORT or https://HOST:PORT\n',
@@ -86,7 +80,7 @@ describe.skipIf(!existsSync(ENTRY))("the built command", () => {
   });
 
   test("continues as a daemon when its output is no longer read", async () => {
-    const data = dataDirectory();
+    const data = temporaryDirectory();
     const words = [ENTRY, "--data", data, "--daemon", "--listen", "127.0.0.1", "--web", "0"];
     const daemon = spawn(process.execPath, words);
     onTestFinished(() => void daemon.kill("SIGKILL"));
@@ -101,7 +95,7 @@ describe.skipIf(!existsSync(ENTRY))("the built command", () => {
   });
 
   test("also ends the calling script at Ctrl-C", async () => {
-    const data = dataDirectory();
+    const data = temporaryDirectory();
     await startDaemon(data);
     lattice(data, ["store", "create", "--root"]);
     const line = '"$0" "$@" watch; echo "went on with $?"';
@@ -116,7 +110,7 @@ describe.skipIf(!existsSync(ENTRY))("the built command", () => {
   });
 
   test("continues under nohup when the terminal closes", async () => {
-    const data = dataDirectory();
+    const data = temporaryDirectory();
     const daemon = await startDaemon(data, ["nohup"]);
     lattice(data, ["store", "create", "--root"]);
     // With a single command, bash replaces itself by that command.
@@ -131,7 +125,7 @@ describe.skipIf(!existsSync(ENTRY))("the built command", () => {
   });
 
   test("serves commands from a daemon, which shuts down cleanly", async () => {
-    const data = dataDirectory();
+    const data = temporaryDirectory();
     const daemon = await startDaemon(data);
     const created = lattice(data, ["store", "create", "--root"]);
     expect(created).toMatchObject({ code: 0, err: "" });

@@ -85,7 +85,7 @@ it("accepts sound files, also if one continues another", async () => {
 });
 
 it("accepts writes that share a signature, and a child store together with its root", async () => {
-  await using other = await RealNode.open();
+  await using other = await RealNode.open("other");
   const [root, child] = ["root", "child"].map((name) => join(temporaryDirectory(), name)) as [string, string];
   await other.client.store.create({ name: "main" });
   await other.client.store.create({ name: "below", parent: "main" });

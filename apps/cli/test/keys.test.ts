@@ -6,7 +6,7 @@ import { RealNode } from "./real-node.ts";
 
 async function openNode(keyCount = 0): Promise<RealNode> {
   const node = await RealNode.open();
-  await node.client.node.setName({ name: "ann" });
+
   await node.client.store.create({ name: "main" });
   const writes = Array.from({ length: keyCount }, (_, at) =>
     JSON.stringify({ key: `k/${1000 + at}`, value: "v" }),

@@ -1,50 +1,31 @@
 /** How the command line chooses stores and completes members, on real nodes in this process. */
 import { daemon } from "@lattice/proto";
-import { openRuntime, type Runtime } from "@lattice/runtime";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { parseMomentMs } from "../src/line/moment.ts";
-import { systemNodeAccess } from "../src/node-access.ts";
 import { plainPaint } from "../src/print/paint.ts";
 import { roleChangeLines } from "../src/print/role-change.ts";
-import { run, temporaryDirectory, type Result } from "./harness.ts";
-
-async function openNode(name: string): Promise<Runtime> {
-  const node = await openRuntime({ dataDirectory: temporaryDirectory(), listen: [{ host: "127.0.0.1" }] });
-  onTestFinished(() => node.close());
-  await node.client.node.setName({ name });
-  return node;
-}
-
-function lattice({ dataDirectory }: Runtime, line: string, input?: string): Promise<Result> {
-  const env = { LATTICE_DATA: dataDirectory };
-  return run(line.split(" "), { access: systemNodeAccess, env, ...(input !== undefined && { input }) });
-}
-
-async function answer(node: Runtime, line: string): Promise<string> {
-  const { code, out, err } = await lattice(node, line);
-  expect(code, err).toBe(0);
-  return out.trimEnd();
-}
+import { run } from "./harness.ts";
+import { RealNode } from "./real-node.ts";
 
 test("a store that is not in use is the default only if it is the only root", async () => {
-  const node = await openNode("ann");
-  await answer(node, "store create old");
-  expect(await answer(node, "store archive")).toBe('"old" is archived');
-  expect(await answer(node, "store status")).toMatch(/status +archived: ann has archived/);
-  expect((await lattice(node, "store create new")).err).toContain("the new one is a root store");
-  await answer(node, "put k v");
-  expect(await answer(node, "store list")).toMatch(/^ {2}\w+ +old .*\(archived\)$/m);
-  expect(await answer(node, "store list")).toMatch(/^\* \w+ +new /m);
-  expect((await lattice(node, "store destroy --yes")).err).toContain("name the one that you mean");
-  expect((await lattice(node, "--store old store create child")).err).toContain("store unarchive");
+  const node = await RealNode.serving("ann");
+  await node.answer("store create old");
+  expect(await node.answer("store archive")).toBe('"old" is archived');
+  expect(await node.answer("store status")).toMatch(/status +archived: ann has archived/);
+  expect((await node.run("store create new")).err).toContain("the new one is a root store");
+  await node.answer("put k v");
+  expect(await node.answer("store list")).toMatch(/^ {2}\w+ +old .*\(archived\)$/m);
+  expect(await node.answer("store list")).toMatch(/^\* \w+ +new /m);
+  expect((await node.run("store destroy --yes")).err).toContain("name the one that you mean");
+  expect((await node.run("--store old store create child")).err).toContain("store unarchive");
 
-  await answer(node, "store destroy old --yes");
-  await answer(node, "store create old --root");
-  await answer(node, "--store old put k v");
+  await node.answer("store destroy old --yes");
+  await node.answer("store create old --root");
+  await node.answer("--store old put k v");
 });
 
 test("a script continues above a destroyed store, and has no store after deleting the selected one", async () => {
-  const node = await openNode("ann");
+  const node = await RealNode.serving("ann");
   const script = [
     "create top",
     "create a",
@@ -55,29 +36,33 @@ test("a script continues above a destroyed store, and has no store after deletin
     "delete --yes",
     "status",
   ];
-  const { out, err } = await lattice(node, "-", script.map((line) => `store ${line}\n`).join(""));
+  const { out, err } = await node.run("-", { input: script.map((line) => `store ${line}\n`).join("") });
   expect(err).toMatch(/the new one goes below top[^]*line 8: no store is selected/);
   expect(out).toMatch(/^\* [├└]─ \w+ +b /m);
 });
 
 test("a revocation since a time offers to keep those that the member has admitted", async () => {
-  const [ann, ben, cara] = await Promise.all([openNode("ann"), openNode("ben"), openNode("cara")]);
-  await answer(ann, "store create team");
-  await answer(ann, "store sync-children none");
-  await answer(ben, `join ${await answer(ann, "peer invite --role admin")}`);
-  await answer(cara, `join ${await answer(ben, "peer invite")}`);
-  await answer(ben, "store create photos");
-  for (const node of [cara, ben, ann]) await answer(node, "store sync");
-  await answer(ann, "peer invite");
+  const [ann, ben, cara] = await Promise.all([
+    RealNode.serving("ann"),
+    RealNode.serving("ben"),
+    RealNode.serving("cara"),
+  ]);
+  await ann.answer("store create team");
+  await ann.answer("store sync-children none");
+  await ben.answer(`join ${await ann.answer("peer invite --role admin")}`);
+  await cara.answer(`join ${await ben.answer("peer invite")}`);
+  await ben.answer("store create photos");
+  for (const node of [cara, ben, ann]) await node.answer("store sync");
+  await ann.answer("peer invite");
 
-  const plan = await answer(ann, "peer revoke ben --since 1h --dry-run");
+  const plan = await ann.answer("peer revoke ben --since 1h --dry-run");
   expect(plan).toMatch(/^ben: admin -> not a member\nsince .*\nwrites +team: \d+ cut\n/);
   expect(plan).toMatch(/no cut +photos: writes of ben count until/);
   expect(plan).toMatch(/admitted +cara loses the role writer; --keep-admitted keeps it\ninvites +1 open/);
-  const done = await answer(ann, "peer revoke ben --since 1h --keep-admitted --yes --json");
+  const done = await ann.answer("peer revoke ben --since 1h --keep-admitted --yes --json");
   expect(JSON.parse(done)).toMatchObject({ name: "ben", role_to: "", raises_fence: true });
 
-  const complete = (words: string): Promise<string> => answer(ann, `__complete fish ${words}`);
+  const complete = (words: string): Promise<string> => ann.answer(`__complete fish ${words}`);
   expect(await complete("peer revoke ")).toBe("ann\towner\ncara\twriter");
   expect(await complete("peer readmit ")).toBe("ben\tremoved");
   expect(await complete("peer role cara w")).toMatch(/^writer/);
@@ -115,17 +100,15 @@ test("a time is a duration before now, or a date in the past", () => {
 });
 
 test("advice names the store that it is about, if that is not the selected one", async () => {
-  const node = await openNode("ann");
+  const node = await RealNode.serving("ann");
   for (const line of ["team", "photos --store team", "deep --store photos"])
-    await answer(node, `store create ${line}`);
+    await node.answer(`store create ${line}`);
   await node.client.store.putChunk({ store: "deep", data: new Uint8Array(2048) });
-  const { err } = await lattice(node, "--store team store files --free --drop");
+  const { err } = await node.run("--store team store files --free --drop");
   expect(err.match(/^.*child store.*$/gm)).toEqual([
     expect.stringMatching(/a child store has 2.* KiB of files: repeat this with --store deep$/),
   ]);
 
-  await answer(node, "store archive photos");
-  expect((await lattice(node, "store unarchive deep")).err).toContain(
-    'an admin can run "store unarchive photos"',
-  );
+  await node.answer("store archive photos");
+  expect((await node.run("store unarchive deep")).err).toContain('an admin can run "store unarchive photos"');
 });

@@ -1,12 +1,11 @@
 /** Help and completion for methods that need a role. */
-import { openRuntime } from "@lattice/runtime";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { systemNodeAccess } from "../src/node-access.ts";
-import { run, temporaryDirectory } from "./harness.ts";
+import { run } from "./harness.ts";
+import { RealNode } from "./real-node.ts";
 
 test("help and completion show the needed role, and leave out what this node may not call", async () => {
-  const node = await openRuntime({ dataDirectory: temporaryDirectory(), listen: [{ host: "127.0.0.1" }] });
-  onTestFinished(() => node.close());
+  const node = await RealNode.serving("ann");
   await node.client.store.create({ name: "main" });
   const described = await node.client.dynamic.describe({ store: "main" });
   const methods = described.methods.map((method) => ({
@@ -19,7 +18,7 @@ test("help and completion show the needed role, and leave out what this node may
     ...systemNodeAccess,
     connect: async () => ({ ...node.client, dynamic, close: async () => {} }),
   };
-  const env = { LATTICE_DATA: node.dataDirectory };
+  const env = { LATTICE_DATA: node.runtime.dataDirectory };
   const outOf = async (...words: string[]): Promise<string> => (await run(words, { access, env })).out;
 
   const help = await outOf("help");

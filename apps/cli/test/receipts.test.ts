@@ -1,28 +1,11 @@
 /** Receipts from the command line and HTTP, on real nodes in this process. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { openRuntime, type Runtime } from "@lattice/runtime";
-import { expect, onTestFinished, test } from "vitest";
-import { systemNodeAccess } from "../src/node-access.ts";
-import { run, temporaryDirectory, type Result } from "./harness.ts";
-
-async function openNode(name: string): Promise<Runtime> {
-  const node = await openRuntime({
-    dataDirectory: temporaryDirectory(),
-    listen: [{ host: "127.0.0.1" }],
-    web: { port: 0 },
-  });
-  onTestFinished(() => node.close());
-  await node.client.node.setName({ name });
-  return node;
-}
-
-function lattice({ dataDirectory }: Runtime, line: string): Promise<Result> {
-  return run(line.split(" "), { access: systemNodeAccess, env: { LATTICE_DATA: dataDirectory } });
-}
+import { expect, test } from "vitest";
+import { RealNode } from "./real-node.ts";
 
 function putOverHttp(
-  { dataDirectory, web }: Runtime,
+  { runtime: { dataDirectory, web } }: RealNode,
   key: string,
   headers: Record<string, string>,
 ): Promise<Response> {
@@ -35,9 +18,12 @@ function putOverHttp(
 }
 
 test("a write waits for other members, and the status says who lacks it", async () => {
-  const [laptop, office] = await Promise.all([openNode("laptop"), openNode("büro")]);
-  await lattice(laptop, "store create notes");
-  await lattice(office, `join ${(await lattice(laptop, "peer invite")).out.trim()}`);
+  const [laptop, office] = await Promise.all([
+    RealNode.serving("laptop", { web: { port: 0 } }),
+    RealNode.serving("büro"),
+  ]);
+  await laptop.run("store create notes");
+  await office.run(`join ${(await laptop.run("peer invite")).out.trim()}`);
 
   for (const line of [
     "put a 1 --wait 2",
@@ -45,11 +31,11 @@ test("a write waits for other members, and the status says who lacks it", async 
     "store name notes --wait all",
     "store wait",
   ]) {
-    expect(await lattice(laptop, line)).toEqual({ code: 0, out: "", err: "" });
+    expect(await laptop.run(line)).toEqual({ code: 0, out: "", err: "" });
     expect((await laptop.client.store.receipts({ store: "notes" })).unconfirmedCount).toBe(0n);
   }
   expect((await putOverHttp(laptop, "b", { "lattice-wait": "büro, 2" })).status).toBe(204);
-  expect((await lattice(laptop, "store status")).out).toMatch(/copies +everybody has your latest write\n$/);
+  expect((await laptop.run("store status")).out).toMatch(/copies +everybody has your latest write\n$/);
 
   for (const [flags, text] of [
     ["--wait 3", "nothing written: cannot wait for 3 members: the store has 2 members"],
@@ -58,11 +44,11 @@ test("a write waits for other members, and the status says who lacks it", async 
     ["--wait 2 --wait-timeout 9w", "the maximum is 7 days"],
     ["--wait-timeout 1s", "needs --wait"],
   ])
-    expect((await lattice(laptop, `put refused 1 ${flags}`)).err).toContain(text);
+    expect((await laptop.run(`put refused 1 ${flags}`)).err).toContain(text);
   expect((await putOverHttp(laptop, "refused", { "lattice-wait": "nobody" })).status).toBe(404);
-  expect((await lattice(laptop, "get refused")).err).toContain("not found");
+  expect((await laptop.run("get refused")).err).toContain("not found");
 
-  await office.close();
+  await office.runtime.close();
   const late = await putOverHttp(laptop, "c", { "lattice-wait": "2", "lattice-wait-timeout-ms": "1" });
   expect(await late.json()).toMatchObject({
     code: "timeout",
@@ -70,15 +56,15 @@ test("a write waits for other members, and the status says who lacks it", async 
     retry: false,
     details: { written: "true", outcome: "written", held: "1", wanted: "2" },
   });
-  expect((await lattice(laptop, "store wait all --wait-timeout 1s")).err).toMatch(
+  expect((await laptop.run("store wait all --wait-timeout 1s")).err).toMatch(
     /^error: the writes are held by 1 of 2: .* so you can wait again\n$/,
   );
   await expect(laptop.client.store.wait({ store: "notes", timeoutMs: 1n })).rejects.toMatchObject({
     retry: true,
   });
-  expect((await lattice(laptop, "store status")).out).toMatch(
+  expect((await laptop.run("store status")).out).toMatch(
     /1 write exists only on this node\n +büro lacks 1 write/,
   );
-  expect((await lattice(laptop, "peer list")).out).toMatch(/büro .* lacks 1 write/);
-  expect((await lattice(laptop, "store receipts")).out).toMatch(/up to write \d+ of laptop/);
+  expect((await laptop.run("peer list")).out).toMatch(/büro .* lacks 1 write/);
+  expect((await laptop.run("store receipts")).out).toMatch(/up to write \d+ of laptop/);
 });

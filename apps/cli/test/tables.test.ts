@@ -13,7 +13,7 @@ let folder: string;
 beforeAll(async () => {
   node = await RealNode.open();
   folder = mkdtempSync(join(tmpdir(), "lattice-tables-"));
-  await answer("node set-name ann");
+
   await answer("store create main --root --type rows");
   await answer("insert issues --new id=a1 title='Fix login' status=todo rank=2 code=007");
   await answer("insert issues id=a2 title='Add search' status=done rank=10");
@@ -154,8 +154,7 @@ describe("a table", () => {
   });
 
   test("shows a conflict with the names of its authors, until an update ends it", async () => {
-    await using ben = await RealNode.open();
-    await answer("node set-name ben", ben);
+    await using ben = await RealNode.open("ben");
     await answer("insert plans --new id=p day=Monday");
     await answer(`join ${await answer("peer invite")}`, ben);
     await answer("store sync", ben);

@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryDirectory } from "../harness.ts";
-import { TeamNode } from "./team-node.ts";
+import { RealNode } from "../real-node.ts";
 
 const FIXTURE = join(import.meta.dirname, "../exports/encrypted.lattice");
-/** The identity of the owner in that export. Its phrase is that of `TeamNode`. */
+/** The identity of the owner in that export. Its phrase is that of `RealNode`. */
 const OWNER_SEED = new Uint8Array(32).fill(9);
 
 test("a signed export has no key, value, name or content, and its identity opens it", async () => {
@@ -14,7 +14,7 @@ test("a signed export has no key, value, name or content, and its identity opens
   const [file, backup] = [join(directory, "photo"), join(directory, "backup.lattice")];
   const content = "secret-content ".repeat(40_000);
   writeFileSync(file, content);
-  const ann = await TeamNode.open("secret-node", OWNER_SEED);
+  const ann = await RealNode.serving("secret-node", { seed: OWNER_SEED });
   await ann.answer("person create secret-person --phrase");
   await ann.answer("store create secret-root --root --encrypt");
   await ann.answer("store create secret-child --window 1h");
@@ -30,7 +30,7 @@ test("a signed export has no key, value, name or content, and its identity opens
   });
   await ann.runtime.close();
 
-  const restored = await TeamNode.open("restored", OWNER_SEED);
+  const restored = await RealNode.serving("restored", { seed: OWNER_SEED });
   expect(await restored.answer(`store import --dry-run ${backup}`)).toContain("is intact");
   await restored.answer(`store import ${backup}`);
   expect(await restored.answer("get secret-key --store secret-child")).toBe("secret-value");
@@ -39,14 +39,14 @@ test("a signed export has no key, value, name or content, and its identity opens
 });
 
 test("a saved export opens with the identity of its owner", async () => {
-  const ann = await TeamNode.open("ann", OWNER_SEED);
+  const ann = await RealNode.serving("ann", { seed: OWNER_SEED });
   await ann.answer(`store import ${FIXTURE}`);
   expect(await ann.answer("list --store garden")).toBe("KEY   VALUE\nrose  white\nvine  green");
   expect(await ann.answer("get tulip --store beds")).toBe("red");
 });
 
 test("a saved export stays locked on another node, until the phrase opens it", async () => {
-  const tablet = await TeamNode.open("tablet");
+  const tablet = await RealNode.serving("tablet");
   expect((await tablet.run(`store import ${FIXTURE}`)).err).toMatch(
     /run "person recover" with the phrase.*, then import the file again/,
   );

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { until } from "../../../../test/harness/until.ts";
 import { readInvocation } from "../../src/line/invocation.ts";
 import { run, start, temporaryDirectory } from "../harness.ts";
-import { TeamNode } from "./team-node.ts";
+import { RealNode } from "../real-node.ts";
 
 const LOCAL = ["--listen", "127.0.0.1:0", "--no-browsers"];
 
@@ -33,7 +33,7 @@ test("a keeper runs in its own directory until a signal, and its tokens have the
     );
     expect((await run(["keeper", ...LOCAL], { env })).err).toContain("stop it first");
     const token = (await operator("keeper token acme --quota 1.5MiB --teams 1 --expires 1h")).out.trim();
-    const ann = await TeamNode.open("ann");
+    const ann = await RealNode.serving("ann");
     for (const name of ["one", "two"]) await ann.answer(`store create ${name} --root --encrypt`);
     await ann.answer(`keeper add ${token} --store one`);
     expect(await ann.answer("keeper list --store one")).toContain("of 1.5 MiB");

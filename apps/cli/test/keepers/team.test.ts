@@ -5,7 +5,7 @@ import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
 import { expect, onTestFinished, test } from "vitest";
 import { FakeNode } from "../fake-node.ts";
 import { run, temporaryDirectory } from "../harness.ts";
-import { TeamNode } from "./team-node.ts";
+import { RealNode } from "../real-node.ts";
 
 async function keptTeam() {
   const dataDirectory = temporaryDirectory();
@@ -15,11 +15,11 @@ async function keptTeam() {
     browsers: false,
   });
   onTestFinished(() => keeper.close());
-  const ann = await TeamNode.open("ann");
+  const ann = await RealNode.serving("ann");
   const key = keeper.identity.slice(0, 8);
   await ann.answer("store create team --root --encrypt");
   const token = keeperToken({ dataDirectory, account: "acme" });
-  expect(await ann.answer("keeper add --token -", `${token}\n`)).toBe(`added keeper ${key}`);
+  expect(await ann.answer("keeper add --token -", { input: `${token}\n` })).toBe(`added keeper ${key}`);
   return { ann, keeper, key, token };
 }
 
@@ -53,14 +53,14 @@ test("a keeper counts as a copy, has a name everywhere, and is no member", async
     const { out, err } = await ann.run(line);
     expect.soft(out + err, line).toMatch(expected);
   }
-  expect(await ann.runtime.client.node.attention({})).toMatchObject({ inSync: true });
+  expect(await ann.client.node.attention({})).toMatchObject({ inSync: true });
   expect((await ann.run("peer invite")).err).toContain("the keeper lets the newcomer in");
 
   expect(await ann.run(`keeper remove ${key}`)).toMatchObject({
     code: 0,
     err: "note: it deletes its copy in 30 days\n",
   });
-  expect((await ann.runtime.client.store.activity({})).changes.map(({ text }) => text)).toEqual([
+  expect((await ann.client.store.activity({})).changes.map(({ text }) => text)).toEqual([
     `removed keeper ${key}`,
     "invited a new writer",
     "added photo",
@@ -77,7 +77,7 @@ test("an offline keeper needs attention, and its removal warns", async () => {
   await ann.answer("store wait keeper");
   await keeper.close();
   await ann.answer("put color red");
-  const { inSync, concerns } = await ann.runtime.client.node.attention({});
+  const { inSync, concerns } = await ann.client.node.attention({});
   expect(inSync).toBe(false);
   expect(concerns.map(({ text }) => text).join("\n")).toContain(`keeper ${key} lacks 1 change`);
   expect((await ann.run(`keeper remove ${key} --force`)).err).toContain("warning: the keeper was not told");
@@ -86,9 +86,9 @@ test("an offline keeper needs attention, and its removal warns", async () => {
 test("the history of an encrypted store reads like that of a plain one", async () => {
   const play = async (flag: string) => {
     const [ann, phone, ben] = await Promise.all([
-      TeamNode.open("ann"),
-      TeamNode.open("phone"),
-      TeamNode.open("ben"),
+      RealNode.serving("ann"),
+      RealNode.serving("phone"),
+      RealNode.serving("ben"),
     ]);
     await ann.answer("person create --phrase");
     const id = await ann.answer(`store create draft --root${flag}`);
@@ -98,7 +98,7 @@ test("the history of an encrypted store reads like that of a plain one", async (
     await ben.answer(`join ${await ann.answer("peer invite")}`);
     await Promise.all([phone, ben].map((node) => node.answer("store sync")));
     await ann.answer("peer role ben reader --yes");
-    const { changes } = await ann.runtime.client.store.activity({ store: id });
+    const { changes } = await ann.client.store.activity({ store: id });
     // In an encrypted store, a device names itself after its admission.
     const texts = changes.map(({ text }) => text).filter((text) => !text.startsWith("took the name"));
     return { texts, log: await ann.answer("debug log") };
@@ -111,7 +111,7 @@ test("the history of an encrypted store reads like that of a plain one", async (
 });
 
 test("a plain store gets a keeper only by way of an encrypted copy", async () => {
-  const ann = await TeamNode.open("ann");
+  const ann = await RealNode.serving("ann");
   await ann.answer("store create plain --root");
   await ann.answer("put color red");
   expect((await ann.run(`keeper add ${ann.runtime.node.addresses()[0]}`)).err).toContain(
