@@ -1,8 +1,9 @@
 import { QUERY_COUNT_MAX } from "@lattice/rows/client";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { effort } from "../../../test/harness/effort.ts";
 import type { Query } from "../src/index.ts";
-import { alone, annAndBen, titles, until, watched, type tracker } from "./tracker.ts";
+import { alone, annAndBen, titles, valueWhen, watched, type tracker } from "./tracker.ts";
 
 describe("a live query", () => {
   it("says when its first state is complete", async () => {
@@ -52,7 +53,7 @@ describe("a live query", () => {
     const [a, b] = await Promise.all(["a", "b", "c"].map((title) => ann.tables.issues.insert({ title })));
     await settled();
     const list = await watched(ben.tables.issues.query({ limit: 2 }));
-    await until(ben.tables.issues.row(b!), (row) => row?.$heldBy.length);
+    await valueWhen(ben.tables.issues.row(b!), (row) => row?.$heldBy.length);
     const before = list.now();
     list.seen.length = 0;
     await ann.tables.issues.insert({ title: "d" });
@@ -156,6 +157,6 @@ describe("a live query", () => {
       await settled();
       expect(lists.map(({ now }) => titles(now()))).toEqual([first, second, first, second].map(titles));
     });
-    await fc.assert(property, { numRuns: 12, endOnFailure: true });
+    await fc.assert(property, { numRuns: effort(12, 200), endOnFailure: true });
   });
 });

@@ -2,7 +2,7 @@ import { LatticeError } from "@lattice/model";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { LINGER_MS } from "../src/limits.ts";
 import { RowSlice } from "../src/reading/row-slice.ts";
-import { alone, annAndBen, titles, until, watched } from "./tracker.ts";
+import { alone, annAndBen, titles, valueWhen, watched } from "./tracker.ts";
 
 const diskFull = new LatticeError("disk-full", "the disk is full");
 
@@ -41,7 +41,7 @@ describe("a stream that its client starts again, as after a change of the leadin
     const row = await watched(issues.row(id));
     await client.write({ changes: [{ table: "issues", id, fields: '{"title":"b"}' }] });
     cut.resolve();
-    await until(issues.query(), ([first]) => first?.title === "b");
+    await valueWhen(issues.query(), ([first]) => first?.title === "b");
     expect([titles(list.now()), row.now()?.title]).toEqual([["b"], "b"]);
   });
 });
@@ -72,7 +72,7 @@ describe("own writes", () => {
     vi.spyOn(client, "write").mockImplementation((request) => disk.promise.then(() => write(request)));
     void issue.now()!.$set({ title: "ab" });
     await ben.tables.issues.update(id, { title: "Ben's", status: "done" });
-    await until(ann.tables.issues.row(id), (row) => row?.status === "done");
+    await valueWhen(ann.tables.issues.row(id), (row) => row?.status === "done");
     void issue.now()!.$set({ title: "abc" });
     disk.resolve();
     await settled();
@@ -154,7 +154,7 @@ describe("what a team says of its writes", () => {
     const { ann, ben, part } = await annAndBen();
     await ann.confirmed();
     part(ben);
-    await until(ann.status, ({ unconfirmedCount }) => unconfirmedCount === 0);
+    await valueWhen(ann.status, ({ unconfirmedCount }) => unconfirmedCount === 0);
     const status = await watched(ann.status);
     await ann.tables.issues.insert({ title: "a" });
     expect(status.now().unconfirmedCount).toBeGreaterThan(0);

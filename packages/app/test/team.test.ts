@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join as joinPath } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { inMemory } from "../src/memory.ts";
-import { annAndBen, titles, tracker, until, watched } from "./tracker.ts";
+import { annAndBen, titles, tracker, valueWhen, watched } from "./tracker.ts";
 
 const names = (people: readonly { name: string }[]): string[] => people.map(({ name }) => name).sort();
 
@@ -13,26 +14,26 @@ describe("who holds a row", () => {
     const id = await ann.tables.issues.insert({ title: "a" });
     const live = ann.tables.issues.row(id);
     const issue = await watched(live);
-    expect(names((await until(live, (row) => row?.$heldBy.length))!.$heldBy)).toEqual(["ben"]);
+    expect(names((await valueWhen(live, (row) => row?.$heldBy.length))!.$heldBy)).toEqual(["ben"]);
     part(ben);
     issue.seen.length = 0;
     await ann.tables.issues.update(id, { title: "b" });
     await ann.flush();
     expect(issue.seen.flatMap(({ value }) => value!.$heldBy)).toEqual([]);
-    await until(ann.status, ({ unconfirmedCount }) => unconfirmedCount > 0);
+    await valueWhen(ann.status, ({ unconfirmedCount }) => unconfirmedCount > 0);
     await join();
-    await until(live, (row) => row?.$heldBy.length);
+    await valueWhen(live, (row) => row?.$heldBy.length);
   });
 
   it("is nobody while its text has edits that are not written", async () => {
     const { ann } = await annAndBen();
     const live = ann.tables.issues.row(await ann.tables.issues.insert({ title: "a" }));
     const issue = await watched(live);
-    const { doc } = await (await until(live, (row) => row?.$heldBy.length))!.description.open();
+    const { doc } = await (await valueWhen(live, (row) => row?.$heldBy.length))!.description.open();
     doc.getText("text").insert(0, "a");
     expect(issue.now()!.$heldBy).toEqual([]);
     await ann.confirmed();
-    await until(live, (row) => row?.$heldBy.length);
+    await valueWhen(live, (row) => row?.$heldBy.length);
   });
 });
 
@@ -48,13 +49,13 @@ describe("the status", () => {
       async () => doc.getText("text").insert(0, "d"),
     ]) {
       await join();
-      await until(ann.status, ({ isSaved }) => isSaved);
+      await valueWhen(ann.status, ({ isSaved }) => isSaved);
       part(ben);
       void write();
       expect(status.now().isSaved).toBe(false);
       status.seen.length = 0;
       await ann.flush();
-      await until(ann.status, ({ isOnline, unconfirmedCount }) => !isOnline && unconfirmedCount > 0);
+      await valueWhen(ann.status, ({ isOnline, unconfirmedCount }) => !isOnline && unconfirmedCount > 0);
       expect(status.seen.filter(({ value }) => value.isSaved)).toEqual([]);
     }
   });
@@ -64,10 +65,10 @@ describe("the status", () => {
     const image = await ann.upload(new Blob(["photo"]));
     const status = await watched(ann.status);
     await ann.tables.issues.insert({ title: "a", image });
-    await until(ann.status, (now) => now.unconfirmedCount === 0 && now.unconfirmedFileCount === 1);
+    await valueWhen(ann.status, (now) => now.unconfirmedCount === 0 && now.unconfirmedFileCount === 1);
     expect(status.now().isSaved).toBe(false);
     await settled();
-    await until(ann.status, ({ isSaved }) => isSaved);
+    await valueWhen(ann.status, ({ isSaved }) => isSaved);
   });
 });
 
@@ -82,7 +83,7 @@ describe("a file", () => {
     expect(image).toMatchObject({ name: "a.png", type: "image/png", size: 1_000_000 });
     const blob = await image!.blob();
     expect([blob.type, await blob.text()]).toEqual(["image/png", "a.png".repeat(200_000)]);
-    await until(ann.tables.issues.row(id), (row) => row?.$heldBy.length);
+    await valueWhen(ann.tables.issues.row(id), (row) => row?.$heldBy.length);
     await ann.tables.issues.update(id, { image: await upload("b.svg", "image/svg+xml") });
     expect((await (await ann.tables.issues.get(id))!.image!.blob()).type).toBe("application/octet-stream");
     await ann.undo();
@@ -100,13 +101,13 @@ describe("a rich text", () => {
     await settled();
     const second = await (await ben.tables.issues.get(id))!.description.open();
     const users = () => names([...second.awareness.getStates().values()].map(({ user }) => user));
-    await expect.poll(users).toEqual(["ann", "ben"]);
+    await until(() => expect(users()).toEqual(["ann", "ben"]));
     part(ben);
     first.doc.getText("text").insert(0, "left ");
     second.doc.getText("text").insert(6, " right");
     await second.close();
     await join();
-    await expect.poll(() => first.doc.getText("text").toJSON()).toBe("left middle right");
+    await until(() => expect(first.doc.getText("text").toJSON()).toBe("left middle right"));
     expect((await ann.tables.issues.get(id))!.description).toBe(description);
   });
 });
@@ -117,10 +118,10 @@ describe("presence", () => {
     expect(() => ben.setPresence({ viewing: 1 as never })).toThrow("presence: viewing: ");
     ann.setPresence({});
     ben.setPresence({ viewing: "a" });
-    const others = await until(ann.presence, ({ length }) => length > 0);
+    const others = await valueWhen(ann.presence, ({ length }) => length > 0);
     expect(others).toMatchObject([{ member: { name: "ben" }, state: { viewing: "a" } }]);
     await ben.close();
-    await until(ann.presence, ({ length }) => length === 0);
+    await valueWhen(ann.presence, ({ length }) => length === 0);
   });
 });
 
@@ -136,13 +137,13 @@ describe("members", () => {
     });
     expect(() => ben.tables.issues.insert({ title: "a" })).toThrow("may only read");
     await ann.setRole("ben", "writer");
-    await until(ben.me, ({ canWrite }) => canWrite);
+    await valueWhen(ben.me, ({ canWrite }) => canWrite);
     const live = ann.tables.issues.row(await ben.tables.issues.insert({ title: "a" }));
     await ben.rename("benjamin");
-    await until(live, (row) => row?.$author.name === "benjamin");
+    await valueWhen(live, (row) => row?.$author.name === "benjamin");
     await team.settled();
     await ann.remove((await ann.members.ready()).find(({ isMe }) => !isMe)!);
-    expect(names(await until(ann.members, ({ length }) => length === 1))).toEqual(["ann"]);
+    expect(names(await valueWhen(ann.members, ({ length }) => length === 1))).toEqual(["ann"]);
     expect((await live.ready())!.$author.name).toBe("benjamin");
   });
 
@@ -161,7 +162,7 @@ describe("members", () => {
     await team.settled();
     expect(titles(list.now())).toEqual(["bad", "spam"]);
     await team.join(ann, cara);
-    expect(titles(await until(cara.tables.issues.query(), ({ length }) => length === 1))).toEqual(["a"]);
+    expect(titles(await valueWhen(cara.tables.issues.query(), ({ length }) => length === 1))).toEqual(["a"]);
   });
 });
 

@@ -40,7 +40,8 @@ export async function watched<Value, Shot extends Snapshot<Value>>(live: Live<Va
   return { seen, now: (): Shot["value"] => live.getSnapshot().value };
 }
 
-export async function until<Value>(live: Live<Value>, holds: (value: Value) => unknown): Promise<Value> {
+/** The first complete value that passes the test. */
+export async function valueWhen<Value>(live: Live<Value>, holds: (value: Value) => unknown): Promise<Value> {
   const { promise, resolve } = Promise.withResolvers<Value>();
   const check = ({ value, isReady }: Snapshot<Value>): unknown => isReady && holds(value) && resolve(value);
   const stop = live.subscribe(check);

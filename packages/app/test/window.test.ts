@@ -1,9 +1,10 @@
 import { memoryDevices } from "@lattice/handle/memory";
 import { rows } from "@lattice/rows";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { defineApp } from "../src/index.ts";
 import { inMemory } from "../src/memory.ts";
-import { titles, tracker, until, watched } from "./tracker.ts";
+import { titles, tracker, valueWhen, watched } from "./tracker.ts";
 
 const pruned = defineApp({ ...tracker.schema, window: "30d" });
 
@@ -39,12 +40,12 @@ describe("an app with a window", () => {
     expect([...issues.seen, ...present.seen].filter(({ error }) => error !== undefined)).toEqual([]);
     expect(titles(await ann.tables.issues.list())).toEqual(["kept", "late"]);
     expect((await issues.now()[0]!.image!.blob()).size).toBe(700_000);
-    await until(ann.presence, ([first]) => first?.state.viewing === kept);
+    await valueWhen(ann.presence, ([first]) => first?.state.viewing === kept);
     expect([await ben.undo(), await ben.undo()]).toEqual([true, true]);
     await ben.confirmed();
     await settled();
     expect(await ann.tables.issues.list()).toMatchObject([{ title: "kept", status: "todo" }]);
-    expect(await until(ben.status, ({ isSaved }) => isSaved)).toMatchObject({ warnings: [] });
+    expect(await valueWhen(ben.status, ({ isSaved }) => isSaved)).toMatchObject({ warnings: [] });
     expect(errors).toEqual([]);
   });
 
@@ -58,7 +59,9 @@ describe("an app with a window", () => {
     for (const [at, { doc }] of [...texts, ...texts].entries()) {
       doc.getText("text").insert(at, String(at));
       await Promise.all([ann.tablesStore.erase(), settled()]);
-      await expect.poll(() => texts.map((text) => text.doc.getText("text").length)).toEqual([at + 1, at + 1]);
+      await until(() =>
+        expect(texts.map((text) => text.doc.getText("text").length)).toEqual([at + 1, at + 1]),
+      );
     }
     expect(texts.map(({ doc }) => doc.getText("text").toJSON())).toEqual(["0123", "0123"]);
   });

@@ -3,6 +3,7 @@ import type { Storage } from "@lattice/storage";
 import { describeStorage } from "@lattice/testkit";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { effort } from "../../../test/harness/effort.ts";
 import { fake, fullDisk, newDatabase, take, useFakeBrowser } from "./fake-browser.ts";
 
 const TINY = {
@@ -126,6 +127,8 @@ it.each(["openDurable", "openLazy"] as const)(
       await file.idle();
       expect(textOf(contentOf((await take(database, TINY)).file[opener](TABLES)))).toBe(textOf(model));
     };
-    await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 40, size: "max" }), check), { numRuns: 25 });
+    await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 40, size: "max" }), check), {
+      numRuns: effort(25, 500),
+    });
   },
 );
