@@ -1,8 +1,8 @@
 /**
  * Compares a snapshot with the writes that it has replaced, by replaying an archive (pruning.md §7). Driver.
  *
- * It gives a verdict only if the archive has exactly the writes that the snapshot adds, and no revocation can have judged them
- * differently on the snapshot's author. So a difference is a bug or a forgery, never an accident of timing.
+ * It gives a verdict only if the archive has exactly the writes that the snapshot adds, this node can read them, and no revocation
+ * can have judged them differently on the snapshot's author. So a difference is a bug or a forgery, never an accident of timing.
  */
 import { equalBytes, type IntentionId } from "@lattice/model";
 import { MemoryStorage, type Storage } from "@lattice/storage";
@@ -10,6 +10,7 @@ import type { StateReader, StoreType } from "@lattice/store";
 import type { Pacer } from "../base/pacer.ts";
 import { StepBudget } from "../base/step-budget.ts";
 import { appTable, stateTables } from "../base/tables.ts";
+import { lockedWrites } from "../driver/locked-writes.ts";
 import type { Store } from "../driver/store.ts";
 import { WitnessLog } from "../log/log.ts";
 import type { Snapshot } from "../log/snapshot.ts";
@@ -42,6 +43,9 @@ export async function auditSnapshot(
     }
     if (projection.missingSchema !== undefined) return "unknown";
     if (await hasRows(snapshot, { read: projection.app, store, pacer })) return "same";
+    // The snapshot's author may have had a key that has not reached this node yet.
+    if (Iterator.from(lockedWrites({ replica: { projection, log } })).some(({ id }) => isCovered(id)))
+      return "unknown";
     return hasNewCut(store, log.snapshot) ? "unknown" : "different";
   } finally {
     await draft?.discard();

@@ -1,0 +1,58 @@
+import { syncStores, type Store } from "@lattice/kernel";
+import {
+  archivesOf,
+  auditSnapshot,
+  copiedSnapshot,
+  switchStore,
+  withArchive,
+  writeSnapshot,
+} from "@lattice/kernel/internal/pruning";
+import { kvstore } from "@lattice/kvstore";
+import { sha256, utf8 } from "@lattice/model";
+import { Role } from "@lattice/systemstore";
+import { expect, it } from "vitest";
+import { Device } from "../../../test/harness/stores/device.ts";
+import { logOf } from "../../../test/harness/stores/team.ts";
+
+it("gives no verdict on a snapshot until the key of each covered write has come", async () => {
+  const ann = await Device.found("ann", { isEncrypted: true });
+  const ben = await ann.admit("ben", Role.ADMIN);
+  const notes = await ann.createChild(kvstore, { windowMs: 1_000 });
+  const genesis = logOf(notes)[0]!;
+  // Ann makes a key while Ben admits Cara and makes another, with which Ann then encrypts her snapshot.
+  await notes.methods.put({ key: utf8("k"), value: utf8("v") });
+  const cara = await ben.admit("cara");
+  await ben.put("k", "v");
+  await ann.pull(ben);
+  await cara.pull(ann);
+  const before = await cara.openChild(kvstore, genesis);
+  await syncStores(notes, before);
+  await switchToSnapshot(cara, { from: notes, store: before });
+  const after = await cara.openChild(kvstore, genesis);
+  const archives = archivesOf(after.place!);
+  const audit = () => withArchive(archives, archives.list()[0]!, (archive) => auditSnapshot(after, archive));
+
+  expect(await audit()).toBe("unknown");
+  await ann.cipher.passKeysOn();
+  await cara.pull(ann);
+  expect(await audit()).toBe("same");
+});
+
+async function switchToSnapshot(
+  { random, clock }: Device,
+  { from, store }: { from: Store; store: Store },
+): Promise<void> {
+  const parts: Uint8Array[] = [];
+  const snapshot = await writeSnapshot(from, {
+    lastWseq: from.durableWseq,
+    put: async (at, part) => void (parts[at] = part),
+  });
+  await switchStore(store.place!, random, {
+    source: copiedSnapshot({ name: sha256(snapshot), snapshot }, (at) => parts[at]!),
+    live: { store, close: () => store.close() },
+    type: store.type,
+    roles: store.outerRoles,
+    self: store.author,
+    clock,
+  });
+}
