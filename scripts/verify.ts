@@ -74,15 +74,13 @@ const simulations: readonly (readonly Step[])[] = [
     },
   ],
   [
-    { name: "simulation of pruning", run: () => verifySimulation(["prune"], searchSeconds / 3) },
-    { name: "simulation of people", run: () => verifySimulation(["people"], searchSeconds / 3) },
+    { name: "simulation of the kernel", run: () => verifySimulation(["kernel"], searchSeconds) },
   ],
   [
     { name: "simulation of Raft", run: () => verifySimulation(["raft"], searchSeconds / 3) },
     { name: "simulation of clusters", run: () => verifySimulation(["cluster"], searchSeconds / 3) },
   ],
   [
-    { name: "simulation of keys", run: () => verifySimulation(["keys"], searchSeconds / 6) },
     {
       name: "simulation of a keeper",
       run: () => verifySimulation(["life", "--encrypted"], searchSeconds / 6),

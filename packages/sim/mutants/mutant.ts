@@ -23,8 +23,7 @@ export const RAFT_SEEDS_MAX = 1000;
 export const CLUSTER_SEEDS_MAX = 300;
 export const CHURN_SEEDS_MAX = 1000;
 export const LIFE_SEEDS_MAX = 2000;
-export const PEOPLE_SEEDS_MAX = 5000;
-export const PRUNE_SEEDS_MAX = 5000;
+export const KERNEL_SEEDS_MAX = 5000;
 
 /** Returns the source with the bug. Throws if the product has changed and the mutant has not. */
 export function mutate(source: string, { name, file, find, replace }: Mutant): string {

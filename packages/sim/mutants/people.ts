@@ -278,4 +278,32 @@ export const peopleMutants: readonly Mutant[] = [
     replace: "",
     about: "the former first owner keeps a token for an owner",
   },
+  {
+    name: "cut-by-shown-kind",
+    file: REVOKER,
+    find: "terms.length > 0 && !terms.some(isOfDevice)",
+    replace: "root.system.kindOf(key) !== 0",
+    about: "a stolen device that also consents as a recovery key gets no cut in the child",
+  },
+  {
+    name: "readmitted-use-stays-open",
+    file: PLAN,
+    find: ", ...(author ? [author] : [])]",
+    replace: "]",
+    about: "the removal of a readmitted second use leaves its invite open",
+  },
+  {
+    name: "readmission-is-silent",
+    file: CHANGES,
+    find: "      ...(warnings.length > 0 && { warnings }),\n",
+    replace: "",
+    about: "a readmission does not say that a device stays out",
+  },
+  {
+    name: "stepped-down-key-hides",
+    file: PEOPLE,
+    find: "isAdmittedRecoveryKey({ kind, isUnbound, known }",
+    replace: "isAdmittedRecoveryKey({ kind, isPresent: isUnbound, known }",
+    about: "a recovery key without a device steps down, and no list shows it",
+  },
 ];

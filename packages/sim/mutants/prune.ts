@@ -295,4 +295,18 @@ export const pruneMutants: readonly Mutant[] = [
     replace: '"different"',
     about: "an audit accuses a snapshot whose author had other cuts",
   },
+  {
+    name: "cut-names-write-twice",
+    file: `${KERNEL}/driver/revoke.ts`,
+    find: "equalBytes(tip.id, last.id) || ",
+    replace: "",
+    about: "a cut names a write twice if a forged span ends in it",
+  },
+  {
+    name: "false-number-seen",
+    file: `${KERNEL}/log/lineage.ts`,
+    find: "if (earlier.seq > tip.seq) return false;",
+    replace: "if (equalBytes(earlier.id, tip.id)) return true;\n    if (earlier.seq > tip.seq) return false;",
+    about: "a citation with a false number counts as seen",
+  },
 ];

@@ -13,19 +13,16 @@ import { clusterMutants } from "./cluster.ts";
 import {
   CHURN_SEEDS_MAX,
   CLUSTER_SEEDS_MAX,
+  KERNEL_SEEDS_MAX,
   LIFE_SEEDS_MAX,
-  PEOPLE_SEEDS_MAX,
-  PRUNE_SEEDS_MAX,
   RAFT_SEEDS_MAX,
   SEEDS_MAX,
   type Mutant,
 } from "./mutant.ts";
 import { keeperMutants } from "./keepers.ts";
-import { keysMutants } from "./keys.ts";
+import { kernelMutants } from "./kernel.ts";
 import { lifeMutants } from "./life.ts";
 import { mutants } from "./mutants.ts";
-import { peopleMutants } from "./people.ts";
-import { pruneMutants } from "./prune.ts";
 import { raftMutants } from "./raft.ts";
 import { rowsMutants } from "./rows.ts";
 import { sceneMutants } from "./scenes.ts";
@@ -47,14 +44,7 @@ const CHURN: Kind = {
 };
 const ROWS: Kind = { entry: "rows", mutants: rowsMutants, soundSeeds: 3, seedsMax: CHURN_SEEDS_MAX };
 const LIFE: Kind = { entry: "life", mutants: lifeMutants, soundSeeds: 20, seedsMax: LIFE_SEEDS_MAX };
-const PRUNE: Kind = {
-  entry: "prune",
-  mutants: pruneMutants,
-  soundSeeds: 50,
-  seedsMax: PRUNE_SEEDS_MAX,
-};
-const PEOPLE: Kind = { entry: "people", mutants: peopleMutants, soundSeeds: 20, seedsMax: PEOPLE_SEEDS_MAX };
-const KEYS: Kind = { entry: "keys", mutants: keysMutants, soundSeeds: 20, seedsMax: PEOPLE_SEEDS_MAX };
+const KERNEL: Kind = { entry: "kernel", mutants: kernelMutants, soundSeeds: 50, seedsMax: KERNEL_SEEDS_MAX };
 /** It always plays all scenes. */
 const SCENES: Kind = { entry: "scenes", mutants: sceneMutants, soundSeeds: 1, seedsMax: 1 };
 const KEEPERS: Kind = { entry: "keepers", mutants: keeperMutants, soundSeeds: 1, seedsMax: 1 };
@@ -69,23 +59,21 @@ const KINDS: Readonly<Record<string, Kind>> = {
   churn: CHURN,
   rows: ROWS,
   life: LIFE,
-  prune: PRUNE,
+  kernel: KERNEL,
   scenes: SCENES,
-  people: PEOPLE,
-  keys: KEYS,
   keepers: KEEPERS,
   raft: RAFT,
   cluster: CLUSTER,
 };
 
-const HELP = `Usage: pnpm mutants [churn | rows | life | prune | scenes | people | keys | keepers | raft | cluster] [NAME ...] [options]
+const HELP = `Usage: pnpm mutants [churn | rows | life | kernel | scenes | keepers | raft | cluster] [NAME ...] [options]
 
 Puts one deliberate bug (a mutant) at a time into the product and checks that the simulator finds it.
 Without names it tries all mutants of replicated stores, of membership (churn), of rows (rows), of custody (life),
-of pruning in the kernel (prune) and in a node (scenes), of devices (people), of encrypted stores (keys),
+of people, keys and pruning in the kernel (kernel), of pruning in a node (scenes),
 of keepers (keepers), of Raft (raft) or of cluster servers (cluster).
 
-  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn and rows ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, prune ${PRUNE_SEEDS_MAX}, people and keys ${PEOPLE_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
+  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn and rows ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, kernel ${KERNEL_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
   --jobs N    mutants to try at a time (default: 1)
   --verbose   also print the message of the broken rule`;
 

@@ -9,9 +9,7 @@ import { clusterMutants } from "../mutants/cluster.ts";
 import { lifeMutants } from "../mutants/life.ts";
 import { mutants as meshMutants } from "../mutants/mutants.ts";
 import { keeperMutants } from "../mutants/keepers.ts";
-import { keysMutants } from "../mutants/keys.ts";
-import { peopleMutants } from "../mutants/people.ts";
-import { pruneMutants } from "../mutants/prune.ts";
+import { kernelMutants } from "../mutants/kernel.ts";
 import { raftMutants } from "../mutants/raft.ts";
 import { rowsMutants } from "../mutants/rows.ts";
 import { sceneMutants } from "../mutants/scenes.ts";
@@ -21,10 +19,8 @@ const mutants = [
   ...churnMutants,
   ...rowsMutants,
   ...lifeMutants,
-  ...pruneMutants,
+  ...kernelMutants,
   ...sceneMutants,
-  ...peopleMutants,
-  ...keysMutants,
   ...keeperMutants,
   ...raftMutants,
   ...clusterMutants,

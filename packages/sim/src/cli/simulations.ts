@@ -1,17 +1,13 @@
 /** All simulated worlds, by the name that `pnpm sim` takes. */
 import { makeChurnPlan } from "../churn/make-churn-plan.ts";
 import { simulateCluster } from "../cluster/simulate-cluster.ts";
-import { makeKeysPlan } from "../keys/keys-plan.ts";
-import { simulateKeys } from "../keys/simulate-keys.ts";
+import { makeKernelPlan } from "../kernel/kernel-plan.ts";
+import { KERNEL_EVENTS, simulateKernel } from "../kernel/simulate-kernel.ts";
 import { makeEncryptedPlan, makeLifePlan } from "../life/life-plan.ts";
 import { simulateLife } from "../life/simulate-life.ts";
-import { makePeoplePlan } from "../people/people-plan.ts";
-import { simulatePeople } from "../people/simulate-people.ts";
 import type { Plan } from "../plan/action.ts";
 import { makeLargePlan } from "../plan/large-plan.ts";
 import { makePlan, type PlanOptions } from "../plan/make-plan.ts";
-import { makePrunePlan } from "../prune/prune-plan.ts";
-import { simulatePrune } from "../prune/simulate-prune.ts";
 import type { RaftPlan } from "../raft/action.ts";
 import { makeRaftPlan } from "../raft/make-raft-plan.ts";
 import { simulateRaft } from "../raft/simulate-raft.ts";
@@ -39,23 +35,12 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     simulate: simulateLife,
     report: lifeReport,
   },
-  prune: {
-    about: "checkpoints, switches and erasures on the kernel's stores",
+  kernel: {
+    about: "people, keys and pruning on the kernel's stores, without nodes",
     vital: "switches",
-    planOf: (seed) => makePrunePlan(seed),
-    simulate: simulatePrune,
-  },
-  people: {
-    about: "devices, invites, phrases and thieves on the kernel's stores",
-    vital: "plans that end without attackers",
-    planOf: (seed) => makePeoplePlan(seed),
-    simulate: simulatePeople,
-  },
-  keys: {
-    about: "the keys of encrypted stores",
-    vital: "writes that attackers cannot open",
-    planOf: (seed) => makeKeysPlan(seed),
-    simulate: simulateKeys,
+    events: KERNEL_EVENTS,
+    planOf: (seed) => makeKernelPlan(seed),
+    simulate: simulateKernel,
   },
   mesh: meshOf(makePlan, "nodes on bad networks and disks; --machines N sets their number"),
   churn: meshOf(makeChurnPlan, "short plans of a mesh in which members come and go"),

@@ -1,0 +1,67 @@
+/** The node's own services for changes of the members, as one device runs them. */
+import type { Store } from "@lattice/kernel";
+import {
+  ChildCuts,
+  RoleChanges,
+  type ChildCutsOptions,
+  type RoleChangesOptions,
+} from "@lattice/node/internal/people";
+import { PEOPLE_LEVEL, REVOCATION_LEVEL } from "@lattice/systemstore";
+import type { Turn } from "./cast.ts";
+import { namesOf, type Key } from "./key.ts";
+
+export interface Services {
+  readonly root: Store;
+  /** Empty if the device does not hold the child. Another admin must then write its cuts. */
+  readonly children: readonly Store[];
+  readonly roles: RoleChanges;
+  readonly childCuts: ChildCuts;
+}
+
+export async function withServices<T>(
+  { cast, random }: Turn,
+  { user, holdsChild = true }: { user: Key; holdsChild?: boolean },
+  use: (services: Services) => Promise<T>,
+): Promise<T> {
+  const site = cast.siteOf(user);
+  const root = site.view(user.signer);
+  await site.settle();
+  // Only admins write to the child here.
+  const isOpen = holdsChild && (!root.roster.can(root.author, "admin") || (await site.seat(user)));
+  const children = isOpen ? [site.child] : [];
+  const fenceOf = (): number => (root.system.hasPeople() ? PEOPLE_LEVEL : REVOCATION_LEVEL);
+  const raiseLevel = async (store: Store, level: number): Promise<void> => {
+    if (store.system.levelNow() < level) await store.raise({ level });
+  };
+  const raiseFence = (): Promise<unknown> =>
+    Promise.allSettled([root, ...children].map((store) => raiseLevel(store, fenceOf())));
+  // These stand in for the rest of a node that is in sync and has no peers with older software.
+  const ports: unknown = {
+    clock: cast.clock,
+    random,
+    catalog: {
+      openRootOf: () => root,
+      rootOf: () => ({ store: root }),
+      below: () => children,
+      entryOf: () => undefined,
+      byGenesis: () => undefined,
+      nameOf: () => "",
+    },
+    connector: { sessions: () => [{ isSame: true }], retryNow: () => undefined },
+    membership: {
+      of: () => root.system,
+      labelOf: (_: Store, key: Uint8Array) => cast.key(key).name,
+      peersOf: () => [],
+    },
+    receipts: { of: () => undefined },
+    upgrades: { fenceOf, raiseFence, raiseLevel, plan: () => ({ members: [] }) },
+  };
+  const childCuts = new ChildCuts(ports as ChildCutsOptions);
+  const roles = new RoleChanges({ ...(ports as RoleChangesOptions), childCuts });
+  try {
+    return await use({ root, children, childCuts, roles });
+  } finally {
+    const added = site.noteWrites();
+    if (added.length > 0) cast.tell(user, `writes the fence or cuts: ${namesOf(added)}`);
+  }
+}
