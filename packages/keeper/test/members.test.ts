@@ -217,7 +217,8 @@ describe("a team with only a keeper online", () => {
     await kept(mesh, ann, root);
     expect(keeper.figures().usedBytes).toBeGreaterThan(2 * CONTENT.length);
     mesh.skip(2 * DAY_MS);
-    const token = await invite(ann, root);
+    // A writer would ask for the files again, which protects them for another week.
+    const token = await invite(ann, root, Role.READER);
     await ann.close();
     await keeper.close();
 
