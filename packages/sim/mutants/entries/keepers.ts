@@ -12,8 +12,6 @@ import { playScenes } from "./scene-list.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const FILES = ["packages/keeper/test/*.test.ts", "packages/node/test/features/encryption.test.ts"];
-/** A test waits for what a mutant prevents. Unchanged, each needs a few seconds. */
-const TEST_MS_MAX = 20_000;
 
 const mutant = keeperMutants.find(({ name }) => name === process.argv[2]);
 const sceneList = import.meta.resolve("./scene-list.ts");
@@ -27,4 +25,4 @@ registerHooks({
 });
 
 for (const file of globSync(FILES, { cwd: ROOT })) await import(pathToFileURL(join(ROOT, file)).href);
-await playScenes({ only: mutant?.test, msMax: TEST_MS_MAX });
+await playScenes({ only: mutant?.test });

@@ -1,5 +1,4 @@
 /** Stands in for `vitest`, so that a process with a mutant can play the scenes of a test file by itself. */
-import { setTimeout } from "node:timers/promises";
 import type { SeedLine } from "./seed-lines.ts";
 
 export { expect } from "vitest";
@@ -15,16 +14,13 @@ export function describe(_title: string, list: () => void): void {
 }
 
 /** Plays those whose title contains `only`, until one fails. Each counts as one seed. */
-export async function playScenes({
-  only = "",
-  msMax = 2 ** 30,
-}: { only?: string | undefined; msMax?: number } = {}): Promise<never> {
+export async function playScenes({ only = "" }: { only?: string | undefined } = {}): Promise<never> {
   // A mesh reports a test that is stuck in this way.
   const unhandled = new Promise<never>((_, reject) => process.once("unhandledRejection", reject));
   for (const [title, play] of scenes) {
     if (!title.includes(only)) continue;
-    const tooLong = setTimeout(msMax).then(() => Promise.reject(new Error("it does not end")));
-    const line: SeedLine = await Promise.race([play(), tooLong, unhandled]).then(
+
+    const line: SeedLine = await Promise.race([play(), unhandled]).then(
       () => ({ seed: title }),
       (error: unknown) => ({ seed: title, check: title, message: String(error) }),
     );
