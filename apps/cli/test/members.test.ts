@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import { parseMomentMs } from "../src/line/moment.ts";
 import { plainPaint } from "../src/print/paint.ts";
 import { roleChangeLines } from "../src/print/role-change.ts";
-import { run } from "./harness.ts";
 import { RealNode } from "./real-node.ts";
 
 test("a store that is not in use is the default only if it is the only root", async () => {

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { keysOf, putFile } from "../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
-import { founder, guest, store } from "./team.ts";
+import { founder, guest } from "./team.ts";
 
 /** Ann and Ben share "team" and its child "docs", and are in sync. */
 async function team(mesh: Mesh) {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { toHex } from "@lattice/model";
 import { expect, test } from "vitest";
 import { until } from "../../../../test/harness/until.ts";
-import { run, temporaryDirectory } from "../harness.ts";
+import { temporaryDirectory } from "../harness.ts";
 import { PHRASE, RealNode } from "../real-node.ts";
 
 /** The identity of the reader in exports/people.lattice. */
