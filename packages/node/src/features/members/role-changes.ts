@@ -5,12 +5,14 @@
  */
 import { advice, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { assertEffect, writeStepDown, type Store } from "@lattice/kernel";
+import type { weaver } from "@lattice/proto";
 import { KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { Rescue, type RescueOptions } from "../custody/rescue.ts";
 import { risksText, type Risk } from "../custody/risk.ts";
 import { oneOf } from "../joining/invites.ts";
 import { actorOf } from "../people/actor-of.ts";
 import type { Actor } from "../people/actor.ts";
+import { cutDeviceOf } from "../people/cut-device.ts";
 import { grantStep, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
 import { systemStep } from "../people/key-chain.ts";
 import { closingStep } from "../people/key-invites.ts";
@@ -123,17 +125,24 @@ export class RoleChanges {
         "failed-precondition",
         reason`${system.memberName(member) || "it"} is a member already: ${advice("change-role", "change its role instead")}`,
       );
+    const cut = cutDeviceOf(system, member);
+    const consent = cut?.consent;
     // An admin can let a former owner back in, as an admin.
-    const last = roleOfPerson(root, member) || roster.lastRoleOf(member);
+    const last =
+      roleOfPerson(root, (consent?.person as PubKey | undefined) ?? member) || roster.lastRoleOf(member);
     const to = role ?? (roster.can(root.author, "admin") ? roster.capped(last) : last);
     const actor = await actorOf(root, undefined, this.#options.clock);
-    const granted = await this.#grant(root, keysToReadmit(system, member), { actor, role: to });
+    const granted = await this.#grant(root, keysToReadmit(system, member), { actor, role: to, consent });
     // A revocation by an older key of the person counts again as soon as that key is back.
     const warnings = granted
       .filter((key) => system.isFormerMember(key))
       .map(
         (key) =>
           `${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, readmit it again`,
+      );
+    if (cut !== undefined && consent === undefined)
+      warnings.push(
+        `${system.memberName(member) || "the device"} returns as a person of its own: it stays if you remove the person that had added it`,
       );
     const devices = granted.filter((key) => !system.isFormerMember(key));
     return {
@@ -269,10 +278,10 @@ export class RoleChanges {
   async #grant(
     root: Store,
     keys: readonly PubKey[],
-    request: Pick<Acting, "actor" | "role" | "isDryRun">,
+    request: Pick<Acting, "actor" | "role" | "isDryRun"> & { readonly consent?: weaver.Consent | undefined },
   ): Promise<PubKey[]> {
     const { system, roster } = root;
-    const { actor, role } = request;
+    const { actor, role, consent } = request;
     if (!roster.canGrant(actor.key, role)) {
       const who = role === Role.OWNER ? "an owner" : "an admin or an owner";
       throw new LatticeError(
@@ -281,7 +290,7 @@ export class RoleChanges {
       );
     }
     if (request.isDryRun !== true) {
-      const ids = await actor.write(keys.map((key) => grantStep(system, key, { role })));
+      const ids = await actor.write(keys.map((key) => grantStep(system, key, { role, consent })));
       for (const [at, key] of keys.entries())
         if (!roster.hasRole(key, role)) assertEffect(root, { id: ids[at]! });
     }

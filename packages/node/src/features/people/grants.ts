@@ -27,6 +27,8 @@ export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
 
 interface Granting extends Partial<Pick<weaver.Admit, "secretHash" | "name">> {
   readonly role: Role;
+  /** Default: the one with which the key is in its person. */
+  readonly consent?: weaver.Consent | undefined;
   /** The key becomes a person of its own. */
   readonly isAlone?: boolean;
   /** Its revocations apply to this grant too. */
@@ -36,10 +38,10 @@ interface Granting extends Partial<Pick<weaver.Admit, "secretHash" | "name">> {
 export function grantStep(
   system: SystemState,
   member: PubKey,
-  { isAlone, liftsNothing, ...fields }: Granting,
+  { isAlone, liftsNothing, consent: given, ...fields }: Granting,
 ): Step {
   const after = liftsNothing === true ? undefined : system.revocationsOf(member);
-  const consent = isAlone === true ? undefined : consentOf(system, member);
+  const consent = isAlone === true ? undefined : (given ?? consentOf(system, member));
   const admit = {
     member,
     secretHash: NOTHING,

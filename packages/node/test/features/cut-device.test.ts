@@ -1,0 +1,47 @@
+import { inviteSigner, KeyKind, Role } from "@lattice/systemstore";
+import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createRoot } from "../../../../test/harness/nodes/steps.ts";
+import { keyActor, ownActor } from "../../src/features/people/actor.ts";
+import { admission } from "../../src/features/people/enrolment.ts";
+
+/** Ann has removed Ben. He has not heard of that, and has made an invite with which these devices have joined. */
+async function addedAfterRemoval(mesh: Mesh, devices: readonly string[]) {
+  const ann = await mesh.node("ann");
+  await ann.people.create({ phrase: await ann.people.newPhrase(), name: "Ann" });
+  const root = await createRoot(ann);
+  const [ben, invite] = [mesh.signer("ben"), inviteSigner(new Uint8Array(32))];
+  const seat = { genesisHash: root.genesisHash, person: ben.publicKey, role: Role.WRITER };
+  const removeBen = () => ann.roles.change(root, { member: ben.publicKey, role: Role.UNSPECIFIED });
+  await ownActor(root).write([admission(ben, seat, { name: "ben" })]);
+  await removeBen();
+  await keyActor(root, ben, mesh.clock).write([admission(invite, seat, { kind: KeyKind.INVITE })]);
+  for (const name of devices)
+    await keyActor(root, invite, mesh.clock).write([admission(mesh.signer(name), seat, { name })]);
+  const readmit = (name: string, role?: Role) => ann.roles.readmit(root, mesh.signer(name).publicKey, role);
+  return { readmit, removeBen, roleOf: (name: string) => root.system.roleNow(mesh.signer(name).publicKey) };
+}
+
+describe("a device that was added after the removal of its person", () => {
+  it("returns only by name, with the role of its person, and goes with it", async () => {
+    await using mesh = new Mesh();
+    const { readmit, removeBen, roleOf } = await addedAfterRemoval(mesh, ["tablet"]);
+    await readmit("ben", Role.READER);
+    expect(roleOf("tablet")).toBe(Role.UNSPECIFIED);
+    expect((await readmit("tablet")).warnings).toBeUndefined();
+    expect(roleOf("tablet")).toBe(Role.READER);
+    await removeBen();
+    expect(roleOf("tablet")).toBe(Role.UNSPECIFIED);
+  });
+
+  it("returns as a person of its own, with a warning, if its invite was used twice", async () => {
+    await using mesh = new Mesh();
+    const { readmit, removeBen, roleOf } = await addedAfterRemoval(mesh, ["tablet", "stranger"]);
+    await readmit("ben");
+    expect((await readmit("stranger")).warnings).toEqual([
+      "stranger returns as a person of its own: it stays if you remove the person that had added it",
+    ]);
+    await removeBen();
+    expect(roleOf("stranger")).toBe(Role.WRITER);
+  });
+});
