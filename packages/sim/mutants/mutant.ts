@@ -17,14 +17,6 @@ export interface Mutant {
   readonly escapes?: string;
 }
 
-export const SEEDS_MAX = 100;
-/** Simulations of Raft members take a fiftieth of the time of the others, and those of servers also less. */
-export const RAFT_SEEDS_MAX = 1000;
-export const CLUSTER_SEEDS_MAX = 300;
-export const CHURN_SEEDS_MAX = 1000;
-export const LIFE_SEEDS_MAX = 2000;
-export const KERNEL_SEEDS_MAX = 5000;
-
 /** Returns the source with the bug. Throws if the product has changed and the mutant has not. */
 export function mutate(source: string, { name, file, find, replace }: Mutant): string {
   const parts = source.split(find);

@@ -10,15 +10,7 @@ import { bundleSearch } from "./bundle.ts";
 import type { SeedLine } from "./entries/seed-lines.ts";
 import { churnMutants } from "./churn.ts";
 import { clusterMutants } from "./cluster.ts";
-import {
-  CHURN_SEEDS_MAX,
-  CLUSTER_SEEDS_MAX,
-  KERNEL_SEEDS_MAX,
-  LIFE_SEEDS_MAX,
-  RAFT_SEEDS_MAX,
-  SEEDS_MAX,
-  type Mutant,
-} from "./mutant.ts";
+import type { Mutant } from "./mutant.ts";
 import { keeperMutants } from "./keepers.ts";
 import { kernelMutants } from "./kernel.ts";
 import { lifeMutants } from "./life.ts";
@@ -28,52 +20,30 @@ import { rowsMutants } from "./rows.ts";
 import { sceneMutants } from "./scenes.ts";
 
 interface Kind {
-  /** A simulated world, or the tests `scenes` or `keepers`. */
-  readonly entry: string;
   readonly mutants: readonly Mutant[];
   readonly soundSeeds: number;
   readonly seedsMax: number;
 }
 
-const MESH: Kind = { entry: "mesh", mutants, soundSeeds: 5, seedsMax: SEEDS_MAX };
-const CHURN: Kind = {
-  entry: "churn",
-  mutants: churnMutants,
-  soundSeeds: 30,
-  seedsMax: CHURN_SEEDS_MAX,
-};
-const ROWS: Kind = { entry: "rows", mutants: rowsMutants, soundSeeds: 3, seedsMax: CHURN_SEEDS_MAX };
-const LIFE: Kind = { entry: "life", mutants: lifeMutants, soundSeeds: 20, seedsMax: LIFE_SEEDS_MAX };
-const KERNEL: Kind = { entry: "kernel", mutants: kernelMutants, soundSeeds: 50, seedsMax: KERNEL_SEEDS_MAX };
-/** It always plays all scenes. */
-const SCENES: Kind = { entry: "scenes", mutants: sceneMutants, soundSeeds: 1, seedsMax: 1 };
-const KEEPERS: Kind = { entry: "keepers", mutants: keeperMutants, soundSeeds: 1, seedsMax: 1 };
-const RAFT: Kind = { entry: "raft", mutants: raftMutants, soundSeeds: 50, seedsMax: RAFT_SEEDS_MAX };
-const CLUSTER: Kind = {
-  entry: "cluster",
-  mutants: clusterMutants,
-  soundSeeds: 20,
-  seedsMax: CLUSTER_SEEDS_MAX,
-};
 const KINDS: Readonly<Record<string, Kind>> = {
-  churn: CHURN,
-  rows: ROWS,
-  life: LIFE,
-  kernel: KERNEL,
-  scenes: SCENES,
-  keepers: KEEPERS,
-  raft: RAFT,
-  cluster: CLUSTER,
+  mesh: { mutants, soundSeeds: 5, seedsMax: 100 },
+  churn: { mutants: churnMutants, soundSeeds: 30, seedsMax: 1000 },
+  rows: { mutants: rowsMutants, soundSeeds: 3, seedsMax: 1000 },
+  life: { mutants: lifeMutants, soundSeeds: 20, seedsMax: 2000 },
+  kernel: { mutants: kernelMutants, soundSeeds: 50, seedsMax: 5000 },
+  raft: { mutants: raftMutants, soundSeeds: 50, seedsMax: 1000 },
+  cluster: { mutants: clusterMutants, soundSeeds: 20, seedsMax: 300 },
+  // These run tests instead of seeds.
+  scenes: { mutants: sceneMutants, soundSeeds: 1, seedsMax: 1 },
+  keepers: { mutants: keeperMutants, soundSeeds: 1, seedsMax: 1 },
 };
 
-const HELP = `Usage: pnpm mutants [churn | rows | life | kernel | scenes | keepers | raft | cluster] [NAME ...] [options]
+const HELP = `Usage: pnpm mutants [${Object.keys(KINDS).join(" | ")}] [NAME ...] [options]
 
 Puts one deliberate bug (a mutant) at a time into the product and checks that the simulator finds it.
-Without names it tries all mutants of replicated stores, of membership (churn), of rows (rows), of custody (life),
-of people, keys and pruning in the kernel (kernel), of pruning in a node (scenes),
-of keepers (keepers), of Raft (raft) or of cluster servers (cluster).
+Without arguments it tries all, which takes hours.
 
-  --seeds N   seeds to try for each mutant (default: ${SEEDS_MAX}, churn and rows ${CHURN_SEEDS_MAX}, life ${LIFE_SEEDS_MAX}, kernel ${KERNEL_SEEDS_MAX}, raft ${RAFT_SEEDS_MAX}, cluster ${CLUSTER_SEEDS_MAX}; some mutants have their own number)
+  --seeds N   seeds to try for each mutant (the default depends on the world)
   --jobs N    mutants to try at a time (default: 1)
   --verbose   also print the message of the broken rule`;
 
@@ -95,11 +65,7 @@ interface Search {
 const scratch = mkdtempSync(join(tmpdir(), "lattice-mutants-"));
 
 /** The arguments for Node. */
-async function programOf(
-  entry: Kind["entry"],
-  mutant: Mutant | undefined,
-  seedsMax: number,
-): Promise<string[]> {
+async function programOf(entry: string, mutant: Mutant | undefined, seedsMax: number): Promise<string[]> {
   if (entry === "keepers")
     return [...FROM_SOURCES, join(import.meta.dirname, "entries/keepers.ts"), mutant?.name ?? ""];
   const file = join(scratch, `${mutant?.name ?? "sound"}.mjs`);
@@ -107,7 +73,7 @@ async function programOf(
   return [file, entry, String(seedsMax)];
 }
 
-async function search(entry: Kind["entry"], mutant: Mutant | undefined, seedsMax: number): Promise<Search> {
+async function search(entry: string, mutant: Mutant | undefined, seedsMax: number): Promise<Search> {
   const program = await programOf(entry, mutant, seedsMax);
   const start = performance.now();
   const child = spawn(process.execPath, [`--max-old-space-size=${HEAP_MB_MAX}`, ...program], {
@@ -156,16 +122,29 @@ async function main(): Promise<boolean> {
     print(HELP);
     return true;
   }
-  const named = KINDS[positionals[0] ?? ""];
-  const kind = named ?? MESH;
-  const names = named === undefined ? positionals : positionals.slice(1);
-  const unknown = names.find((name) => !kind.mutants.some((mutant) => mutant.name === name));
+  const all = Object.values(KINDS).flatMap((kind) => kind.mutants.map(({ name }) => name));
+  const unknown = positionals.find((name) => !(name in KINDS) && !all.includes(name));
   if (unknown !== undefined)
-    throw new Error(`no mutant named "${unknown}"; the names are in packages/sim/mutants`);
-  const chosen = kind.mutants.filter(({ name, escapes }) =>
-    names.length === 0 ? escapes === undefined : names.includes(name),
-  );
-  const sound = await search(kind.entry, undefined, kind.soundSeeds);
+    throw new Error(`no world or mutant named "${unknown}"; the names are in packages/sim/mutants`);
+  const names = positionals.filter((name) => !(name in KINDS));
+  let isOk = true;
+  for (const [entry, kind] of Object.entries(KINDS)) {
+    const isWanted = positionals.length === 0 || positionals.includes(entry);
+    const chosen = kind.mutants.filter(({ name, escapes }) =>
+      names.length === 0 ? isWanted && escapes === undefined : names.includes(name),
+    );
+    if (chosen.length > 0 && !(await findsAll(entry, { ...kind, mutants: chosen }, values))) isOk = false;
+  }
+  return isOk;
+}
+
+async function findsAll(
+  entry: string,
+  { mutants: chosen, ...kind }: Kind,
+  values: { seeds?: string; jobs: string; verbose?: boolean },
+): Promise<boolean> {
+  print(`\n## ${entry}\n`);
+  const sound = await search(entry, undefined, kind.soundSeeds);
   if (sound.found !== undefined || sound.trouble !== "") {
     print(
       `unchanged product: ${sound.found ? `${sound.found.seed}: ${sound.found.message}` : sound.trouble}`,
@@ -179,7 +158,7 @@ async function main(): Promise<boolean> {
   const work = async () => {
     for (const mutant of queue) {
       const seedsMax = values.seeds === undefined ? (mutant.seedsMax ?? kind.seedsMax) : Number(values.seeds);
-      const { found, trouble, seedCount, seconds } = await search(kind.entry, mutant, seedsMax);
+      const { found, trouble, seedCount, seconds } = await search(entry, mutant, seedsMax);
       const isOutdated = MISSING_NAME.test(found?.message ?? "");
       if (found === undefined || isOutdated) survivors += 1;
       const caughtBy = isOutdated
