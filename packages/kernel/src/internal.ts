@@ -17,7 +17,7 @@ export type { ExportContent } from "./history/export-content.ts";
 export type { Feed, Greeting } from "./history/feed.ts";
 export type { Mark, SharedHistory } from "./history/history.ts";
 export type { HistoryRecord, HistoryStep, LocalHistory } from "./history/local-history.ts";
-export { isMerge } from "./log/citations.ts";
+export { isMerge, withCitations } from "./log/citations.ts";
 export { lostLog } from "./log/lost-log.ts";
 export type { ArchiveFinder } from "./past/archived-state.ts";
 export { Past } from "./past/past.ts";

@@ -68,6 +68,8 @@ export class Machine {
    * count.
    */
   hadDiskFault = false;
+  /** The first bug or damage that a task in the background has met, although the disk was sound. */
+  warning: string | undefined;
 
   constructor(options: MachineOptions) {
     const { name, scheduler, random } = options;
@@ -145,6 +147,10 @@ export class Machine {
           clock,
           random: random.fork(`life ${running.number}`),
           openFiles: this.#options.openFiles,
+          log: (level, _text, fields) => {
+            const isExcused = this.#running !== running || this.hadDiskFault || this.isDamaged;
+            if (level === "warn" && !isExcused) this.warning ??= JSON.stringify(fields);
+          },
           pruningLimits: { spansMax: 4, checkpointBytesMin: 1 },
         }),
       );

@@ -3,6 +3,8 @@
 export interface Events {
   /** An event has happened in a seed if the seed has a count with its name. */
   readonly names: readonly string[];
+  /** Other counts that must not stay 0, but need not meet. */
+  readonly singles?: readonly string[];
   /** Groups of events that exclude each other. */
   readonly exclusive?: readonly (readonly string[])[];
 }

@@ -101,6 +101,10 @@ export class World {
     for (const { clockError } of this.machines) clockError.skippedMs = this.#skippedMs;
   }
 
+  get mayPromote(): boolean {
+    return this.hasChurn || this.hasPeople;
+  }
+
   get violation(): Violation | undefined {
     return this.#violation;
   }
@@ -194,6 +198,8 @@ export class World {
   checkMachine(machine: Machine): void {
     if (machine.node === undefined) return;
     if (machine.disk.fault === "failing") machine.hadDiskFault = true;
+    if (machine.warning !== undefined)
+      throw new Violation("error", `${machine.name} warns: ${machine.warning}`);
     for (const store of machine.stores()) {
       this.logWatch(machine, store).check(store, machine.clock!.now());
       checkOwnReceipt(machine, store);

@@ -1,9 +1,7 @@
 /**
- * The attacks of liars (see plan/action.ts), by name. Each draws its randomness from the action's seed, ends
+ * The attacks of liars, by name. Each draws its randomness from its own seed, ends
  * by itself and closes everything it opened.
  */
-import type { Attack } from "../plan/action.ts";
-import type { World } from "../world.ts";
 import { AUTHORITY } from "./authority.ts";
 import { BATCHES } from "./batches.ts";
 import { CHAINS } from "./chains.ts";
@@ -12,7 +10,7 @@ import { FLOODS } from "./floods.ts";
 import { FRONTIERS } from "./frontiers.ts";
 import { GARBAGE } from "./garbage.ts";
 import { JOINS } from "./joins.ts";
-import { Liar, Silenced, type Attacks } from "./liar.ts";
+import { Liar, Silenced, type Attacks, type LiarOptions } from "./liar.ts";
 import { OUTSTAYING } from "./outstaying.ts";
 import { REPLAYS } from "./replays.ts";
 import { SIGNATURES } from "./signatures.ts";
@@ -38,26 +36,21 @@ const byName: ReadonlyMap<string, Attacks[string]> = new Map(
   ),
 );
 
-/** The attacks that plans draw at random. Only scenes use the others, which need a revocation. */
-export const ATTACKS: readonly string[] = [...byName.keys()].filter((name) => !name.startsWith("outstays"));
+export const ATTACKS_AFTER_REMOVAL: readonly string[] = [...byName.keys()].filter((name) =>
+  name.startsWith("outstays"),
+);
+export const ATTACKS: readonly string[] = [...byName.keys()].filter(
+  (name) => !ATTACKS_AFTER_REMOVAL.includes(name),
+);
 
-/** Runs an attack. Does nothing if the liar does not have the store or the victim is gone. */
-export async function attack(world: World, action: Attack): Promise<void> {
-  const machine = world.machines[action.machine];
-  const victim = world.machines[action.victim];
-  const run = byName.get(action.name);
-  const store = machine && world.storeOf(machine, action.store);
-  if (machine === undefined || victim === undefined || store === undefined || run === undefined) return;
-  if (!world.isLiar(machine) || world.isLiar(victim) || victim.isGone) return;
-  world.tell(machine, `${action.name}, towards ${victim.name} in store ${action.store}`);
-  world.trace.count(`attack ${action.name}`);
-  const accomplice = world.machines[action.accomplice ?? action.machine]!;
-  const liar = new Liar({ world, machine, accomplice, victim, store, seed: action.seed });
+export async function runAttack(name: string, options: LiarOptions): Promise<void> {
+  options.world.trace.count(`attack ${name}`);
+  const liar = new Liar(options);
   try {
-    await run(liar);
+    await byName.get(name)?.(liar);
   } catch (error) {
-    // The liar's store closes with its machine, so errors are expected then.
-    if (!(error instanceof Silenced) && !machine.isGone) throw error;
+    // The liar's store closes with its node, so errors are expected then.
+    if (!(error instanceof Silenced) && !liar.isSilenced) throw error;
   } finally {
     liar.end();
   }

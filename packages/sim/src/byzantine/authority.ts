@@ -23,14 +23,14 @@ export const AUTHORITY: Attacks = {
     if (liar.isWriter) return;
     const made = liar.forger.chain(3, { ops: liar.forger.write(UNAUTHORISED) });
     // Not for a non-member: if it is admitted later, its earlier writes become valid. So does a promotion.
-    if (liar.role === Role.READER && !liar.world.hasChurn && !liar.world.hasPeople) liar.forbid(...made);
+    if (liar.role === Role.READER && !liar.world.mayPromote) liar.forbid(...made);
     await liar.send(made, liar.victim, 5_000);
   },
 
   "of the system, by a writer": async (liar) => {
     if (liar.isAdmin) return;
     const friend = liar.stranger();
-    liar.world.authors.isLiar(friend.publicKey);
+    liar.world.authors?.isLiar(friend.publicKey);
     const made = systemOps(liar, friend.publicKey).map((op) =>
       liar.forger.forge({ ops: liar.forger.system(op) }),
     );

@@ -69,7 +69,7 @@ export const EQUIVOCATION: Attacks = {
   "branches of admissions": async (liar) => {
     // If clocks are wrong, the liar may turn out to have been an admin at that time.
     const friend = liar.stranger();
-    liar.world.authors.isLiar(friend.publicKey);
+    liar.world.authors?.isLiar(friend.publicKey);
     const member = friend.publicKey;
     const prev = liar.forger.tipOf(liar.signer);
     for (const [at, to] of liar.victims.slice(0, 2).entries()) {

@@ -110,9 +110,10 @@ export const FLOODS: Attacks = {
   "addresses, wrong ones": async (liar) => {
     for (const to of liar.victims) {
       const talk = await liar.live(to);
-      const peers = [...liar.world.machines.map(({ key }) => key), liar.stranger().publicKey];
+      const machines = [...liar.world.honest, liar.machine];
+      const peers = [...machines.map(({ key }) => key), liar.stranger().publicKey];
       for (let n = 0; n < 50; n++) {
-        const host = liar.random.chance(0.5) ? "nowhere" : liar.random.pick(liar.world.machines).name;
+        const host = liar.random.chance(0.5) ? "nowhere" : liar.random.pick(machines).name;
         const addresses = [`/sim/${host}`, `/sim/${n}`, "rubbish"];
         const told = liar.random.shuffled(peers).map((peer) => ({ peer, addresses }));
         await talk?.say({ oneofKind: "addresses", addresses: { peers: told } });

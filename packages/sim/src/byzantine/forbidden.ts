@@ -1,19 +1,27 @@
 /** Intentions made by liars that no honest log may ever contain. */
 import { bytesKey, type IntentionId } from "@lattice/model";
-import type { World } from "../world.ts";
+import type { Arena } from "./arena.ts";
 
-/** Id → the time from which the intention is allowed; undefined if never. */
-const byWorld = new WeakMap<World, Map<string, number | undefined>>();
+/** How far a clock may be wrong: a node with a wrong clock may accept intentions early. */
+const CLOCK_ERROR_MS = 20 * 60_000;
 
-export function forbid(world: World, id: IntentionId, untilMs: number | undefined): void {
-  const known = byWorld.get(world) ?? new Map<string, number | undefined>();
-  byWorld.set(world, known);
-  known.set(bytesKey(id), untilMs);
+interface Forbidden {
+  readonly id: IntentionId;
+  /** The time from which the intention is allowed. */
+  readonly untilMs: number;
 }
 
-export function isForbidden(world: World, id: IntentionId, nowMs: number): boolean {
-  const known = byWorld.get(world);
-  const key = bytesKey(id);
-  if (known?.has(key) !== true) return false;
-  return nowMs < (known.get(key) ?? Infinity);
+const byWorld = new WeakMap<Arena, Map<string, Forbidden>>();
+
+export function forbid(world: Arena, id: IntentionId, untilMs = Infinity): void {
+  const known = byWorld.get(world) ?? new Map<string, Forbidden>();
+  byWorld.set(world, known.set(bytesKey(id), { id, untilMs }));
+}
+
+export function isForbidden(world: Arena, id: IntentionId): boolean {
+  return world.wallMs + CLOCK_ERROR_MS < (byWorld.get(world)?.get(bytesKey(id))?.untilMs ?? -Infinity);
+}
+
+export function forbiddenIds(world: Arena): IntentionId[] {
+  return [...(byWorld.get(world)?.values() ?? [])].map(({ id }) => id).filter((id) => isForbidden(world, id));
 }

@@ -1,10 +1,12 @@
 /** Creates intentions with any position, author or content, on top of a real log. */
 import {
+  bytesKey,
   compareBytes,
   encodeIntention,
   equalBytes,
   hlcFromMs,
   idTimestamp,
+  LatticeError,
   makeId,
   sha256,
   signIntention,
@@ -17,7 +19,8 @@ import {
   type StoreId,
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
-import type { Offered, Store } from "@lattice/kernel";
+import type { Offered, Store, Tip } from "@lattice/kernel";
+import { cipherOf, withCitations } from "@lattice/kernel/internal";
 import { kvstoreV1 } from "@lattice/kvstore";
 import { rowsV1 } from "@lattice/rows";
 import { logstoreV1 } from "@lattice/logstore";
@@ -47,12 +50,17 @@ export interface ForgeOptions {
 }
 
 const CONDITION_COUNT = 8;
+/** Other members take plain text in an encrypted store for a write whose key they lack. */
+const PLAIN_CHANCE = 0.1;
 
 export class Forger {
   readonly #options: { store: Store; signer: Signer; random: Prng; nowMs: () => number };
+  readonly #made = new Map<string, Tip>();
+  readonly #isPlain: boolean;
 
   constructor(options: { store: Store; signer: Signer; random: Prng; nowMs: () => number }) {
     this.#options = options;
+    this.#isPlain = options.random.fork("plain").chance(PLAIN_CHANCE);
   }
 
   get genesis(): Place {
@@ -80,8 +88,9 @@ export class Forger {
       timestamp: (options.timestamp ?? this.#after([prev.id, ...condition])) as Hlc,
       storePrev: prev.id,
       condition: condition.toSorted(compareBytes),
-      ops: options.ops ?? this.write(),
+      ops: withCitations(this.#citations(condition), options.ops ?? this.write()),
     });
+    this.#made.set(bytesKey(intention.id), intention);
     return signed(intention, signer, options.signature);
   }
 
@@ -125,7 +134,7 @@ export class Forger {
   }
 
   app(payload: Uint8Array, schema = 1): Uint8Array {
-    return weaver.Ops.toBinary({ op: { oneofKind: "app", app: { schema, payload } } });
+    return weaver.Ops.toBinary({ op: { oneofKind: "app", app: { schema, payload: this.#sealed(payload) } } });
   }
 
   system(op: weaver.SystemOp["op"]): Uint8Array {
@@ -139,6 +148,27 @@ export class Forger {
 
   now(): bigint {
     return hlcFromMs(this.#options.nowMs());
+  }
+
+  /** Only a store with a window has them. An invented id gets none. */
+  #citations(condition: readonly IntentionId[]): Tip[] {
+    const { log } = this.#options.store;
+    if (log.windowMs === undefined) return [];
+    return condition.flatMap((id) => log.get(id)?.intention ?? this.#made.get(bytesKey(id)) ?? []);
+  }
+
+  #sealed(payload: Uint8Array): Uint8Array {
+    const { store, signer } = this.#options;
+    try {
+      return (
+        (!this.#isPlain && cipherOf(store)?.seal(payload, { storeId: store.id, author: signer.publicKey })) ||
+        payload
+      );
+    } catch (error) {
+      // The liar has no key that is good to write with.
+      if (LatticeError.from(error).code === "unavailable") return payload;
+      throw error;
+    }
   }
 
   #after(parents: readonly IntentionId[]): bigint {

@@ -8,6 +8,7 @@ import {
   HASH_BYTES,
   signerFromSeed,
   storeIdOf,
+  verifyIntention,
   type PubKey,
   type Signer,
   type StoreId,
@@ -19,38 +20,38 @@ import type { Machine } from "../machine.ts";
 import type { SimTransport } from "../network/sim-transport.ts";
 import { Prng } from "../prng.ts";
 import { Violation } from "../violation.ts";
-import type { World } from "../world.ts";
+import type { Arena, Victim } from "./arena.ts";
 import { forbid } from "./forbidden.ts";
 import { Forger, type Forgery } from "./forger.ts";
 import { Talk, type Answer } from "./talk.ts";
 
-/** Thrown out of an attack when the liar's machine is gone. */
+/** Thrown out of an attack when the liar's store has closed. */
 export class Silenced extends Error {}
 
 export type Attacks = Readonly<Record<string, (liar: Liar) => Promise<void>>>;
 
 export interface LiarOptions {
-  readonly world: World;
+  readonly world: Arena;
   readonly machine: Machine;
   /** The liar whose key it may use too. */
   readonly accomplice: Machine;
-  readonly victim: Machine;
+  readonly victim: Victim;
   readonly store: Store;
   readonly seed: number;
 }
 
 export class Liar {
-  readonly world: World;
+  readonly world: Arena;
   readonly machine: Machine;
   readonly accomplice: Machine;
-  readonly victim: Machine;
+  readonly victim: Victim;
   readonly store: Store;
   readonly random: Prng;
   readonly forger: Forger;
   readonly #name: string;
   readonly #transports = new Map<string, SimTransport>();
   readonly #talks: Talk[] = [];
-  #hushed: Machine[] = [];
+  #hushed: Victim[] = [];
 
   constructor({ world, machine, accomplice, victim, store, seed }: LiarOptions) {
     this.world = world;
@@ -66,6 +67,11 @@ export class Liar {
       random: this.random.fork("forgeries"),
       nowMs: () => this.nowMs,
     });
+  }
+
+  /** Whether its node has stopped, or has replaced the store. */
+  get isSilenced(): boolean {
+    return !this.machine.stores().includes(this.store);
   }
 
   get signer(): Signer {
@@ -98,8 +104,8 @@ export class Liar {
   }
 
   /** All honest machines, the victim first. */
-  get victims(): readonly Machine[] {
-    const others = this.world.honest.filter((machine) => machine !== this.victim);
+  get victims(): readonly Victim[] {
+    const others = this.world.honest.filter(({ name }) => name !== this.victim.name);
     return [this.victim, ...this.random.shuffled(others)];
   }
 
@@ -112,9 +118,16 @@ export class Liar {
     this.world.tell(this.machine, text);
   }
 
-  /** Declares that honest logs may never contain these intentions. */
+  /**
+   * Declares that honest logs may never contain these intentions. A node cannot check a parent that its snapshot covers
+   * (pruning.md §2). So with a window, that holds only for writes that the liar could not have made in a proper place.
+   */
   forbid(...forgeries: readonly Forgery[]): void {
-    for (const { intention } of forgeries) forbid(this.world, intention.id, undefined);
+    const mayBeTaken = ({ intention, signature }: Forgery): boolean =>
+      this.store.log.windowMs !== undefined &&
+      signature !== undefined &&
+      verifyIntention(this.signer.publicKey, intention.hash, signature);
+    for (const forgery of forgeries) if (!mayBeTaken(forgery)) forbid(this.world, forgery.intention.id);
   }
 
   forbidUntil(untilMs: number, ...forgeries: readonly Forgery[]): void {
@@ -130,7 +143,7 @@ export class Liar {
     await new Promise<void>((resolve) => {
       this.world.queue.after(ms, `attack ${this.machine.name}`, resolve);
     });
-    if (this.machine.isGone) throw new Silenced();
+    if (this.isSilenced) throw new Silenced();
   }
 
   /**
@@ -138,37 +151,43 @@ export class Liar {
    * Meanwhile the liar's own node is cut off from that machine, because its session would replace this one.
    */
   async talk(
-    to: Machine = this.victim,
+    to: Victim = this.victim,
     options: { signer?: Signer; answer?: Answer; protocol?: string } = {},
   ): Promise<Talk | undefined> {
     const { signer = this.signer, answer, protocol = SYNC_PROTOCOL } = options;
-    if (this.machine.isGone) throw new Silenced();
+    if (this.isSilenced) throw new Silenced();
     if (signer === this.signer && protocol === SYNC_PROTOCOL) this.#hush(to);
     const transport = this.#transport(signer);
     // The victim may be down or refuse the liar.
     const channel = await transport
       .openDirect(to.key, protocol, { addresses: [this.world.network.places.addressOf(to.name)] })
       .catch(() => undefined);
-    if (this.machine.isGone) throw new Silenced();
+    if (this.isSilenced) throw new Silenced();
     if (channel === undefined) return undefined;
-    const talk = new Talk({ store: this.store, channel, random: this.random.fork("talk"), answer });
+    const talk = new Talk({
+      store: this.store,
+      channel,
+      random: this.random.fork("talk"),
+      answer,
+      isSilenced: () => this.isSilenced,
+    });
     this.#talks.push(talk);
     return talk;
   }
 
-  join(to: Machine = this.victim, signer: Signer = this.signer): Promise<Talk | undefined> {
+  join(to: Victim = this.victim, signer: Signer = this.signer): Promise<Talk | undefined> {
     return this.talk(to, { signer, protocol: JOIN_PROTOCOL });
   }
 
   /** Opens a session and makes it live, as an honest peer would. */
-  async live(to: Machine = this.victim, answer?: Answer): Promise<Talk | undefined> {
+  async live(to: Victim = this.victim, answer?: Answer): Promise<Talk | undefined> {
     const talk = await this.talk(to, { ...(answer && { answer }) });
     await talk?.handshake();
     return talk;
   }
 
   /** Sends intentions in an otherwise honest session, and leaves the peer time to fetch more. */
-  async send(forgeries: readonly Forgery[], to: Machine = this.victim, forMs = 2_000): Promise<void> {
+  async send(forgeries: readonly Forgery[], to: Victim = this.victim, forMs = 2_000): Promise<void> {
     const talk = await this.live(to);
     await talk?.offer(forgeries);
     await this.sleep(forMs);
@@ -185,7 +204,7 @@ export class Liar {
     this.#hushed = [];
   }
 
-  #hush(machine: Machine): void {
+  #hush(machine: Victim): void {
     if (this.#hushed.includes(machine)) return;
     this.#hushed.push(machine);
     this.world.network.cut(this.machine.name, machine.name);

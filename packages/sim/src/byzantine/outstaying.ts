@@ -65,7 +65,7 @@ function orders({ accomplice, victims, random, store, world, machine }: Liar): w
       oneofKind: "cut",
       cut: { revocation, tips: [] },
     }));
-  for (const key of [own, member]) world.authors.mayBeCut(key);
+  for (const key of [own, member]) world.authors?.mayBeCut(key);
   const after = concatBytes(...revocations);
   return [
     {

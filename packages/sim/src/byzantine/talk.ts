@@ -15,6 +15,7 @@ export interface TalkOptions {
   readonly channel: SimChannel;
   readonly random: Prng;
   readonly answer: Answer | undefined;
+  readonly isSilenced: () => boolean;
 }
 
 /** A Negentropy message without differences. */
@@ -79,6 +80,7 @@ export class Talk {
         frontierDigest,
         level: STORE_LEVEL,
         schema: store.type.schema,
+        ...(store.history.snapshot && { checkpoint: store.history.snapshot.ref.name }),
         ...fields,
       },
     };
@@ -107,6 +109,7 @@ export class Talk {
 
   async #listen(): Promise<void> {
     for await (const bytes of this.#options.channel.frames) {
+      if (this.#options.isSilenced()) return this.hangUp();
       const frame = frameOf(bytes);
       if (frame === undefined) continue;
       if (this.heard.length < HEARD_COUNT_MAX) this.heard.push(frame);

@@ -22,8 +22,6 @@ import type { World } from "../world.ts";
 /** Tables that keep operations without effect. */
 const KEEPS_VOID: ReadonlySet<string> = new Set(["poison", "system-ops"]);
 const ROWS_MAX = 1 << 20;
-/** How far a clock may be wrong: a node with a wrong clock may accept intentions early. */
-const CLOCK_ERROR_MS = 20 * 60_000;
 
 interface SystemOpOf {
   readonly intention: Intention;
@@ -108,8 +106,7 @@ function systemOpOf(intention: Intention): weaver.SystemOp["op"] | undefined {
 }
 
 function checkForbidden(world: World, machine: Machine, { id }: Intention): void {
-  const nowMs = world.wallMs + CLOCK_ERROR_MS;
-  if (!isForbidden(world, id, nowMs)) return;
+  if (!isForbidden(world, id)) return;
   throw new Violation(
     "forbidden",
     `${machine.name} accepted the forbidden intention ${toHex(id).slice(16, 24)}`,
@@ -184,10 +181,17 @@ function checkState(
 ): void {
   const mayShow = seen.markers.values().some((author) => (rolesEver.get(author) ?? 0) >= Role.WRITER);
   const mayRule = seen.systemMarkers.values().some((author) => (roles.get(author) ?? 0) >= Role.ADMIN);
+  assertUnmarked(machine, store, (table) =>
+    (table === "system" ? mayRule : mayShow) ? [POISON] : [POISON, UNAUTHORISED],
+  );
+}
+
+/** Invariants 2 and 3. */
+export function assertUnmarked(machine: Machine, store: Store, marksOf: (table: string) => string[]): void {
   const { projection } = store.replica;
   for (const { table } of projection.tableSums()) {
     if (KEEPS_VOID.has(table)) continue;
-    const marks = (table === "system" ? mayRule : mayShow) ? [POISON] : [POISON, UNAUTHORISED];
+    const marks = marksOf(table);
     for (const [, value] of projection.rows(table, undefined, ROWS_MAX)) {
       const mark = marks.find((each) => holds(value, each));
       if (mark === undefined) continue;

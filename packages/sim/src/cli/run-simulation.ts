@@ -100,13 +100,14 @@ function failureLines(run: Run, failed: readonly Verdict[]): string[] {
 }
 
 /** What the search has not tried, although it must. */
-function gapLines({ simulation: { vital }, given }: Run, totals: Totals, pairs: Pairs): string[] {
+function gapLines({ simulation: { vital, events }, given }: Run, totals: Totals, pairs: Pairs): string[] {
   if (totals.count(vital) === 0)
     return [
       `the count of "${vital}" is 0, so this search proves nothing; look at one seed with --seed S --timeline`,
     ];
+  const gaps = [...(events?.singles ?? []).filter((name) => totals.count(name) === 0), ...pairs.unmet()];
   return given.pairs
-    ? pairs.unmet().map((pair) => `never met: ${pair}; try more seeds, or draw them more often`)
+    ? gaps.map((gap) => `never happened: ${gap}; try more seeds, or draw it more often`)
     : [];
 }
 

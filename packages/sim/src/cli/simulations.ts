@@ -3,7 +3,8 @@ import { makeChurnPlan } from "../churn/make-churn-plan.ts";
 import { simulateCluster } from "../cluster/simulate-cluster.ts";
 import { makeKernelPlan } from "../kernel/kernel-plan.ts";
 import { KERNEL_EVENTS, simulateKernel } from "../kernel/simulate-kernel.ts";
-import { makeEncryptedPlan, makeLifePlan } from "../life/life-plan.ts";
+import { LIFE_EVENTS } from "../life/events.ts";
+import { makeLifePlan } from "../life/life-plan.ts";
 import { simulateLife } from "../life/simulate-life.ts";
 import type { Plan } from "../plan/action.ts";
 import { makeLargePlan } from "../plan/large-plan.ts";
@@ -28,10 +29,12 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     about: "a team's whole life through the API; --rows and --encrypted force these features",
     vital: "writes acknowledged",
     options: { rows: FLAG, encrypted: FLAG },
-    planOf: (seed, { rows, encrypted }) => ({
-      ...(encrypted === true ? makeEncryptedPlan(seed) : makeLifePlan(seed)),
-      ...(rows === true && { hasRows: true }),
-    }),
+    events: LIFE_EVENTS,
+    planOf: (seed, { rows, encrypted }) =>
+      makeLifePlan(seed, {
+        ...(rows === true && { hasRows: true }),
+        ...(encrypted === true && { isEncrypted: true }),
+      }),
     simulate: simulateLife,
     report: lifeReport,
   },

@@ -3,7 +3,7 @@ import { importExport, verifyExport } from "@lattice/api/backup";
 import { advises, equalBytes, LatticeError, sha256, storeIdOf, type StoreId } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { Violation } from "../violation.ts";
-import { isReadable } from "./data-commands.ts";
+import { isReadable } from "./cells.ts";
 import { holds, isNamed, isWithin, labelOf, type Item, type KnownStore } from "./ledger.ts";
 import { DEATH_MS_MAX } from "./life-plan.ts";
 import type { Person } from "./person.ts";
@@ -33,10 +33,15 @@ export async function exportRoot({ team, person, pick }: Step): Promise<void> {
   const backup = { files: [...(earlier?.files ?? []), file], items: claimed };
   team.backups.push(backup);
   const guest = await (pick % 4 === 0 && team.keeper === undefined ? team.stranger() : team.double(person));
-  await restore(team, guest, backup);
+  const isWhole = await restore(team, guest, backup);
   if (guest.machine.stores().some(({ ownChain }) => ownChain.hasWritten))
     throw new Violation("fork", `${person.name} has written by itself during a restore`);
-  for (const item of backup.items.filter((each) => team.ledger.items().includes(each)))
+  if (!isWhole && !team.outsiders.has(person))
+    team.knownFault ??= new Violation(
+      "import needs a recovery",
+      `the identity of ${person.name} does not restore its own export`,
+    );
+  for (const item of backup.items.filter((each) => isWhole && team.ledger.items().includes(each)))
     if (!(await isReadable(guest, item).catch(isClosedStore)))
       throw new Violation("export", `the restored export lacks ${labelOf(item)}`);
   await guest.stop();
@@ -47,19 +52,21 @@ export async function importBackup({ team, person, pick }: Step): Promise<void> 
   if (backup !== undefined) await restore(team, person, backup);
 }
 
-export async function restore(team: Team, person: Person, { files, items }: Backup): Promise<void> {
+/** Returns whether the node has taken all files. */
+export async function restore(team: Team, person: Person, { files, items }: Backup): Promise<boolean> {
   for (const file of files) {
     const reply = await team.ask(person, "import", (client) => importExport(client, streamOf(file)));
     const hasNoKeys = rootOn(team, person)?.gate.find("locked")?.authors.length === 0;
-    if (hasNoKeys && advises(reply, "recover")) return;
+    if (hasNoKeys && advises(reply, "recover")) return false;
     // A removed member must not get the keys of later snapshots.
     const isLocked = reply instanceof LatticeError && reply.message.includes("lacks the key of the snapshot");
-    if (isLocked && team.outsiders.has(person)) return;
+    if (isLocked && team.outsiders.has(person)) return false;
     if (reply instanceof LatticeError) throw new Violation("import", `${person.name}: ${reply.message}`);
-    if (reply === undefined) return;
+    if (reply === undefined) return false;
   }
   const lacked = items.find((item) => team.ledger.items().includes(item) && !holds(person, item));
   if (lacked !== undefined) throw new Violation("import", `${person.name} still lacks ${labelOf(lacked)}`);
+  return true;
 }
 
 /** The copy has the current data and nothing older, and is complete or absent. */

@@ -77,7 +77,8 @@ async function checkMember(
   items: readonly Item[],
 ): Promise<void> {
   const member = holderOf(team, peer);
-  if (team.outsiders.has(person) || team.outsiders.has(member as Person) || person.isLeaving) return;
+  if (member === undefined || team.outsiders.has(member as Person)) return;
+  if (team.outsiders.has(person) || person.isLeaving) return;
   const hasEverything = lackedCount === 0n && lackedStores.length === 0 && !absent;
   const isClaimed = ({ author, file }: Item): boolean =>
     file === undefined && hasOwnWrites && (hasEverything || author === person);
@@ -142,6 +143,8 @@ function isNameOf(device: Person, name: string): boolean {
   return name === `${user.name} (${device.name})` || (name === user.name && user.devices[0] === device);
 }
 
-function holderOf({ people, discarded, keeper }: Team, key: Uint8Array): Holder {
-  return [...people, ...discarded].find(({ machine }) => equalBytes(machine.key, key)) ?? keeper!;
+/** Undefined for a key that a liar has admitted. */
+function holderOf({ people, discarded, keeper }: Team, key: Uint8Array): Holder | undefined {
+  if (keeper !== undefined && equalBytes(keeper.signer.publicKey, key)) return keeper;
+  return [...people, ...discarded].find(({ machine }) => equalBytes(machine.key, key));
 }

@@ -1,154 +1,151 @@
-/** The commands that write and read values and files, and create stores. */
-import { downloadFile, uploadFile, type LatticeClient } from "@lattice/api";
-import {
-  CHUNK_BYTES,
-  concatBytes,
-  equalBytes,
-  idHash,
-  LatticeError,
-  toHex,
-  utf8,
-  type FileRef,
-  type IntentionId,
-  type StoreId,
-} from "@lattice/model";
+/** The commands that write and read values and files, and create stores. In tables, people edit the same few rows. */
+import { CHUNK_BYTES, concatBytes, idHash, LatticeError, toHex, utf8, type StoreId } from "@lattice/model";
 import { Violation } from "../violation.ts";
+import {
+  cellText,
+  deleteCell,
+  ELEMENT,
+  isReadable,
+  lastWrite,
+  TABLE,
+  writeCell,
+  writeWith,
+  type Cell,
+} from "./cells.ts";
 import { isWithin, labelOf, type Item, type KnownStore } from "./ledger.ts";
 import type { Person } from "./person.ts";
-import { about, allOf, picked, type Step } from "./step.ts";
+import { about, picked, type Step } from "./step.ts";
 import { isDone, type Team } from "./team.ts";
 
-/** One in this many writes replaces a key, and one in this many files has two chunks. */
+/** One in this many writes replaces a value, inserts a row or adds to a set, and one in this many files has two chunks. */
 const REPLACE_EVERY = 5;
+const INSERT_EVERY = 4;
+const SET_EVERY = 3;
 const LARGE_EVERY = 60;
 /** A calm time lasts several windows. */
 const WINDOW_MS = 15_000n;
 
 export async function put(step: Step, { isFile }: { isFile: boolean }): Promise<void> {
   const { team, person, store, pick } = step;
-  const old = pick % REPLACE_EVERY === 0 ? replacedKey(step) : undefined;
-  const key = old ?? `k${team.queue.stepCount}`;
+  const cell = cellToWrite(step, { isFile });
   const text = utf8(`secret ${team.queue.stepCount}.`);
   // Large files share their first chunk.
   const content = isFile && pick % LARGE_EVERY === 1 ? concatBytes(new Uint8Array(CHUNK_BYTES), text) : text;
-  const reply = await team.ask(
-    person,
-    `${isFile ? "putFile" : "put"} ${store.path} ${key}`,
-    async (client) => {
-      const file = isFile ? await uploadFile(client, { ...about(store), content: [content] }) : undefined;
-      const { hash } = await person
-        .keys(store.id)
-        .put({ key: utf8(key), ...(file ? { file } : { value: content }) });
-      return { ...(await writeWith(client, store, hash)), ...(file && { file }) };
-    },
+  const reply = await team.ask(person, `${isFile ? "putFile" : "put"} ${cellText(cell)}`, () =>
+    writeCell(person, cell, { content, isFile }),
   );
   if (reply instanceof LatticeError && team.isCalm && reply.details["schema"] !== undefined)
     throw new Violation("schema", `all members support files, but ${person.name} gets: ${reply.message}`);
   if (!isDone(reply) || !isCounted(team, person, store)) return;
-  team.ledger.add({ store, key, author: person, content, ...reply });
+  team.ledger.add({ ...cell, author: person, content, ...reply });
   team.trace.count("writes acknowledged");
 }
 
-export async function deleteKey(step: Step): Promise<void> {
-  const { team, person, store } = step;
-  const key = replacedKey(step) ?? "none";
-  await team.ask(person, `deleteKey ${store.path} ${key}`, () =>
-    person.keys(store.id).delete({ key: utf8(key) }),
+function cellToWrite(step: Step, { isFile }: { isFile: boolean }): Cell {
+  const { team, store, pick } = step;
+  const any = anyItem(step);
+  const other = team.deletedRows.has(any?.row ?? "") ? undefined : any;
+  if (pick % REPLACE_EVERY === 0 && other?.key.startsWith(ELEMENT) === false) return giveUp(team, other);
+  const fresh = newCell(step);
+  const isElement = team.hasRows && !isFile && pick % SET_EVERY === 0;
+  const { row } = (pick % INSERT_EVERY !== 0 && other) || fresh;
+  return { store, row, key: isElement ? `${ELEMENT}${team.queue.stepCount}` : fresh.key };
+}
+
+export function newCell({ team, store }: Step): Cell {
+  const { stepCount } = team.queue;
+  return { store, key: `k${stepCount}`, row: team.hasRows ? `r${stepCount}` : undefined };
+}
+
+export async function deleteAny(step: Step): Promise<void> {
+  const { team, person } = step;
+  const item = anyItem(step) ?? picked(team.ledger.items(), step.pick);
+  if (item === undefined) return;
+  const cell = team.hasRows ? giveUpRow(team, item) : giveUp(team, item);
+  await team.ask(person, `delete ${cellText(cell)}`, () => deleteCell(person, cell));
+}
+
+/** Call this before a value is replaced. Its earlier versions need not stay readable, even if the write fails half way. */
+function giveUp({ ledger, replaced }: Team, { store, key, row }: Cell): Cell {
+  replaced.push(
+    ...ledger
+      .items()
+      .filter((item) => item.key === key)
+      .slice(-1),
+  );
+  ledger.retire((item) => item.key === key);
+  return { store, key, row };
+}
+
+/** Call this before a row is deleted. */
+export function giveUpRow({ ledger, deletedRows }: Team, { store, key, row }: Cell): Cell {
+  deletedRows.set(
+    row!,
+    ledger.items().filter((item) => item.row === row),
+  );
+  ledger.retire((item) => item.row === row);
+  return { store, key, row };
+}
+
+export function anyItem({ team, store, pick }: Step): Item | undefined {
+  return picked(
+    team.ledger.items().filter((item) => item.store === store),
+    pick,
   );
 }
 
-/** Its earlier values need not stay readable, even if the write fails half way. */
-function replacedKey({ team, store, pick }: Step): string | undefined {
-  const items = team.ledger.items().filter((item) => item.store === store);
-  const key = picked(items, pick)?.key;
-  team.replaced.push(...items.filter((item) => item.key === key).slice(-1));
-  team.ledger.retire((item) => item.key === key);
-  return key;
+export function restore(step: Step): Promise<void> {
+  return step.team.hasRows ? restoreRow(step) : restoreKey(step);
 }
 
 /** An old version that comes back is a new write. The content of its file may have been freed everywhere. */
-export async function restore({ team, person, pick }: Step): Promise<void> {
+async function restoreKey({ team, person, pick }: Step): Promise<void> {
   const old = picked(team.replaced, pick);
   if (old === undefined) return;
   const { store, key } = old;
   team.ledger.retire((item) => item.key === key);
-  const written = await team.ask(person, `restore ${store.path} ${key}`, async (client) => {
+  const written = await team.ask(person, `restore ${cellText(old)}`, async () => {
     const { hash } = await person.keys(store.id).restore({ key: utf8(key), version: toHex(idHash(old.id)) });
-    return await writeWith(client, store, hash);
+    return await writeWith(person, store, hash);
   });
   if (isDone(written) && isCounted(team, person, store))
     team.ledger.add({ ...old, ...written, author: person });
 }
 
-export async function writeWith(
-  client: LatticeClient,
-  store: KnownStore,
-  hash: Uint8Array,
-): Promise<{ id: IntentionId; seq: number }> {
-  const { id, seq } = await client.store.intention({ ...about(store), prefix: toHex(hash) });
-  return { id: id as IntentionId, seq: Number(seq) };
+/** The row comes back whole. Its files may have been freed everywhere, and then the node refuses. */
+async function restoreRow({ team, person, pick }: Step): Promise<void> {
+  const [row, items = []] = picked([...team.deletedRows], pick) ?? [];
+  const store = items[0]?.store;
+  if (row === undefined || store === undefined) return;
+  const written = await team.ask(person, `restore ${store.path} ${row}`, async () => {
+    await person.rows(store.id).restore({ table: TABLE, id: row });
+    return lastWrite(person, store);
+  });
+  if (!isDone(written) || !isCounted(team, person, store)) return;
+  // A later revocation may cut the writes of others.
+  const isSafe = ({ author }: Item): boolean => author === team.owner && !team.suspects.has(author);
+  const files = new Set(items.filter(({ file }) => file !== undefined).map(({ key }) => key));
+  for (const item of items.filter((each) => isSafe(each) && person.hasWrite(each))) {
+    if (item.file === undefined && !(await isReadable(person, item)))
+      throw new Violation("restore", `the restored row lacks ${labelOf(item)}`);
+    if (files.has(item.key) === (item.file !== undefined))
+      team.ledger.add({ ...item, ...written, author: person });
+  }
 }
 
-/** A node that has not heard of a removal or a destruction still takes writes. */
-export function isCounted({ outsiders, destroyed }: Team, author: Person, store: KnownStore): boolean {
-  return !outsiders.has(author) && ![...destroyed].some((top) => isWithin(store, top));
+/** A node that has not heard of a removal or a destruction still takes writes. A liar can spoil its own. */
+function isCounted({ outsiders, destroyed, liar }: Team, author: Person, store: KnownStore): boolean {
+  return (
+    !outsiders.has(author) &&
+    author.user !== liar?.user &&
+    ![...destroyed].some((top) => isWithin(store, top))
+  );
 }
 
 export async function read({ team, person, store, pick }: Step): Promise<void> {
   const files = team.ledger.items(store).filter(({ file }) => file !== undefined);
   const item = picked(files, pick);
   if (item !== undefined) await team.ask(person, `read ${item.key}`, () => isReadable(person, item));
-}
-
-/** Reads an item as a user would, from the store or from a copy of it. Wrong content is a violation. */
-export async function isReadable(
-  person: Person,
-  item: Item,
-  store: StoreId = item.store.id,
-): Promise<boolean> {
-  const heads =
-    item.row === undefined
-      ? (await person.keys(store).inspect({ key: utf8(item.key) })).heads
-      : await versionsInRow(person, item, store);
-  const head = heads.find(({ value, file }) =>
-    item.file
-      ? // A copy with other keys has other hashes.
-        file &&
-        (store === item.store.id ? equalBytes(file.hash, item.file.hash) : file.size === item.file.size)
-      : (file ?? (value && equalBytes(value, item.content))),
-  );
-  if (head === undefined || item.file === undefined) return head !== undefined;
-  const request = { ...about({ ...item.store, id: store }), file: head.file! };
-  if (equalBytes(concatBytes(...(await allOf(downloadFile(person.client!, request)))), item.content))
-    return true;
-  throw new Violation("content", `${person.name} reads other bytes for ${labelOf(item)}`);
-}
-
-async function versionsInRow(
-  person: Person,
-  { row: id = "", key }: Item,
-  store: StoreId,
-): Promise<{ value?: Uint8Array; file?: FileRef | undefined }[]> {
-  const request = { queries: [{ table: "issues", where: JSON.stringify({ id }) }] };
-  for await (const { results } of person.rows(store).follow(request)) {
-    const row = results[0]?.rows[0];
-    if (row === undefined) break;
-    const { [key]: shown, labels = [] } = JSON.parse(row.fields) as Record<string, string> & {
-      labels?: string[];
-    };
-    const versions = row.conflicts.find(({ field }) => field === key)?.versions ?? [];
-    const texts = [
-      shown ?? [],
-      labels,
-      versions.map(({ value }) => JSON.parse(value || '""') as string),
-    ].flat();
-    const files = [row.files.find(({ field }) => field === key), ...versions.map(({ file }) => file)];
-    return [
-      ...texts.map((text) => ({ value: utf8(text) })),
-      ...files.map((file) => ({ file: file as FileRef | undefined })),
-    ];
-  }
-  return [];
 }
 
 export async function createChild({ team, person, store: parent, pick }: Step): Promise<void> {

@@ -4,12 +4,11 @@ import type { daemon } from "@lattice/proto";
 import { put } from "./data-commands.ts";
 import type { Person } from "./person.ts";
 import { changeBy, remove } from "./removals.ts";
-import { putField } from "./row-commands.ts";
 import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
 import { isDone } from "./team.ts";
-import type { Loot } from "./member-change.ts";
+import type { Theft } from "./member-change.ts";
 
-const MACHINES_MAX = 7;
+export const MACHINES_MAX = 7;
 const HOUR_MS = 3_600_000;
 /** How wrong the clock of a new device is while it joins. */
 const CLOCK_ERRORS_MS = [0, 0, 0, 0, 0, -HOUR_MS, HOUR_MS / 8];
@@ -101,7 +100,7 @@ export async function afterLastWrite<T>(step: Step, removing: () => Promise<T>):
   );
   if (away.length > 0) team.tell(person, "sees the others stop");
   await Promise.all(away.map((each) => each.stop()));
-  await (team.storeType === "" ? put : putField)(step, { isFile: false });
+  await put(step, { isFile: false });
   await team.pause(300);
   const result = await removing();
   await Promise.all(away.map((each) => each.start()));
@@ -109,11 +108,7 @@ export async function afterLastWrite<T>(step: Step, removing: () => Promise<T>):
 }
 
 /** Returns whether the removal was acknowledged. */
-export async function removeOf(
-  step: Step,
-  device: Person,
-  { sinceMs, loot }: { sinceMs?: number; loot?: readonly Loot[] } = {},
-): Promise<boolean> {
+export async function removeOf(step: Step, device: Person, { sinceMs, loot }: Theft = {}): Promise<boolean> {
   const { team, person } = step;
   if (team.outsiders.has(person)) return false;
   const devices = withOffspring(device, person);

@@ -5,9 +5,9 @@ import type { SimBlobs } from "../disk/sim-blobs.ts";
 import type { SimDisk } from "../disk/sim-disk.ts";
 
 export interface Written {
-  readonly store: { readonly id: StoreId; readonly hasWindow?: boolean };
+  readonly store: { readonly id: StoreId };
   readonly id: IntentionId;
-  readonly seq?: number;
+  readonly seq: number;
   readonly author: { readonly machine: { readonly key: PubKey } };
 }
 
@@ -31,6 +31,6 @@ export function isInArchive(disk: SimDisk, write: Written): boolean {
   return disk.list(prefix).some((name) => isInLog(disk, prefix + name, write));
 }
 
-export function tipOf({ author, seq = 0, id }: Written): Tip {
+export function tipOf({ author, seq, id }: Written): Tip {
   return { author: author.machine.key, seq, id };
 }

@@ -25,10 +25,10 @@ export interface Item {
   readonly store: KnownStore;
   readonly key: string;
   /** In a store of rows, the id of the row. The key is then a field of it, or an element of its set. */
-  readonly row?: string;
+  readonly row?: string | undefined;
   readonly id: IntentionId;
-  /** Set in stores of keys. A snapshot covers a write by its author, this number and its time. */
-  readonly seq?: number;
+  /** A snapshot covers a write by its author, this number and its time. */
+  readonly seq: number;
   readonly author: Person;
   readonly content: Uint8Array;
   /** Set if the item is the content. */
@@ -89,7 +89,7 @@ export function holds(person: Holder, item: Item): boolean {
 }
 
 /** Whether the node has both the write and, for a file, the content. */
-export function serves(person: Person, item: Item): boolean {
+export function serves(person: Holder, item: Item): boolean {
   return person.hasWrite(item) && holds(person, item);
 }
 

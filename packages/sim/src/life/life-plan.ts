@@ -41,13 +41,13 @@ const WEIGHTS = {
 
 /** Plans with windows also have these. */
 const PRUNING_WEIGHTS = { put: 8, prune: 10, erase: 4, archiveFor: 2 } as const;
-const WINDOWS_CHANCE = 1 / 3;
 
-/** Plans with people have these between their other commands. */
+/** So do plans with people. */
 const PEOPLE_WEIGHTS = {
   addDevice: 4,
   removeDevice: 3,
   steal: 3,
+  leakInvite: 1,
   recover: 2,
   setRole: 3,
   handOver: 1,
@@ -59,23 +59,48 @@ const PEOPLE_WEIGHTS = {
   put: 4,
   calm: 2,
 } as const;
-const PEOPLE_CHANCE = 0.4;
 
-/** Encrypted plans have these between their other commands. */
+/** So do encrypted plans. */
 const KEEPER_WEIGHTS = {
   separate: 5,
   restartKeeper: 4,
-  changeToken: 3,
+  changeToken: 2,
+  fillQuota: 1,
   corruptKeeper: 2,
   rollBackKeeper: 1,
+  damageKeeper: 1,
 } as const;
-const KEEPER_SHARE = 0.15;
+
+/** So do plans with a liar. */
+const LIAR_WEIGHTS = { lie: 14, revoke: 1 } as const;
+
+/** Each plan gets some of these in addition, all equally often, so that rare events meet each other too. */
+const HIGHLIGHTS: readonly (readonly CommandKind[])[] = [
+  ["revoke", "readmit"],
+  ["deleteKey", "restore"],
+  ["loseDisk"],
+  ["rot"],
+  ["start", "erase"],
+  ["start", "steal"],
+  ["start", "leakInvite"],
+  ["recover"],
+  ["setRole"],
+  ["corruptKeeper"],
+  ["rollBackKeeper"],
+  ["damageKeeper"],
+  ["start", "fillQuota", "put"],
+];
+const HIGHLIGHT_CHANCE = 1 / 3;
+
+/** The default of an app: encrypted rows with a window, people and a keeper. */
+const APP_CHANCE = 0.4;
 
 export type CommandKind =
   | keyof typeof WEIGHTS
   | keyof typeof PRUNING_WEIGHTS
   | keyof typeof PEOPLE_WEIGHTS
-  | keyof typeof KEEPER_WEIGHTS;
+  | keyof typeof KEEPER_WEIGHTS
+  | keyof typeof LIAR_WEIGHTS;
 
 export interface Command {
   /** Only orders the commands. Each starts when the one before has ended. */
@@ -103,10 +128,12 @@ export interface LifePlan {
   readonly roles: readonly string[];
   /** Whether the stores have rows instead of keys. */
   readonly hasRows?: boolean;
-  /** Whether most child stores have a window. Only for stores of keys. */
+  /** Whether most child stores have a window. */
   readonly hasWindows?: boolean;
   /** Whether the stores are encrypted, and have a keeper. */
   readonly isEncrypted?: boolean;
+  /** Whether the last person attacks the others. */
+  readonly hasLiar?: boolean;
   /** Set if users have phrases and several devices. */
   readonly people?: {
     /** Who makes a phrase first, beginning with the owner. With hers, the store starts at level 3. */
@@ -135,64 +162,57 @@ const INTERRUPTED: readonly CommandKind[] = [
 ];
 const OPENING: readonly CommandKind[] = ["createChild", "putFile", "put", "putFile"];
 
-export function makeLifePlan(seed: string): LifePlan {
+type Features = Omit<LifePlan, "seed" | "actions" | "untilMs">;
+
+export function makeLifePlan(seed: string, forced: Pick<LifePlan, "hasRows" | "isEncrypted"> = {}): LifePlan {
   const random = new Prng(BigInt(`0x${seed}`)).fork("plan");
+  const features = drawFeatures(random, forced);
+  const actions = drawKinds(random, features).map((kind, at) => drawCommand(random, kind, at));
+  // The owner creates the first child, and it has a window if the plan has any. The first writes go there too.
+  for (const at of [0, 1, 2]) actions[at] = { ...actions[at]!, store: at && 1, ...(at === 0 && { pick: 1 }) };
+  return { seed, ...features, actions, untilMs: 0 };
+}
+
+function drawFeatures(random: Prng, forced: Pick<LifePlan, "hasRows" | "isEncrypted">): Features {
   const roles = Array.from({ length: random.between(1, 3) }, () =>
     random.pick(["writer", "writer", "writer", "admin", "reader"]),
   );
-  const hasWindows = random.fork("windows").chance(WINDOWS_CHANCE);
-  const weights = [...Object.entries(WEIGHTS), ...(hasWindows ? Object.entries(PRUNING_WEIGHTS) : [])];
-  // A plan that leaves out some kinds meets the others more often.
-  const kinds = weights.flatMap(([kind, weight]) =>
-    Array.from({ length: weight * random.pick([0, 1, 1, 3]) }, () => kind as CommandKind),
-  );
-  const drawn = Array.from({ length: random.between(15, 45) }, () => random.pick(kinds));
-  const actions = [...OPENING, ...drawn].map((kind, at) => drawCommand(random, kind, at));
-  // The owner creates the first child, and it has a window.
-  if (hasWindows) actions[0] = { ...drawCommand(random, "createChild", 0), pick: 1 };
-  const plan = { seed, roles, hasWindows, actions, untilMs: 0 };
-  const forPeople = new Prng(BigInt(`0x${seed}`)).fork("people");
-  return forPeople.chance(PEOPLE_CHANCE) ? withPeople(plan, forPeople) : plan;
+  const isApp = random.chance(APP_CHANCE);
+  const has = (chance: number): boolean => random.chance(chance) || isApp;
+  const drawn = { hasRows: has(0.25), hasWindows: has(0.5), isEncrypted: has(0.35), ...forced };
+  const people = {
+    phrases: [...roles, "owner"].map(() => random.chance(0.7)),
+    upgradesFirst: random.chance(0.5),
+  };
+  const hasPeople = has(0.4) || drawn.isEncrypted;
+  return { roles, ...drawn, hasLiar: roles.length > 1 && random.chance(0.55), ...(hasPeople && { people }) };
 }
 
-/** An encrypted root always has people. */
-export function makeEncryptedPlan(seed: string): LifePlan {
-  const random = new Prng(BigInt(`0x${seed}`)).fork("keeper");
-  const plain = makeLifePlan(seed);
-  const plan = plain.people === undefined ? withPeople(plain, random) : plain;
-  const kinds = Object.entries(KEEPER_WEIGHTS).flatMap(([kind, weight]) =>
-    Array.from({ length: weight }, () => kind as CommandKind),
-  );
-  const actions = plan.actions.map((command, at) =>
-    at >= OPENING.length && random.chance(KEEPER_SHARE)
-      ? drawCommand(random, random.pick(kinds), at)
-      : command,
-  );
-  return { ...plan, isEncrypted: true, actions };
-}
-
-/** Replaces a part of the commands, so that the plan does not grow. */
-function withPeople(plan: LifePlan, random: Prng): LifePlan {
-  const kinds = Object.entries(PEOPLE_WEIGHTS).flatMap(([kind, weight]) =>
-    Array.from({ length: weight * random.pick([1, 1, 3]) }, () => kind as CommandKind),
-  );
-  const phrases = Array.from({ length: plan.roles.length + 1 }, () => random.chance(0.7));
-  const opening: CommandKind[] = [
-    ...(phrases[0] === true ? [] : ["upgrade" as const]),
-    "addDevice",
-    "addDevice",
+function drawKinds(random: Prng, { hasWindows, people, isEncrypted, hasLiar }: Features): CommandKind[] {
+  const tables = [
+    WEIGHTS,
+    hasWindows && PRUNING_WEIGHTS,
+    people && PEOPLE_WEIGHTS,
+    isEncrypted && KEEPER_WEIGHTS,
+    hasLiar && LIAR_WEIGHTS,
   ];
-  const actions = plan.actions.map((command, at) => {
-    if (at < OPENING.length) return command;
-    const kind = opening[at - OPENING.length] ?? (random.chance(0.35) ? random.pick(kinds) : undefined);
-    if (kind === undefined) return command;
-    const fills = MEMBER_CHANGES.includes(kind) && random.chance(0.12);
-    return {
-      ...drawCommand(random, kind, at),
-      ...(fills && { fillsAfterMs: random.spread(0.1, DEATH_MS_MAX) }),
-    };
-  });
-  return { ...plan, people: { phrases, upgradesFirst: random.chance(0.5) }, actions };
+  const weights = tables.flatMap((table) => Object.entries(table || {}) as [CommandKind, number][]);
+  // A plan that leaves out some kinds meets the others more often.
+  const choices = weights.flatMap(([kind, weight]) =>
+    Array<CommandKind>(weight * random.pick([0, 1, 1, 3])).fill(kind),
+  );
+  const kinds = Array.from({ length: random.between(10, 32) }, () => random.pick(choices));
+  const isPossible = (kind: CommandKind): boolean => weights.some(([each]) => each === kind);
+  const highlights = HIGHLIGHTS.filter((each) => each.every(isPossible) && random.chance(HIGHLIGHT_CHANCE));
+  for (const highlight of [...highlights, ...(hasLiar === true ? [["lie", "lie"] as const] : [])]) {
+    let at = random.below(kinds.length + 1);
+    for (const kind of highlight) {
+      kinds.splice(at, 0, kind);
+      at += random.between(1, 3);
+    }
+  }
+  const devices: CommandKind[] = people === undefined ? [] : ["addDevice", "addDevice"];
+  return [...OPENING, ...(people?.phrases[0] === false ? ["upgrade" as const] : []), ...devices, ...kinds];
 }
 
 function drawCommand(random: Prng, kind: CommandKind, at: number): Command {
@@ -207,5 +227,7 @@ function drawCommand(random: Prng, kind: CommandKind, at: number): Command {
     ...(RACES.includes(kind) && random.chance(0.3) && { twin: random.below(12) }),
     ...(INTERRUPTED.includes(kind) &&
       random.chance(0.12) && { diesAfterMs: random.spread(0.5, DEATH_MS_MAX) }),
+    ...(MEMBER_CHANGES.includes(kind) &&
+      random.chance(0.12) && { fillsAfterMs: random.spread(0.1, DEATH_MS_MAX) }),
   };
 }

@@ -21,3 +21,8 @@ export interface Loot {
   readonly write: Item;
   readonly overwritten: Item | undefined;
 }
+
+export interface Theft {
+  readonly sinceMs?: number;
+  readonly loot?: readonly Loot[];
+}

@@ -1,15 +1,18 @@
-/** Rule 5: in the end the members agree on who they are, removed devices are out, and nothing that a thief has written counts. */
+/** Rule 5: in the end the members agree on who they are and on the data, removed devices are out, and nothing that a thief has written counts. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, toHex, utf8 } from "@lattice/model";
+import { equalBytes, toHex } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { isClosedStore } from "./backups.ts";
-import { isReadable } from "./data-commands.ts";
-import { labelOf, type Item } from "./ledger.ts";
+import { isReadable, versionsOf } from "./cells.ts";
+import { labelOf, type KnownStore } from "./ledger.ts";
 import type { Person } from "./person.ts";
 import { rootOn } from "./step.ts";
 import type { Team } from "./team.ts";
 import type { Loot, Removal } from "./member-change.ts";
+
+const AGREEMENT_STEP_MS = 5_000;
+const AGREEMENT_MS_MAX = 120_000;
 
 /** A device that has the root, and is a member in its own view. */
 interface View {
@@ -31,10 +34,30 @@ export async function assertMembersAgree(team: Team): Promise<void> {
         "members",
         `${view.person.name} lists ${listOf(view.root)}, but ${other.person.name} lists ${listOf(other.root)}`,
       );
+    for (const fellow of fellows) await assertSameData(team, view.person, fellow.person);
     for (const removal of team.removals.filter(({ id }) => view.root.log.has(id))) {
       assertOut(view, removal);
       for (const loot of removal.loot ?? []) await assertVoid(team, loot, { view, fellows });
     }
+  }
+}
+
+/** A checkpoint may be on its way, so two members get some time to agree. */
+async function assertSameData(team: Team, one: Person, other: Person): Promise<void> {
+  const differenceIn = ({ id, path }: KnownStore): string[] => {
+    const [own, theirs] = [one, other].map(({ machine }) =>
+      machine.stores().find((each) => equalBytes(each.id, id)),
+    );
+    if (own === undefined || theirs === undefined) return [];
+    if (!own.log.head.setSum.equals(theirs.log.head.setSum)) return [`writes in ${path}`];
+    return equalBytes(own.state!.digest(), theirs.state!.digest()) ? [] : [`states of ${path}`];
+  };
+  for (let waitedMs = 0; ; waitedMs += AGREEMENT_STEP_MS) {
+    const [difference] = team.ledger.stores.flatMap(differenceIn);
+    if (difference === undefined) return;
+    if (waitedMs >= AGREEMENT_MS_MAX)
+      throw new Violation("agreement", `${one.name} and ${other.name} have different ${difference}`);
+    await team.pause(AGREEMENT_STEP_MS);
   }
 }
 
@@ -46,31 +69,44 @@ function assertOut({ person, root }: View, { user, devices }: Removal): void {
 
 async function assertVoid(
   team: Team,
-  { write, overwritten }: Loot,
+  loot: Loot,
   { view: { person }, fellows }: { view: View; fellows: readonly View[] },
 ): Promise<void> {
-  const { store, key } = write;
+  const { store } = loot.write;
   const canCut = ({ person: { machine }, root }: View): boolean =>
     root.system.roleNow(machine.key) >= Role.ADMIN &&
     machine.stores().some(({ id }) => equalBytes(id, store.id));
+  if (team.destroyed.has(store)) return;
   // Only an admin that holds a child can cut there.
-  if (!person.hasWrite(write) || (store.parent !== undefined && !fellows.some(canCut))) return;
-  // The verdict on a covered write is final, and a dishonest keeper can hold a removal back for longer than a window.
+  if (!person.hasWrite(loot.write) || (store.parent !== undefined && !fellows.some(canCut))) return;
+  const problem = await traceOfTheft(team, loot, person).catch((error: unknown) => {
+    if (!isClosedStore(error)) throw error;
+  });
+  if (problem === undefined) return;
   const isCovered = person.machine
     .stores()
-    .some(({ id, log }) => equalBytes(id, store.id) && log.snapshot !== undefined && !log.has(write.id));
-  if (isCovered && team.keeper !== undefined) return;
-  if (await showsValue(person, write).catch((error: unknown) => !isClosedStore(error)))
-    throw new Violation("theft", `${person.name} still shows ${labelOf(write)}`);
-  if (overwritten === undefined || team.replaced.some((item) => item.key === key)) return;
-  const isNeverCut = !team.suspects.has(overwritten.author);
-  if (isNeverCut && !(await isReadable(person, overwritten).catch(isClosedStore)))
-    throw new Violation("theft", `${person.name} has not got back ${labelOf(overwritten)}`);
+    .some(({ id, log }) => equalBytes(id, store.id) && !log.has(loot.write.id));
+  if (!isCovered || !team.trace.counts.has("dishonest keepers")) throw new Violation("theft", problem);
+  team.knownFault ??= new Violation("theft made final", problem);
 }
 
-async function showsValue(person: Person, { store, key, content }: Item): Promise<boolean> {
-  const { heads } = await person.keys(store.id).inspect({ key: utf8(key) });
-  return heads.some(({ value }) => value !== undefined && equalBytes(value, content));
+async function traceOfTheft(
+  team: Team,
+  { write, overwritten }: Loot,
+  person: Person,
+): Promise<string | undefined> {
+  if (
+    (await versionsOf(person, write)).some(
+      ({ value }) => value !== undefined && equalBytes(value, write.content),
+    )
+  )
+    return `${person.name} still shows ${labelOf(write)}`;
+  const isGivenUp =
+    team.replaced.some(({ key }) => key === write.key) || team.deletedRows.has(write.row ?? "");
+  if (overwritten === undefined || isGivenUp || team.suspects.has(overwritten.author)) return undefined;
+  return (await isReadable(person, overwritten))
+    ? undefined
+    : `${person.name} has not got back ${labelOf(overwritten)}`;
 }
 
 function accepts({ root }: View, { person }: View): boolean {

@@ -1,6 +1,8 @@
 /** What happens to machines, disks and the network, and the time that passes. */
 import { toHex } from "@lattice/model";
 import { restore } from "./backups.ts";
+import { noteClosedInvites } from "./closed-invites.ts";
+import type { Holder } from "./holder.ts";
 import { mendKeeper } from "./keeper/keeper-commands.ts";
 import { chunkNamesIn, holds, serves, type Item } from "./ledger.ts";
 import { noteReadmissions } from "./parting-commands.ts";
@@ -31,11 +33,12 @@ export function setClock({ team, person, pick }: Step): void {
 /** The person returns with a backup, or with a link from another member. */
 export async function loseDisk({ team, person, pick }: Step): Promise<void> {
   team.tell(person, "loses the disk");
+  team.trace.count("lost disks");
   person.loseDisk();
   team.excuseLoss();
   await person.start();
   const backup = pick % 2 === 0 ? picked(team.backups, pick) : undefined;
-  if (backup !== undefined) return await restore(team, person, backup);
+  if (backup !== undefined) return void (await restore(team, person, backup));
   for (const other of team.people.filter((each) => each !== person)) {
     const reply = await team.ask(other, "link", (client) => client.store.link(about(rootOf(team))));
     if (!isDone(reply)) continue;
@@ -51,32 +54,37 @@ export async function loseFolder(step: Step): Promise<void> {
   await team.pause(1_000);
   await person.stop();
   team.tell(person, `loses the files of ${store.path}`);
-  const files = filesOf(step);
+  const files = filesOf(step, person).filter((item) => item.store === store);
   person.blobs.of(store.id).clear();
-  noteDamage(step, files);
+  noteDamage(team, person, files);
   await person.start();
 }
 
-export function rot(step: Step): void {
-  const { team, person, store, pick } = step;
-  const item = picked(filesOf(step), pick);
-  if (item === undefined) return;
-  team.tell(person, `has a damaged chunk of ${item.key}`);
-  const blobs = person.blobs.of(store.id);
+/** Damages a file on the first of these disks that has one. */
+export function rot(step: Step, holders: readonly Holder[]): void {
+  const { team, pick } = step;
+  const holder = holders.find((each) => filesOf(step, each).length > 0);
+  if (holder === undefined) return;
+  const item = picked(filesOf(step, holder), pick)!;
+  team.tell(holder, `has a damaged chunk of ${item.key}`);
+  team.trace.count(holder === team.keeper ? "damaged keepers" : "damaged files");
+  const blobs = holder.blobs.of(item.store.id);
   const name = chunkNamesIn(blobs.get(toHex(item.file!.hash))!).at(-1)!;
   blobs.set(
     name,
     blobs.get(name)!.map((byte) => byte ^ 1),
   );
-  noteDamage(step, [item]);
+  noteDamage(team, holder, [item]);
 }
 
-function filesOf({ team, person, store }: Step): Item[] {
-  return team.ledger.items().filter((item) => item.store === store && item.file && serves(person, item));
+/** Those in the step's store, or else those in any other. */
+function filesOf({ team, store }: Step, holder: Holder): Item[] {
+  const all = team.ledger.items().filter((item) => item.file && serves(holder, item));
+  return all.some((item) => item.store === store) ? all.filter((item) => item.store === store) : all;
 }
 
-function noteDamage({ team, person }: Step, items: readonly Item[]): void {
-  team.damaged.set(person, new Set([...(team.damaged.get(person) ?? []), ...items]));
+function noteDamage(team: Team, holder: Holder, items: readonly Item[]): void {
+  team.damaged.set(holder, new Set([...(team.damaged.get(holder) ?? []), ...items]));
   team.excuseLoss();
 }
 
@@ -100,11 +108,13 @@ export async function passDays({ team, pick }: Step): Promise<void> {
 
 /** Everybody is online for a while. */
 export async function calm(team: Team): Promise<void> {
+  await Promise.all(team.attacks.splice(0));
   team.tell(undefined, "are online for a while");
   team.network.healAll();
   await Promise.all(team.people.map((person) => person.start()));
   if (team.keeper !== undefined) await mendKeeper(team);
   await team.pause(CALM_MS);
+  noteClosedInvites(team);
   await noteReadmissions(team);
   forgetRepaired(team);
   // Nobody hears of damage that its node has not noticed, or of what happens outside the team.

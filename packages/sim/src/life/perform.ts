@@ -1,15 +1,18 @@
 /** Runs one command of a plan. */
 import { copy, exportRoot, importBackup } from "./backups.ts";
 import { status, verify, wait, waitForPerson } from "./claims.ts";
-import { createChild, deleteKey, put, read, restore } from "./data-commands.ts";
+import { noteClosedInvites } from "./closed-invites.ts";
+import { createChild, deleteAny, put, read, restore } from "./data-commands.ts";
 import { addDevice, recover, removeDevice } from "./device-commands.ts";
 import {
   changeToken,
   corruptKeeper,
+  fillQuota,
   restartKeeper,
   rollBackKeeper,
   separate,
 } from "./keeper/keeper-commands.ts";
+import { lie } from "./lies.ts";
 import type { Command, CommandKind } from "./life-plan.ts";
 import {
   calm,
@@ -24,15 +27,14 @@ import {
 import { deleteCopy, destroy, dropFiles, leave } from "./parting-commands.ts";
 import { archiveFor, erase, prune } from "./pruning-commands.ts";
 import { handOver, readmit, revoke, setRole } from "./role-commands.ts";
-import { deleteRow, putField, restoreRow } from "./row-commands.ts";
 import { about, picked, rootOf, type Step } from "./step.ts";
 import type { Team } from "./team.ts";
-import { steal } from "./theft.ts";
+import { leakInvite, steal } from "./theft.ts";
 
 const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   put: (step) => put(step, { isFile: false }),
   putFile: (step) => put(step, { isFile: true }),
-  deleteKey,
+  deleteKey: deleteAny,
   restore,
   read,
   createChild,
@@ -65,6 +67,8 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   addDevice,
   removeDevice,
   steal,
+  leakInvite,
+  lie,
   recover,
   setRole,
   handOver,
@@ -85,6 +89,7 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   },
   kill: ({ team, person }) => {
     team.tell(person, "loses power");
+    team.trace.count("power failures");
     person.losePower();
   },
   start: ({ team }) => Promise.all(team.people.map((person) => person.start())),
@@ -95,27 +100,17 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   },
   loseDisk,
   loseFolder,
-  rot,
+  rot: (step) => rot(step, [step.person, ...step.team.people]),
   fillDisk: ({ person }) => (person.blobs.isTight = !person.blobs.isTight),
   days: passDays,
   calm: ({ team }) => calm(team),
   separate,
   restartKeeper,
   changeToken,
+  fillQuota,
   corruptKeeper,
   rollBackKeeper,
-};
-
-const ROW_COMMANDS: typeof COMMANDS = {
-  ...COMMANDS,
-  put: (step) => putField(step, { isFile: false }),
-  putFile: (step) => putField(step, { isFile: true }),
-  deleteKey: deleteRow,
-  // Few plans delete a row before they restore one.
-  restore: async (step) => {
-    if (step.team.deletedRows.size === 0) await deleteRow(step);
-    await restoreRow(step);
-  },
+  damageKeeper: (step) => rot(step, [step.team.keeper!]),
 };
 
 /** They leave everybody's knowledge as good as it was. */
@@ -150,13 +145,13 @@ export async function perform(team: Team, command: Command): Promise<void> {
       : team.queue.after(fillsAfterMs, "disk", () => disk.setFault("full"));
   // With two people at once, a loss could not be laid at the door of one `--force`.
   const insists = command.insists && people.length === 1;
-  const run = (team.storeType === "" ? COMMANDS : ROW_COMMANDS)[kind];
-  await Promise.all(people.map((person) => run({ ...command, insists, team, store, person })));
+  await Promise.all(people.map((person) => COMMANDS[kind]({ ...command, insists, team, store, person })));
   spare?.();
   keepRoom?.();
   disk.setFault("none");
   team.isCalm &&= QUIET.has(kind);
   await team.pause(command.pauseMs);
   forgetRepaired(team);
+  noteClosedInvites(team);
   team.ledger.assertNothingLost();
 }

@@ -3,7 +3,8 @@ import { inProcessClient, methodsOfStore, nodeHandlers, type LatticeClient } fro
 import { NodeFiles } from "@lattice/files";
 import { PoisonReason } from "@lattice/kernel";
 import { kvstore, KvStoreClient } from "@lattice/kvstore";
-import { bytesKey, equalBytes, formatStoreId, type StoreId } from "@lattice/model";
+import { equalBytes, formatStoreId, type StoreId } from "@lattice/model";
+import type { StoreRow } from "@lattice/node";
 import { rows, RowsClient } from "@lattice/rows";
 import type { Methods } from "@lattice/store";
 import { SimBlobs } from "../disk/sim-blobs.ts";
@@ -30,10 +31,8 @@ export class Person implements Holder {
   client: LatticeClient | undefined;
   /** Resolves when the present process ends. Its calls may never return. */
   death = Promise.withResolvers<undefined>();
-  /** Whether the node was leaving the team, or had left it, when it last ran. */
-  #wasLeaving = false;
-  /** The durable writes of each store when the node last ran. */
-  #lastWrites = new Map<string, Set<string>>();
+  /** The stores that the node had when it last ran. */
+  #lastRows: readonly StoreRow[] = [];
 
   constructor(options: Pick<MachineOptions, "name" | "scheduler" | "network" | "random">) {
     this.name = options.name;
@@ -77,8 +76,7 @@ export class Person implements Holder {
     this.losePower();
     this.machine.disk.wipe();
     this.blobs.wipe();
-    this.#lastWrites.clear();
-    this.#wasLeaving = false;
+    this.#lastRows = [];
   }
 
   keys(store: StoreId): Methods<KvStoreClient> {
@@ -90,12 +88,12 @@ export class Person implements Holder {
   }
 
   hasWrite(write: Written): boolean {
-    const { store, id } = write;
+    const { store } = write;
     const opened = this.client && this.machine.stores().find((each) => equalBytes(each.id, store.id));
     if (opened?.isOpen === true) return opened.history.local.isOnDisk(tipOf(write));
-    // A switch closes the store for a moment.
-    if (store.hasWindow === true) return isInLog(this.machine.disk, `${formatStoreId(store.id)}/log`, write);
-    return this.client === undefined && this.#lastWrites.get(bytesKey(store.id))?.has(bytesKey(id)) === true;
+    // The node may be down, or a switch or a full disk may keep the store closed. It ignores files that it does not list.
+    const isListed = this.#rows.some((row) => equalBytes(row.id, store.id));
+    return isListed && isInLog(this.machine.disk, `${formatStoreId(store.id)}/log`, write);
   }
 
   hasArchived(write: Written): boolean {
@@ -109,19 +107,16 @@ export class Person implements Holder {
   }
 
   get isLeaving(): boolean {
-    const entries = this.client && this.machine.node!.entries();
-    return entries?.some(({ row }) => row.leaving !== undefined) ?? this.#wasLeaving;
+    return this.#rows.some(({ leaving }) => leaving !== undefined);
+  }
+
+  get #rows(): readonly StoreRow[] {
+    return this.client === undefined ? this.#lastRows : this.machine.node!.entries().map(({ row }) => row);
   }
 
   #noteEnd(): void {
     if (this.client === undefined) return;
-    this.#wasLeaving = this.isLeaving;
-    this.#lastWrites = new Map(
-      this.machine.stores().map(({ id, log, durableWseq }) => {
-        const durable = [...log.ids()].filter((each) => log.wseqOf(each)! <= durableWseq);
-        return [bytesKey(id), new Set(durable.map(bytesKey))];
-      }),
-    );
+    this.#lastRows = this.#rows;
     this.client = undefined;
     this.death.resolve(undefined);
   }

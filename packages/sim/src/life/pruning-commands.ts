@@ -1,6 +1,8 @@
 /** The commands for stores with a window. Rule 4: an erased value leaves the disk of each member, or its node warns. */
 import { formatStoreId, utf8 } from "@lattice/model";
 import { Violation } from "../violation.ts";
+import { cellText, deleteCell, type Cell } from "./cells.ts";
+import { anyItem, giveUpRow } from "./data-commands.ts";
 import { labelOf, type KnownStore } from "./ledger.ts";
 import { about, picked, rootOn, type Step } from "./step.ts";
 import { isDone, type Team } from "./team.ts";
@@ -14,21 +16,30 @@ export async function prune(step: Step): Promise<void> {
 export async function erase(step: Step): Promise<void> {
   const { team, pick, insists: force } = step;
   const [owner, store] = [team.owner, windowed(step)];
-  const item = picked(
-    team.ledger.items().filter((each) => each.store === store),
-    pick,
-  );
+  const item = anyItem({ ...step, store });
   if (item === undefined) return;
   const isSeen = owner.hasWrite(item);
-  team.ledger.retire(({ key }) => key === item.key);
-  const reply = await team.ask(owner, `erase ${store.path} ${item.key}`, (client) =>
-    client.store.erase({ ...about(store), key: utf8(item.key), force }),
-  );
+  if (team.hasRows) forgetDeletedRows(team, giveUpRow(team, item));
+  else team.ledger.retire(({ key }) => key === item.key);
+  const reply = await team.ask(owner, `erase ${cellText(item)}`, async (client) => {
+    if (team.hasRows) await deleteCell(owner, item);
+    return await client.store.erase({
+      ...about(store),
+      force,
+      ...(!team.hasRows && { key: utf8(item.key) }),
+    });
+  });
   // A restored version has the same value as the write that it repeats.
-  const isRestorable = team.replaced.some(({ key }) => key === item.key);
+  const isRestorable = !team.hasRows && team.replaced.some(({ key }) => key === item.key);
   const root = rootOn(team, owner);
   if (isDone(reply) && isSeen && !isRestorable && root !== undefined && !team.outsiders.has(owner))
     team.erasures.set(item, { by: owner, id: root.ownChain.tip().id });
+}
+
+/** An erasure is meant to empty all rows that its author sees as deleted, even if somebody restores one meanwhile. */
+function forgetDeletedRows({ deletedRows, ledger, owner }: Team, { store }: Cell): void {
+  for (const [row, items] of deletedRows) if (items[0]?.store === store) deletedRows.set(row, []);
+  ledger.retire((item) => item.store === store && deletedRows.has(item.row!) && !owner.hasWrite(item));
 }
 
 export async function archiveFor(step: Step): Promise<void> {

@@ -3,26 +3,35 @@ import { equalBytes, toHex } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { withPhrase } from "./device-commands.ts";
+import type { Theft } from "./member-change.ts";
 import type { Person } from "./person.ts";
 import { changeBy, cutBy, remove } from "./removals.ts";
 import { about, picked, rootOf, rootOn, type Step } from "./step.ts";
 import { isDone, isRefusal, type Team } from "./team.ts";
 
 export async function revoke(step: Step): Promise<void> {
+  const member = otherThanOwner(step);
+  if (member !== undefined) await removePerson(step, member);
+}
+
+export async function removePerson(step: Step, member: Person, { sinceMs, loot }: Theft = {}): Promise<void> {
   const { team } = step;
-  const [member, owner] = [otherThanOwner(step), team.owner];
-  if (member === undefined) return;
-  const { user } = member;
-  const request = { ...about(rootOf(team)), member: toHex(member.machine.key) };
+  const [{ user }, owner] = [member, team.owner];
+  const request = {
+    ...about(rootOf(team)),
+    member: toHex(member.machine.key),
+    sinceMs: BigInt(sinceMs ?? 0),
+  };
   const asOwner = { ...step, person: owner };
   const isRemoved = await remove(asOwner, {
     what: `revoke ${member.name}`,
     devices: user.devices,
+    sinceMs,
     call: (client, force) =>
       withPhrase(asOwner, (phrase) => client.store.revoke({ ...request, force, ...phrase })),
   });
   if (isRemoved && !team.outsiders.has(owner))
-    team.removals.push(...changeBy(team, owner, user.devices).map((change) => ({ ...change, user })));
+    team.removals.push(...changeBy(team, owner, user.devices).map((change) => ({ ...change, user, loot })));
 }
 
 export async function readmit({ team, pick }: Step): Promise<void> {
@@ -35,7 +44,15 @@ export async function readmit({ team, pick }: Step): Promise<void> {
   team.removals = team.removals.filter(
     ({ user, devices }) => user !== member.user && !devices.includes(member),
   );
+  if (isDone(reply) && reply.warnings.some((text) => text.includes("a person of its own")))
+    standAlone(member);
   await noteGrant(team, member);
+}
+
+function standAlone(device: Person): void {
+  const { devices } = device.user;
+  devices.splice(devices.indexOf(device), 1);
+  device.user = { name: device.name, phrase: undefined, devices: [device] };
 }
 
 export async function setRole(step: Step): Promise<void> {
@@ -64,7 +81,8 @@ export async function setRole(step: Step): Promise<void> {
 export async function handOver(step: Step): Promise<void> {
   const { team } = step;
   const [heir, owner] = [otherThanOwner(step), team.owner];
-  if (heir === undefined || team.outsiders.has(heir) || team.outsiders.has(owner)) return;
+  if (heir === undefined || heir.user === team.liar?.user) return;
+  if (team.outsiders.has(heir) || team.outsiders.has(owner)) return;
   const request = { ...about(rootOf(team)), member: toHex(heir.machine.key) };
   const reply = await team.ask(owner, `handOver ${heir.name}`, (client) =>
     withPhrase({ team, person: owner }, (phrase) => client.store.handOver({ ...request, ...phrase })),

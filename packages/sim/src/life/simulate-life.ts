@@ -7,17 +7,20 @@
  *  2. What `wait`, `status`, `receipts` and `verify` say is true (claims.ts).
  *  3. An export restores everything that it claims, on any node (backups.ts).
  *  4. An erased value leaves the disk of each member, or its node warns (pruning-commands.ts).
- *  5. The members agree on who they are, removed devices are out, and no write of a thief counts (member-checks.ts).
+ *  5. The members agree on who they are and on the data, removed devices are out, and no write of a thief counts (member-checks.ts).
  *  6. A keeper gets nothing that it can read (keeper/keeper-commands.ts).
+ *  7. What a liar may not write has no effect (lies.ts).
  */
 import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
 import { settled } from "../scheduler.ts";
 import type { TimelineEntry } from "../trace.ts";
 import { Violation } from "../violation.ts";
 import { isClosedStore } from "./backups.ts";
-import { isReadable } from "./data-commands.ts";
+import { isReadable } from "./cells.ts";
+import { countEvents } from "./events.ts";
 import { assertNothingLeaked, mendKeeper } from "./keeper/keeper-commands.ts";
 import { labelOf, serves } from "./ledger.ts";
+import { assertLiesAreVoid } from "./lies.ts";
 import type { LifePlan } from "./life-plan.ts";
 import { assertMembersAgree } from "./member-checks.ts";
 import { calm } from "./mishaps.ts";
@@ -40,11 +43,7 @@ export interface LifeOutcome extends LifeFigures {
 
 export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {}): Promise<LifeOutcome> {
   const team = new Team(plan, { keepsTimeline });
-  let violation: Violation | undefined;
-  const fail = (error: unknown): void => {
-    violation ??=
-      error instanceof Violation ? error : new Violation("exception", String((error as Error)?.stack));
-  };
+  const fail = (error: unknown): void => team.fail(error);
   process.on("unhandledRejection", fail);
   const forgetVerdicts = cacheSignatureVerdicts();
   try {
@@ -53,7 +52,10 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
     await team.finish(found(team, plan));
     for (const command of plan.actions) await team.finish(perform(team, command));
     await team.finish(readEverything(team));
-    if (team.hasPeople) await team.finish(assertMembersAgree(team));
+    await team.finish(assertMembersAgree(team));
+    if (team.liar !== undefined) assertLiesAreVoid(team);
+    assertNoWarnings(team);
+    countEvents(team);
     if (team.keeper !== undefined) assertNothingLeaked(team);
     await team.finish(assertErased(team));
   } catch (error) {
@@ -63,6 +65,7 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
     forgetVerdicts();
     process.off("unhandledRejection", fail);
   }
+  const violation = team.violation ?? team.knownFault;
   if (violation !== undefined) team.tell(undefined, `VIOLATION ${violation.message}`);
   const { trace, queue } = team;
   const { counts, timeline } = trace;
@@ -118,4 +121,9 @@ async function readEverything(team: Team): Promise<void> {
     for (const person of team.people.filter((each) => serves(each, item)))
       if (!(await isReadable(person, item).catch(isClosedStore)))
         throw new Violation("unreadable", `${person.name} has ${labelOf(item)}, but cannot read it`);
+}
+
+function assertNoWarnings({ people, discarded }: Team): void {
+  for (const { name, machine } of [...people, ...discarded])
+    if (machine.warning !== undefined) throw new Violation("error", `${name} warns: ${machine.warning}`);
 }

@@ -1,9 +1,11 @@
 /** The people of a simulated team, their network and their time. */
 import type { LatticeClient } from "@lattice/api";
 import { LatticeError, type IntentionId } from "@lattice/model";
+import type { Arena, Victim } from "../byzantine/arena.ts";
 import { SimNetwork } from "../network/sim-network.ts";
 import { Prng } from "../prng.ts";
 import { EventQueue, settled } from "../scheduler.ts";
+import { EPOCH_MS } from "../sim-clock.ts";
 import { Trace } from "../trace.ts";
 import { Violation } from "../violation.ts";
 import type { Holder } from "./holder.ts";
@@ -24,7 +26,7 @@ export interface Backup {
   readonly items: readonly Item[];
 }
 
-export class Team {
+export class Team implements Arena {
   readonly queue = new EventQueue();
   readonly trace: Trace;
   readonly random: Prng;
@@ -35,6 +37,11 @@ export class Team {
   readonly keeper: SimKeeper | undefined;
   /** The device on which the owner works. */
   owner: Person;
+  /** The device from which a member attacks the others. It also runs an honest node. */
+  readonly liar: Person | undefined;
+  /** They run beside the commands. */
+  readonly attacks: Promise<void>[] = [];
+  readonly mayPromote = true;
   /** Devices that were wiped or lost for good. The store may still list them. */
   readonly discarded: Person[] = [];
   /** Whether users have phrases and several devices. */
@@ -46,8 +53,8 @@ export class Team {
   /** Devices of which a revocation may have cut some writes. */
   readonly suspects = new Set<Person>();
   readonly ledger: Ledger;
-  /** The type of its stores. Empty for the default. */
-  readonly storeType: string;
+  /** Whether its stores have rows instead of keys. */
+  readonly hasRows: boolean;
   /** Whether most of its child stores have a window. */
   readonly hasWindows: boolean;
   /** What the owner has erased, with her last write in the root at that time. */
@@ -61,11 +68,15 @@ export class Team {
   readonly replaced: Item[] = [];
   readonly destroyed = new Set<KnownStore>();
   /** Content that was damaged, and that its node should miss. */
-  readonly damaged = new Map<Person, Set<Item>>();
+  readonly damaged = new Map<Holder, Set<Item>>();
   /** Whether a disk, or a copy that was deleted by force, may be gone without everybody knowing. */
   hasHiddenLoss = false;
   /** Whether all nodes have been connected for a while, and nothing has changed since. */
   isCalm = false;
+  /** The first rule that was broken. */
+  violation: Violation | undefined;
+  /** A fault that has a saved plan. The run goes on, so that it can still find others. */
+  knownFault: Violation | undefined;
   #skippedMs = 0;
   #strangerCount = 0;
 
@@ -77,8 +88,9 @@ export class Team {
     this.people = NAMES.slice(0, plan.roles.length + 1).map((name) => this.#newPerson(name));
     this.owner = this.people[0]!;
     this.hasPeople = plan.people !== undefined;
-    this.storeType = plan.hasRows === true ? "core:rows" : "";
-    this.hasWindows = plan.hasWindows === true && plan.hasRows !== true;
+    this.liar = plan.hasLiar === true ? this.people.at(-1) : undefined;
+    this.hasRows = plan.hasRows === true;
+    this.hasWindows = plan.hasWindows === true;
     this.keeper = plan.isEncrypted
       ? new SimKeeper({ scheduler, network: this.network, random: this.random.fork("keeper's machine") })
       : undefined;
@@ -87,6 +99,34 @@ export class Team {
 
   get holders(): Holder[] {
     return [...this.people, ...(this.keeper === undefined ? [] : [this.keeper])];
+  }
+
+  get honest(): Victim[] {
+    const { keeper, liar } = this;
+    const machines: Victim[] = this.people
+      .filter(({ user }) => user !== liar?.user)
+      .map(({ machine }) => machine);
+    if (keeper === undefined) return machines;
+    return [
+      ...machines,
+      { name: keeper.name, key: keeper.signer.publicKey, node: undefined, storeOf: () => undefined },
+    ];
+  }
+
+  /** Empty for the default. */
+  get storeType(): string {
+    return this.hasRows ? "core:rows" : "";
+  }
+
+  get wallMs(): number {
+    return EPOCH_MS + this.#skippedMs + this.queue.nowMs;
+  }
+
+  /** An empty node that is about to join as a new user, whose writes may be cut. */
+  async newcomer(kind: string): Promise<Person> {
+    const person = this.#newPerson(`${kind}${++this.#strangerCount}`);
+    this.outsiders.add(person);
+    return await this.#add(person);
   }
 
   /** Somebody with a new identity and an empty node. */
@@ -101,6 +141,10 @@ export class Team {
     const device = this.#newPerson(`${user.devices[0]!.name}${user.devices.length + 1}`);
     device.user = user;
     user.devices.push(device);
+    return await this.#add(device);
+  }
+
+  async #add(device: Person): Promise<Person> {
     this.people.push(device);
     await device.start();
     await device.client!.node.setName({ name: device.name });
@@ -129,7 +173,12 @@ export class Team {
     return person;
   }
 
-  tell(who: Person | undefined, text: string): void {
+  fail(error: unknown): void {
+    this.violation ??=
+      error instanceof Violation ? error : new Violation("exception", String((error as Error)?.stack));
+  }
+
+  tell(who: { readonly name: string } | undefined, text: string): void {
     this.trace.tell(this.queue.nowMs, who?.name ?? "all", text);
   }
 
@@ -143,6 +192,7 @@ export class Team {
     await settled();
     while (!state.isOver) {
       const label = await this.queue.step();
+      if (this.violation !== undefined) throw this.violation;
       if (label === undefined || this.queue.nowMs > endMs)
         throw new Violation("stuck", "a command does not end");
       this.trace.note(this.queue.nowMs, label);

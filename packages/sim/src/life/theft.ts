@@ -1,15 +1,34 @@
-/** A device is stolen. The thief writes with it, and its user or the owner removes it from the time of the theft on. */
-import { toHex, utf8 } from "@lattice/model";
-import { writeWith } from "./data-commands.ts";
-import { addDevice, afterLastWrite, recovered, removeOf, withOffspring } from "./device-commands.ts";
+/** A device or an invite is stolen. The thief writes with it, and is removed from the time of the theft on. */
+import { equalBytes, toHex, utf8 } from "@lattice/model";
+import { cellText, deleteCell, ELEMENT, writeCell } from "./cells.ts";
+import { newCell } from "./data-commands.ts";
+import {
+  addDevice,
+  afterLastWrite,
+  MACHINES_MAX,
+  recovered,
+  removeOf,
+  withOffspring,
+} from "./device-commands.ts";
+import type { Loot } from "./member-change.ts";
 import type { Person } from "./person.ts";
 import { cutBy } from "./removals.ts";
-import { about, picked, rootOf, type Step } from "./step.ts";
+import { removePerson } from "./role-commands.ts";
+import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
 import { isDone } from "./team.ts";
-import type { Loot } from "./member-change.ts";
+
+/** One in this many thieves deletes a value. */
+const DELETE_EVERY = 4;
 
 export function steal(step: Step): Promise<void> {
-  return afterLastWrite(step, () => stealNow(step));
+  const { team, store } = step;
+  const isWorthIt = (each: Person): boolean =>
+    !team.outsiders.has(each) && each.machine.stores().some(({ id }) => equalBytes(id, store.id));
+  const theft = {
+    ...step,
+    person: [step.person, ...team.people.toReversed()].find(isWorthIt) ?? step.person,
+  };
+  return afterLastWrite(theft, () => stealNow(theft));
 }
 
 async function stealNow(step: Step): Promise<void> {
@@ -37,25 +56,56 @@ async function stealNow(step: Step): Promise<void> {
   if (pick >= 30) for (const device of withOffspring(stolen, person)) team.discard(device, { heir: person });
 }
 
-/** Replaces a value, or writes a new one. */
-async function plunder({ team, person, store, pick }: Step): Promise<Loot[]> {
-  if (team.storeType !== "") return [];
+/** A thief has seen an invite, and uses it before the invitee or at the same moment. */
+export async function leakInvite(step: Step): Promise<void> {
+  const { team, pick } = step;
+  const { owner } = team;
+  const sinceMs = owner.machine.clock?.now();
+  if (sinceMs === undefined || team.people.length + 2 > MACHINES_MAX) return;
+  const invite = await team.ask(owner, "invite", (client) =>
+    client.store.invite({ ...about(rootOf(team)), role: pick % 3 === 0 ? "admin" : "writer" }),
+  );
+  if (!isDone(invite)) return;
+  const [thief, invitee] = [await team.newcomer("thief"), await team.newcomer("invitee")];
+  const join = (person: Person, what: string): Promise<unknown> =>
+    team.ask(person, what, (client) => allOf(client.node.join({ token: invite.token })));
+  await team.pause(500);
+  if (pick % 2 === 0) await join(thief, "joinAsThief");
+  await Promise.all([join(invitee, "joinAsInvitee"), pick % 2 !== 0 && join(thief, "joinAsThief")]);
+  await team.pause(1_500);
+  const loot = rootOn(team, thief) === undefined ? undefined : await plunder({ ...step, person: thief });
+  await team.pause(1_500);
+  if (loot !== undefined) await removePerson({ ...step, insists: true }, thief, { sinceMs, loot });
+  for (const person of [thief, invitee]) if (rootOn(team, person) === undefined) team.discard(person);
+}
+
+/** Replaces or deletes a value, or writes a new one. */
+async function plunder(step: Step): Promise<Loot[]> {
+  const { team, person, store, pick } = step;
   const old = picked(
-    team.ledger.items().filter((item) => item.store === store && !item.file && person.hasWrite(item)),
+    team.ledger
+      .items()
+      .filter(
+        (item) =>
+          item.store === store && !item.file && !item.key.startsWith(ELEMENT) && person.hasWrite(item),
+      ),
     pick,
   );
-  const key = old?.key ?? `k${team.queue.stepCount}`;
+  const { key, row } = old ?? newCell(step);
+  const cell = { store, key, row };
   const content = utf8(`loot ${team.queue.stepCount}.`);
   const isAlone = team.ledger.items().filter((item) => item.key === key && !item.file).length === 1;
-  team.ledger.retire((item) => item.key === key);
-  const written = await team.ask(person, `plunder ${store.path} ${key}`, async (client) => {
-    const { hash } = await person.keys(store.id).put({ key: utf8(key), value: content });
-    return await writeWith(client, store, hash);
-  });
+  const isDeletion = old !== undefined && pick % DELETE_EVERY === 3;
+  team.ledger.retire((item) => item.key === key || (isDeletion && row !== undefined && item.row === row));
+  const written = await team.ask(
+    person,
+    `plunder ${cellText(cell)}${isDeletion ? ", deleting it" : ""}`,
+    () => (isDeletion ? deleteCell(person, cell) : writeCell(person, cell, { content })),
+  );
   if (!isDone(written)) return [];
   // A cut of the thief's own user could take the old value too.
   const overwritten = isAlone && old?.author.user !== person.user ? old : undefined;
-  return [{ write: { store, key, author: person, content, ...written }, overwritten }];
+  return [{ write: { ...cell, author: person, content, ...written }, overwritten }];
 }
 
 /** The thief removes another device of its user. Returns what the model must do if that stays. */

@@ -1,8 +1,8 @@
 /** Performs the actions of a plan. Actions that are impossible at the moment are skipped. */
-import { attack } from "../byzantine/attack.ts";
+import { runAttack } from "../byzantine/attack.ts";
 import { performChange, performHoliday } from "../churn/perform-change.ts";
 import type { World } from "../world.ts";
-import type { Action } from "./action.ts";
+import type { Action, Attack } from "./action.ts";
 import { performDeed } from "./deeds.ts";
 import { performMachineFault } from "./machine-faults.ts";
 import { performNetworkFault } from "./network-faults.ts";
@@ -42,4 +42,15 @@ async function performAny(world: World, action: Action): Promise<void> {
     default:
       return performMachineFault(world, action);
   }
+}
+
+/** Does nothing if the liar does not have the store or the victim is gone. */
+async function attack(world: World, action: Attack): Promise<void> {
+  const [machine, victim] = [world.machines[action.machine], world.machines[action.victim]];
+  const store = machine && world.storeOf(machine, action.store);
+  if (machine === undefined || victim === undefined || store === undefined) return;
+  if (!world.isLiar(machine) || world.isLiar(victim) || victim.isGone) return;
+  world.tell(machine, `${action.name}, towards ${victim.name} in store ${action.store}`);
+  const accomplice = world.machines[action.accomplice ?? action.machine]!;
+  await runAttack(action.name, { world, machine, accomplice, victim, store, seed: action.seed });
 }

@@ -1,9 +1,9 @@
 /** What happens to the keeper of an encrypted team. Rule 6: it gets nothing that it can read. */
 import { decodeOps, WitnessLog } from "@lattice/kernel";
-import { formatStoreId, LatticeError } from "@lattice/model";
+import { equalBytes, formatStoreId, LatticeError, type PubKey } from "@lattice/model";
 import { Violation } from "../../violation.ts";
 import { labelOf } from "../ledger.ts";
-import { rootOf, rootOn, type Step } from "../step.ts";
+import { picked, rootOf, rootOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
 
 const LARGE_QUOTA_BYTES = 2 ** 40;
@@ -23,13 +23,16 @@ function addKeeper(team: Team, token = team.keeper!.token(LARGE_QUOTA_BYTES)): P
 
 export async function changeToken({ team, pick }: Step): Promise<void> {
   const keeper = team.keeper!;
-  const flaw = [{ isForged: true }, { isExpired: true }, {}, {}, {}][pick % 5]!;
-  const reply = await addKeeper(
-    team,
-    keeper.token(pick % 2 === 0 ? SMALL_QUOTA_BYTES : LARGE_QUOTA_BYTES, flaw),
-  );
+  const flaw = picked([{ isForged: true }, { isExpired: true }, {}], pick)!;
+  const reply = await addKeeper(team, keeper.token(LARGE_QUOTA_BYTES, flaw));
   if (isDone(reply) && Object.keys(flaw).length > 0)
     throw new Violation("token", "the keeper has taken a bad token");
+}
+
+/** It stays full until the next token or calm time. */
+export async function fillQuota({ team }: Step): Promise<void> {
+  team.tell(undefined, "get a token with a tiny quota");
+  if (isDone(await addKeeper(team, team.keeper!.token(SMALL_QUOTA_BYTES)))) team.trace.count("full quotas");
 }
 
 export async function restartKeeper({ team, pick }: Step): Promise<void> {
@@ -42,6 +45,7 @@ export async function restartKeeper({ team, pick }: Step): Promise<void> {
 
 export async function rollBackKeeper({ team, pick }: Step): Promise<void> {
   team.tell(undefined, "the keeper goes back to its backup");
+  team.trace.count("restored keepers");
   team.keeper!.rollBack();
   team.excuseLoss();
   team.keeper!.start();
@@ -51,6 +55,7 @@ export async function rollBackKeeper({ team, pick }: Step): Promise<void> {
 /** It goes on until the next calm time. */
 export function corruptKeeper({ team }: Step): void {
   team.tell(undefined, "the keeper turns dishonest");
+  team.trace.count("dishonest keepers");
   team.keeper!.wiretap.isDishonest = true;
 }
 
@@ -77,13 +82,19 @@ export function assertNothingLeaked(team: Team): void {
       content.length >= TELLING_BYTES && received.includes(Buffer.from(content.subarray(0, 64))),
   );
   if (leaked !== undefined) throw new Violation("leak", `the keeper has received ${labelOf(leaked)}`);
-  const name = disk.peek(`${formatStoreId(rootOf(team).id)}/log`, (log) => plainNameIn(new WitnessLog(log)));
+  const name = disk.peek(`${formatStoreId(rootOf(team).id)}/log`, (log) =>
+    plainNameIn(new WitnessLog(log), team.liar?.machine.key),
+  );
   if (name !== undefined) throw new Violation("leak", `the keeper has the name "${name}"`);
-  if (warnings.length > 0) throw new Violation("error", `the keeper warns: ${warnings[0]}`);
+  const isDamaged = team.trace.counts.has("damaged keepers");
+  const wrong = warnings.find((text) => !(isDamaged && text.startsWith("a part of a file is damaged")));
+  if (wrong !== undefined) throw new Violation("error", `the keeper warns: ${wrong}`);
 }
 
-function plainNameIn(log: WitnessLog): string | undefined {
+/** A liar can tell the keeper whatever it likes. */
+function plainNameIn(log: WitnessLog, liar: PubKey | undefined): string | undefined {
   for (const { intention } of log.records({ from: 1 })) {
+    if (liar !== undefined && equalBytes(intention.author, liar)) continue;
     const ops = decodeOps(intention)?.op;
     const fields = ops?.oneofKind === "system" ? Object.values(ops.system.op).at(-1) : undefined;
     const { name = "", alias = "" } = (fields ?? {}) as { name?: string; alias?: string };
