@@ -5,6 +5,9 @@ export const root = join(import.meta.dirname, "..");
 
 function environment(): NodeJS.ProcessEnv {
   return {
+    // Many steps start Node several times. The compiler and the linter are written in Go, and trade memory for time.
+    NODE_COMPILE_CACHE: join(root, "node_modules/.cache/node"),
+    GOGC: "400",
     ...process.env,
     PATH: `${join(root, "node_modules/.bin")}:${process.env["PATH"] ?? ""}`,
     TURBO_TELEMETRY_DISABLED: "1",

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { wronglySkipped } from "../../scripts/may-skip.ts";
+import { wronglySkipped } from "../../scripts/tiers/may-skip.ts";
 
-it("a complete run allows only the skipped tests that are listed with their file", () => {
+it("a run allows only the skipped tests that are listed with their file", () => {
   const listed = { fullName: "logs of a map exist", status: "skipped" };
   const others = ["passed", "failed", "skipped", "pending", "todo"].map((status) => ({
     fullName: status,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { countTests, tellCounts } from "../../scripts/test-counts.ts";
+import { countTests, tellCounts } from "../../scripts/tiers/test-counts.ts";
 
 function report(results: readonly { status: string; tests: readonly string[] }[]): string {
   const tests = results.flatMap((result) => result.tests);

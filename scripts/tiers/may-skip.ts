@@ -1,4 +1,4 @@
-/** The only tests that `pnpm verify --complete` lets skip. */
+/** The only tests that may skip. Any other fails its tier, so a missing program never goes unnoticed. */
 import { relative } from "node:path";
 
 /** Each is a file and the full name of a test. */

@@ -1,0 +1,44 @@
+/** The searches of simulated worlds. They go by a number of seeds and not by time, so a slow machine gets the same result. */
+import { run } from "../run.ts";
+import type { Step } from "./run-steps.ts";
+
+/** CI takes about three minutes for these on two cores, and the first has half of that. */
+export const SEED_COUNTS: Readonly<Record<string, { readonly ci: number; readonly soak: number }>> = {
+  life: { ci: 150, soak: 5_000 },
+  kernel: { ci: 300, soak: 20_000 },
+  mesh: { ci: 30, soak: 2_000 },
+  churn: { ci: 100, soak: 5_000 },
+  rows: { ci: 40, soak: 2_000 },
+  cluster: { ci: 30, soak: 2_000 },
+  raft: { ci: 300, soak: 20_000 },
+  large: { ci: 0, soak: 1 },
+};
+
+export interface Search {
+  readonly seeds: number;
+  readonly start: number;
+  /** Default: one for each core. */
+  readonly jobs?: number;
+}
+
+export function searchOf(world: string, { seeds, start, jobs }: Search): Step {
+  const options = [`--seeds=${seeds}`, `--start=${start}`, ...(jobs === undefined ? [] : [`--jobs=${jobs}`])];
+  return {
+    name: `simulation: ${world}`,
+    run: async () => {
+      const outcome = await run([
+        "node",
+        "packages/sim/dist/cli/main.js",
+        world,
+        ...options,
+        "--keep",
+        "--pairs",
+      ]);
+      const lines = outcome.output.split("\n");
+      const summary = [/ seeds in /, / pairs of events /].flatMap(
+        (pattern) => lines.findLast((line) => pattern.test(line)) ?? [],
+      );
+      return { ...outcome, summary };
+    },
+  };
+}

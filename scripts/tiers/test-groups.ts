@@ -1,0 +1,64 @@
+/** Which tier runs which test files. Each group is a project of vitest, and a file belongs to the first group that names it. */
+
+export type Tier = "verify" | "ci" | "soak";
+
+export interface TestGroup {
+  readonly name: string;
+  readonly tier: Tier;
+  readonly files: readonly string[];
+  /** Gives each file a process of its own. */
+  readonly isIsolated?: boolean;
+}
+
+const testsIn = (...folders: readonly string[]): string[] =>
+  folders.map((folder) => `${folder}/**/*.test.ts`);
+
+export const TEST_GROUPS: readonly TestGroup[] = [
+  { name: "kubernetes", tier: "soak", files: testsIn("test/cluster/kubernetes") },
+  { name: "patroni", tier: "soak", files: ["test/cluster/http/{patroni,tooz}.test.ts"] },
+  { name: "chaos", tier: "soak", files: testsIn("test/cluster/chaos") },
+  { name: "image", tier: "soak", files: testsIn("test/packaging/image") },
+  { name: "reach", tier: "soak", files: ["test/reach/!(guide).test.ts"] },
+  {
+    // They replace a module, use the process's only tracer, or search the whole heap, which is large in a shared worker.
+    name: "alone",
+    tier: "ci",
+    isIsolated: true,
+    files: [
+      "packages/consensus/grpc-front/test/native-call.test.ts",
+      "packages/consensus/mvcc/test/key-counts.test.ts",
+      "packages/net/test/frame-inbox.test.ts",
+      "packages/runtime/test/open-tracing.test.ts",
+      "packages/storage/test/sync.test.ts",
+    ],
+  },
+  {
+    name: "transcripts",
+    tier: "verify",
+    files: [
+      "test/docs/{readme,first-program,cluster-readme}.test.ts",
+      "packages/sim/test/regressions.test.ts",
+    ],
+  },
+  {
+    // Their subject is a real socket, disk, process or browser, or they take long.
+    name: "system",
+    tier: "ci",
+    files: [
+      ...testsIn("packages/{net,storage,files,http,runtime,vite,sim}/test"),
+      ...testsIn("packages/consensus/{raft-log,raft-net,grpc-front,cluster}/test"),
+      "packages/{testkit/test/{libp2p,lmdb-storage},rpc/test/{grpc-server,client},app/test/keeper}.test.ts",
+      ...testsIn("apps/{cli,create}/test", "examples/*/test"),
+      ...testsIn("test/{cluster,crash,docs,e2e,fuzz,keeper,packaging,reach,released,web}"),
+    ],
+  },
+  {
+    name: "in-process",
+    tier: "verify",
+    files: testsIn("packages/{*,consensus/*,types/*}/test", "apps/*/test", "test"),
+  },
+];
+
+export function groupsOf(tier: Tier): string[] {
+  return TEST_GROUPS.filter((group) => group.tier === tier).map(({ name }) => name);
+}
