@@ -62,8 +62,6 @@ describeOnScreens("the home page", (screen) => {
     expect(await ben.answer("get", "customers/1001", "--store", "example")).toContain("Ada Lovelace");
     expect(await ben.answer("list", "--store", "example")).toContain("photos/hills.png");
     await screen.open(ben);
-    // The recent changes load later and move the button, so an earlier tap could miss it.
-    await expectShown(main().getByText("created the store").first());
     await screen.use(button("Rename"));
     await screen.type(main().getByLabel("Name of this device"), "ben");
     await screen.page.keyboard.press("Enter");

@@ -5,7 +5,7 @@ import { useStoreMethods } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { lazyView } from "../parts/lazy-view.ts";
 import { Lead } from "../parts/lead.tsx";
-import { Loading } from "../parts/loading.tsx";
+import { Loading, LoadingUntil } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { navigate } from "../routing/navigation.tsx";
@@ -36,13 +36,15 @@ function OpenActivity({ store, route: { store: id, view, item } }: ActivityTabPr
   const filterText = JSON.stringify(filter);
   const [paging, setPaging] = useState({ filterText, count: 1 });
   const pageCount = paging.filterText === filterText ? paging.count : 1;
-  const { data, error, isPlaceholderData, refetch } = useActivity(id, filter, pageCount);
+  const [activity, methods] = [useActivity(id, filter, pageCount), useStoreMethods(id)];
+  const { data, error, isPlaceholderData, refetch } = activity;
   const changes = data?.changes ?? [];
   const restoreButton = useRestoreButtons(id, store.type, changes);
   const [latest] = oneLinePerWrite(changes);
   const isFiltered = Object.values(filter).some((value) => value !== "");
   return (
     <>
+      <LoadingUntil what="the changes" queries={[activity, methods]} />
       {latest !== undefined ? (
         <Lead actions={latest.moreCount === 0 && restoreButton(latest, true)}>
           <ChangeSentence change={latest} type={undefined} />
@@ -87,7 +89,6 @@ function OpenActivity({ store, route: { store: id, view, item } }: ActivityTabPr
       ) : (
         <>
           <Problem what="The changes could not be read" error={error} onRetry={() => void refetch()} />
-          {data === undefined && error === null ? <Loading what="the changes" /> : null}
           <ul className="rows" aria-label="Changes, latest first" aria-busy={isPlaceholderData}>
             {changes.map((change) => (
               <li className="row change-row" key={changeName(change)}>

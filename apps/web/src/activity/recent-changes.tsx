@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
 import { useStores } from "../data/queries.ts";
+import { LoadingUntil } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
@@ -17,13 +18,15 @@ const POLL_MS = 3_000;
 
 export function RecentChanges(): ReactNode {
   const { data: stores = [] } = useStores();
-  const { data: changes = [], error } = useQuery({
+  const query = useQuery({
     queryKey: ["stores", "recent changes"],
     queryFn: async ({ signal }) =>
       oneLinePerWrite((await lattice.store.activity({ limit: WRITE_COUNT }, { signal })).changes),
     refetchInterval: POLL_MS,
   });
-  if (changes.length === 0 && error === null) return null;
+  const { data: changes = [], error } = query;
+  if (changes.length === 0 && error === null)
+    return <LoadingUntil what="the recent changes" queries={[query]} />;
   const types = new Map(stores.map(({ id, type }) => [toHex(id), type]));
   return (
     <section className="stack" aria-labelledby="recent-changes">

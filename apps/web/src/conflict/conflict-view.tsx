@@ -3,6 +3,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { Fragment, useState, type ReactNode } from "react";
 import { Button } from "../parts/button.tsx";
 import { Lead } from "../parts/lead.tsx";
+import { LoadingUntil } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
@@ -39,7 +40,8 @@ export function ConflictView({ of, onCombine, children }: ConflictViewProps): Re
   const [wasOpen, setWasOpen] = useState(isOpen);
   if (isOpen && !wasOpen) setWasOpen(true);
   const versions = heads.toSorted((a, b) => Number(authorOf(b).isSelf) - Number(authorOf(a).isSelf));
-  const { data: common, isPending: isSearching } = useQuery({ ...commonQuery(of), enabled: isOpen });
+  const search = useQuery({ ...commonQuery(of), enabled: isOpen });
+  const { data: common, isPending: isSearching } = search;
   // `Resolve` has no condition, so it would also replace a version that has just arrived.
   const keep = useMutation({
     mutationFn: (kept: Head) => andReload(id, restoreVersion(of, kept)),
@@ -79,6 +81,7 @@ export function ConflictView({ of, onCombine, children }: ConflictViewProps): Re
       />
       {isOpen ? (
         <>
+          <LoadingUntil what="the versions" queries={[search]} />
           <ul className="conflict-sides" aria-label="Versions in conflict">
             {versions.map((version) => (
               <Side

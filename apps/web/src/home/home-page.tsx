@@ -15,8 +15,7 @@ import { ConcernList } from "./concern-list.tsx";
 import { FirstVisit } from "./first-visit.tsx";
 import { SyncLead } from "./sync-lead.tsx";
 import { ThisDevice } from "./this-device.tsx";
-import { useAttention } from "./use-attention.ts";
-import { useFreshAttention } from "./use-fresh-attention.ts";
+import { useFreshAttention, type FreshAttention } from "./use-fresh-attention.ts";
 import "./home.css";
 
 const RecentChanges = lazyView(() => import("../activity/recent-changes.tsx"), "RecentChanges");
@@ -28,7 +27,7 @@ export function HomePage(): ReactNode {
   const { data: status } = useNodeStatus();
   const { data: stores, error, refetch } = useStores();
   // It starts beside the other two calls, which saves a round trip.
-  const { data: attention } = useAttention();
+  const fresh = useFreshAttention();
   if (stores === undefined && error !== null)
     return (
       <div className="page">
@@ -41,11 +40,12 @@ export function HomePage(): ReactNode {
       <PageHead title={shownText(status.name) || (stores.length === 0 ? "Welcome to Lattice" : "Home")} />
       {stores.length === 0 ? (
         <>
-          <ConcernList concerns={attention?.needs ?? []} stores={stores} label="What needs you" />
+          {fresh.state === "checking" ? <Loading what="the state of this device" /> : null}
+          <ConcernList concerns={fresh.attention?.needs ?? []} stores={stores} label="What needs you" />
           <FirstVisit status={status} />
         </>
       ) : (
-        <Summary status={status} stores={stores} />
+        <Summary status={status} stores={stores} fresh={fresh} />
       )}
       <ThisDevice status={status} offersName={stores.length > 0} />
       <Suspense>
@@ -58,17 +58,19 @@ export function HomePage(): ReactNode {
 interface SummaryProps {
   readonly status: daemon.NodeStatus;
   readonly stores: readonly daemon.Store[];
+  readonly fresh: FreshAttention;
 }
 
-function Summary({ status, stores }: SummaryProps): ReactNode {
-  const fresh = useFreshAttention();
+function Summary({ status, stores, fresh }: SummaryProps): ReactNode {
   const { concerns = [], needs = [] } = fresh.attention ?? {};
   // The list of stores says which ones exist only here.
   const notes = concerns.filter(({ verdict, kind }) => verdict === "note" && kind !== "alone");
   return (
     <>
       <section className="stack" aria-label="Sync" data-focus-home tabIndex={-1}>
-        <SyncLead {...fresh} stores={stores} />
+        <div data-loading={fresh.state === "checking" ? "" : undefined}>
+          <SyncLead {...fresh} stores={stores} />
+        </div>
         <ConcernList concerns={needs} stores={stores} label="What needs you" />
         {notes.length === 0 ? null : (
           <details>
@@ -87,7 +89,7 @@ function Summary({ status, stores }: SummaryProps): ReactNode {
         </div>
         <StoreList stores={stores} fresh={fresh} countMax={STORE_COUNT_MAX} />
       </section>
-      <Suspense>
+      <Suspense fallback={<Loading what="the recent changes" />}>
         <RecentChanges />
       </Suspense>
     </>

@@ -15,12 +15,12 @@ export interface FreshAttention {
 }
 
 export function useFreshAttention(): FreshAttention {
-  const { data: attention, error, dataUpdatedAt } = useAttention();
+  const { data: attention, error, dataUpdatedAt, isFetchedAfterMount } = useAttention();
   const isAway = useNodeStatus().error !== null;
   const [openedMs] = useState(Date.now);
   // The user may have written something just before.
   useEffect(() => void queryClient.invalidateQueries({ queryKey: ATTENTION_KEY }), []);
   const isLate = useNow() - Math.max(dataUpdatedAt, openedMs) > FRESH_MS;
   if (error !== null || isAway || isLate) return { attention, state: "silent" };
-  return { attention, state: dataUpdatedAt >= openedMs ? "fresh" : "checking" };
+  return { attention, state: isFetchedAfterMount ? "fresh" : "checking" };
 }

@@ -8,7 +8,7 @@ import { Button } from "../parts/button.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { lazyView } from "../parts/lazy-view.ts";
 import { Lead } from "../parts/lead.tsx";
-import { Loading } from "../parts/loading.tsx";
+import { Loading, LoadingUntil } from "../parts/loading.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { useThrottled } from "../parts/use-throttled.ts";
@@ -64,7 +64,8 @@ function PresentKeys({ store, id, methods, item }: StoreTabProps): ReactNode {
     () => ({ search: (request, signal) => methods.call("Search", request, { signal }) }),
     [methods],
   );
-  const summary = useSummary({ id, methods });
+  const counting = useSummary({ id, methods });
+  const summary = counting.data;
   const [version, setVersion] = useState(0);
   const reload = (): void => {
     setVersion((count) => count + 1);
@@ -77,6 +78,7 @@ function PresentKeys({ store, id, methods, item }: StoreTabProps): ReactNode {
   const isEmpty = summary?.count === 0n && selected === undefined && filter === "" && text === "";
   return (
     <div className="keys-tab" {...intake.dropTarget}>
+      <LoadingUntil what="the keys" queries={[counting]} />
       <Lead
         note={
           filter === "files" &&
@@ -189,5 +191,5 @@ function useSummary({ id, methods }: Pick<StoreTabProps, "id" | "methods">) {
       return { count, conflictCount, hasDeletedKeys: count === 0n && (await countFound("deleted", 1)) > 0 };
     },
     refetchInterval: 5_000,
-  }).data;
+  });
 }

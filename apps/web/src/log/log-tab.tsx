@@ -10,7 +10,7 @@ import { UnsavedDraft } from "../fields/unsaved-draft.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { Lead } from "../parts/lead.tsx";
-import { Loading } from "../parts/loading.tsx";
+import { Loading, LoadingUntil } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { changeKept, useKept } from "../inputs/use-kept.ts";
 import { UserText } from "../parts/user-text.tsx";
@@ -43,6 +43,7 @@ export function LogTab({ store, id, methods }: StoreTabProps): ReactNode {
   const shown = useMemo(() => matching(tail.entries, filter), [tail.entries, filter]);
   return (
     <div className="log">
+      <LoadingUntil what="the log" queries={[count]} />
       <Lead
         note={
           <span role="status">
@@ -68,7 +69,8 @@ export function LogTab({ store, id, methods }: StoreTabProps): ReactNode {
       </Lead>
       <Problem what="The log could not be read" error={tail.error} />
       {tail.live.kind === "failed" ? <Problem what="The log is not live" error={tail.live.error} /> : null}
-      {tail.isReady ? <LogLines id={id} tail={tail} entries={shown} /> : <Loading what="the log" />}
+      {tail.isReady ? <LogLines id={id} tail={tail} entries={shown} /> : null}
+      {!tail.isReady && tail.live.kind === "open" ? <Loading what="the entries" /> : null}
       {mayWrite ? (
         <AppendForm id={id} methods={methods} />
       ) : (

@@ -9,7 +9,7 @@ import type { KeySource, StoreKey } from "../keys/key-source.ts";
 import { Button } from "../parts/button.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { Lead } from "../parts/lead.tsx";
-import { Loading } from "../parts/loading.tsx";
+import { LoadingUntil } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { Ago, Time } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
@@ -39,14 +39,16 @@ export function PastKeys(props: PastKeysProps): ReactNode {
   const prefix = folderOf(useParam("folder")[0]);
   const [dialog, setDialog] = useState<"time" | "restore">();
   const close = (): void => setDialog(undefined);
-  const { data, error, refetch } = useQuery({
+  const query = useQuery({
     queryKey: [...keys.store(id), "past", atMs],
     queryFn: ({ signal }) => methods.call<{ count: bigint }>("Count", {}, { signal, atMs }),
   });
+  const { data, error, refetch } = query;
   const earliest = error instanceof LatticeError ? error.details["earliest"] : undefined;
   const count = data && (data.count === 0n ? "was empty" : `had ${countOf(data.count, "key")}`);
   return (
     <div className="keys-tab">
+      <LoadingUntil what="the past" queries={[query]} />
       <Lead
         tone="warning"
         note="You are looking at the past. Nothing here can be edited."
@@ -75,7 +77,7 @@ export function PastKeys(props: PastKeysProps): ReactNode {
           The store did not exist yet. It was created on <Time ms={Date.parse(earliest)} />.
         </Notice>
       )}
-      {data === undefined ? error === null && <Loading what="the past" /> : <PastBrowser {...props} />}
+      {data === undefined ? null : <PastBrowser {...props} />}
       {dialog === "time" ? <TimeDialog atMs={atMs} onClose={close} /> : null}
       {dialog === "restore" ? <RestoreDialog {...{ id, atMs, prefix }} onClose={close} /> : null}
     </div>

@@ -4,6 +4,7 @@ import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useInvites, useMemberNames, usePeers } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
+import { LoadingUntil } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { toast } from "../parts/toast.ts";
@@ -13,13 +14,19 @@ import { equalBytes } from "../text/compare-bytes.ts";
 import { shortHex, toHex } from "../text/hex.ts";
 
 export function OpenInvites({ id }: { readonly id: string }): ReactNode {
-  const { data, error, refetch } = useInvites(id);
+  const query = useInvites(id);
+  const { data, error, refetch } = query;
   const { isAdmin } = useStoreAccess(id);
   const names = useMemberNames(id);
   const self = usePeers(id).data?.find((peer) => peer.self);
   const [chosen, setChosen] = useState<Uint8Array>();
   if (data === undefined)
-    return <Problem what="Could not list the invites" error={error} onRetry={() => void refetch()} />;
+    return (
+      <>
+        <LoadingUntil what="the invites" queries={[query]} />
+        <Problem what="Could not list the invites" error={error} onRetry={() => void refetch()} />
+      </>
+    );
   const open = data.filter(({ state }) => state === "open");
   const withdraw = async (invite: Uint8Array): Promise<void> => {
     await lattice.store.uninvite({ store: id, invite: toHex(invite) });

@@ -5,6 +5,7 @@ import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useChildren } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
+import { LoadingUntil } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { SelectField } from "../inputs/select-field.tsx";
 import { TextField } from "../inputs/text-field.tsx";
@@ -30,7 +31,8 @@ export function ChildStores({
   readonly id: string;
   readonly mayCreate: boolean;
 }): ReactNode {
-  const { data, error, refetch } = useChildren(id);
+  const query = useChildren(id);
+  const { data, error, refetch } = query;
   const openDialog = useOpenDialog();
   return (
     <SettingGroup title="Child stores">
@@ -45,6 +47,7 @@ export function ChildStores({
           ) : null
         }
       >
+        <LoadingUntil what="the child stores" queries={[query]} />
         {data === undefined ? <Problem error={error} onRetry={() => void refetch()} /> : null}
       </Setting>
       {data?.children.map((child) => (

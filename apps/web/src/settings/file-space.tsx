@@ -6,6 +6,7 @@ import { lattice } from "../connection/lattice.ts";
 import { keys, reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
+import { LoadingUntil } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";
 import { countOf, countText, sizeText } from "../text/numbers.ts";
@@ -20,21 +21,19 @@ const FETCH_MODES = [
 ] as const;
 
 export function FileSpace({ id, diskBytes }: { readonly id: string; readonly diskBytes: bigint }): ReactNode {
-  const {
-    data: files,
-    error,
-    refetch,
-  } = useQuery({
+  const query = useQuery({
     queryKey: [...keys.store(id), "space"],
     queryFn: ({ signal }) => lattice.store.listFiles({ store: id, limit: 1 }, { signal }),
     refetchInterval: POLL_MS,
   });
+  const { data: files, error, refetch } = query;
   return (
     <SettingGroup title="Files and space">
       <Setting
         name="On this device"
         help={`The store takes ${sizeText(diskBytes)}. ${files === undefined ? "" : filesText(files)}`}
       >
+        <LoadingUntil what="the files" queries={[query]} />
         {files === undefined ? <Problem error={error} onRetry={() => void refetch()} /> : null}
         {files?.problem ? <Notice kind="warning">{files.problem}</Notice> : null}
       </Setting>

@@ -3,7 +3,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
-import { keys, reloadStores } from "../data/queries.ts";
+import { keys, reloadStores, useKeeperPeers } from "../data/queries.ts";
 import { ConfirmButton } from "../inputs/confirm-button.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { Button } from "../parts/button.tsx";
@@ -26,15 +26,18 @@ export function Keepers({ id, mayChange }: KeepersProps): ReactNode {
     queryFn: ({ signal }) => lattice.store.listKeepers({ store: id }, { signal }),
     refetchInterval: POLL_MS,
   });
+  // That answer waits for keepers that are offline. Their rows do not, or they would push the buttons below away.
+  const peers = useKeeperPeers(id);
+  const keepers = data?.keepers ?? peers;
   return (
     <SettingGroup title="Keepers">
       <Setting
-        name={data === undefined ? "Keepers" : countOf(data.keepers.length, "keeper")}
+        name={countOf(keepers.length, "keeper")}
         help="A keeper is a server that holds and syncs the store while members are offline. It cannot read it."
       >
         {data === undefined ? <Problem error={error} onRetry={() => void refetch()} /> : null}
       </Setting>
-      {data?.keepers.map((keeper) => (
+      {keepers.map((keeper) => (
         <KeeperRow key={toHex(keeper.peer)} id={id} mayChange={mayChange} keeper={keeper} />
       ))}
       {mayChange ? <AddForm id={id} /> : null}
@@ -42,7 +45,11 @@ export function Keepers({ id, mayChange }: KeepersProps): ReactNode {
   );
 }
 
-function KeeperRow({ id, mayChange, keeper }: KeepersProps & { readonly keeper: daemon.Keeper }): ReactNode {
+interface KeeperRowProps extends KeepersProps {
+  readonly keeper: daemon.Keeper | daemon.Peer;
+}
+
+function KeeperRow({ id, mayChange, keeper }: KeeperRowProps): ReactNode {
   const remove = useMutation({
     mutationFn: (force: boolean) =>
       lattice.store.removeKeeper({ store: id, keeper: toHex(keeper.peer), force }),
@@ -65,22 +72,31 @@ function KeeperRow({ id, mayChange, keeper }: KeepersProps & { readonly keeper: 
       {mayForce ? "Remove anyway" : "Remove"}
     </ConfirmButton>
   );
+  const isChecked = "lackedFileCount" in keeper;
+  // The space keeps the second line.
+  const help = (
+    <>
+      <div>{isChecked ? stateText(keeper) : "Checking…"}</div>
+      <div>{isChecked && keeper.quota ? quotaText(keeper.quota) : "\u00a0"}</div>
+    </>
+  );
   return (
-    <Setting name={keeper.name} help={stateText(keeper)} actions={mayChange ? button : null}>
+    <Setting name={keeper.name} help={help} actions={mayChange ? button : null}>
       <Problem what="Could not remove the keeper" error={remove.error} />
     </Setting>
   );
 }
 
-function stateText({ live, lackedCount, lackedFileCount, quota }: daemon.Keeper): string {
+function stateText({ live, lackedCount, lackedFileCount }: daemon.Keeper): string {
   const lacked = [
     ...(lackedCount > 0n ? [countOf(lackedCount, "change")] : []),
     ...(lackedFileCount > 0 ? [countOf(lackedFileCount, "file")] : []),
   ];
-  const space =
-    quota &&
-    ` ${sizeText(quota.usedSize)} of ${sizeText(quota.size)} used${quota.full ? ": the quota is full" : ""}.`;
-  return `${live ? "Online" : "Offline"}, ${lacked.length === 0 ? "has everything" : `lacks ${lacked.join(" and ")}`}.${space ?? ""}`;
+  return `${live ? "Online" : "Offline"}, ${lacked.length === 0 ? "has everything" : `lacks ${lacked.join(" and ")}`}.`;
+}
+
+function quotaText({ usedSize, size, full }: NonNullable<daemon.Keeper["quota"]>): string {
+  return `${sizeText(usedSize)} of ${sizeText(size)} used${full ? ": the quota is full" : ""}.`;
 }
 
 /** The token is a secret, so the page keeps no draft of it. */

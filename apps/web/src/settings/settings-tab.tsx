@@ -1,10 +1,11 @@
 /** Shows when a store was last backed up, and everything that is set or done for the whole store. */
 import { Suspense, useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
-import { useStoreStatus } from "../data/queries.ts";
+import { useChildren, useStoreStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { lazyView } from "../parts/lazy-view.ts";
+import { LoadingUntil } from "../parts/loading.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { PersonSettings } from "../people/person-settings.tsx";
 import { Link } from "../routing/navigation.tsx";
@@ -64,35 +65,39 @@ export function SettingsTab({ store, onAction }: SettingsTabProps): ReactNode {
 
 function ClosingActions({ store, onAction }: SettingsTabProps): ReactNode {
   const offered = useStoreActions(store);
+  const siblings = useChildren(toHex(store.parentId));
   const actions = (Object.keys(offered) as StoreAction[]).filter((action) => offered[action]);
   const firstStep =
     store.parentId.length === 0
       ? "leave the store under Members"
       : "stop fetching it in the settings of its parent";
   return (
-    <SettingGroup title="Archive or delete">
-      {actions.map((action) => (
-        <Setting
-          key={action}
-          name={ACTION_TEXTS[action].verb}
-          help={ACTION_TEXTS[action].effect}
-          actions={
-            <Button
-              className={action === "destroy" || action === "delete" ? "setting-danger" : undefined}
-              onClick={() => onAction(action)}
-            >
-              {ACTION_TEXTS[action].verb}
-            </Button>
-          }
-        />
-      ))}
-      {offered.destroy || store.status === "destroyed" ? null : (
-        <li className="row muted">Admins can archive and unarchive a store. Only owners can destroy it.</li>
-      )}
-      {offered.delete ? null : (
-        <li className="row muted">To delete only the copy on this device, first {firstStep}.</li>
-      )}
-    </SettingGroup>
+    <>
+      <LoadingUntil what="the parent store" queries={store.parentId.length === 0 ? [] : [siblings]} />
+      <SettingGroup title="Archive or delete">
+        {actions.map((action) => (
+          <Setting
+            key={action}
+            name={ACTION_TEXTS[action].verb}
+            help={ACTION_TEXTS[action].effect}
+            actions={
+              <Button
+                className={action === "destroy" || action === "delete" ? "setting-danger" : undefined}
+                onClick={() => onAction(action)}
+              >
+                {ACTION_TEXTS[action].verb}
+              </Button>
+            }
+          />
+        ))}
+        {offered.destroy || store.status === "destroyed" ? null : (
+          <li className="row muted">Admins can archive and unarchive a store. Only owners can destroy it.</li>
+        )}
+        {offered.delete ? null : (
+          <li className="row muted">To delete only the copy on this device, first {firstStep}.</li>
+        )}
+      </SettingGroup>
+    </>
   );
 }
 

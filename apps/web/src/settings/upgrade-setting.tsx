@@ -5,6 +5,7 @@ import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
+import { LoadingUntil } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";
 import { storeTitle } from "../stores/store-tree.ts";
@@ -14,7 +15,8 @@ import { isEverybodyReady, UpgradePlan, useUpgradePlan } from "./upgrade-plan.ts
 
 export function UpgradeSetting({ store }: { readonly store: daemon.Store }): ReactNode {
   const [isOpen, setOpen] = useState(false);
-  const { data: plan, error } = useUpgradePlan(toHex(store.id));
+  const query = useUpgradePlan(toHex(store.id));
+  const { data: plan, error } = query;
   const isNeeded = plan !== undefined && (plan.schemaTo > plan.schemaFrom || plan.levelTo > plan.levelFrom);
   const help = isNeeded
     ? "Newer features are off, so that members with older software can keep up."
@@ -25,6 +27,7 @@ export function UpgradeSetting({ store }: { readonly store: daemon.Store }): Rea
       help={plan && help}
       actions={isNeeded ? <Button onClick={() => setOpen(true)}>Upgrade</Button> : null}
     >
+      <LoadingUntil what="the upgrades" queries={[query]} />
       {plan === undefined ? <Problem error={error} /> : null}
       {isOpen && plan !== undefined ? (
         <UpgradeDialog store={store} plan={plan} onClose={() => setOpen(false)} />

@@ -1,9 +1,9 @@
 /** Shows a store with its tabs. */
 import { Suspense, useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
-import { useStoreMethods, useStores, useStoreStatus } from "../data/queries.ts";
+import { useNodeStatus, usePeers, useStoreMethods, useStores, useStoreStatus } from "../data/queries.ts";
 import { lazyView } from "../parts/lazy-view.ts";
-import { Empty, Loading } from "../parts/loading.tsx";
+import { Empty, Loading, LoadingUntil } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { PageHead } from "../parts/page-head.tsx";
 import { Tabs } from "../parts/tabs.tsx";
@@ -76,6 +76,8 @@ interface OpenStoreProps {
 
 function OpenStore({ store, route }: OpenStoreProps): ReactNode {
   const status = useStoreStatus(route.store);
+  // The role decides which buttons a view has, and names decide how long its lines are.
+  const [peers, node] = [usePeers(route.store), useNodeStatus()];
   const [action, setAction] = useState<StoreAction>();
   const tabs = TABS.map(({ label, views }) => ({
     label,
@@ -85,6 +87,7 @@ function OpenStore({ store, route }: OpenStoreProps): ReactNode {
   return (
     <div className="page page-store">
       <StoreHead store={store} status={status.data} />
+      <LoadingUntil what="the store" queries={[status, peers, node]} />
       {store.problem === "" ? null : <Notice kind="problem">This store is closed: {store.problem}</Notice>}
       {status.data === undefined || status.data.projectionPaused === "" ? null : (
         <Notice kind="warning">The data shown may be outdated: {status.data.projectionPaused}</Notice>

@@ -38,6 +38,7 @@ export function StoresPage(): ReactNode {
       ) : (
         <>
           <Lead actions={actions}>This device has {countOf(stores.length, "store")}</Lead>
+          {fresh.state === "checking" ? <Loading what="their state" /> : null}
           <StoreList stores={stores} fresh={fresh} />
         </>
       )}

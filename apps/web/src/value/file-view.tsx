@@ -46,7 +46,7 @@ export function FileView({ id, file, name }: FileViewProps): ReactNode {
     return (
       <>
         <FileCard label="File" size={file.size}>
-          {error === null ? "Loading the preview…" : undefined}
+          {error === null ? <span data-loading="">Loading the preview…</span> : undefined}
         </FileCard>
         <Problem what="Could not load the preview" error={error} onRetry={() => void refetch()} />
       </>

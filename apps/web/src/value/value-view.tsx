@@ -86,7 +86,7 @@ function ImageView(props: ValueViewProps & Readonly<Record<"type" | "label", str
     );
   }
   return (
-    <figure className="value-image">
+    <figure className="value-image" data-loading={pixels === "" ? "" : undefined}>
       <img
         src={url}
         alt={`Preview of ${name}`}

@@ -1,5 +1,5 @@
 /** Shows one version of a key. If it and an earlier one are text, it marks their differences. */
-import { useEffect, useMemo, useRef, type ReactNode } from "react";
+import { useLayoutEffect, useMemo, useRef, type ReactNode } from "react";
 import { bytesLine } from "../text/bytes-text.ts";
 import { FileView } from "./file-view.tsx";
 import { formatJson } from "./json-text.ts";
@@ -25,9 +25,9 @@ export function VersionView({ of, version, before }: VersionViewProps): ReactNod
 }
 
 function Diff({ text, before, name }: Readonly<Record<"text" | "before" | "name", string>>): ReactNode {
-  const { data: code } = useCodeMirror();
+  const { data: code, isFetched } = useCodeMirror();
   const host = useRef<HTMLDivElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (code === undefined) return undefined;
     const formatted = { text: formatJson(text), before: formatJson(before) };
     // Formatting would hide a change that is only in white space.
@@ -36,7 +36,9 @@ function Diff({ text, before, name }: Readonly<Record<"text" | "before" | "name"
     return () => view.destroy();
   }, [code, text, before, name]);
   return code === undefined ? (
-    <TextView text={text} name={name} />
+    <div data-loading={isFetched ? undefined : ""}>
+      <TextView text={text} name={name} />
+    </div>
   ) : (
     <div ref={host} className="value-code" />
   );
