@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
 
 /** A guard against hangs, not a limit of speed. It is shorter than that of a test, whose error would not name the check. */
-const DEADLINE_MS = 120_000;
+export const DEADLINE_MS = 120_000;
 const PAUSE_MS_MAX = 100;
 
 type Check<Result> = () => Result | Promise<Result>;

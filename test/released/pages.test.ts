@@ -1,4 +1,4 @@
-/** Pages of release 0.2, the first with pages, beside today's. */
+/** Pages of the releases beside today's. Release 0.2 is the first with pages. Each test continues from the previous one. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import {
@@ -8,22 +8,32 @@ import {
   releasedPages,
   sharedNode,
 } from "../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../web/browser.ts";
-import { failure, Profile, run, Site } from "../web/site.ts";
+import { until } from "../harness/until.ts";
+import { describeInBrowser } from "../web/browser.ts";
+import { failure, run } from "../web/in-tab.ts";
+import { memberPage } from "../web/page-files.ts";
+import { Profile } from "../web/profile.ts";
+import { Site } from "../web/site.ts";
 
 const ENTRIES = `Object.fromEntries(await Array.fromAsync(notes.entries({ prefix: "k" })))`;
 const PHOTO = `new Blob(["photo ".repeat(200_000)])`;
 
-describe.skipIf(isReleasedMissing)("beside the releases", () => {
+describe.skipIf(isReleasedMissing).each(["0.2", "0.3"] as const)("beside release %s", (release) => {
   describeInBrowser("a site that is updated", () => {
     const node = sharedNode({ flags: ["--browsers"] });
     const [site, browser] = [new Site(), new Profile({ canGoOffline: true })];
     let page: Page;
 
-    async function openTab(bundle?: string): Promise<Page> {
-      await site.deploy(bundle);
+    async function deploy(code: "released" | "today's"): Promise<void> {
+      // Open tabs load parts of their code later, so the old parts stay.
+      const files = await memberPage(code === "released" ? releasedPages(release) : undefined);
+      site.files = new Map([...site.files, ...files]);
+    }
+
+    async function openTab(code: "released" | "today's"): Promise<Page> {
+      await deploy(code);
       const opened = await browser.open(site.url());
-      expect(await run(opened, `return "signOut" in lattice`)).toBe(bundle === undefined);
+      expect(await run(opened, `return "signOut" in lattice`)).toBe(code === "today's" || release !== "0.2");
       return opened;
     }
 
@@ -31,7 +41,7 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
       await node.answer("store", "create", "notes", "--root");
       await node.answer("store", "create", "events", "--type", "core:logstore", "--parent", "notes");
       const invite = await node.answer("peer", "invite", "--store", "notes");
-      page = await openTab(releasedPages("0.2"));
+      page = await openTab("released");
       await run(
         page,
         `notes = await lattice.join("${invite}", { name: "ann" }); events = await notes.child("events", { type: logstore });
@@ -45,7 +55,7 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
       );
       await browser.kill();
 
-      page = await openTab();
+      page = await openTab("today's");
       const found = await run(
         page,
         `notes = await lattice.join("${invite}", { types: [logstore] }); events = await notes.child("events", { type: logstore });
@@ -59,7 +69,7 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
         hasPhoto: true,
       });
       expect(found).toMatchObject({ unconfirmedFileCount: 1, warnings: [] });
-      await node.start("--browsers");
+      await node.start();
       await run(page, `dispatchEvent(new Event("online")); await notes.confirmed()`);
       expect(await node.answer("get", "k2", "--store", "notes")).toBe("offline");
       expect(await node.answer("get", "photo", "--store", "notes")).toBe("photo ".repeat(200_000).trim());
@@ -67,66 +77,75 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
     });
 
     it("is one member with a tab that has not reloaded, whichever leads", async () => {
-      const old = await openTab(releasedPages("0.2"));
+      const old = await openTab("released");
       await run(old, `notes = await lattice.open(); await notes.put("k3", "old follows")`);
       await page.close();
       await run(old, `await notes.get("k3")`);
-      page = await openTab();
+      page = await openTab("today's");
       await run(
         page,
         `notes = await lattice.open(); await notes.put("k4", "old leads"); await notes.confirmed()`,
       );
       for (const tab of [old, page])
         expect(await run(tab, `return ${ENTRIES}`)).toMatchObject({ k3: "old follows", k4: "old leads" });
-      for (const call of [
+      const laterCalls = [
         "notes.members()",
         "notes.watchHoldings().next()",
         `notes.child("docs", { create: true })`,
-      ])
+      ];
+      for (const call of release === "0.2" ? laterCalls : [])
         expect(await failure(page, call)).toMatch(/^unimplemented: .*reload all tabs/);
       expect(await node.answer("store", "status", "--store", "notes")).toMatch(/^fork-count +0$/m);
       expect(browser.errors).toEqual([]);
     });
 
-    it("converts a large store of the released page, which then refuses to open it", async () => {
+    it("opens a large store of the released page", async () => {
       const invite = await node.answer("peer", "invite", "--store", "notes");
-      const [database, large] = [`{ database: "large" }`, `"large ".repeat(60_000)`];
-      const tab = await openTab(releasedPages("0.2"));
+      // A worker saves large tables in another form than the main thread.
+      const worker =
+        release === "0.2" ? "" : `worker: () => new Worker("/worker.program.js", { type: "module" })`;
+      const [database, large] = [`{ database: "large", ${worker} }`, `"large ".repeat(60_000)`];
+      const tab = await openTab("released");
       await run(tab, `notes = await lattice.join("${invite}", ${database})`);
       await node.stop();
       const key = await run(tab, `await notes.put("large", ${large}); return lattice.publicKey(${database})`);
       const reopen = `notes = await lattice.open(undefined, ${database})`;
       const found = `return [await lattice.publicKey(${database}), await notes.get("large") === ${large}]`;
 
-      await site.deploy();
+      await deploy("today's");
       await tab.reload();
       expect(await run(tab, `${reopen}; await notes.put("converted", "yes"); ${found}`)).toEqual([key, true]);
-      await site.deploy(releasedPages("0.2"));
+      if (release === "0.2") {
+        // The store has been converted, so a site that goes back must not open it.
+        await deploy("released");
+        await tab.reload();
+        expect(await failure(tab, `lattice.open(undefined, ${database})`)).toMatch(
+          /^failed-precondition: cannot open the database "large".*version/,
+        );
+        await deploy("today's");
+      }
       await tab.reload();
-      expect(await failure(tab, `lattice.open(undefined, ${database})`)).toMatch(
-        /^failed-precondition: cannot open the database "large".*version/,
-      );
-      await site.deploy();
-      await tab.reload();
-      await node.start("--browsers");
+      await node.start();
       expect(await run(tab, `${reopen}; await notes.confirmed(); ${found}`)).toEqual([key, true]);
       expect(await node.answer("get", "converted", "--store", "notes")).toBe("yes");
       await tab.close();
     });
 
-    it("joins a node of release 0.2, and reaches one of 0.1 through it", async () => {
-      const [second, first] = [newNode({ release: "0.2" }), newNode({ release: "0.1" })];
+    it("joins a node of that release, and reaches one of 0.1 through it", async () => {
+      const [second, first] = [newNode({ release }), newNode({ release: "0.1" })];
       await Promise.all([second.start("--browsers"), first.start()]);
       await second.answer("store", "create", "old", "--root");
-      await first.answer("join", await second.answer("peer", "invite"));
+      await second.admit(first);
       await first.answer("put", "k1", "first");
       await run(
         page,
         `notes = await lattice.join("${await second.answer("peer", "invite")}", { database: "other" });
         await notes.put("k2", "page"); await notes.confirmed()`,
       );
-      await expectSoon(() => run(page, `return ${ENTRIES}`)).toEqual({ k1: "first", k2: "page" });
-      await expectSoon(() => first.answer("get", "k2")).toBe("page");
+      await until(async () =>
+        expect(await run(page, `return ${ENTRIES}`)).toEqual({ k1: "first", k2: "page" }),
+      );
+      await until(async () => expect(await first.answer("get", "k2")).toBe("page"));
       await expectVerified(second);
 
       await run(
@@ -135,9 +154,7 @@ describe.skipIf(isReleasedMissing)("beside the releases", () => {
         docs = await notes.child("docs", { create: true }); await docs.put("k3", "derived"); await notes.confirmed()`,
       );
       for (const each of [second, first])
-        await expectSoon(async () => (await each.run(["get", "k3", "--store", "docs"])).out.trim()).toBe(
-          "derived",
-        );
+        await until(async () => expect(await each.answer("get", "k3", "--store", "docs")).toBe("derived"));
       await run(
         page,
         `await lattice.join(await notes.invite({ page: location.href }), { database: "invited" })`,

@@ -4,26 +4,18 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { BrowserContext, Locator, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect } from "vitest";
+import { afterAll, afterEach, beforeAll, describe } from "vitest";
 import type { Daemon } from "../harness/daemons/index.ts";
 import { CHROMIUM, launchChromium, type ChromiumOptions } from "./launch-chromium.ts";
 
 const isThere = existsSync(CHROMIUM);
 
-/** Long, because the machine may be busy. */
-const WAIT_MS = Number(process.env["LATTICE_WEB_WAIT_MS"] ?? 60_000);
-
 export async function expectShown(locator: Locator): Promise<void> {
   await locator.waitFor();
 }
 
-/** Like `expect`, but retries. */
-export function expectSoon<T>(read: () => T | Promise<T>) {
-  return expect.poll(read, { timeout: WAIT_MS, interval: 50 });
-}
-
 /** Folder for the screenshots in the documentation. Default: none are taken. */
-const pictures = process.env["LATTICE_WEB_PICTURES"];
+export const pictures = process.env["LATTICE_WEB_PICTURES"];
 
 export function describeInBrowser(name: string, body: () => void): void {
   const title = isThere ? name : `${name} (skipped: there is no Chromium at ${CHROMIUM})`;
@@ -35,25 +27,24 @@ export function describeInBrowser(name: string, body: () => void): void {
 /** One browser for all tests of the `describe` that creates it. */
 export class Browser {
   #context: BrowserContext | undefined;
-  readonly #directories: string[] = [];
 
   constructor(options: ChromiumOptions = {}) {
+    let directory = "";
     beforeAll(async () => {
-      const directory = mkdtempSync(join(tmpdir(), "lattice-chromium-"));
-      this.#directories.push(directory);
+      directory = mkdtempSync(join(tmpdir(), "lattice-chromium-"));
       this.#context = await launchChromium(directory, {
         viewport: { width: 1200, height: 760 },
         colorScheme: "light",
+        isLean: true,
         ...options,
       });
-      this.#context.setDefaultTimeout(WAIT_MS);
     });
     afterEach(async ({ task }) => {
       if (task.result?.state === "fail") await this.#showWhatIsThere();
     });
     afterAll(async () => {
       await this.#context?.close();
-      for (const directory of this.#directories) rmSync(directory, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
     });
   }
 

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { chromium, type BrowserContext, type BrowserContextOptions } from "playwright-core";
+import { DEADLINE_MS } from "../harness/until.ts";
 
 export const CHROMIUM = process.env["LATTICE_CHROMIUM"] ?? "/usr/bin/chromium";
 const HEADLESS_SHELL = `${CHROMIUM}-headless-shell`;
@@ -28,21 +29,26 @@ export interface ChromiumOptions extends BrowserContextOptions {
   readonly flags?: readonly string[];
   /**
    * Uses Chromium's headless shell if it is installed, which starts and loads pages in half the time. It lacks the
-   * browser's settings and permissions, so it suits only tests of what a page shows.
+   * browser's settings and permissions, which few tests need.
    */
   readonly isLean?: boolean;
 }
 
 /** The browser keeps its data in `directory`, which may hold the data of an earlier start. */
-export function launchChromium(directory: string, options: ChromiumOptions = {}): Promise<BrowserContext> {
+export async function launchChromium(
+  directory: string,
+  options: ChromiumOptions = {},
+): Promise<BrowserContext> {
   const { flags = [], isLean = false, ...contextOptions } = options;
   const localState = join(directory, "Local State");
   mkdirSync(directory, { recursive: true });
   if (!existsSync(localState)) writeFileSync(localState, JSON.stringify(LOCAL_STATE));
-  return chromium.launchPersistentContext(directory, {
+  const context = await chromium.launchPersistentContext(directory, {
     executablePath: isLean && existsSync(HEADLESS_SHELL) ? HEADLESS_SHELL : CHROMIUM,
     headless: true,
     args: [...FLAGS, ...flags],
     ...contextOptions,
   });
+  context.setDefaultTimeout(DEADLINE_MS);
+  return context;
 }

@@ -9,16 +9,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { Daemon } from "../harness/daemons/index.ts";
+import { Daemon, freePort } from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 import { expectAccessible } from "./accessibility.ts";
-import { Browser, describeInBrowser, expectShown, expectSoon, type WatchedPage } from "./browser.ts";
+import { Browser, describeInBrowser, expectShown, type WatchedPage } from "./browser.ts";
 
 const MAIN = join(import.meta.dirname, "../../examples/served-page/dist/main.js");
 
 /** The example, and the command line for its data directory. */
 class TodoNode {
   readonly commands: Daemon;
-  #port = "0";
+  #port: string | undefined;
   #process: ChildProcess | undefined;
 
   constructor(directory: string) {
@@ -27,6 +28,7 @@ class TodoNode {
 
   /** Returns the link to the page. */
   async start(): Promise<string> {
+    this.#port ??= String(await freePort());
     const child = spawn(process.execPath, [MAIN, this.commands.dataDirectory, this.#port], {
       stdio: ["ignore", "pipe", "inherit"],
     });
@@ -34,9 +36,7 @@ class TodoNode {
     const ended = once(child, "exit").then(() => Promise.reject(new Error("it did not start")));
     const [line] = (await Promise.race([once(child.stdout, "data"), ended])) as [Buffer];
     ended.catch(() => undefined);
-    const link = line.toString().trim();
-    this.#port = new URL(link).port;
-    return link;
+    return line.toString().trim();
   }
 
   async end(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
@@ -52,7 +52,7 @@ describeInBrowser("the todo list", () => {
   const directory = mkdtempSync(join(tmpdir(), "lattice-todo-"));
   const todo = new TodoNode(join(directory, "a"));
   const other = new Daemon({ directory: join(directory, "b") });
-  const browser = new Browser({ isLean: true });
+  const browser = new Browser();
   let link = "";
   let one: WatchedPage;
   let two: WatchedPage;
@@ -89,8 +89,8 @@ describeInBrowser("the todo list", () => {
 
   it("shows a checked item in the other tab and on the command line", async () => {
     await two.page.getByLabel("bread").check();
-    await expectSoon(() => boxOf(one.page, "bread").isChecked()).toBe(true);
-    await expectSoon(() => listed(todo.commands)).toMatch(/\[x\] bread$/m);
+    await until(() => boxOf(one.page, "bread").isChecked());
+    await until(async () => expect(await listed(todo.commands)).toMatch(/\[x\] bread$/m));
   });
 
   it("shows what the command line adds and removes", async () => {
@@ -105,7 +105,7 @@ describeInBrowser("the todo list", () => {
     const { key } = entries[0]!;
     await other.start();
     await other.answer("join", await todo.commands.answer("peer", "invite", "--store", "todo"));
-    await expectSoon(() => listed(other)).toMatch(/\[x\] bread$/m);
+    await until(async () => expect(await listed(other)).toMatch(/\[x\] bread$/m));
 
     await todo.end("SIGTERM");
     await other.answer("put", key, "[ ] brown bread", "--store", "todo");
@@ -113,7 +113,7 @@ describeInBrowser("the todo list", () => {
     await todo.start();
     await one.page.reload();
     await one.page.getByLabel("bread").uncheck();
-    await expectSoon(() => listed(todo.commands)).toMatch(/\[ \] bread$/m);
+    await until(async () => expect(await listed(todo.commands)).toMatch(/\[ \] bread$/m));
     await other.start();
 
     for (const { page } of [one, two]) await expectShown(page.getByText("Conflicting versions, keep:"));
@@ -122,12 +122,13 @@ describeInBrowser("the todo list", () => {
       await page.getByText("Conflicting versions").waitFor({ state: "detached" });
       await expectShown(boxOf(page, "brown bread"));
     }
-    await expectSoon(() => listed(other)).toMatch(/\[ \] brown bread$/m);
+    await until(async () => expect(await listed(other)).toMatch(/\[ \] brown bread$/m));
   });
 
   it("removes an item", async () => {
     await one.page.getByRole("listitem").getByRole("button", { name: "Remove" }).click();
-    for (const { page } of [one, two]) await expectSoon(() => page.getByRole("listitem").count()).toBe(0);
+    for (const { page } of [one, two])
+      await until(async () => expect(await page.getByRole("listitem").count()).toBe(0));
     expect(await listed(todo.commands)).toBe("");
   });
 

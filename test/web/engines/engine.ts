@@ -3,6 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
+import type { Tab } from "../in-tab.ts";
 
 export interface Engine {
   readonly name: string;
@@ -14,23 +15,6 @@ export interface Engine {
 export interface RunningBrowser {
   newTab(): Promise<Tab>;
   close(): Promise<void>;
-}
-
-export interface Tab {
-  goto(url: string): Promise<unknown>;
-  /** The expression is a promise of a string. */
-  evaluate(expression: string): Promise<string>;
-  close(): Promise<unknown>;
-}
-
-/** Runs the body of an async function in the tab. Variables that it assigns without `const` stay. */
-export async function run<T = unknown>(tab: Tab, body: string): Promise<T> {
-  const text = await tab.evaluate(`(async () => { ${body} })().then(
-    (value) => JSON.stringify({ value }),
-    (error) => JSON.stringify({ error: (error.code ?? error.name) + ": " + error.message }))`);
-  const { value, error } = JSON.parse(text) as { value: T; error?: string };
-  if (error !== undefined) throw new Error(error);
-  return value;
 }
 
 /** Returns the first group of the first line that matches, and discards all further output. */

@@ -3,7 +3,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { awaitLine, endGroup, type Engine, type Tab } from "./engine.ts";
+import type { Tab } from "../in-tab.ts";
+import { awaitLine, endGroup, type Engine } from "./engine.ts";
 
 const FIREFOX = process.env["LATTICE_FIREFOX"] ?? "/usr/bin/firefox-esr";
 

@@ -1,9 +1,10 @@
 /** Controls WebKitGTK, the engine of Safari, over WebDriver. It has no headless mode, so it gets a display of its own. */
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { until } from "../../harness/until.ts";
+import { DEADLINE_MS, until } from "../../harness/until.ts";
 import { freePort } from "../../harness/daemons/index.ts";
-import { awaitLine, endGroup, type Engine, type Tab } from "./engine.ts";
+import type { Tab } from "../in-tab.ts";
+import { awaitLine, endGroup, type Engine } from "./engine.ts";
 
 const [DRIVER, XVFB] = ["/usr/bin/WebKitWebDriver", "/usr/bin/Xvfb"];
 
@@ -25,7 +26,7 @@ export const webkit: Engine = {
     });
     const server = sender(`http://127.0.0.1:${port}`);
     await until(() => server("GET", "/status"));
-    const capabilities = { alwaysMatch: { timeouts: { script: 300_000 } } };
+    const capabilities = { alwaysMatch: { timeouts: { script: DEADLINE_MS } } };
     const { sessionId } = await server<{ sessionId: string }>("POST", "/session", { capabilities });
     const send = sender(`http://127.0.0.1:${port}/session/${sessionId}`);
     const first = await send<string>("GET", "/window");

@@ -2,8 +2,11 @@
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { newNode, sharedNode } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { failure, Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { failure, run } from "../in-tab.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
 
 const ROLES = `return Object.fromEntries((await notes.members()).map(({ name, role }) => [name, role ?? "former"]))`;
 
@@ -30,8 +33,13 @@ describeInBrowser("a page that is an admin", () => {
     await other.start();
     await other.answer("join", await run(ann, "return notes.invite()"));
     expect(await other.answer("get", "from")).toBe("ann");
-    await expectSoon(() => run(ann, "return (await notes.members()).map(({ role }) => role).sort()")).toEqual(
-      ["admin", "owner", "reader", "writer"],
+    await until(async () =>
+      expect(await run(ann, "return (await notes.members()).map(({ role }) => role).sort()")).toEqual([
+        "admin",
+        "owner",
+        "reader",
+        "writer",
+      ]),
     );
   });
 
@@ -50,18 +58,20 @@ describeInBrowser("a page that is an admin", () => {
       for await (const _ of notes.watchHoldings()) if ((await notes.fileHolders([file]))[0].length > 0) break;
       await notes.confirmed()`,
     );
-    await expectSoon(() => run(ann, `return docs.get("from")`)).toBe("ben");
-    await expectSoon(() => run(ann, ROLES)).toMatchObject({ Ben: "writer" });
+    await until(async () => expect(await run(ann, `return docs.get("from")`)).toBe("ben"));
+    await until(async () => expect(await run(ann, ROLES)).toMatchObject({ Ben: "writer" }));
   });
 
   it("removes a member, and keeps what that has written in a child", async () => {
     await run(ann, `await notes.remove("Ben"); await notes.confirmed()`);
     expect(await run(ann, ROLES)).toMatchObject({ ann: "admin", Ben: "former" });
     // A refusal is no proof, so a page can write until the last member has ended its session.
-    await expectSoon(() => run(ben, "return notes.status()")).toMatchObject({
-      membership: "removed",
-      isOnline: false,
-    });
+    await until(async () =>
+      expect(await run(ben, "return notes.status()")).toMatchObject({
+        membership: "removed",
+        isOnline: false,
+      }),
+    );
     expect(await failure(ben, `docs.put("late", "x")`)).toMatch(/^permission-denied: /);
     expect(await node.answer("get", "from", "--store", "docs")).toBe("ben");
     expect(await node.answer("store", "history", "--store", "docs")).toContain("cut off a revoked member");

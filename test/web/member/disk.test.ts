@@ -1,13 +1,10 @@
 /** The tables of a page in a real worker: Blobs, their copies in the file system, and bytes in WebKit's private window. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { build } from "esbuild";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { chromium } from "../engines/chromium.ts";
-import { run } from "../engines/engine.ts";
-import { firefox } from "../engines/firefox.ts";
+import { expect, it } from "vitest";
+import { describeInEngines } from "../engines/describe-in-engines.ts";
 import { webkit } from "../engines/webkit.ts";
+import { run } from "../in-tab.ts";
+import { bundled } from "../page-files.ts";
 import { Site } from "../site.ts";
 
 const FOUND = [12_000, 12_000, 5_000 % 256];
@@ -22,37 +19,21 @@ const inWorker = (
 const COPY_COUNT = `const root = await navigator.storage.getDirectory();
   return (await Array.fromAsync((await root.getDirectoryHandle("lattice-disk")).keys())).length`;
 
-describe("the disk of a page", () => {
-  const folder = mkdtempSync(join(tmpdir(), "lattice-disk-"));
-  beforeAll(async () => {
-    writeFileSync(join(folder, "index.html"), "<!doctype html>");
-    await build({
-      entryPoints: [join(import.meta.dirname, "disk-worker.program.ts")],
-      conditions: ["@lattice/source"],
+describeInEngines("the disk of a page", ({ engine, open }) => {
+  const site = new Site(async () => {
+    const files = await bundled({
+      entryPoints: { worker: join(import.meta.dirname, "disk-worker.program.ts") },
       banner: { js: `Symbol.dispose ??= Symbol(); Symbol.asyncDispose ??= Symbol();` },
-      target: "es2022",
-      bundle: true,
-      format: "esm",
-      outfile: join(folder, "worker.js"),
     });
+    return new Map(files).set("index.html", "<!doctype html>");
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
-  const site = new Site(folder);
 
-  for (const engine of [chromium, firefox, webkit])
-    it.skipIf(!engine.isInstalled)(`has the same rows in the next worker, in ${engine.name}`, async () => {
-      const home = mkdtempSync(join(tmpdir(), "lattice-browser-"));
-      const browser = await engine.start(home);
-      onTestFinished(async () => {
-        await browser.close();
-        rmSync(home, { recursive: true, force: true, maxRetries: 5 });
-      });
-      const tab = await browser.newTab();
-      await tab.goto(site.url());
-      // WebDriver gives WebKit a private session.
-      const hasBlobs = engine !== webkit;
-      expect(await run(tab, inWorker("write"))).toEqual({ found: [FOUND, FOUND], hasBlobs: false });
-      expect(await run(tab, inWorker("read"))).toEqual({ found: [FOUND, FOUND], hasBlobs });
-      if (hasBlobs) expect(await run(tab, COPY_COUNT)).toBeGreaterThan(0);
-    });
+  it("has the same rows in the next worker", async () => {
+    const tab = await open(site.url());
+    // WebDriver gives WebKit a private session.
+    const hasBlobs = engine !== webkit;
+    expect(await run(tab, inWorker("write"))).toEqual({ found: [FOUND, FOUND], hasBlobs: false });
+    expect(await run(tab, inWorker("read"))).toEqual({ found: [FOUND, FOUND], hasBlobs });
+    if (hasBlobs) expect(await run(tab, COPY_COUNT)).toBeGreaterThan(0);
+  });
 });

@@ -7,10 +7,11 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Page } from "playwright-core";
 import { afterAll, expect, it } from "vitest";
-import { Daemon } from "../../harness/daemons/index.ts";
+import { Daemon, freePort } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
 import { expectAccessible } from "../accessibility.ts";
-import { Browser, describeInBrowser, expectShown, expectSoon, type WatchedPage } from "../browser.ts";
-import { crash } from "../site.ts";
+import { Browser, describeInBrowser, expectShown, type WatchedPage } from "../browser.ts";
+import { crash } from "../profile.ts";
 
 const MAIN = join(import.meta.dirname, "../../../examples/editor-page/dist/main.js");
 
@@ -19,18 +20,18 @@ describeInBrowser("the editor", () => {
   const node = new Daemon({ directory });
   const browsers = [new Browser({ viewport: { width: 800, height: 520 } }), new Browser()];
   let example: ChildProcess | undefined;
-  let port = "0";
+  let port: string | undefined;
   let witnessClock = 0;
   let ann: WatchedPage;
   let bob: WatchedPage;
 
   async function start(): Promise<string[]> {
+    port ??= String(await freePort());
     example = spawn(process.execPath, [MAIN, node.dataDirectory, port], {
       stdio: ["ignore", "pipe", "inherit"],
     });
     const links: string[] = [];
     for await (const line of createInterface({ input: example.stdout! })) if (links.push(line) === 2) break;
-    port = new URL(links[0]!).port;
     return links;
   }
 
@@ -39,8 +40,8 @@ describeInBrowser("the editor", () => {
   }
 
   async function expectEverywhere(text: string): Promise<void> {
-    for (const { page } of [ann, bob]) await expectSoon(() => textOn(page)).toBe(text);
-    await expectSoon(() => node.answer("text", "notes")).toBe(text);
+    for (const { page } of [ann, bob]) await until(async () => expect(await textOn(page)).toBe(text));
+    await until(async () => expect(await node.answer("text", "notes")).toBe(text));
   }
 
   /** Ends a tab. No timeout can be the cause: a cursor that nobody renews, and that was set earlier, must outlast the tab's. */
@@ -51,12 +52,12 @@ describeInBrowser("the editor", () => {
     const state = JSON.stringify({ user: { name: "Witness" }, cursor });
     await node.answer("set-awareness", "notes", "1", String(++witnessClock), state);
     await page.getByLabel("Your name").fill("Leaving");
-    await expectSoon(cursors).toEqual(expect.arrayContaining(["Leaving", "Witness"]));
+    await until(async () => expect(await cursors()).toEqual(expect.arrayContaining(["Leaving", "Witness"])));
     await end(page);
-    await expectSoon(cursors).not.toContain("Leaving");
+    await until(async () => expect(await cursors()).not.toContain("Leaving"));
     expect(await cursors()).toContain("Witness");
     await node.answer("set-awareness", "notes", "1", "0");
-    await expectSoon(cursors).not.toContain("Witness");
+    await until(async () => expect(await cursors()).not.toContain("Witness"));
   }
 
   afterAll(async () => {
@@ -87,12 +88,12 @@ describeInBrowser("the editor", () => {
   });
 
   it("shows each the cursor of the other, with the name and in its line", async () => {
-    await expectSoon(() => cursorsOn(ann.page)).toEqual([[], ["Bob"]]);
-    await expectSoon(() => cursorsOn(bob.page)).toEqual([["Ann"], []]);
+    await until(async () => expect(await cursorsOn(ann.page)).toEqual([[], ["Bob"]]));
+    await until(async () => expect(await cursorsOn(bob.page)).toEqual([["Ann"], []]));
     await ann.picture("editor");
     await expectAccessible(ann);
     await bob.page.getByLabel("Your name").fill("Robert");
-    await expectSoon(() => cursorsOn(ann.page)).toEqual([[], ["Robert"]]);
+    await until(async () => expect(await cursorsOn(ann.page)).toEqual([[], ["Robert"]]));
   });
 
   it("removes the cursors of tabs that close or crash, and keeps the others", async () => {
@@ -101,10 +102,10 @@ describeInBrowser("the editor", () => {
       const tab = await browsers[1]!.open();
       await tab.goToOrigin(bob.page.url());
       // The page puts the last name into the field when it has loaded.
-      await expectSoon(() => tab.page.getByLabel("Your name").inputValue()).not.toBe("");
+      await until(async () => expect(await tab.page.getByLabel("Your name").inputValue()).not.toBe(""));
       await tab.page.getByLabel("Your name").fill(name);
       await type(tab.page, ["Control+End"], "");
-      await expectSoon(names).toContain(name);
+      await until(async () => expect(await names()).toContain(name));
       return tab;
     };
     await expectRemoval(await openTab("Follower"), (page) => page.close());
@@ -116,7 +117,7 @@ describeInBrowser("the editor", () => {
       const heir = await openTab(name);
       await expectRemoval(bob, end);
       bob = heir;
-      await expectSoon(names).toEqual([name]);
+      await until(async () => expect(await names()).toEqual([name]));
     }
   });
 

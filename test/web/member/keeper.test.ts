@@ -1,14 +1,13 @@
 /** A team of pages that has only a keeper. Each test continues from the previous one. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { Page } from "playwright-core";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { beforeAll, expect, it } from "vitest";
 import { seedIn } from "../../../packages/browser/src/identity-text.ts";
-import { keeperToken, openKeeper, type RunningKeeper } from "../../../packages/runtime/src/keeper/index.ts";
-import { freePort } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { failure, Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { failure, run } from "../in-tab.ts";
+import { KeeperForPages } from "../keeper-for-pages.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
 import { tapFrames } from "./frame-tap.ts";
 import { filesBelow, readableWith } from "./kept-logs.ts";
 
@@ -22,42 +21,24 @@ describeInBrowser("a team of pages with only a keeper", () => {
   const received = tapFrames();
   const logged: string[] = [];
   const seeds: Uint8Array[] = [];
-  let dataDirectory = "";
-  let port = 0;
-  let keeper: RunningKeeper;
+  const keeper = new KeeperForPages(() => ({
+    metrics: { port: 0 },
+    log: (...line) => void logged.push(JSON.stringify(line)),
+  }));
   let page: Page;
   let [token, invite, link, phrase, metrics] = ["", "", "", "", ""];
-
-  async function startKeeper(): Promise<void> {
-    keeper = await openKeeper({
-      dataDirectory,
-      listen: [{ host: "127.0.0.1", port: 0 }],
-      browsers: { port, carriers: ["websocket"] },
-      metrics: { port: 0 },
-      log: (...line) => void logged.push(JSON.stringify(line)),
-    });
-  }
 
   async function noteSeed(): Promise<void> {
     seeds.push(seedIn(await run(page, "return lattice.exportIdentity()"), undefined));
   }
 
-  beforeAll(async () => {
-    dataDirectory = mkdtempSync(join(tmpdir(), "lattice-keeper-"));
-    port = await freePort();
-    await startKeeper();
-    token = keeperToken({ dataDirectory, account: "site" });
-  });
-  afterAll(async () => {
-    await keeper.close();
-    rmSync(dataDirectory, { recursive: true });
-  });
+  beforeAll(() => void (token = keeper.token()));
 
   it("leaves nothing of a team that the keeper refuses, or whose page is reloaded before it answers", async () => {
     page = await ann.open(site.url());
     expect(await run(page, "return lattice.listStores()")).toEqual([]);
     expect(site.requests.join()).not.toMatch(/encryption|history-code/);
-    const expired = keeperToken({ dataDirectory, account: "site", expiresInMs: 1 });
+    const expired = keeper.token({ expiresInMs: 1 });
     expect(await failure(page, `lattice.create({ name: "secret-team", token: "${expired}" })`)).toMatch(
       /^permission-denied: the keeper refuses: the token has expired/,
     );
@@ -72,7 +53,7 @@ describeInBrowser("a team of pages with only a keeper", () => {
     );
     await page.reload();
     expect(await run(page, "return lattice.listStores()")).toEqual([]);
-    expect(keeper.figures().teamCount).toBe(0);
+    expect(keeper.running.figures().teamCount).toBe(0);
   });
 
   it("Ann creates one team from two tabs at once", async () => {
@@ -87,7 +68,7 @@ describeInBrowser("a team of pages with only a keeper", () => {
       { id, name: "secret-team", isEncrypted: true },
       { parent: id, name: "data", isEncrypted: true },
     ]);
-    expect(keeper.figures().teamCount).toBe(1);
+    expect(keeper.running.figures().teamCount).toBe(1);
   });
 
   it("she writes offline, and after a reload the keeper gets her file unasked", async () => {
@@ -104,7 +85,9 @@ describeInBrowser("a team of pages with only a keeper", () => {
     await ann.setOffline(false);
     await page.goto(site.url());
     await run(page, OPEN);
-    await expectSoon(() => filesBelow(dataDirectory).some((bytes) => bytes.length > 600_000)).toBe(true);
+    await until(() =>
+      expect(filesBelow(keeper.dataDirectory).some((bytes) => bytes.length > 600_000)).toBe(true),
+    );
     await run(page, "await team.confirmed()");
   });
 
@@ -130,10 +113,10 @@ describeInBrowser("a team of pages with only a keeper", () => {
   });
 
   it("Ann comes back to her idle team, removes Ben and writes on", async () => {
-    await keeper.close();
-    await startKeeper();
+    await keeper.stop();
+    await keeper.start();
     page = await ann.open(site.url());
-    expect(keeper.figures().openTeamCount).toBe(0);
+    expect(keeper.running.figures().openTeamCount).toBe(0);
     await run(page, `${OPEN} ${IN_SYNC}`);
     expect(await run(page, `return data.get("secret-key-of-ben")`)).toBe("secret-value-of-ben");
     await run(
@@ -143,18 +126,20 @@ describeInBrowser("a team of pages with only a keeper", () => {
     );
     const bens = await ben.open(site.url());
     await run(bens, OPEN);
-    await expectSoon(() => run(bens, "return (await team.status()).membership")).toBe("removed");
+    await until(async () =>
+      expect(await run(bens, "return (await team.status()).membership")).toBe("removed"),
+    );
     expect(await run(bens, `return data.has("secret-later-key")`)).toBe(false);
     await bens.close();
   });
 
   it("Ben's seed opens nothing of that in the keeper's copy", async () => {
     await run(page, "await data.close(); await team.close()");
-    metrics = await (await fetch(keeper.metricsUrl!)).text();
-    await keeper.close();
+    metrics = await (await fetch(keeper.running.metricsUrl!)).text();
+    await keeper.stop();
     const [anns, bens] = [
-      await readableWith(seeds[0]!, dataDirectory),
-      await readableWith(seeds[1]!, dataDirectory),
+      await readableWith(seeds[0]!, keeper.dataDirectory),
+      await readableWith(seeds[1]!, keeper.dataDirectory),
     ];
     expect(anns).toMatchObject({
       text: expect.stringContaining("secret-later-value"),
@@ -167,7 +152,7 @@ describeInBrowser("a team of pages with only a keeper", () => {
       chunkCount: 1,
     });
     expect(bens.text).not.toContain("later");
-    await startKeeper();
+    await keeper.start();
   });
 
   it("Ann prunes, and a new browser recovers the team with her phrase", async () => {
@@ -182,11 +167,11 @@ describeInBrowser("a team of pages with only a keeper", () => {
   });
 
   it("the keeper has seen no key, value, name or content", async () => {
-    await keeper.close();
+    await keeper.stop();
     const secrets = ["secret-", "Annabel", "Benedict", phrase, ...seeds.map((seed) => Buffer.from(seed))];
     // Each place has one text that is no secret, which shows that the search works there.
     const places = {
-      "encrypted:core:kvstore": Buffer.concat(filesBelow(dataDirectory)),
+      "encrypted:core:kvstore": Buffer.concat(filesBelow(keeper.dataDirectory)),
       "team added": Buffer.from(logged.join()),
       "lattice_keeper_teams 1": Buffer.from(metrics),
       "core:kvstore": Buffer.concat(received),

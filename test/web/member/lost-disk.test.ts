@@ -2,7 +2,8 @@ import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { sharedNode, temporaryDirectory } from "../../harness/daemons/index.ts";
-import { Browser, describeInBrowser, expectShown, expectSoon } from "../browser.ts";
+import { until } from "../../harness/until.ts";
+import { Browser, describeInBrowser, expectShown } from "../browser.ts";
 
 describeInBrowser("the page after a lost disk", () => {
   const [ann, ben, cat] = [
@@ -10,7 +11,7 @@ describeInBrowser("the page after a lost disk", () => {
     sharedNode({ hasPage: true }),
     sharedNode({ hasPage: true }),
   ];
-  const browser = new Browser({ isLean: true });
+  const browser = new Browser();
 
   /** Only Cat has Ann's last write. Ben has Cat's receipt for it. */
   async function loseDisk() {
@@ -40,7 +41,7 @@ describeInBrowser("the page after a lost disk", () => {
     await page.getByRole("link", { name: "Members" }).click();
     await page.getByRole("button", { name: "Link for returning members" }).click();
     const field = page.getByRole("dialog").getByRole("textbox");
-    await expectSoon(() => field.inputValue()).toMatch(/^latticelink1/);
+    await until(async () => expect(await field.inputValue()).toMatch(/^latticelink1/));
     const link = await field.inputValue();
 
     await page.goto(await ann.answer("node", "link"));
@@ -54,9 +55,11 @@ describeInBrowser("the page after a lost disk", () => {
     expect((await ann.run(["put", "k", "v"])).err).toContain("connect to cat");
     await page.getByRole("button", { name: "Resume writes" }).click();
     await page.getByRole("button", { name: "Accept" }).click();
-    await expectSoon(() => page.getByText(/^Read-only/).count()).toBe(0);
+    await until(async () => expect(await page.getByText(/^Read-only/).count()).toBe(0));
     await ann.answer("put", "k", "v");
     await cat.start();
-    await expectSoon(() => ann.answer("node", "doctor")).toContain("1 fork in the log of this node");
+    await until(async () =>
+      expect(await ann.answer("node", "doctor")).toContain("1 fork in the log of this node"),
+    );
   });
 });

@@ -5,8 +5,11 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
 import { sharedNode, temporaryDirectory } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { failure, Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { failure, run } from "../in-tab.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
 
 const HELPERS = `
   randomBlob = (count = 40) => new Blob(Array.from({ length: count }, () => crypto.getRandomValues(new Uint8Array(65_000))));
@@ -115,7 +118,7 @@ describeInBrowser("files in pages", () => {
 
   it("passes a file to the node and to another page", async () => {
     const hash = await putInPage(ann, "scan");
-    await expectSoon(() => run(bob, `return notes.has("scan")`)).toBe(true);
+    await until(async () => expect(await run(bob, `return notes.has("scan")`)).toBe(true));
     expect(await inPage(bob, "scan")).toBe(hash);
     expect(await onNode("scan")).toBe(hash);
   });
@@ -159,13 +162,15 @@ describeInBrowser("files in pages", () => {
     expect(await failure(page, `notes.putFile("big", randomBlob(200))`)).toMatch(/^disk-full: .*freeFiles/);
     expect(await run(page, `return notes.has("big")`)).toBe(false);
     expect(await run(page, "return notes.freeFiles()")).toBeGreaterThan(1_000_000);
-    await expectSoon(() => failure(page, `notes.putFile("fits", randomBlob(20))`)).toBe("no error");
+    await until(async () =>
+      expect(await failure(page, `notes.putFile("fits", randomBlob(20))`)).toBe("no error"),
+    );
     await smallBrowser.close();
   });
 
   it("works offline, and keeps the only copy although its browser is killed", async () => {
     await putOnNode("unread");
-    await expectSoon(() => run(ann, `return notes.has("unread")`)).toBe(true);
+    await until(async () => expect(await run(ann, `return notes.has("unread")`)).toBe(true));
     await goOffline();
     expect(await inPage(ann, "photo")).toBe(photo);
     expect(await failure(ann, `notes.getFile("unread")`)).toMatch(/^unavailable: .*in this browser/);
@@ -192,7 +197,7 @@ describeInBrowser("files in pages", () => {
     const hash = await putInPage(ann, "last");
     await annsBrowser.setOffline(false);
     await run(ann, "await notes.leave()");
-    await expectSoon(() => run(ann, "return (await notes.status()).membership")).toBe("left");
+    await until(async () => expect(await run(ann, "return (await notes.status()).membership")).toBe("left"));
     await run(ann, "await notes.forget()");
     expect(await onNode("last")).toBe(hash);
     const keys = `const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));

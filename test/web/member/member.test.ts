@@ -1,11 +1,14 @@
 /** Pages as members of the store of a daemon. Each test continues from the previous one. */
-import { writeFileSync, readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
 import { expectVerified, newNode, sharedNode, temporaryDirectory } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { failure, Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { failure, run } from "../in-tab.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
 
 const ENTRIES = "return Object.fromEntries(await Array.fromAsync(notes.entries()))";
 
@@ -59,7 +62,9 @@ describeInBrowser("pages that are members", () => {
     );
     await run(ann, `await notes.put("json", { n: 1 }); await notes.confirmed()`);
     expect(await onNode()).toMatchObject({ json: '{"n":1}' });
-    await expectSoon(() => run(bob, "return seen")).toEqual({ first: "from the node", json: '{"n":1}' });
+    await until(async () =>
+      expect(await run(bob, "return seen")).toEqual({ first: "from the node", json: '{"n":1}' }),
+    );
     expect(await run(ann, "return notes.status()")).toMatchObject({
       isOnline: true,
       unconfirmedCount: 0,
@@ -69,7 +74,7 @@ describeInBrowser("pages that are members", () => {
 
   it("reads and restores the past", async () => {
     await run(ann, `await notes.put("past", "old"); then = Date.now()`);
-    await expectSoon(() => run(ann, "return Date.now() > then")).toBe(true);
+    await until(async () => expect(await run(ann, "return Date.now() > then")).toBe(true));
     await run(ann, `await notes.put("past", "new")`);
     const listed = `(await notes.at(then).list({ prefix: model.utf8("past") })).entries`;
     expect(await run(ann, `return ${listed}.map(({ value }) => new TextDecoder().decode(value))`)).toEqual([
@@ -100,7 +105,7 @@ describeInBrowser("pages that are members", () => {
     const all = await onNode();
     expect(Object.keys(all)).toHaveLength(152);
     expect(all).toMatchObject({ first: "from bob", last: "just before the kill", "offline/149": "v149" });
-    for (const page of [ann, bob]) await expectSoon(() => run(page, ENTRIES)).toEqual(all);
+    for (const page of [ann, bob]) await until(async () => expect(await run(page, ENTRIES)).toEqual(all));
     await expectVerified(node);
   });
 
@@ -114,9 +119,9 @@ describeInBrowser("pages that are members", () => {
       (async () => { for await (const { entry } of events.client.follow({ tail: 9 }))
         if (entry) followed.push(new TextDecoder().decode(entry.content)); })()`,
     );
-    await expectSoon(() => run(ann, "return followed")).toEqual(["one"]);
+    await until(async () => expect(await run(ann, "return followed")).toEqual(["one"]));
     await run(ann, `await events.client.append({ content: model.utf8("two") }); await events.confirmed()`);
-    await expectSoon(() => run(ann, "return followed")).toEqual(["one", "two"]);
+    await until(async () => expect(await run(ann, "return followed")).toEqual(["one", "two"]));
     expect(await node.answer("read", "--store", "events")).toContain("two");
     expect(await failure(ann, `events.client.append({ content: "text" })`)).toMatch(/must be a Uint8Array/);
     await run(ann, "await events.close()");
@@ -135,13 +140,15 @@ describeInBrowser("pages that are members", () => {
   it("lets a tab with another store type take over, while the watch of the first goes on", async () => {
     const second = await bobsBrowser.open(site.url());
     await run(second, `events = await lattice.open("events", { type: logstore })`);
-    await expectSoon(() => run(second, "return Number((await events.client.count({})).count)")).toBe(2);
+    await until(async () =>
+      expect(await run(second, "return Number((await events.client.count({})).count)")).toBe(2),
+    );
     await run(second, `await (await lattice.open()).put("tab", "second")`);
-    await expectSoon(() => run(bob, "return seen.tab")).toBe("second");
-    await expectSoon(() => run(ann, `return notes.get("tab")`)).toBe("second");
+    await until(async () => expect(await run(bob, "return seen.tab")).toBe("second"));
+    await until(async () => expect(await run(ann, `return notes.get("tab")`)).toBe("second"));
     await second.close();
     await run(ann, `await notes.delete("tab")`);
-    await expectSoon(() => run(bob, "return seen.tab")).toBeUndefined();
+    await until(async () => expect(await run(bob, "return seen.tab")).toBeUndefined());
   });
 
   it("creates a child store only as an admin", async () => {
@@ -189,16 +196,21 @@ describeInBrowser("pages that are members", () => {
       new RegExp(`^ambiguous.*notes/docs \\(${first}\\) or notes/docs \\(${second}\\)`),
     );
     await node.answer("store", "destroy", first, "--yes");
-    await expectSoon(() =>
-      run(ann, `return (await boss.children()).filter(({ name }) => name === "docs").map(({ id }) => id)`),
-    ).toEqual([second]);
+    await until(async () =>
+      expect(
+        await run(
+          ann,
+          `return (await boss.children()).filter(({ name }) => name === "docs").map(({ id }) => id)`,
+        ),
+      ).toEqual([second]),
+    );
     const side = `const year = await boss.child("docs/2024"); try { return await year.get("side") } finally { await year.close() }`;
     expect(await run(ann, side)).toBe("second");
   });
 
   it("leaves a store", async () => {
     await run(ann, "await boss.leave()");
-    await expectSoon(() => run(ann, "return (await boss.status()).membership")).toBe("left");
+    await until(async () => expect(await run(ann, "return (await boss.status()).membership")).toBe("left"));
     expect(await failure(ann, `boss.put("late", "x")`)).toMatch(/^permission-denied: .*has left/);
     await run(ann, "await boss.forget()");
   });
@@ -222,7 +234,7 @@ describeInBrowser("pages that are members", () => {
     await run(bob, "notes = await lattice.open()");
     expect(await run(bob, kept)).toBe(count);
     await session.send("Storage.overrideQuotaForOrigin", { origin });
-    await expectSoon(() => failure(bob, `notes.put("room", "again")`)).toBe("no error");
+    await until(async () => expect(await failure(bob, `notes.put("room", "again")`)).toBe("no error"));
     await run(bob, "await notes.confirmed()");
     expect(Object.keys(await onNode()).filter((key) => key.startsWith("big/"))).toHaveLength(count);
   });
@@ -256,13 +268,15 @@ describeInBrowser("pages that are members", () => {
   it("says that it was removed, and refuses to write", async () => {
     await run(bob, `(async () => { for await (const each of notes.watchStatus()) latest = each; })()`);
     await node.answer("peer", "revoke", "bob", "--store", "notes", "--yes");
-    await expectSoon(() => run(bob, "return globalThis.latest?.membership")).toBe("removed");
+    await until(async () => expect(await run(bob, "return globalThis.latest?.membership")).toBe("removed"));
     expect(await failure(bob, `notes.put("late", "x")`)).toMatch(/^permission-denied/);
     expect(await run(bob, `return notes.get("first")`)).toBe("from bob");
     expect(await failure(bob, `lattice.join("${bobsInvite}")`)).toMatch(/cannot join again/);
     await bob.reload();
     await run(bob, "notes = await lattice.open()");
-    await expectSoon(() => run(bob, "return (await notes.status()).membership")).toBe("removed");
+    await until(async () =>
+      expect(await run(bob, "return (await notes.status()).membership")).toBe("removed"),
+    );
   });
 
   it("leaves no error uncaught", () => {

@@ -1,8 +1,11 @@
 /** How nodes treat members that they cannot dial. */
 import { expect, it } from "vitest";
 import { newNode, type Daemon } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { run } from "../in-tab.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
 
 async function seenBy(node: Daemon): Promise<unknown> {
   const { peers } = await node.json<{ peers: { name: string; route: string; problem?: unknown }[] }>(
@@ -24,12 +27,12 @@ describeInBrowser("a page among nodes", () => {
     const page = await browser.open(site.url());
     await run(page, `notes = await lattice.join("${await host.answer("peer", "invite")}", { name: "ann" })`);
     await run(page, `await notes.put("a", "1")`);
-    await expectSoon(() => other.answer("get", "a")).toBe("1");
-    await expectSoon(() => seenBy(host)).toBe("page");
-    await expectSoon(() => seenBy(other)).toMatch(/^page/);
+    await until(async () => expect(await other.answer("get", "a")).toBe("1"));
+    await until(async () => expect(await seenBy(host)).toBe("page"));
+    await until(async () => expect(await seenBy(other)).toMatch(/^page/));
     await page.close();
     for (const node of [host, other]) {
-      await expectSoon(() => seenBy(node)).toBe("page, offline");
+      await until(async () => expect(await seenBy(node)).toBe("page, offline"));
       expect((await node.run(["node", "doctor"])).out).not.toContain("ann");
       expect(await node.answer("store", "why")).toContain("it is a page");
     }

@@ -2,8 +2,11 @@
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { sharedNode } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { failure, Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { failure, run } from "../in-tab.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
 
 const OWN_DEVICES = `return (await notes.people()).find(({ isMe }) => isMe).devices.map(({ name }) => name)`;
 
@@ -26,21 +29,21 @@ describeInBrowser("a person with several pages", () => {
     );
 
     const link = await run<string>(laptop, "return notes.addDevice({ page: location.href })");
-    const startMs = performance.now();
     phone = await browser.open(link);
     await run(
       phone,
       `notes = await lattice.join(lattice.takeInvite(), { name: "phone", database: "phone" }); await notes.put("from", "phone")`,
     );
-    console.log(`from opening the link to the first write: ${Math.round(performance.now() - startMs)} ms`);
-    await expectSoon(() => run(laptop, `return notes.get("from")`)).toBe("phone");
-    await expectSoon(() => run(laptop, OWN_DEVICES)).toEqual(["Ben (laptop)", "Ben (phone)"]);
+    await until(async () => expect(await run(laptop, `return notes.get("from")`)).toBe("phone"));
+    await until(async () => expect(await run(laptop, OWN_DEVICES)).toEqual(["Ben (laptop)", "Ben (phone)"]));
   });
 
   it("removes the younger page, but not the older one", async () => {
     expect(await failure(phone, `notes.removeDevice("laptop")`)).toMatch(/^permission-denied: .*phrase/);
     await run(laptop, `await notes.removeDevice("phone"); await notes.confirmed()`);
-    await expectSoon(() => run(phone, "return (await notes.status()).membership")).toBe("removed");
+    await until(async () =>
+      expect(await run(phone, "return (await notes.status()).membership")).toBe("removed"),
+    );
   });
 
   it("recovers in a third page with the phrase, and removes the lost one", async () => {

@@ -2,8 +2,11 @@
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { sharedNode } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { failure, Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { failure, run } from "../in-tab.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
 
 /** Large enough to be saved in runs, which have copies. */
 const SECRET = "swordfish ".repeat(30_000);
@@ -59,7 +62,7 @@ describeInBrowser("a store with a window", () => {
     leader = await openTab(await node.answer("peer", "invite", "--role", "admin", "--store", "team"));
     expect(site.requests.join()).not.toContain("history-code");
     await run(leader, `await team.child("docs", { create: true, window: "2s" }); await team.confirmed()`);
-    await expectSoon(() => site.requests.join()).toContain("history-code");
+    await until(() => expect(site.requests.join()).toContain("history-code"));
   });
 
   it("loses an erased value in all tabs and on disk, and keeps what the page wrote offline", async () => {
@@ -68,9 +71,11 @@ describeInBrowser("a store with a window", () => {
     follower = await openTab();
     for (const page of [leader, follower]) {
       await run(page, WATCH);
-      await expectSoon(() => run(page, "return seen")).toEqual({ kept: "1", secret: "swordfish" });
+      await until(async () =>
+        expect(await run(page, "return seen")).toEqual({ kept: "1", secret: "swordfish" }),
+      );
     }
-    await expectSoon(() => run(leader, placesWith("swordfish"))).toEqual(["blocks", "copies"]);
+    await until(async () => expect(await run(leader, placesWith("swordfish"))).toEqual(["blocks", "copies"]));
 
     await node.stop();
     await run(follower, `await docs.put("offline", "2")`);
@@ -80,15 +85,17 @@ describeInBrowser("a store with a window", () => {
 
     const expected = { kept: "1", offline: "2" };
     for (const page of [leader, follower]) {
-      await expectSoon(() => run(page, "return seen")).toEqual(expected);
-      await expectSoon(() => run(page, "return Object.fromEntries(live.getSnapshot().value)")).toEqual(
-        expected,
+      await until(async () => expect(await run(page, "return seen")).toEqual(expected));
+      await until(async () =>
+        expect(await run(page, "return Object.fromEntries(live.getSnapshot().value)")).toEqual(expected),
       );
-      await expectSoon(() => run(page, "return lastStatus")).toMatchObject({ isInSync: true, warnings: [] });
+      await until(async () =>
+        expect(await run(page, "return lastStatus")).toMatchObject({ isInSync: true, warnings: [] }),
+      );
       expect(await run(page, "return ends")).toEqual([]);
     }
     expect(await onNode("get", "offline")).toBe("2");
-    await expectSoon(() => run(leader, placesWith("swordfish"))).toEqual([]);
+    await until(async () => expect(await run(leader, placesWith("swordfish"))).toEqual([]));
   });
 
   it("is pruned and erased by a page that is an admin, while another tab writes", async () => {
@@ -119,15 +126,17 @@ describeInBrowser("a store with a window", () => {
     const page = await openTab();
     await run(page, WATCH);
     expect(await entriesOf(page)).toEqual({ kept: "1", offline: "2" });
-    await expectSoon(() => run(page, "return (await team.status()).warnings.join()")).toContain(
-      "docs: cannot load the code for stores with a window",
+    await until(async () =>
+      expect(await run(page, "return (await team.status()).warnings.join()")).toContain(
+        "docs: cannot load the code for stores with a window",
+      ),
     );
     expect(await failure(page, `team.remove("nobody")`)).toMatch(/^unavailable: cannot load the code/);
     site.blocked = undefined;
     // The code for roles is in the same file, and loads although the browser remembers the failure.
     await run(page, `await team.setRole((await team.members()).find(({ isMe }) => isMe).key, "admin")`);
     await onNode("store", "erase", "kept", "--yes", "--force");
-    await expectSoon(() => entriesOf(page)).toEqual({ offline: "2" });
+    await until(async () => expect(await entriesOf(page)).toEqual({ offline: "2" }));
     expect(browser.errors).toEqual([]);
   });
 });

@@ -2,8 +2,11 @@
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { sharedNode } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { failure, Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { failure, run } from "../in-tab.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
 
 const UNUSED =
   'this is the member "Ann" already, a writer: the invite was not used; to join as somebody else, sign out first';
@@ -70,7 +73,9 @@ describeInBrowser("a shared browser", () => {
     const second = await browser.open(site.url());
     await run(page, `annsNotes = notes; notes = undefined`);
     await run(second, "await lattice.signOut()");
-    await expectSoon(() => failure(page, `annsNotes.put("late", "x")`)).toMatch(/^closed: .*signed out/);
+    await until(async () =>
+      expect(await failure(page, `annsNotes.put("late", "x")`)).toMatch(/^closed: .*signed out/),
+    );
     expect(await run(page, "return lattice.publicKey()")).not.toBe(annsKey);
     expect(await run(page, STORED)).not.toMatch(/Ann|diary|secret|127\.0\.0\.1/);
     expect(await node.answer("get", "diary")).toHaveLength("secret ".length * 100_000 - 1);
@@ -86,7 +91,9 @@ describeInBrowser("a shared browser", () => {
 
   it("says that a new invite has brought a removed member back, also after a reload", async () => {
     await node.answer("peer", "revoke", "Bob", "--yes", "--force");
-    await expectSoon(() => run(page, "return (await notes.status()).membership")).toBe("removed");
+    await until(async () =>
+      expect(await run(page, "return (await notes.status()).membership")).toBe("removed"),
+    );
     expect(await failure(page, "lattice.signOut()")).toMatch(/nobody confirms for a former member/);
     for (const tab of page.context().pages()) await tab.reload();
     expect(await joinAs("Cara", await invite("writer"))).toEqual({

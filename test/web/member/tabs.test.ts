@@ -2,8 +2,11 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { sharedNode } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { crash, INSECURE_HOST, Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { run } from "../in-tab.ts";
+import { crash, Profile } from "../profile.ts";
+import { INSECURE_HOST, Site } from "../site.ts";
 
 const FOLLOW = `followed = [];
   (async () => { for await (const { entry } of log.client.follow({ tail: 1000 }))
@@ -43,7 +46,9 @@ describeInBrowser("tabs", () => {
 
     async function writesMore(page: Page): Promise<void> {
       const count = await run<number>(page, "return acknowledged.length");
-      await expectSoon(() => run(page, "return acknowledged.length")).toBeGreaterThan(count + 3);
+      await until(async () =>
+        expect(await run(page, "return acknowledged.length")).toBeGreaterThan(count + 3),
+      );
     }
 
     /** A new tab writes and watches while `end` happens to the leader, and then leads itself. */
@@ -58,7 +63,7 @@ describeInBrowser("tabs", () => {
       expect(new Set(all).size).toBe(all.length);
       expect(all.filter((text) => text.startsWith(name) && !unknown!.includes(text))).toEqual(acknowledged);
       expect(unknown!.length).toBeLessThanOrEqual(name === "orderly" ? 0 : 1);
-      await expectSoon(() => run(next, "return followed")).toEqual(all);
+      await until(async () => expect(await run(next, "return followed")).toEqual(all));
       leader = next;
     }
 
@@ -88,7 +93,8 @@ describeInBrowser("tabs", () => {
       await run(sleeper, `await log.client.append({ content: model.utf8("awake") }); await log.confirmed()`);
       const all = await onNode();
       expect(all.slice(-2)).toEqual(["meanwhile", "awake"]);
-      for (const page of [sleeper, next]) await expectSoon(() => run(page, "return followed")).toEqual(all);
+      for (const page of [sleeper, next])
+        await until(async () => expect(await run(page, "return followed")).toEqual(all));
     });
 
     it("has forked nothing", async () => {

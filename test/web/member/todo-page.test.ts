@@ -1,15 +1,18 @@
 /** Uses examples/todo-page as its README says. Each test continues from the previous one. */
-import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { expectRefusal, sharedNode } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
 import { expectAccessible } from "../accessibility.ts";
-import { describeInBrowser, expectShown, expectSoon, WatchedPage } from "../browser.ts";
-import { INSECURE_HOST, Profile, run, Site } from "../site.ts";
+import { describeInBrowser, expectShown, WatchedPage } from "../browser.ts";
+import { run } from "../in-tab.ts";
+import { builtExample } from "../page-files.ts";
+import { Profile } from "../profile.ts";
+import { INSECURE_HOST, Site } from "../site.ts";
 
 describeInBrowser("the todo list that is a member", () => {
   const node = sharedNode({ flags: ["--browsers"] });
-  const site = new Site(join(import.meta.dirname, "../../../examples/todo-page/dist"));
+  const site = new Site(() => builtExample("todo-page"));
   const browser = new Profile({ canGoOffline: true });
   let page: Page;
 
@@ -29,7 +32,7 @@ describeInBrowser("the todo list that is a member", () => {
   it("joins by a link, and gives the team a new item", async () => {
     await page.goto(await linkTo(site.url()));
     await add(page, "bread");
-    await expectSoon(listed).toMatch(/^todo\/\S+ +\[ \] bread$/m);
+    await until(async () => expect(await listed()).toMatch(/^todo\/\S+ +\[ \] bread$/m));
     await expectShown(page.getByText("Online. The team has all your changes."));
     expect(page.url()).toBe(site.url());
     await expectAccessible(new WatchedPage(page));
@@ -53,9 +56,9 @@ describeInBrowser("the todo list that is a member", () => {
   it("shows both versions of an item that was changed meanwhile, and keeps the chosen one", async () => {
     await page.getByRole("button", { name: "[ ] brown bread" }).click();
     await page.getByText("Conflicting versions").waitFor({ state: "detached" });
-    await expectSoon(listed).toMatch(/\[ \] brown bread$/m);
+    await until(async () => expect(await listed()).toMatch(/\[ \] brown bread$/m));
     await page.getByRole("listitem").filter({ hasText: "milk" }).getByRole("button").click();
-    await expectSoon(listed).not.toContain("milk");
+    await until(async () => expect(await listed()).not.toContain("milk"));
   });
 
   it("goes on past a file among the items", async () => {

@@ -1,5 +1,5 @@
 /** The transport of a page in Chromium, against the listeners of a node. */
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -13,6 +13,7 @@ import { build, type Metafile } from "esbuild";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { systemClock, type Clock } from "../../../packages/model/src/index.ts";
+import { webRtcCertificate } from "../../../packages/net/src/browsers/certificates.ts";
 import {
   BROWSER_CARRIERS,
   openLibp2pTransport,
@@ -22,9 +23,10 @@ import {
   type BrowserListening,
   type Transport,
 } from "../../../packages/net/src/index.ts";
-import { webRtcCertificate } from "../../../packages/net/src/browsers/certificates.ts";
 import { CERTIFICATE_PERIOD_MS } from "../../../packages/net/src/limits.ts";
-import { Browser, describeInBrowser, expectSoon } from "../browser.ts";
+import { SEED } from "../../harness/effort.ts";
+import { until } from "../../harness/until.ts";
+import { Browser, describeInBrowser } from "../browser.ts";
 import { ECHO, echo, exchange } from "../echo.ts";
 import type { Member } from "./transport-page.program.ts";
 
@@ -92,11 +94,13 @@ function gatewayPids(carrier: BrowserCarrier): number[] {
 
 async function sendGarbage(node: Transport, carrier: BrowserCarrier): Promise<void> {
   const port = portOf(node, carrier);
+  const garbage = (outputLength: number): Buffer =>
+    createHash("shake256", { outputLength }).update(`${SEED} ${outputLength}`).digest();
   if (carrier === "websocket") {
     const upgrade = `GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${randomBytes(16).toString("base64")}\r\n\r\n`;
     for (const start of ["", upgrade, upgrade + "\x82\xfe\x01\x00"]) {
       const socket = connect(port, "127.0.0.1").on("error", () => undefined);
-      socket.resume().end(Buffer.concat([Buffer.from(start, "latin1"), randomBytes(5_000)]));
+      socket.resume().end(Buffer.concat([Buffer.from(start, "latin1"), garbage(5_000)]));
       await new Promise((resolve) => socket.on("close", resolve));
     }
     return;
@@ -105,19 +109,19 @@ async function sendGarbage(node: Transport, carrier: BrowserCarrier): Promise<vo
   // Nothing, the first packet of QUIC, a request of STUN, and a record of DTLS.
   for (const start of ["", "c30000000108", "000100502112a442", "16fefd"])
     for (const length of [0, 1, 92, 1_250]) {
-      const packet = Buffer.concat([Buffer.from(start, "hex"), randomBytes(length)]);
+      const packet = Buffer.concat([Buffer.from(start, "hex"), garbage(length)]);
       await new Promise((resolve) => socket.send(packet, port, "127.0.0.1", resolve));
     }
   socket.close();
 }
 
 describeInBrowser("the transport of a page", () => {
-  const browser = new Browser();
+  const browser = new Browser({ isLean: false });
   const server = createServer((request, response) => {
     const { body, contentType } = contentOf(request.url!);
     response.writeHead(200, { "content-type": contentType }).end(body);
   });
-  const trustingBrowser = new Browser({ ignoreHTTPSErrors: true });
+  const trustingBrowser = new Browser({ isLean: false, ignoreHTTPSErrors: true });
   let page: Page;
   const errors: string[] = [];
 
@@ -178,9 +182,9 @@ describeInBrowser("the transport of a page", () => {
       await page.evaluate((to) => member.hold(to), contact);
       const toPage = await node.open(key, ECHO);
       process.kill(gatewayPids(carrier)[0]!, "SIGKILL");
-      await expectSoon(() => toPage.closed).toBe(true);
-      await expectSoon(() => page.evaluate(() => member.isHeldClosed())).toBe(true);
-      await expectSoon(() => dial(contact)).toBe(carrier);
+      await until(() => expect(toPage.closed).toBe(true));
+      await until(async () => expect(await page.evaluate(() => member.isHeldClosed())).toBe(true));
+      await until(async () => expect(await dial(contact)).toBe(carrier));
       await node.close();
       expect(gatewayPids(carrier)).toEqual([]);
     },
@@ -199,8 +203,8 @@ describeInBrowser("the transport of a page", () => {
           contact,
           count,
         ] as const);
-      for (const count of [0, 1, 3, 8]) await expectSoon(() => interrupt(count)).toBe(true);
-      await expectSoon(() => dial(contact)).toBe(carrier);
+      for (const count of [0, 1, 3, 8]) await until(async () => expect(await interrupt(count)).toBe(true));
+      await until(async () => expect(await dial(contact)).toBe(carrier));
     },
   );
 

@@ -1,8 +1,11 @@
 /** A page that cannot work says why. */
 import { beforeAll, expect, it } from "vitest";
 import { freePort, newNode, sharedNode } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { failure, INSECURE_HOST, Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { failure, run } from "../in-tab.ts";
+import { Profile } from "../profile.ts";
+import { INSECURE_HOST, Site } from "../site.ts";
 
 const WARNINGS = "return (await notes.status()).warnings";
 
@@ -11,10 +14,12 @@ describeInBrowser("a page", () => {
   const site = new Site();
   const browser = new Profile();
   const blocking = new Profile({
+    isFull: true,
     preferences: { profile: { default_content_setting_values: { cookies: 2 } } },
   });
   /** Takes the site for an https site on the internet. */
   const distant = new Profile({
+    isFull: true,
     flags: () => [
       `--ip-address-space-overrides=127.0.0.1:${new URL(site.url()).port}=public`,
       `--unsafely-treat-insecure-origin-as-secure=${new URL(site.url(INSECURE_HOST)).origin}`,
@@ -52,9 +57,9 @@ describeInBrowser("a page", () => {
     await page.context().clearPermissions();
     await page.context().grantPermissions([]);
     await run(page, "notes = await lattice.open()");
-    await expectSoon(() => run(page, WARNINGS)).toEqual([
-      expect.stringContaining("may not reach the local network"),
-    ]);
+    await until(async () =>
+      expect(await run(page, WARNINGS)).toEqual([expect.stringContaining("may not reach the local network")]),
+    );
   });
 
   it("warns if another node has the address of its own, and finds that by a new link", async () => {
@@ -67,9 +72,11 @@ describeInBrowser("a page", () => {
     await own.stop();
     await other.start("--browser-port", port);
     await run(page, `await notes.put("a", "1")`);
-    await expectSoon(() => run(page, WARNINGS)).toEqual([
-      'cannot sync: another node answers at the address of "office"; ask a member for a new link',
-    ]);
+    await until(async () =>
+      expect(await run(page, WARNINGS)).toEqual([
+        'cannot sync: another node answers at the address of "office"; ask a member for a new link',
+      ]),
+    );
     await own.start("--browser-port", String(await freePort()));
     await run(page, `await (await lattice.join("${await own.answer("peer", "link")}")).confirmed()`);
     expect(await own.answer("get", "a")).toBe("1");

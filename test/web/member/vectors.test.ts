@@ -11,7 +11,9 @@ import type { InvalidIntention, ValidIntention } from "../../vectors/intentions.
 import { bytesOfRecipe } from "../../vectors/notation.ts";
 import type { SumVectors } from "../../vectors/sums.ts";
 import { describeInBrowser } from "../browser.ts";
-import { Profile, run, Site } from "../site.ts";
+import { run } from "../in-tab.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
 
 function read<T>(name: string): T {
   return JSON.parse(readFileSync(join(import.meta.dirname, `../../../vectors/${name}.json`), "utf8")) as T;

@@ -1,15 +1,11 @@
 /** The member in a worker, in all three engines. Each test continues from the previous one. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { expectSoon } from "../browser.ts";
-import { chromium } from "../engines/chromium.ts";
-import { run, type RunningBrowser, type Tab } from "../engines/engine.ts";
-import { firefox } from "../engines/firefox.ts";
-import { webkit } from "../engines/webkit.ts";
-import { Site } from "../site.ts";
+import { beforeAll, expect, it } from "vitest";
 import { sharedNode } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { chromium } from "../engines/chromium.ts";
+import { describeInEngines } from "../engines/describe-in-engines.ts";
+import { run, type Tab } from "../in-tab.ts";
+import { Site } from "../site.ts";
 
 /** Notes the workers that the page starts, its warnings, and whether it uses IndexedDB itself. */
 const PREPARE = `workers = []; warned = []; lacks = ""; usesDatabase = false;
@@ -19,120 +15,108 @@ const PREPARE = `workers = []; warned = []; lacks = ""; usesDatabase = false;
   worker = () => (workers[workers.length] = new Worker("/worker.program.js", { type: "module", name: lacks }));`;
 const PLACE = "return { workerCount: workers.length, usesDatabase, warned }";
 
-for (const engine of [chromium, firefox, webkit])
-  describe.skipIf(!engine.isInstalled)(`a worker in ${engine.name}`, () => {
-    const host = sharedNode({ hasPage: true, flags: ["--browsers"] });
-    const site = new Site();
-    let home = "";
-    let browser: RunningBrowser;
-    let tab: Tab;
+describeInEngines("a worker", ({ engine, open }) => {
+  const host = sharedNode({ hasPage: true, flags: ["--browsers"] });
+  const site = new Site();
+  let tab: Tab;
 
-    const onNode = (...words: string[]): Promise<string> => host.answer(...words, "--store", "notes");
+  const onNode = (...words: string[]): Promise<string> => host.answer(...words, "--store", "notes");
 
-    async function load(into?: Tab): Promise<Tab> {
-      const loaded = into ?? (await browser.newTab());
-      await loaded.goto(site.url());
-      await run(loaded, PREPARE);
-      return loaded;
-    }
+  async function load(into?: Tab): Promise<Tab> {
+    await into?.goto(site.url());
+    const loaded = into ?? (await open(site.url()));
+    await run(loaded, PREPARE);
+    return loaded;
+  }
 
-    beforeAll(async () => {
-      home = mkdtempSync(join(tmpdir(), "lattice-browser-"));
-      browser = await engine.start(home);
-      await host.answer("store", "create", "notes", "--root");
-    });
-    afterAll(async () => {
-      await browser.close();
-      rmSync(home, { recursive: true, force: true, maxRetries: 5 });
-    });
+  beforeAll(() => host.answer("store", "create", "notes", "--root"));
 
-    it("joins, and syncs values and files", async () => {
-      tab = await load();
-      await run(
-        tab,
-        `notes = await lattice.join("${await onNode("peer", "invite")}", { worker });
+  it("joins, and syncs values and files", async () => {
+    tab = await load();
+    await run(
+      tab,
+      `notes = await lattice.join("${await onNode("peer", "invite")}", { worker });
         await notes.put("a", "1"); await notes.putFile("file", new Blob([new Uint8Array(600_000)]));
         await notes.confirmed()`,
-      );
-      expect(await onNode("get", "a")).toBe("1");
-      expect(await run(tab, "return notes.status()")).toMatchObject({ isOnline: true, warnings: [] });
-      expect(await run(tab, PLACE)).toEqual({ workerCount: 1, usesDatabase: false, warned: [] });
-    });
-
-    it("reads and writes after a reload without a network, and syncs when it is back", async () => {
-      site.blocked = /session-code/;
-      await load(tab);
-      await run(
-        tab,
-        `notes = await lattice.open(undefined, { worker }); await notes.put("b", await notes.get("a"))`,
-      );
-      expect(await run(tab, `return (await notes.getFile("file")).size`)).toBe(600_000);
-      await expectSoon(() => run(tab, "return (await notes.status()).warnings")).toEqual([
-        expect.stringContaining("cannot load its code for connections"),
-      ]);
-      site.blocked = undefined;
-      await run(tab, `dispatchEvent(new Event("online")); await notes.confirmed()`);
-      expect(await onNode("get", "b")).toBe("1");
-    });
-
-    it("hands over to a tab without a worker, and back, while a watch goes on", async () => {
-      const plain = await load();
-      await run(plain, `notes = await lattice.open(); await notes.put("c", "2")`);
-      expect(await run(plain, PLACE)).toMatchObject({ usesDatabase: false });
-      await tab.close();
-      await run(plain, `await notes.put("c", await notes.get("c") + "3")`);
-      tab = await load();
-      await run(
-        tab,
-        `notes = await lattice.open(undefined, { worker }); seen = {};
-        (async () => { for await (const c of notes.watch({ prefix: "c" })) seen[c.key] = c.value; })()`,
-      );
-      await expectSoon(() => run(tab, "return seen")).toEqual({ c: "23" });
-      expect(await run(tab, PLACE)).toMatchObject({ workerCount: 0 });
-      await plain.close();
-      await run(tab, `await notes.put("c", await notes.get("c") + "4"); await notes.confirmed()`);
-      await expectSoon(() => run(tab, "return seen")).toEqual({ c: "234" });
-      expect(await run(tab, PLACE)).toEqual({ workerCount: 1, usesDatabase: false, warned: [] });
-      expect(await onNode("store", "status")).toMatch(/^fork-count +0$/m);
-    });
-
-    // Firefox has no WebRTC to this machine, and WebKitGTK has none at all.
-    if (engine === chromium)
-      it("borrows WebRTC from its page", async () => {
-        await run(
-          tab,
-          `await notes.close(); lacks = "WebTransport WebSocket"; notes = await lattice.open(undefined, { worker });
-          await notes.put("rtc", "x".repeat(400_000)); await notes.confirmed()`,
-        );
-        await onNode("put", "back", "5");
-        await expectSoon(() => run(tab, `return notes.get("back")`)).toBe("5");
-        expect(site.requests.join()).toContain("dial-for-worker");
-      });
-
-    it("gives way to the main thread if it cannot be loaded, with one warning", async () => {
-      site.blocked = /worker\.program/;
-      await load(tab);
-      await run(
-        tab,
-        `await lattice.listStores({ worker }); notes = await lattice.open(undefined, { worker })`,
-      );
-      expect(await run(tab, `return notes.get("c")`)).toBe("234");
-      expect(await run(tab, PLACE)).toMatchObject({
-        usesDatabase: true,
-        warned: [expect.stringContaining("the worker cannot be loaded")],
-      });
-      site.blocked = undefined;
-    });
-
-    it("signs out", async () => {
-      await load(tab);
-      const before = await run(tab, "return lattice.publicKey({ worker })");
-      await run(
-        tab,
-        `notes = await lattice.open(undefined, { worker }); await lattice.signOut({ worker, force: true })`,
-      );
-      await expect(run(tab, `await notes.get("a")`)).rejects.toThrow(/^closed/);
-      expect(await run(tab, "return lattice.listStores({ worker })")).toEqual([]);
-      expect(await run(tab, "return lattice.publicKey({ worker })")).not.toBe(before);
-    });
+    );
+    expect(await onNode("get", "a")).toBe("1");
+    expect(await run(tab, "return notes.status()")).toMatchObject({ isOnline: true, warnings: [] });
+    expect(await run(tab, PLACE)).toEqual({ workerCount: 1, usesDatabase: false, warned: [] });
   });
+
+  it("reads and writes after a reload without a network, and syncs when it is back", async () => {
+    site.blocked = /session-code/;
+    await load(tab);
+    await run(
+      tab,
+      `notes = await lattice.open(undefined, { worker }); await notes.put("b", await notes.get("a"))`,
+    );
+    expect(await run(tab, `return (await notes.getFile("file")).size`)).toBe(600_000);
+    await until(async () =>
+      expect(await run(tab, "return (await notes.status()).warnings")).toEqual([
+        expect.stringContaining("cannot load its code for connections"),
+      ]),
+    );
+    site.blocked = undefined;
+    await run(tab, `dispatchEvent(new Event("online")); await notes.confirmed()`);
+    expect(await onNode("get", "b")).toBe("1");
+  });
+
+  it("hands over to a tab without a worker, and back, while a watch goes on", async () => {
+    const plain = await load();
+    await run(plain, `notes = await lattice.open(); await notes.put("c", "2")`);
+    expect(await run(plain, PLACE)).toMatchObject({ usesDatabase: false });
+    await tab.close();
+    await run(plain, `await notes.put("c", await notes.get("c") + "3")`);
+    tab = await load();
+    await run(
+      tab,
+      `notes = await lattice.open(undefined, { worker }); seen = {};
+        (async () => { for await (const c of notes.watch({ prefix: "c" })) seen[c.key] = c.value; })()`,
+    );
+    await until(async () => expect(await run(tab, "return seen")).toEqual({ c: "23" }));
+    expect(await run(tab, PLACE)).toMatchObject({ workerCount: 0 });
+    await plain.close();
+    await run(tab, `await notes.put("c", await notes.get("c") + "4"); await notes.confirmed()`);
+    await until(async () => expect(await run(tab, "return seen")).toEqual({ c: "234" }));
+    expect(await run(tab, PLACE)).toEqual({ workerCount: 1, usesDatabase: false, warned: [] });
+    expect(await onNode("store", "status")).toMatch(/^fork-count +0$/m);
+  });
+
+  // Firefox has no WebRTC to this machine, and WebKitGTK has none at all.
+  if (engine === chromium)
+    it("borrows WebRTC from its page", async () => {
+      await run(
+        tab,
+        `await notes.close(); lacks = "WebTransport WebSocket"; notes = await lattice.open(undefined, { worker });
+          await notes.put("rtc", "x".repeat(400_000)); await notes.confirmed()`,
+      );
+      await onNode("put", "back", "5");
+      await until(async () => expect(await run(tab, `return notes.get("back")`)).toBe("5"));
+      expect(site.requests.join()).toContain("dial-for-worker");
+    });
+
+  it("gives way to the main thread if it cannot be loaded, with one warning", async () => {
+    site.blocked = /worker\.program/;
+    await load(tab);
+    await run(tab, `await lattice.listStores({ worker }); notes = await lattice.open(undefined, { worker })`);
+    expect(await run(tab, `return notes.get("c")`)).toBe("234");
+    expect(await run(tab, PLACE)).toMatchObject({
+      usesDatabase: true,
+      warned: [expect.stringContaining("the worker cannot be loaded")],
+    });
+    site.blocked = undefined;
+  });
+
+  it("signs out", async () => {
+    await load(tab);
+    const before = await run(tab, "return lattice.publicKey({ worker })");
+    await run(
+      tab,
+      `notes = await lattice.open(undefined, { worker }); await lattice.signOut({ worker, force: true })`,
+    );
+    await expect(run(tab, `await notes.get("a")`)).rejects.toThrow(/^closed/);
+    expect(await run(tab, "return lattice.listStores({ worker })")).toEqual([]);
+    expect(await run(tab, "return lattice.publicKey({ worker })")).not.toBe(before);
+  });
+});

@@ -5,9 +5,12 @@ import { connect, methodsOfStore } from "../../../packages/api/src/index.ts";
 import { KvStoreClient } from "../../../packages/kvstore/src/index.ts";
 import { utf8 } from "../../../packages/model/src/index.ts";
 import { sharedNode } from "../../harness/daemons/index.ts";
-import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
+import { effort } from "../../harness/effort.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser, expectShown } from "../browser.ts";
 import { describeOnScreens, Screen } from "./screens.ts";
 
+const THOUSANDS = effort(2, 10);
 const LONG_KEY = `archive/${"very-long-folder-name/".repeat(12)}שלום.txt`;
 
 describeOnScreens("the activity of a store", (screen) => {
@@ -48,7 +51,7 @@ describeOnScreens("the activity of a store", (screen) => {
     await screen.use(button("Undo"));
     await expectShown(row("ann deleted customers/1003"));
     await screen.use(button("Restore customers/1003").first());
-    await expectSoon(() => row("ann changed customers/1003").count()).toBe(2);
+    await until(async () => expect(await row("ann changed customers/1003").count()).toBe(2));
     await screen.check();
     await screen.use(rows().first().getByRole("link"));
     expect(page.url()).toContain(`/data/${Buffer.from("customers/1003").toString("hex")}`);
@@ -56,7 +59,7 @@ describeOnScreens("the activity of a store", (screen) => {
 
   it("filters by member and time, and shows new changes while it is open", async () => {
     const page = await screen.open(ann, `/stores/${id}/activity?by=ben&since=1h`);
-    await expectSoon(() => rows().count()).toBe(2);
+    await until(async () => expect(await rows().count()).toBe(2));
     await ben.answer("put", "orders", "yes");
     await expectShown(row("ben added orders"));
     await screen.type(page.getByLabel("Key starts with"), "nothing");
@@ -99,7 +102,7 @@ describeOnScreens("the activity of a store", (screen) => {
   });
 });
 
-describeInBrowser("the activity of a store with ten thousand changes", () => {
+describeInBrowser("the activity of a store with thousands of changes", () => {
   const ann = sharedNode({ hasPage: true });
   const screen = new Screen(false);
   let id = "";
@@ -111,7 +114,7 @@ describeInBrowser("the activity of a store with ten thousand changes", () => {
     const keys = methodsOfStore(client, { store: id, service: KvStoreClient });
     let next = 0;
     const writer = async (): Promise<void> => {
-      for (let at = next++; at < 10_000; at = next++)
+      for (let at = next++; at < THOUSANDS * 1_000; at = next++)
         await keys.put({ key: utf8(`k${at % 50}`), value: utf8(`${at}`) });
     };
     await Promise.all(Array.from({ length: 256 }, writer));
@@ -120,9 +123,9 @@ describeInBrowser("the activity of a store with ten thousand changes", () => {
   it("is listed in pages, and searched to its start", async () => {
     const page = await screen.open(ann, `/stores/${id}/activity`);
     const rows = page.getByRole("list", { name: "Changes, latest first" }).getByRole("listitem");
-    await expectSoon(() => rows.count()).toBe(50);
+    await until(async () => expect(await rows.count()).toBe(50));
     await page.getByRole("button", { name: "Show older changes" }).click();
-    await expectSoon(() => rows.count()).toBe(100);
+    await until(async () => expect(await rows.count()).toBe(100));
     await page.getByLabel("Key starts with").fill("first");
     await expectShown(rows.filter({ hasText: "added first" }));
   });
@@ -146,9 +149,9 @@ describeInBrowser("the activity of a store with ten thousand changes", () => {
 
   it("is drawn, moved and scaled", async () => {
     const page = await screen.open(ann, `/stores/${id}/history`);
-    await expectShown(page.getByText(/1.000 of 10.\d+ changes/));
+    await expectShown(page.getByText(new RegExp(`1.000 of ${THOUSANDS}.\\d+ changes`)));
     await page.getByRole("button", { name: "Show all" }).click();
-    await expectShown(page.getByText(/^10.\d+ changes, 1 member/));
+    await expectShown(page.getByText(new RegExp(`^${THOUSANDS}.\\d+ changes, 1 member`)));
     const drawing = page.getByRole("application");
     await drawing.hover();
     for (const [x, y] of [

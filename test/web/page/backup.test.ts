@@ -5,7 +5,8 @@ import { join } from "node:path";
 import type { Download, Locator } from "playwright-core";
 import { expect, it } from "vitest";
 import { newNode, sharedNode, temporaryDirectory, type Daemon } from "../../harness/daemons/index.ts";
-import { expectShown, expectSoon } from "../browser.ts";
+import { until } from "../../harness/until.ts";
+import { expectShown } from "../browser.ts";
 import { describeOnScreens } from "./screens.ts";
 
 async function create(node: Daemon, ...words: string[]): Promise<string> {
@@ -133,7 +134,7 @@ describeOnScreens("backups and imports", (screen) => {
     expect(await ben.json("store", "status")).toMatchObject({ last_backup_ms: 0 });
 
     await ben.answer("store", "sync-children", "all");
-    await expectSoon(() => ben.answer("store", "list")).toContain("photos");
+    await until(async () => expect(await ben.answer("store", "list")).toContain("photos"));
     await ben.answer("store", "sync", "--store", "photos");
     await download("Download a backup");
     await expectShown(page.getByText("Sent the whole backup"));

@@ -6,7 +6,8 @@ import type { Locator } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { lattice, TestCluster } from "../../../packages/testkit/src/clusters/index.ts";
 import { LATTICE, sharedNode } from "../../harness/daemons/index.ts";
-import { expectShown, expectSoon } from "../browser.ts";
+import { until } from "../../harness/until.ts";
+import { expectShown } from "../browser.ts";
 import { describeOnScreens } from "./screens.ts";
 
 const VALUES = {
@@ -77,16 +78,20 @@ describeOnScreens("the page of a cluster", (screen) => {
 
   it("shows all members with the figures of the command line", async () => {
     await screen.use(screen.page.getByRole("link", { name: "Members" }));
-    const { name: leader } = await cluster.leader();
-    const told = await run(cluster, "status", "--json");
-    const members = told.split("\n").flatMap((line) => JSON.parse(line) as MemberStatus | MemberStatus[]);
-    expect(members).toHaveLength(3);
-    for (const { name, term, index } of members) {
-      await expectShown(cardOf(name).getByText(name === leader ? "leader" : "follower", { exact: true }));
-      const figures = async () => (await cardOf(name).getByRole("definition").allInnerTexts()).map(Number);
-      await expectSoon(async () => (await figures())[0]).toBe(term);
-      await expectSoon(async () => (await figures())[2]).toBeGreaterThanOrEqual(index);
-    }
+    // An election changes all figures, so each try reads both sides.
+    await until(async () => {
+      const { name: leader } = await cluster.leader();
+      const told = await run(cluster, "status", "--json");
+      const members = told.split("\n").flatMap((line) => JSON.parse(line) as MemberStatus | MemberStatus[]);
+      expect(members).toHaveLength(3);
+      for (const { name, term, index } of members) {
+        const role = cardOf(name).getByText(name === leader ? "leader" : "follower", { exact: true });
+        expect(await role.isVisible()).toBe(true);
+        const figures = (await cardOf(name).getByRole("definition").allInnerTexts()).map(Number);
+        expect(figures[0]).toBe(term);
+        expect(figures[2]).toBeGreaterThanOrEqual(index);
+      }
+    });
   });
 
   it("shows a member that has failed, and still the keys", async () => {

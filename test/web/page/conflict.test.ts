@@ -1,6 +1,7 @@
 import { beforeAll, expect, it } from "vitest";
-import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
 import { sharedNode, type Daemon } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser, expectShown } from "../browser.ts";
 import { KeyPage, put } from "./key-page.ts";
 import { describeOnScreens, Screen } from "./screens.ts";
 
@@ -43,7 +44,7 @@ describeOnScreens("a conflict", (screen) => {
     it("has a badge in the top bar that leads to the home page", async () => {
       const page = await key.open("motto");
       await screen.use(page.getByRole("banner").getByRole("link", { name: /to look at/ }));
-      await expectSoon(() => new URL(page.url()).pathname).toBe("/");
+      await until(() => expect(new URL(page.url()).pathname).toBe("/"));
     });
 
   it("marks what each side changed, and combines different fields of JSON", async () => {
@@ -53,17 +54,18 @@ describeOnScreens("a conflict", (screen) => {
         name: "You and ben changed this without seeing each other's change",
       }),
     );
-    await expectSoon(() => key.detail.locator("ins .cm-changedText").allTextContents()).toEqual([
-      "Bergen",
-      "team",
-    ]);
+    await until(async () =>
+      expect(await key.detail.locator("ins .cm-changedText").allTextContents()).toEqual(["Bergen", "team"]),
+    );
     await screen.check("conflict");
     await key.press("Combine…");
-    await expectSoon(() => key.editor.textContent()).toBe(customer("Bergen", "team"));
+    await until(async () => expect(await key.editor.textContent()).toBe(customer("Bergen", "team")));
     await screen.check("combine");
     await key.press("Save");
     await expectShown(key.detail.getByText("The conflict is resolved."));
-    await expectSoon(() => ben.answer("get", "customers/1003")).toBe(customer("Bergen", "team"));
+    await until(async () =>
+      expect(await ben.answer("get", "customers/1003")).toBe(customer("Bergen", "team")),
+    );
     await screen.check("resolved");
   });
 
@@ -74,7 +76,7 @@ describeOnScreens("a conflict", (screen) => {
     await key.press("Keep mine");
     await expectShown(key.detail.getByText("The conflict is resolved."));
     await next.waitFor({ state: "detached" });
-    await expectSoon(() => ben.answer("get", "motto")).toBe("Ship it");
+    await until(async () => expect(await ben.answer("get", "motto")).toBe("Ship it"));
     await screen.check();
   });
 });
@@ -108,7 +110,7 @@ describeInBrowser("a conflict of three members", () => {
       key.detail.getByRole("heading", { name: /^You, (ben and cy|cy and ben) changed this/ }),
     );
     await key.press("Combine…");
-    await expectSoon(lines).toEqual(["oat milk", "6 eggs", "rice", "tea"]);
+    await until(async () => expect(await lines()).toEqual(["oat milk", "6 eggs", "rice", "tea"]));
     await key.press("Save");
     await expectShown(key.detail.getByText("The conflict is resolved."));
     await screen.use(key.detail.getByRole("link", { name: "Next conflict" }));
@@ -116,7 +118,9 @@ describeInBrowser("a conflict of three members", () => {
   });
 
   it("downloads each file, and keeps a deletion", async () => {
-    await expectSoon(() => key.detail.getByText("This is the start of a text file").count()).toBe(2);
+    await until(async () =>
+      expect(await key.detail.getByText("This is the start of a text file").count()).toBe(2),
+    );
     expect(await key.button("Combine…").count()).toBe(0);
     await screen.check("conflict-of-files");
     for (const [at, scan] of scans.entries())
@@ -128,7 +132,7 @@ describeInBrowser("a conflict of three members", () => {
   it("has both versions of the same line, and says so if a choice comes too late", async () => {
     await key.open("late");
     await key.press("Combine…");
-    await expectSoon(lines).toEqual(["ann", "ben"]);
+    await until(async () => expect(await lines()).toEqual(["ann", "ben"]));
     await expectShown(key.detail.getByText("The same lines changed in different ways."));
     await key.press("Discard");
     await key.delay(

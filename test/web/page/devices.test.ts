@@ -2,7 +2,8 @@
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
 import { sharedNode } from "../../harness/daemons/index.ts";
-import { expectShown, expectSoon } from "../browser.ts";
+import { until } from "../../harness/until.ts";
+import { expectShown } from "../browser.ts";
 import { describeOnScreens, type Screen } from "./screens.ts";
 
 const PLACE = "/stores?q=kept";
@@ -105,7 +106,7 @@ describeOnScreens(
       await expectShown(page.getByText("the code is wrong or no longer valid"));
       await screen.check("pair-form");
       await page.goto(link);
-      await expectSoon(() => page.getByLabel("Code").inputValue()).toBe(code);
+      await until(async () => expect(await page.getByLabel("Code").inputValue()).toBe(code));
       expect(placeOf(page)).toBe("/devices");
       await screen.use(button(page, "Pair this device"));
       await expectShown(page.getByRole("heading", { name: "This device is paired" }));

@@ -1,7 +1,8 @@
 /** Ben edits on his page while Ann changes the same things. Each test continues from the previous one. */
 import { beforeAll, expect, it } from "vitest";
-import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
 import { sharedNode } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser, expectShown } from "../browser.ts";
 import { KeyPage } from "./key-page.ts";
 import { Screen } from "./screens.ts";
 
@@ -45,17 +46,19 @@ describeInBrowser("drafts in forms and logs", () => {
       () => button("Append").click(),
       () => entry.fill("firstsecond"),
     );
-    await expectSoon(() => entry.inputValue()).toBe("second");
+    await until(async () => expect(await entry.inputValue()).toBe("second"));
   });
 
   it("reports a failed sync in plain words, until the member is back", async () => {
     await ann.stop();
     await screen.use(button("Sync now"));
     const notices = screen.page.locator(".toast-text");
-    await expectSoon(() => notices.allInnerTexts()).toEqual(["Could not sync with ann: it is unreachable."]);
+    await until(async () =>
+      expect(await notices.allInnerTexts()).toEqual(["Could not sync with ann: it is unreachable."]),
+    );
     await ann.start();
     await onAnn("store", "sync");
-    await expectSoon(() => notices.count()).toBe(0);
+    await until(async () => expect(await notices.count()).toBe(0));
   });
 
   it("reports a stopped node once, and shows no error after it is back", async () => {
@@ -71,11 +74,13 @@ describeInBrowser("drafts in forms and logs", () => {
     );
     await page.getByRole("searchbox").fill("lost");
     await failed;
-    await expectSoon(alerts).toEqual([expect.stringContaining("The node is unreachable")]);
+    await until(async () =>
+      expect(await alerts()).toEqual([expect.stringContaining("The node is unreachable")]),
+    );
     await screen.use(button("Sync now"));
     await expectShown(page.getByText("Could not sync"));
     await ben.start();
-    await expectSoon(alerts).toEqual([]);
+    await until(async () => expect(await alerts()).toEqual([]));
     await ben.answer("store", "sync", "--store", "notes");
   });
 

@@ -5,8 +5,9 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { expect, it, onTestFinished } from "vitest";
-import { expectShown, expectSoon } from "../browser.ts";
 import { sharedNode, type Daemon } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { expectShown } from "../browser.ts";
 import { describeOnScreens } from "./screens.ts";
 
 describeOnScreens("the home page", (screen) => {
@@ -26,7 +27,7 @@ describeOnScreens("the home page", (screen) => {
     await screen.use(button("Create a store"));
     await expectShown(main().getByText("Enter a name for this device."));
     await screen.type(name, "ann");
-    await expectSoon(() => main().getByRole("alert").count()).toBe(0);
+    await until(async () => expect(await main().getByRole("alert").count()).toBe(0));
     await screen.check("first-visit");
     await screen.use(button("Create a store"));
     await screen.type(dialog().getByLabel("Name"), "team");
@@ -50,7 +51,7 @@ describeOnScreens("the home page", (screen) => {
     );
     await screen.check("create-store");
     await screen.type(dialog().getByLabel("Name"), "team 2");
-    await expectSoon(() => dialog().getByRole("alert").count()).toBe(0);
+    await until(async () => expect(await dialog().getByRole("alert").count()).toBe(0));
     await screen.use(dialog().getByRole("button", { name: "Cancel" }));
     await expectShown(heading("This device has 1 store"));
   });
@@ -84,7 +85,7 @@ describeOnScreens("the home page", (screen) => {
     await expectShown(main().getByText(/ 1 file is not on this device\./));
     await screen.open(ann);
     await expectShown(main().getByText("1 file may exist only on this device"));
-    await expectSoon(() => screen.page.title()).toBe("(1) ann · Lattice");
+    await until(async () => expect(await screen.page.title()).toBe("(1) ann · Lattice"));
     await screen.use(button("Copy"));
     await expectShown(screen.page.getByText("The files now have a second copy on ben."));
     await expectShown(heading("Everything is in sync"));
@@ -130,7 +131,7 @@ describeOnScreens("the home page", (screen) => {
       /\/members\/[0-9a-f]{64}$/,
     );
     await screen.use(main().getByRole("link", { name: "Decide" }));
-    await expectSoon(() => screen.page.url()).toMatch(/\/data.*\?filter=conflicts$/);
+    await until(() => expect(screen.page.url()).toMatch(/\/data.*\?filter=conflicts$/));
   });
 
   it("shows the events of the device", async () => {

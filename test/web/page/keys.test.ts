@@ -6,8 +6,9 @@ import { beforeAll, expect, it } from "vitest";
 import { connect } from "../../../packages/api/src/index.ts";
 import { kvstoreV1 } from "../../../packages/kvstore/src/index.ts";
 import { sharedNode, type Daemon } from "../../harness/daemons/index.ts";
-import { expectShown, expectSoon } from "../browser.ts";
-import { describeOnScreens } from "./screens.ts";
+import { until } from "../../harness/until.ts";
+import { expectShown } from "../browser.ts";
+import { describeOnScreens, isThorough } from "./screens.ts";
 
 const MANY_COUNT = 100_000;
 const BATCH_COUNT = 1_000;
@@ -61,14 +62,18 @@ describeOnScreens("the keys of a store", (screen) => {
 
   it("browses folders, and finds a value by its content", async () => {
     const page = await screen.open(ann, `/stores/${team}`);
-    await expectSoon(names).toEqual(["customers/", "notes/", "photos/", "readme", "reports/", "settings"]);
+    await until(async () =>
+      expect(await names()).toEqual(["customers/", "notes/", "photos/", "readme", "reports/", "settings"]),
+    );
     await expectShown(page.getByRole("listitem").filter({ hasText: "customers/" }).getByText("3 keys"));
     await screen.check("keys");
     await screen.use(button("reports/"));
-    await expectSoon(names).toEqual([expect.stringMatching(/….*north$/), expect.stringMatching(/….*south$/)]);
+    await until(async () =>
+      expect(await names()).toEqual([expect.stringMatching(/….*north$/), expect.stringMatching(/….*south$/)]),
+    );
     await screen.use(button("All keys"));
     await search("ARLINGTON");
-    await expectSoon(names).toEqual(["customers/1002", "notes/2026/launch"]);
+    await until(async () => expect(await names()).toEqual(["customers/1002", "notes/2026/launch"]));
     expect(await page.locator("mark").allInnerTexts()).toEqual(["Arlington", "Arlington"]);
     await expectShown(page.getByText("2 results"));
     await expectShown(page.getByText("Search finds files and large values only by their key."));
@@ -86,14 +91,14 @@ describeOnScreens("the keys of a store", (screen) => {
   it("deletes a key with Undo, and finds and restores a deleted key", async () => {
     const page = await screen.open(ann, `/stores/${team}/data?folder=customers/`);
     await screen.choose(button("Actions for customers/1001"), "Delete");
-    await expectSoon(names).toEqual(["1002", "1003"]);
+    await until(async () => expect(await names()).toEqual(["1002", "1003"]));
     if (!screen.isPhone) await expectShown(page.locator(":focus"));
     await screen.use(button("Undo"));
-    await expectSoon(names).toEqual(["1001", "1002", "1003"]);
+    await until(async () => expect(await names()).toEqual(["1001", "1002", "1003"]));
     await ann.answer("delete", "customers/1003", "--store", team);
-    await expectSoon(names).toEqual(["1001", "1002"]);
+    await until(async () => expect(await names()).toEqual(["1001", "1002"]));
     await screen.use(button("Deleted"));
-    await expectSoon(names).toEqual(["1003"]);
+    await until(async () => expect(await names()).toEqual(["1003"]));
     await screen.check("keys-deleted");
     await screen.use(button("Restore customers/1003"));
     await expectShown(page.getByText("No deleted keys in this folder."));
@@ -109,7 +114,7 @@ describeOnScreens("the keys of a store", (screen) => {
     await expectShown(page.getByText("Uploaded photos/a b.png"));
     // A blank canvas compresses to almost nothing.
     const thumbnail = 'document.querySelector(".keys-icon canvas")?.toDataURL().length ?? 0';
-    await expectSoon(() => page.evaluate<number>(thumbnail)).toBeGreaterThan(1_000);
+    await until(async () => expect(await page.evaluate<number>(thumbnail)).toBeGreaterThan(1_000));
     const download = page.waitForEvent("download");
     await screen.choose(button("Actions for photos/a b.png"), "Download");
     expect((await download).suggestedFilename()).toBe("a b.png");
@@ -121,11 +126,11 @@ describeOnScreens("the keys of a store", (screen) => {
     const held: Route[] = [];
     await page.route(/PutFile/, (route) => void held.push(route));
     await choose("film.mp4", randomBytes(1_200_000));
-    await expectSoon(() => held.length).toBe(1);
+    await until(() => expect(held.length).toBe(1));
     await expectShown(page.getByText("1.1 MiB of 1.1 MiB"));
     await screen.check("keys-upload");
     await screen.use(button("Cancel"));
-    await expectSoon(() => page.getByRole("progressbar").count()).toBe(0);
+    await until(async () => expect(await page.getByRole("progressbar").count()).toBe(0));
     // Uploads run in order, so this one shows that the first has ended.
     await choose("readme", Buffer.from("from a file"));
     await expectShown(page.getByRole("dialog", { name: "Replace this key?" }));
@@ -133,18 +138,18 @@ describeOnScreens("the keys of a store", (screen) => {
     await screen.use(button("Replace"));
     await expectShown(page.getByText("from a file"));
     await screen.use(button("Undo"));
-    await expectSoon(() => get("readme")).toContain("What the team shares");
+    await until(async () => expect(await get("readme")).toContain("What the team shares"));
     expect(await names()).not.toContain("film.mp4");
     await page.unrouteAll();
   });
 
-  if (screen.isPhone) return;
+  if (screen.isPhone || !isThorough) return;
 
   it("takes dropped files, and works with keys that are not text", async () => {
     const id = await storeOf(ann, "bytes", [[Uint8Array.of(0xff, 0x2f, 0x00), "inside"]]);
     const page = await screen.open(ann, `/stores/${id}`);
     await screen.use(button("0xff2f"));
-    await expectSoon(names).toEqual(["0x00"]);
+    await until(async () => expect(await names()).toEqual(["0x00"]));
     await expectShown(button("Upload"));
     const dataTransfer = await page.evaluateHandle(
       '(() => { const data = new DataTransfer(); data.items.add(new File(["dropped"], "a.txt")); return data; })()',
@@ -152,7 +157,7 @@ describeOnScreens("the keys of a store", (screen) => {
     await page.dispatchEvent(".keys-box", "dragover", { dataTransfer });
     await expectShown(page.getByText("Drop to upload into 0xff2f"));
     await page.dispatchEvent(".keys-box", "drop", { dataTransfer });
-    await expectSoon(names).toEqual(["0x00", "a.txt"]);
+    await until(async () => expect(await names()).toEqual(["0x00", "a.txt"]));
     const download = page.waitForEvent("download");
     await screen.choose(button("Actions for 0xff2f00"), "Download");
     expect(readFileSync(await (await download).path(), "utf8")).toBe("inside");
@@ -173,7 +178,7 @@ describeOnScreens("the keys of a store", (screen) => {
     await screen.use(button("Replace it"));
     await expectShown(dialog.getByText("unseen"));
     await screen.use(button("Replace it"));
-    await expectSoon(() => get("photos/about")).toBe("mine");
+    await until(async () => expect(await get("photos/about")).toBe("mine"));
   });
 
   const ben = sharedNode({ hasPage: true });
@@ -193,17 +198,19 @@ describeOnScreens("the keys of a store", (screen) => {
     await ann.answer("store", "sync", "--store", id);
     const page = await screen.open(ann, `/stores/${id}`);
     await screen.use(button("Conflicts 1"));
-    await expectSoon(names).toEqual(["plans/day"]);
+    await until(async () => expect(await names()).toEqual(["plans/day"]));
     await screen.check("keys-conflicts");
     await expectShown(button("New key"));
     await ben.answer("peer", "role", "ann", "reader", "--yes", "--store", id);
-    await expectSoon(() => button(/New key|Upload/).count()).toBe(0);
+    await until(async () => expect(await button(/New key|Upload/).count()).toBe(0));
     await screen.use(button("Deleted"));
-    await expectSoon(names).toEqual(["gone"]);
+    await until(async () => expect(await names()).toEqual(["gone"]));
     expect(await button(/Restore/).count()).toBe(0);
     await screen.use(button("Deleted"));
     await screen.use(button("Actions for calm"));
-    await expectSoon(() => page.getByRole("menuitem").allInnerTexts()).toEqual(["Open", "Download"]);
+    await until(async () =>
+      expect(await page.getByRole("menuitem").allInnerTexts()).toEqual(["Open", "Download"]),
+    );
   });
 
   it("pages through many keys and searches them, with one page in memory", async () => {
@@ -220,7 +227,7 @@ describeOnScreens("the keys of a store", (screen) => {
     await expectShown(button(keyAt(0)));
     await search("nowhere");
     await search("value 99999.");
-    await expectSoon(names).toEqual([keyAt(99_999)]);
+    await until(async () => expect(await names()).toEqual([keyAt(99_999)]));
     await expectShown(page.getByText("1 result"));
   });
 });

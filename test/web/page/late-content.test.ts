@@ -39,63 +39,70 @@ const VIEWS = [
   { view: "the stores", path: "/stores", text: "needs you" },
 ];
 
-describeOnScreens("late content", (screen) => {
-  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
-  const ids = new Map<string, string>();
+describeOnScreens(
+  "late content",
+  (screen) => {
+    const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
+    const ids = new Map<string, string>();
 
-  beforeAll(async () => {
-    const create = async (name: string, ...flags: string[]): Promise<unknown> =>
-      ids.set(name.toUpperCase(), (await ann.answer("store", "create", name, ...flags)).replaceAll("-", ""));
-    await ann.answer("node", "set-name", "ann");
-    await ben.answer("node", "set-name", "ben");
-    await create("team", "--root");
-    await put(ann, "photo", picture(640, 0));
-    await put(ann, "plan", "beans\npeas");
-    await ann.admit(ben);
-    await ann.stop();
-    await put(ben, "plan", "beans\nleeks");
-    await ben.stop();
-    await ann.start();
-    await put(ann, "plan", "kale\npeas");
-    await ben.start();
-    await ann.answer("store", "sync");
-    await ben.stop();
-    await create("diary", "--type", "core:logstore");
-    await ann.answer("append", "sowed beans", "--store", "diary");
-    await ann.answer("peer", "revoke", "ben", "--yes", "--force");
-    await ann.answer("peer", "invite");
-    const page = await screen.open(ann);
-    // Texts such as "5 s ago" would change their width.
-    await page.clock.setFixedTime(Date.now());
-    await page.addInitScript(WATCH_CONTROLS);
-  });
-
-  describe.each(effort(["oldest"], ["oldest", "newest"]))("with the %s request answered first", (order) => {
-    it.each(VIEWS)("moves no control of $view", async ({ path, text }) => {
-      const { page } = screen;
-      await page.goto("about:blank");
-      const held = await holdRequests(page);
-      await screen.watched.goTo(path.replace(/[A-Z]+/, (name) => ids.get(name)!));
-      const main = page.getByRole("main");
-      await until(async () => {
-        while (held.length > 0) await answer(order === "newest" ? held.pop()! : held.shift()!);
-        const isWhole =
-          (await main.getByText(text).first().isVisible()) &&
-          (await main.locator("[data-loading]").count()) === 0;
-        return isWhole && held.length === 0;
-      });
-      await page.unrouteAll();
-      await page.evaluate(NEXT_PAINT);
-      expect(await page.evaluate("[...moved]")).toEqual([]);
+    beforeAll(async () => {
+      const create = async (name: string, ...flags: string[]): Promise<unknown> =>
+        ids.set(
+          name.toUpperCase(),
+          (await ann.answer("store", "create", name, ...flags)).replaceAll("-", ""),
+        );
+      await ann.answer("node", "set-name", "ann");
+      await ben.answer("node", "set-name", "ben");
+      await create("team", "--root");
+      await put(ann, "photo", picture(640, 0));
+      await put(ann, "plan", "beans\npeas");
+      await ann.admit(ben);
+      await ann.stop();
+      await put(ben, "plan", "beans\nleeks");
+      await ben.stop();
+      await ann.start();
+      await put(ann, "plan", "kale\npeas");
+      await ben.start();
+      await ann.answer("store", "sync");
+      await ben.stop();
+      await create("diary", "--type", "core:logstore");
+      await ann.answer("append", "sowed beans", "--store", "diary");
+      await ann.answer("peer", "revoke", "ben", "--yes", "--force");
+      await ann.answer("peer", "invite");
+      const page = await screen.open(ann);
+      // Texts such as "5 s ago" would change their width.
+      await page.clock.setFixedTime(Date.now());
+      await page.addInitScript(WATCH_CONTROLS);
     });
-  });
 
-  async function answer(route: Route): Promise<void> {
-    await route.continue();
-    await route.request().response();
-    await screen.page.evaluate(NEXT_PAINT);
-  }
-});
+    describe.each(effort(["oldest"], ["oldest", "newest"]))("with the %s request answered first", (order) => {
+      it.each(VIEWS)("moves no control of $view", async ({ path, text }) => {
+        const { page } = screen;
+        await page.goto("about:blank");
+        const held = await holdRequests(page);
+        await screen.watched.goTo(path.replace(/[A-Z]+/, (name) => ids.get(name)!));
+        const main = page.getByRole("main");
+        await until(async () => {
+          while (held.length > 0) await answer(order === "newest" ? held.pop()! : held.shift()!);
+          const isWhole =
+            (await main.getByText(text).first().isVisible()) &&
+            (await main.locator("[data-loading]").count()) === 0;
+          return isWhole && held.length === 0;
+        });
+        await page.unrouteAll();
+        await page.evaluate(NEXT_PAINT);
+        expect(await page.evaluate("[...moved]")).toEqual([]);
+      });
+    });
+
+    async function answer(route: Route): Promise<void> {
+      await route.continue();
+      await route.request().response();
+      await screen.page.evaluate(NEXT_PAINT);
+    }
+  },
+  { prefersPhone: true },
+);
 
 /** Holds back the calls and the code that the page asks for after its start. Polls pass, because they never end. */
 async function holdRequests(page: Page): Promise<Route[]> {

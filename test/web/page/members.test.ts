@@ -1,7 +1,8 @@
 /** Invites, checks and removes members, with three real nodes. Each test continues from the previous one. */
 import { beforeAll, expect, it } from "vitest";
-import { expectShown, expectSoon } from "../browser.ts";
 import { sharedNode } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { expectShown } from "../browser.ts";
 import { button, membersPath, row } from "./member-locators.ts";
 import { describeOnScreens } from "./screens.ts";
 
@@ -123,7 +124,7 @@ describeOnScreens("the members of a store", (screen) => {
     await expectShown(row(page, "Former members", LONG_NAME).getByText("removed by ann"));
     await screen.use(button(page, "Withdraw"));
     await screen.use(button(dialog(), "Withdraw"));
-    await expectSoon(() => button(page, "Withdraw").count()).toBe(0);
+    await until(async () => expect(await button(page, "Withdraw").count()).toBe(0));
     await screen.check("members-removed");
   });
 });

@@ -1,7 +1,8 @@
 import type { Locator } from "playwright-core";
 import { expect, it } from "vitest";
-import { expectShown, expectSoon } from "../browser.ts";
 import { sharedNode } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { expectShown } from "../browser.ts";
 import { describeOnScreens } from "./screens.ts";
 
 const SECOND_MS = 1_000;
@@ -27,9 +28,7 @@ describeOnScreens(
         await ann.answer("put", key, "Ship on Friday");
       // The field takes whole seconds.
       const thenMs = Date.now();
-      await expectSoon(async () => Math.floor(Date.now() / SECOND_MS)).toBeGreaterThan(
-        Math.floor(thenMs / SECOND_MS),
-      );
+      await until(() => Math.floor(Date.now() / SECOND_MS) > Math.floor(thenMs / SECOND_MS));
       for (const key of ["notes/new", "notes/plan", "readme"]) await ann.answer("put", key, "Oops");
       await ann.answer("delete", "notes/lost");
       const today = await stored();
@@ -47,7 +46,7 @@ describeOnScreens(
       await enter(thenMs);
       await expectShown(page.getByRole("heading", { name: /team had 4 keys on/ }));
       await screen.use(button("notes/"));
-      await expectSoon(names).toEqual(["kept", "lost", "plan"]);
+      await until(async () => expect(await names()).toEqual(["kept", "lost", "plan"]));
       await screen.check("past-keys");
       await screen.use(button("plan"));
       await expectShown(page.locator(".value-detail").getByText("Ship on Friday"));
@@ -62,14 +61,14 @@ describeOnScreens(
       expect(await stored()).toBe(today);
       await screen.use(button("Restore 3 keys"));
       await expectShown(button("Earlier time"));
-      await expectSoon(names).toEqual(["kept", "lost", "plan"]);
+      await until(async () => expect(await names()).toEqual(["kept", "lost", "plan"]));
       expect([await ann.answer("get", "notes/plan"), await ann.answer("get", "readme")]).toEqual([
         "Ship on Friday",
         "Oops",
       ]);
       await screen.check("past-restored");
       await screen.use(button("Undo"));
-      await expectSoon(stored).toBe(today);
+      await until(async () => expect(await stored()).toBe(today));
     });
   },
   { timezoneId: "UTC" },

@@ -1,7 +1,8 @@
 /** One person sets up a phrase, adds a device, loses her devices and returns. Each test continues from the previous one. */
 import { expect, it } from "vitest";
-import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
 import { sharedNode } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser, expectShown, pictures } from "../browser.ts";
 import { button, membersPath, row } from "./member-locators.ts";
 import { Screen } from "./screens.ts";
 
@@ -13,7 +14,7 @@ describeInBrowser("a person with several devices on the page", () => {
     sharedNode({ hasPage: true }),
   ];
   // One screen saves time. The phone is harder for the layout, but the documentation needs wide pictures.
-  const screen = new Screen(process.env["LATTICE_WEB_PICTURES"] === undefined);
+  const screen = new Screen(pictures === undefined);
   const dialog = () => screen.page.getByRole("dialog");
   const heading = (name: string) => screen.page.getByRole("heading", { name, exact: true });
   const actions = (name: string) => button(screen.page, `Actions for ${name}`);
@@ -52,13 +53,13 @@ describeInBrowser("a person with several devices on the page", () => {
     expect(await page.getByText("Set up a phrase").count()).toBe(0);
     await screen.type(dialog().getByLabel("Your name"), "Ann");
     await screen.use(button(dialog(), "Show my phrase"));
-    await expectSoon(
-      async () => (words = await dialog().getByRole("listitem").allTextContents()),
-    ).toHaveLength(12);
+    await until(async () =>
+      expect((words = await dialog().getByRole("listitem").allTextContents())).toHaveLength(12),
+    );
     await screen.check("phrase");
     await screen.use(button(dialog(), "I have written it down"));
     await screen.use(button(dialog(), "Use this phrase"));
-    await expectSoon(() => dialog().getByRole("alert").count()).toBe(3);
+    await until(async () => expect(await dialog().getByRole("alert").count()).toBe(3));
     for (const label of await dialog().locator("label").allTextContents())
       await screen.type(dialog().getByLabel(label, { exact: true }), words[Number(label.slice(5)) - 1]!);
     await confirm("Use this phrase");
@@ -118,8 +119,10 @@ describeInBrowser("a person with several devices on the page", () => {
     await screen.open(spare, path.replace(/members$/, "activity"));
     await page.getByLabel("Member").selectOption({ label: "Ann" });
     const changes = page.getByRole("list", { name: "Changes, latest first" });
-    await expectSoon(() => changes.getAttribute("aria-busy")).toBe("false");
-    await expectSoon(() => changes.textContent()).toMatch(/Ann \(phone\) \w+ note.*Ann \(laptop\) \w+ plan/);
+    await until(async () => expect(await changes.getAttribute("aria-busy")).toBe("false"));
+    await until(async () =>
+      expect(await changes.textContent()).toMatch(/Ann \(phone\) \w+ note.*Ann \(laptop\) \w+ plan/),
+    );
   });
 
   it("hands the store over with the phrase", async () => {

@@ -2,8 +2,9 @@
 import type { Page } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
 import { daemon } from "../../../packages/proto/src/index.ts";
-import { describeInBrowser, expectShown, expectSoon } from "../browser.ts";
 import { sharedNode } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser, expectShown } from "../browser.ts";
 import { button, membersPath, row } from "./member-locators.ts";
 import { Screen } from "./screens.ts";
 
@@ -23,7 +24,7 @@ describeInBrowser("the roles of members on the page", () => {
   }
 
   async function confirm(page: Page, verb: string): Promise<void> {
-    await expectSoon(() => button(page.getByRole("dialog"), verb).isEnabled()).toBe(true);
+    await until(() => button(page.getByRole("dialog"), verb).isEnabled());
     if (page === anns) await screen.check();
     await button(page.getByRole("dialog"), verb).click();
     await page.getByRole("dialog").waitFor({ state: "detached" });
@@ -63,14 +64,18 @@ describeInBrowser("the roles of members on the page", () => {
     await visit(new URL(await diaryPath("data"), home).href, "begun", /^Append/);
     await bens.goto(home);
     await button(bens, "Actions for ann").click();
-    await expectSoon(() => bens.getByRole("menuitem").allTextContents()).toEqual(["Check the sync"]);
+    await until(async () =>
+      expect(await bens.getByRole("menuitem").allTextContents()).toEqual(["Check the sync"]),
+    );
     await bens.keyboard.press("Escape");
     expect(await button(bens, "Invite").count()).toBe(0);
   });
 
   it("shows the link for returning members", async () => {
     await button(anns, "Link for returning members").click();
-    await expectSoon(() => anns.getByRole("textbox", { name: "Link" }).inputValue()).toMatch(/^lattice/);
+    await until(async () =>
+      expect(await anns.getByRole("textbox", { name: "Link" }).inputValue()).toMatch(/^lattice/),
+    );
     await confirm(anns, "Done");
   });
 
@@ -126,13 +131,13 @@ describeInBrowser("the roles of members on the page", () => {
     await choose(anns, "ben", "Remove");
     const dialog = anns.getByRole("dialog");
     const counts = () => dialog.getByRole("row", { name: "diary" }).getByRole("cell").allTextContents();
-    await expectSoon(counts).toEqual(["1", "0", "0", "0"]);
+    await until(async () => expect(await counts()).toEqual(["1", "0", "0", "0"]));
     await expectShown(dialog.getByText("These keep their role: cat."));
     await expectShown(dialog.getByText("This cannot be undone."));
     await dialog.getByLabel("Also discard earlier changes").check();
     expect(await button(dialog, "Remove").isEnabled()).toBe(false);
     await dialog.getByLabel("Discard changes since").fill("2020-01-01T09:00");
-    await expectSoon(counts).toEqual(["0", "1", "0", "0"]);
+    await until(async () => expect(await counts()).toEqual(["0", "1", "0", "0"]));
     await dialog.getByLabel(/^Keep those admitted.*cat \(writer\)/).check();
     await confirm(anns, "Remove");
     await expectShown(row(anns, "Former members", "ben").getByText("removed by ann"));
@@ -149,9 +154,9 @@ describeInBrowser("the roles of members on the page", () => {
   it("tells the removed member, and readmits it", async () => {
     await expectShown(bens.getByRole("heading", { name: "This device is no longer a member" }));
     await expectShown(bens.getByText("ann has removed this node").first());
-    await expectSoon(() =>
-      bens.getByRole("button", { name: /^Invite|^Actions for (ann|ben|cat)/ }).count(),
-    ).toBe(0);
+    await until(async () =>
+      expect(await bens.getByRole("button", { name: /^Invite|^Actions for (ann|ben|cat)/ }).count()).toBe(0),
+    );
     await button(row(anns, "Former members", "ben"), "Readmit").click();
     await anns.getByRole("dialog").getByLabel("Role").selectOption("writer");
     await confirm(anns, "Readmit");
@@ -164,7 +169,7 @@ describeInBrowser("the roles of members on the page", () => {
     await expectShown(button(bens, "Link for returning members"));
     await choose(bens, "ben", "Change role");
     const select = bens.getByRole("dialog").getByLabel("Role");
-    await expectSoon(() => select.getByRole("option").count()).toBe(2);
+    await until(async () => expect(await select.getByRole("option").count()).toBe(2));
     await select.selectOption("reader");
     await expectShown(bens.getByText("Only another member can raise your role again."));
     await confirm(bens, "Change the role");

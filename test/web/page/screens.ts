@@ -2,14 +2,17 @@
 import type { BrowserContextOptions, Locator, Page } from "playwright-core";
 import { expect } from "vitest";
 import type { Daemon } from "../../harness/daemons/index.ts";
+import { isSoak } from "../../harness/effort.ts";
+import { until } from "../../harness/until.ts";
 import { expectAccessible } from "../accessibility.ts";
-import { Browser, describeInBrowser, expectSoon, type WatchedPage } from "../browser.ts";
+import { Browser, describeInBrowser, pictures, type WatchedPage } from "../browser.ts";
 
 /** What the tests use of an element. They compile without the browser's types. */
 interface PageElement {
   readonly host?: PageElement;
   readonly isConnected: boolean;
   readonly ownerDocument: { readonly activeElement: PageElement };
+  focus(): void;
   matches(selector: string): boolean;
   getRootNode(): PageElement;
   compareDocumentPosition(other: PageElement): number;
@@ -25,13 +28,23 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 /** A control that takes more presses of Tab counts as unreachable. */
 const TAB_COUNT_MAX = 150;
 
+/** Adds what takes most of the time: the second screen, the dark colors, the whole way of the focus, and rare cases. */
+export const isThorough = isSoak || pictures !== undefined;
+
+interface ScreenOptions extends BrowserContextOptions {
+  /** Usually the suite runs on one screen only. This chooses the phone. */
+  readonly prefersPhone?: boolean;
+}
+
 export function describeOnScreens(
   name: string,
   body: (screen: Screen) => void,
-  options: BrowserContextOptions = {},
+  { prefersPhone = false, ...options }: ScreenOptions = {},
 ): void {
-  describeInBrowser(`${name}, by keyboard`, () => body(new Screen(false, options)));
-  describeInBrowser(`${name}, on a phone`, () => body(new Screen(true, options)));
+  for (const isPhone of isThorough ? [false, true] : [prefersPhone])
+    describeInBrowser(`${name}, ${isPhone ? "on a phone" : "by keyboard"}`, () =>
+      body(new Screen(isPhone, options)),
+    );
 }
 
 export class Screen {
@@ -43,7 +56,8 @@ export class Screen {
   /** Must be called in a `describe`. */
   constructor(isPhone: boolean, options: BrowserContextOptions = {}) {
     this.isPhone = isPhone;
-    this.browser = new Browser({ isLean: true, ...(isPhone && PHONE), ...options });
+    // Colors would otherwise be measured while they fade.
+    this.browser = new Browser({ reducedMotion: "reduce", ...(isPhone && PHONE), ...options });
   }
 
   get watched(): WatchedPage {
@@ -91,7 +105,7 @@ export class Screen {
     await this.use(menuButton);
     const item = this.page.getByRole("menuitem", { name });
     if (this.isPhone) return item.tap();
-    await expectSoon(() => this.page.locator("[role=menu]:focus-within").count()).toBe(1);
+    await until(async () => expect(await this.page.locator("[role=menu]:focus-within").count()).toBe(1));
     await this.reach(item, "ArrowDown");
     await this.page.keyboard.press("Enter");
   }
@@ -102,7 +116,10 @@ export class Screen {
   }
 
   async #reach(control: Locator, key: string): Promise<Sighting> {
-    await expectSoon(() => control.isEnabled()).toBe(true);
+    await control.waitFor();
+    await until(() => control.isEnabled());
+    if (key === "Tab" && !isThorough && (await control.evaluate(jumpTo)))
+      await this.page.keyboard.press("Shift+Tab");
     let step: string | undefined;
     // A search for the control costs more than a key press. So it is repeated only if the element has the focus or is gone.
     for (let count = 0; ;) {
@@ -119,16 +136,24 @@ export class Screen {
 
   /** Checks what must hold in every view, and takes its picture. */
   async check(picture?: string): Promise<void> {
-    await expectSoon(() => this.page.evaluate(LAYOUT_PROBLEMS)).toEqual([]);
+    await until(async () => expect(await this.page.evaluate(LAYOUT_PROBLEMS)).toEqual([]));
     const name = this.isPhone ? `${picture}-phone` : picture;
-    for (const colorScheme of ["dark", "light"] as const) {
-      // Colors would otherwise be measured while they fade.
-      await this.page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
+    for (const colorScheme of isThorough || this.isPhone
+      ? (["dark", "light"] as const)
+      : (["light"] as const)) {
+      await this.page.emulateMedia({ colorScheme });
       await expectAccessible(this, colorScheme === "dark" ? "color-contrast" : undefined);
       if (picture !== undefined) await this.watched.picture(colorScheme === "dark" ? `${name}-dark` : name!);
     }
     expect(this.watched.complaints).toEqual([]);
   }
+}
+
+/** Runs in the page. Returns whether the focus was elsewhere. A step back and forth then shows that Tab stops here. */
+function jumpTo(element: PageElement): boolean {
+  if (element.matches(":focus-within")) return false;
+  element.focus();
+  return true;
 }
 
 /** Runs in the page. Returns nothing if the page has removed the element. */
@@ -145,6 +170,7 @@ function sightingOf(element: PageElement): Sighting | undefined {
 
 const LAYOUT_PROBLEMS = `(() => {
   const problems = [];
+  if (document.querySelector("main [data-loading]")) problems.push("a part is still loading");
   for (const element of document.querySelectorAll("html, main, .tab-body, [role=dialog]"))
     if (element.scrollWidth > element.clientWidth + 1) problems.push("too wide: " + element.tagName + "." + element.className);
   for (const element of document.querySelectorAll("[aria-activedescendant]"))

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
 import { sharedNode, temporaryDirectory, type Daemon } from "../../harness/daemons/index.ts";
-import { expectShown, expectSoon } from "../browser.ts";
+import { until } from "../../harness/until.ts";
+import { expectShown } from "../browser.ts";
 import { describeOnScreens } from "./screens.ts";
 
 const counterStore = join(import.meta.dirname, "../../../examples/counter-store");
@@ -27,7 +28,7 @@ describeOnScreens("the settings of a store", (screen) => {
   const dialog = (): Locator => screen.page.getByRole("dialog");
 
   async function confirm(verb: string): Promise<void> {
-    await expectSoon(() => button(verb, dialog()).isEnabled()).toBe(true);
+    await until(() => button(verb, dialog()).isEnabled());
     await screen.check(`settings-${verb.toLowerCase().replaceAll(" ", "-")}`);
     await screen.use(button(verb, dialog()));
     await dialog().waitFor({ state: "detached" });
@@ -45,7 +46,7 @@ describeOnScreens("the settings of a store", (screen) => {
     const page = await open(ann, "notes");
     const name = page.locator(".tab-body").getByLabel("Name of the store");
     await onAnn("store", "sync-children", "d*");
-    await expectSoon(() => page.getByLabel("Names").inputValue()).toBe("d*");
+    await until(async () => expect(await page.getByLabel("Names").inputValue()).toBe("d*"));
     await screen.type(page.getByLabel("Names"), "diary");
     await screen.type(name, "mine");
     await onAnn("store", "sync-children", "all");
@@ -78,9 +79,12 @@ describeOnScreens("the settings of a store", (screen) => {
     await onAnn("put", "photo.jpg", `@${path}`);
     const page = await open(ben, "notes");
     await screen.use(button("Always"));
-    await expectSoon(() => ben.json("store", "files", "--store", ids.notes)).toMatchObject({
-      here_count: 1,
-    });
+    await until(async () =>
+      expect(await ben.json("store", "files", "--store", ids.notes)).toMatchObject({
+        here_count: 1,
+      }),
+    );
+    await expectShown(link("Methods"));
     for (const verb of ["Rename", "Upgrade", "Archive", "Destroy", "Create a child store"])
       expect(await button(verb).count()).toBe(0);
     await screen.use(button("When opened"));
@@ -122,9 +126,11 @@ describeOnScreens("the settings of a store", (screen) => {
     await open(ann, "diary");
     await screen.use(button("Unarchive", page.getByRole("status")));
     await confirm("Unarchive");
-    await expectSoon(() => ben.json("store", "status", "--store", ids.diary)).toMatchObject({
-      store: { status: "" },
-    });
+    await until(async () =>
+      expect(await ben.json("store", "status", "--store", ids.diary)).toMatchObject({
+        store: { status: "" },
+      }),
+    );
   });
 
   it("stops fetching a child store, and deletes its copy", async () => {
@@ -153,7 +159,7 @@ describeOnScreens("the settings of a store", (screen) => {
     await onAnn("store", "sync");
     await screen.use(button("Delete this copy", page.getByRole("status")));
     await confirm("Delete this copy");
-    await expectSoon(() => page.getByRole("link", { name: /notes|diary/ }).count()).toBe(0);
+    await until(async () => expect(await page.getByRole("link", { name: /notes|diary/ }).count()).toBe(0));
   });
 
   it("offers the methods of a store type that it does not know", async () => {

@@ -1,6 +1,7 @@
 import { beforeAll, expect, it } from "vitest";
-import { expectShown, expectSoon } from "../browser.ts";
 import { sharedNode } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { expectShown } from "../browser.ts";
 import { describeOnScreens } from "./screens.ts";
 
 describeOnScreens("the frame of the page", (screen) => {
@@ -15,12 +16,14 @@ describeOnScreens("the frame of the page", (screen) => {
   it("has four tabs for a store, and opens the addresses of earlier releases", async () => {
     const page = await screen.open(ada, `/stores/${id}/convergence`);
     const tabs = page.getByRole("navigation", { name: "Views of this store" });
-    await expectSoon(() => tabs.getByRole("link").allInnerTexts()).toEqual([
-      "Data",
-      "Activity",
-      "Members",
-      "Settings",
-    ]);
+    await until(async () =>
+      expect(await tabs.getByRole("link").allInnerTexts()).toEqual([
+        "Data",
+        "Activity",
+        "Members",
+        "Settings",
+      ]),
+    );
     expect(await tabs.locator("[aria-current]").innerText()).toBe("Members");
     await screen.check("store");
     await screen.open(ada, "/no/such/place");
@@ -53,7 +56,7 @@ describeOnScreens("the frame of the page", (screen) => {
     await find("beans", "garden/beans key in notes");
     await expectShown(page.getByRole("heading", { name: "garden/beans" }));
     await find("ada", "ada member of notes");
-    await expectSoon(() => page.url()).toMatch(/members$/);
+    await until(() => expect(page.url()).toMatch(/members$/));
   });
 
   if (!screen.isPhone) {
@@ -66,10 +69,10 @@ describeOnScreens("the frame of the page", (screen) => {
       await page.keyboard.press("Escape");
       await page.getByRole("dialog").waitFor({ state: "detached" });
       await page.keyboard.type("]t");
-      await expectSoon(() => page.url()).toMatch(/activity$/);
+      await until(() => expect(page.url()).toMatch(/activity$/));
       expect(await page.locator("html").getAttribute("data-theme")).toBe("dark");
       await page.keyboard.type("tgh");
-      await expectSoon(() => new URL(page.url()).pathname).toBe("/");
+      await until(() => expect(new URL(page.url()).pathname).toBe("/"));
     });
 
     it("submits the last letter, however soon Enter follows it", async () => {

@@ -2,8 +2,9 @@ import { writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
-import { expectShown, expectSoon } from "../browser.ts";
 import { sharedNode, type Daemon } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { expectShown } from "../browser.ts";
 import { describeOnScreens } from "./screens.ts";
 
 describeOnScreens("the data of other types", (screen) => {
@@ -79,7 +80,9 @@ describeOnScreens("the data of other types", (screen) => {
     await expectShown(page.getByRole("heading", { name: "journal has 2 entries" }));
     await screen.check("log");
     await screen.type(page.getByRole("searchbox"), "tomato");
-    await expectSoon(() => page.locator(".log-content").allInnerTexts()).toEqual(["the first tomato is red"]);
+    await until(async () =>
+      expect(await page.locator(".log-content").allInnerTexts()).toEqual(["the first tomato is red"]),
+    );
   });
 
   it("opens a type without a view of its own on its data", async () => {

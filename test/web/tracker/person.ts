@@ -1,6 +1,7 @@
 /** Uses a page by its labels and texts, in any engine. */
-import { expectSoon } from "../browser.ts";
-import { run, type Tab } from "../engines/engine.ts";
+import { expect } from "vitest";
+import { until } from "../../harness/until.ts";
+import { run, type Tab } from "../in-tab.ts";
 
 export class Person {
   readonly tab: Tab;
@@ -13,12 +14,14 @@ export class Person {
   async with(selector: string, code: string, text?: string): Promise<void> {
     const find = `[...document.querySelectorAll(${JSON.stringify(selector)})]
       .findLast((each) => !each.disabled && each.textContent.includes(${JSON.stringify(text ?? "")}))`;
-    await expectSoon(() =>
-      run(
-        this.tab,
-        `const found = ${find}; if (!found) return document.body.innerText; ${code}; return true`,
-      ),
-    ).toBe(true);
+    await until(async () =>
+      expect(
+        await run(
+          this.tab,
+          `const found = ${find}; if (!found) return document.body.innerText; ${code}; return true`,
+        ),
+      ).toBe(true),
+    );
   }
 
   click(text: string): Promise<void> {
@@ -47,13 +50,11 @@ export class Person {
     );
   }
 
-  expectText(selector = "body") {
-    return this.expect(selector, "innerText.trim()");
+  text(selector = "body"): Promise<unknown> {
+    return this.property(selector, "innerText.trim()");
   }
 
-  expect(selector: string, property: string) {
-    return expectSoon(() =>
-      run(this.tab, `return document.querySelector(${JSON.stringify(selector)})?.${property} ?? ""`),
-    );
+  property(selector: string, path: string): Promise<unknown> {
+    return run(this.tab, `return document.querySelector(${JSON.stringify(selector)})?.${path} ?? ""`);
   }
 }

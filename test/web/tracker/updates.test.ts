@@ -4,12 +4,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { build } from "../../../packages/vite/test/build.ts";
-import { describeInBrowser, expectSoon } from "../browser.ts";
-import { Profile, run, Site } from "../site.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { run } from "../in-tab.ts";
+import { filesIn } from "../page-files.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
 
 describeInBrowser("a built app", () => {
   const root = mkdtempSync(join(tmpdir(), "lattice-updates-"));
-  const [site, profile] = [new Site(root), new Profile()];
+  const [site, profile] = [new Site(() => new Map()), new Profile()];
   afterAll(() => rmSync(root, { recursive: true }));
 
   async function deploy(version: string): Promise<void> {
@@ -22,13 +26,15 @@ describeInBrowser("a built app", () => {
       `globalThis.later = async () => (await import("./later.js")).version;`,
     );
     writeFileSync(join(root, "later.js"), `export const version = "${version}";`);
-    site.deployFolder(await build(root));
+    site.files = filesIn(await build(root));
   }
 
   it("gets a new build with a reload, keeps the old one for open tabs, and ignores half a build", async () => {
     await deploy("one");
     const old = await profile.open(site.url());
-    await expectSoon(() => run(old, "return navigator.serviceWorker.controller?.state")).toBe("activated");
+    await until(async () =>
+      expect(await run(old, "return navigator.serviceWorker.controller?.state")).toBe("activated"),
+    );
     const update = (): Promise<string> =>
       run(
         old,

@@ -1,0 +1,65 @@
+/** The files that a site serves, by their paths. */
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
+import { build, type BuildOptions } from "esbuild";
+
+export type PageFiles = ReadonlyMap<string, Uint8Array | string>;
+
+/** `@lattice/browser` as it is published. */
+const BUNDLE = join(import.meta.dirname, "../../packages/browser/dist/page/index.js");
+
+const HTML = `<!doctype html><link rel="icon" href="data:,"><script type="module" src="/main.js"></script>`;
+
+/** Test files share their process, so each of these is built once. */
+const memberPages = new Map<string, Promise<PageFiles>>();
+
+/** member.program.ts and its worker, with this bundle of `@lattice/browser`. */
+export function memberPage(bundle = BUNDLE): Promise<PageFiles> {
+  const entryPoints = {
+    main: join(import.meta.dirname, "member.program.ts"),
+    // Release 0.2 has no worker.
+    ...(existsSync(join(bundle, "../worker.js")) && {
+      "worker.program": join(import.meta.dirname, "worker.program.ts"),
+    }),
+  };
+  const files = memberPages.get(bundle) ?? bundled({ entryPoints }, { browser: join(bundle, "..") });
+  memberPages.set(bundle, files);
+  return files;
+}
+
+/** A page that loads the entry `main`. `builds` names packages, each with a folder of scripts that replaces its sources. */
+export async function bundled(
+  options: BuildOptions,
+  builds: Readonly<Record<string, string>> = {},
+): Promise<PageFiles> {
+  const { outputFiles } = await build({
+    ...options,
+    conditions: ["@lattice/source"],
+    plugins: Object.entries(builds).map(([name, folder]) => ({
+      name,
+      setup: (bundler) =>
+        bundler.onResolve({ filter: new RegExp(`packages/${name}/src/\\w+\\.ts$`) }, ({ path }) => ({
+          path: join(folder, `${basename(path, ".ts")}.js`),
+        })),
+    })),
+    target: "es2022",
+    bundle: true,
+    splitting: true,
+    format: "esm",
+    outdir: "page",
+    write: false,
+  });
+  const scripts = outputFiles.map(({ path, contents }) => [basename(path), contents] as const);
+  return new Map<string, Uint8Array | string>([["index.html", HTML], ...scripts]);
+}
+
+export function builtExample(name: string): PageFiles {
+  return filesIn(join(import.meta.dirname, "../../examples", name, "dist"));
+}
+
+export function filesIn(folder: string): PageFiles {
+  const names = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) =>
+    statSync(join(folder, name)).isFile(),
+  );
+  return new Map(names.map((name) => [name, readFileSync(join(folder, name))]));
+}
