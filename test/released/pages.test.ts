@@ -1,17 +1,20 @@
 /** Pages of the releases beside today's. Release 0.2 is the first with pages. Each test continues from the previous one. */
+import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import {
   expectVerified,
   isReleasedMissing,
   newNode,
+  releasedPackages,
   releasedPages,
   sharedNode,
 } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
 import { describeInBrowser } from "../web/browser.ts";
 import { failure, run } from "../web/in-tab.ts";
-import { memberPage } from "../web/page-files.ts";
+import { KeeperForPages } from "../web/keeper-for-pages.ts";
+import { bundled, memberPage, type PageFiles } from "../web/page-files.ts";
 import { Profile } from "../web/profile.ts";
 import { Site } from "../web/site.ts";
 
@@ -162,3 +165,96 @@ describe.skipIf(isReleasedMissing).each(["0.2", "0.3"] as const)("beside release
     });
   });
 });
+
+describe.skipIf(isReleasedMissing)("beside release 0.3", () => {
+  describeInBrowser("an app that is updated", () => {
+    const ISSUES = `return Promise.all((await team.tables.issues.list()).map(async ({ id, title, labels, description, scan }) => {
+      const text = await description.open();
+      const found = { id, title, labels, text: text.doc.getText("text").toString(), hasPhoto: await (await scan?.blob())?.text() === await ${PHOTO}.text() };
+      await text.close();
+      return found;
+    }))`;
+    const LONG_TITLE = "long ".repeat(10_000);
+    const ALL = [
+      { id: "1", title: "synced", labels: ["bug", "late"], text: "before and after", hasPhoto: true },
+      ...Array.from({ length: 6 }, (_, at) => ({
+        id: `long${at}`,
+        title: LONG_TITLE,
+        labels: [],
+        text: "",
+        hasPhoto: false,
+      })),
+      { id: "2", title: "offline", labels: [], text: "", hasPhoto: true },
+    ];
+    // Each origin is a member of its own.
+    const annSite = new Site(() => appPage("0.3"));
+    const benSite = new Site(() => annSite.files);
+    const [keeper, node, browser] = [new KeeperForPages(), sharedNode(), new Profile()];
+    let ann: Page;
+
+    it("opens the encrypted tables with a window that the released app has left in IndexedDB", async () => {
+      ann = await browser.open(annSite.url());
+      await run(
+        ann,
+        `team = await app.create({ name: "Acme", token: "${keeper.token()}" }); ({ issues } = team.tables);
+        write = async (words) => {
+          const text = await (await issues.get("1")).description.open();
+          text.doc.getText("text").insert(text.doc.getText("text").length, words);
+          await text.close();
+        };
+        await team.rename("Ann");
+        await issues.insert({ id: "1", title: "synced", labels: ["bug"], scan: await team.upload(${PHOTO}) });
+        for (let at = 0; at < 6; at++) await issues.insert({ id: "long" + at, title: "${LONG_TITLE}" });
+        await write("before"); await team.confirmed();
+        await team.tablesStore.erase(); await team.confirmed()`,
+      );
+      await keeper.stop();
+      await run(
+        ann,
+        `await issues.insert({ id: "2", title: "offline", scan: await team.upload(${PHOTO}) });
+        await issues.update("1", { labels: { add: ["late"] } }); await write(" and after"); await team.flush()`,
+      );
+      const describeTeam = `return { id: team.id, isEncrypted: team.isEncrypted, tables: team.tablesStore.name,
+        me: (await team.me.ready()).name }`;
+      const before = await run(ann, describeTeam);
+      expect(before).toMatchObject({ isEncrypted: true, tables: "app-tables", me: "Ann" });
+      await browser.kill();
+
+      annSite.files = await appPage();
+      ann = await browser.open(annSite.url());
+      expect(await run(ann, `team = await app.resume(); ${describeTeam}`)).toEqual(before);
+      expect(await run(ann, ISSUES)).toEqual(ALL);
+      expect(await run(ann, "return team.status.ready()")).toMatchObject({ isSaved: false, warnings: [] });
+    });
+
+    it("hands over its last writes, and syncs with a node and with the released app", async () => {
+      await keeper.start();
+      await run(ann, `dispatchEvent(new Event("online")); await team.confirmed()`);
+      await node.answer("join", (await run<string>(ann, "return team.invite()")).split("#")[1]!);
+      const onNode = (...words: string[]): Promise<string> => node.answer(...words, "--store", "app-tables");
+      await until(async () => expect(await onNode("get", "issues", "2")).toContain("offline"));
+
+      const link = await run<string>(ann, "return team.invite()");
+      const ben = await browser.open(link.replace(annSite.url(), benSite.url()));
+      await run(ben, "team = await app.start()");
+      await until(async () => expect(await run(ben, ISSUES)).toEqual(ALL));
+      await run(ben, `await team.tables.issues.update("1", { title: "from Ben" })`);
+      await onNode("update", "issues", "2", "title=from the node");
+      const titles = `return Promise.all(["1", "2"].map(async (id) => (await team.tables.issues.get(id)).title))`;
+      for (const page of [ann, ben])
+        await until(async () => expect(await run(page, titles)).toEqual(["from Ben", "from the node"]));
+      await until(async () => expect(await onNode("get", "issues", "1")).toContain("from Ben"));
+      expect(browser.errors).toEqual([]);
+    });
+  });
+});
+
+/** app.program.ts with its worker. Default: today's `@lattice/app`. */
+function appPage(release?: "0.3"): Promise<PageFiles> {
+  const app = release && join(releasedPackages(release, ["app"]), "node_modules/@lattice/app/dist/page");
+  const worker = app
+    ? join(app, "page-worker.js")
+    : join(import.meta.dirname, "../../packages/app/src/devices/page-worker.ts");
+  const entryPoints = { main: join(import.meta.dirname, "app.program.ts"), "page-worker": worker };
+  return bundled({ entryPoints }, app ? { app } : {});
+}

@@ -14,7 +14,13 @@ export { LATTICE, type Answer } from "../../../apps/cli/demo/node-process.ts";
 export { Daemon, freePort } from "./daemon.ts";
 export { expectRefusal, expectSame, expectVerified } from "./expectations.ts";
 export { KeyValues } from "./key-values.ts";
-export { isReleasedMissing, releasedCommand, releasedPages, type Release } from "./releases.ts";
+export {
+  isReleasedMissing,
+  releasedCommand,
+  releasedPackages,
+  releasedPages,
+  type Release,
+} from "./releases.ts";
 export { SharedStore } from "./shared-store.ts";
 export {
   newKeeper,
