@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import { expect, it, onTestFinished } from "vitest";
 import { LATTICE } from "../../../apps/cli/demo/node-process.ts";
 import { WritingLoad } from "../../../packages/consensus/cluster/test/import/writing-load.ts";
-import { until } from "../../../packages/consensus/cluster/test/member/members.ts";
+import { until } from "../../harness/until.ts";
 import {
   fillKeys,
   fillUsers,

@@ -1,16 +1,17 @@
 /** Tests `lattice cluster` with members in this process. */
-import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { damageLog } from "../../../../test/harness/clusters/damage-log.ts";
 import { until } from "../../../../test/harness/until.ts";
 import { start } from "../harness.ts";
-import { ClusterUnderTest } from "./cluster-harness.ts";
+import { ClusterCommands, stop } from "./cluster-commands.ts";
 
 const ID = /^[0-9a-f]+$/;
 
 describe("keys", () => {
   test("are written, read, compared and deleted", async () => {
-    const cluster = await ClusterUnderTest.start("n1");
+    const cluster = await ClusterCommands.ofRunning("n1");
     expect(await cluster.run("put", "color", "red")).toEqual({ code: 0, out: "", err: "" });
     expect(await cluster.run("put", "count", "hex:00ff")).toMatchObject({ code: 0 });
     expect(await cluster.answer("get", "color")).toBe("red");
@@ -57,7 +58,7 @@ describe("keys", () => {
   });
 
   test("are watched from a revision until a signal", async () => {
-    const cluster = await ClusterUnderTest.start("n1");
+    const cluster = await ClusterCommands.ofRunning("n1");
     await cluster.answer("put", "a/1", "one");
     const watching = start(["cluster", "watch", "a/", "--prefix", "--rev", "1"], { env: cluster.env });
     await watching.output.until((text) => text.includes("one"));
@@ -71,7 +72,7 @@ describe("keys", () => {
   });
 
   test("are deleted with their lease", async () => {
-    const cluster = await ClusterUnderTest.start("n1");
+    const cluster = await ClusterCommands.ofRunning("n1");
     const lease = await cluster.answer("lease", "grant", "1000");
     expect(lease).toMatch(ID);
     await cluster.answer("put", "mine", "x", "--lease", lease);
@@ -90,7 +91,7 @@ describe("keys", () => {
 });
 
 test("a cluster without stores says how to get one", async () => {
-  const cluster = await ClusterUnderTest.start("n1");
+  const cluster = await ClusterCommands.ofRunning("n1");
   for (const words of [["stores"], ["store", "nope"], ["store", "nope", "get"]]) {
     const { code, err } = await cluster.run(...words);
     expect(code).toBe(1);
@@ -99,8 +100,8 @@ test("a cluster without stores says how to get one", async () => {
 });
 
 test("a search and the advice of a store type are the same as on a node", async () => {
-  const cluster = await ClusterUnderTest.make("n1");
-  await cluster.begin("n1", ["--initial", cluster.initial("n1"), "--store", "notes=core:kvstore"]);
+  const cluster = await ClusterCommands.ofEmpty("n1");
+  await cluster.begin("n1", [...cluster.initial("n1"), "--store", "notes=core:kvstore"]);
   // The member creates its stores once it has a leader.
   await until(() => cluster.answer("store", "notes", "put", "color", "blue"));
   expect((await cluster.run("store", "notes", "search", "BLU")).out).toBe("color  blue\n");
@@ -109,7 +110,7 @@ test("a search and the advice of a store type are the same as on a node", async 
 });
 
 test("a lease cannot be renewed if no member answers, and the error says so", async () => {
-  const cluster = await ClusterUnderTest.make("n1");
+  const cluster = await ClusterCommands.ofEmpty("n1");
   const { code, err } = await cluster.run("lease", "keep-alive", "abc", "--once", "--timeout", "1s");
   expect(code).toBe(1);
   expect(err).toContain("no member answers at");
@@ -165,15 +166,18 @@ describe("the command line", () => {
 
 describe("members", () => {
   test("report the leader, hand over leadership and shut down cleanly", async () => {
-    const cluster = await ClusterUnderTest.start("n1", "n2", "n3");
+    const names = ["n1", "n2", "n3"];
+    const cluster = await ClusterCommands.ofEmpty(...names);
+    const members = await Promise.all(names.map((name) => cluster.begin(name, cluster.initial(...names))));
     await cluster.answer("put", "k", "v");
     const leader = leaderIn(await cluster.answer("status", "--hash", "--json"));
     const moved = JSON.parse(await cluster.answer("transfer-leader", "--json")) as { leader: string };
     expect(moved.leader).not.toBe(leader.id);
     const found = leaderIn(await cluster.answer("status", "--json"));
     expect(found.id).toBe(moved.leader);
-    expect(await cluster.stop(found.name)).toBe(0);
-    const { text } = cluster.member(found.name).errors;
+    const stopped = members[names.indexOf(found.name)]!;
+    expect(await stop(stopped)).toBe(0);
+    const { text } = stopped.errors;
     expect(text).toMatch(/^\d{4}-[\d-]+T[\d:.]+Z note: is the leader in term \d+$/m);
     expect(text).not.toContain("error:");
     await cluster.answer("put", "k", "after");
@@ -182,23 +186,23 @@ describe("members", () => {
   });
 
   test("can be added and removed", async () => {
-    const cluster = await ClusterUnderTest.make("n1", "n2");
-    await cluster.begin("n1", ["--initial", cluster.initial("n1")]);
+    const cluster = await ClusterCommands.ofEmpty("n1", "n2");
+    await cluster.begin("n1", cluster.initial("n1"));
     await cluster.answer("put", "k", "v");
-    const { code, err } = await cluster.run("member", "add", cluster.seat("n2").peer, "--learner");
+    const { code, err } = await cluster.run("member", "add", cluster.peerOf("n2"), "--learner");
     expect({ code, err }).toMatchObject({
       code: 0,
-      err: expect.stringContaining(`--join ${cluster.seat("n1").peer}`),
+      err: expect.stringContaining(`--join ${cluster.peerOf("n1")}`),
     });
-    await cluster.begin("n2", ["--join", cluster.seat("n1").peer]);
-    await untilAnswered(() => cluster.answer("member", "promote", "n2"));
+    const second = await cluster.begin("n2", ["--join", cluster.peerOf("n1")]);
+    await until(() => cluster.answer("member", "promote", "n2"));
     expect(await cluster.answer("member", "list")).toMatch(/n1 .*\n.*n2|n2 .*\n.*n1/);
     await cluster.answer("member", "remove", "n2");
-    expect(await cluster.member("n2").exit).toBe(1);
-    const text = cluster.member("n2").errors.text;
+    expect(await cluster.local.clock.hurry(second.exit)).toBe(1);
+    const text = second.errors.text;
     expect(text.trimEnd().split("\n").at(-1)).toMatch(/^error: the cluster no longer accepts this member/);
     const again = cluster.launch("n2");
-    expect(await again.exit).toBe(1);
+    expect(await cluster.local.clock.hurry(again.exit)).toBe(1);
     // Usually, another member reports this before the start; otherwise, soon after it.
     expect(again.errors.text).toMatch(
       /^error: (member [0-9a-f]+ was removed from|the cluster no longer accepts) [^\n]*\n$/m,
@@ -206,28 +210,29 @@ describe("members", () => {
   });
 
   test("explain in one line why they cannot start or continue", async () => {
-    const cluster = await ClusterUnderTest.start("n1", "n2", "n3");
+    const cluster = await ClusterCommands.ofRunning("n1", "n2", "n3");
     const second = cluster.launch("n1");
     expect(await second.exit).toBe(1);
     expect(second.errors.text).toMatch(/^error: [^\n]*n1[^\n]*\n$/);
     await cluster.answer("put", "k", "v");
-    await Promise.all(["n1", "n2"].map((name) => cluster.stop(name)));
+    await Promise.all(["n1", "n2"].map((name) => cluster.local.stop(name)));
+    await cluster.local.clock.pass(3_000);
     const lost = await cluster.run("put", "k", "w", "--timeout", "2s");
     expect(lost).toMatchObject({ code: 1, out: "" });
     expect(lost.err).toMatch(/^error: (etcdserver: |127)[^\n]*majority of the members[^\n]*\n$/);
     expect((await cluster.run("status")).err).toMatch(
       /^error: there is no leader: 1 of 3 members answer[^\n]*\n$/,
     );
-    const other = cluster.launch("n1", ["--initial", `n1=${cluster.seat("n1").peer}`]);
+    const other = cluster.launch("n1", cluster.initial("n1"));
     expect(await other.exit).toBe(1);
     expect(other.errors.text).toMatch(/^error: [^\n]*belongs to cluster[^\n]*\n$/);
   });
 
   test("with a damaged log and no other members report the damaged position", async () => {
-    const cluster = await ClusterUnderTest.start("n1");
+    const cluster = await ClusterCommands.ofRunning("n1");
     await cluster.answer("put", "k", "v");
-    await cluster.stop("n1");
-    damageLog(cluster.seat("n1").data);
+    await cluster.local.stop("n1");
+    damageLog(cluster.local.directoryOf("n1"));
     const damaged = cluster.launch("n1");
     expect(await damaged.exit).toBe(1);
     expect(damaged.errors.text.trimEnd().split("\n").at(-1)).toMatch(
@@ -247,7 +252,7 @@ test.each([
   ["import --from 127.0.0.1:1 --switch --abort", "use only one of --switch and --abort"],
   ["import --from 127.0.0.1:1 --from-cacert missing", '--from-cacert: the file "missing" does not exist'],
 ])("cluster %s is a usage error", async (line, text) => {
-  const cluster = await ClusterUnderTest.make("n1");
+  const cluster = await ClusterCommands.ofEmpty("n1");
   expect(await cluster.run(...line.split(" "))).toMatchObject({
     code: 2,
     err: expect.stringContaining(text),
@@ -255,14 +260,14 @@ test.each([
 });
 
 test("a snapshot can be restored as a new cluster", async () => {
-  const cluster = await ClusterUnderTest.start("n1");
+  const cluster = await ClusterCommands.ofRunning("n1");
   for (let at = 0; at < 50; at++) await cluster.answer("put", `k${at}`, `v${at}`);
-  const file = join(cluster.directory, "saved.db");
+  const file = join(cluster.local.directory, "saved.db");
   expect(await cluster.answer("snapshot", "save", file)).toMatch(/saved\.db {2}\d+ bytes$/);
   const bytes = readFileSync(file);
   expect(bytes.length % 512).toBe(32);
   expect(existsSync(`${file}.part`)).toBe(false);
-  const other = await ClusterUnderTest.make("m1", "m2");
+  const other = await ClusterCommands.ofEmpty("m1", "m2");
   const restore = (name: string, from = file) =>
     other.run(
       "snapshot",
@@ -271,13 +276,12 @@ test("a snapshot can be restored as a new cluster", async () => {
       "--name",
       name,
       "--data",
-      other.seat(name).data,
-      "--initial",
-      other.initial("m1", "m2"),
+      other.local.directoryOf(name),
+      ...other.initial("m1", "m2"),
     );
   for (const name of ["m1", "m2"]) expect(await restore(name)).toMatchObject({ code: 0, err: "" });
   expect(await restore("m1")).toMatchObject({ code: 1, err: expect.stringContaining("is not empty") });
-  const damaged = join(cluster.directory, "damaged.db");
+  const damaged = join(cluster.local.directory, "damaged.db");
   writeFileSync(
     damaged,
     bytes.map((byte, at) => (at === 600 ? byte ^ 1 : byte)),
@@ -315,25 +319,4 @@ interface MemberStatus {
 
 function leaderIn(json: string): MemberStatus {
   return (JSON.parse(json) as MemberStatus[]).find(({ role }) => role === "leader")!;
-}
-
-/** Retries while the error is temporary. */
-async function untilAnswered(ask: () => Promise<string>): Promise<string> {
-  for (;;) {
-    try {
-      return await ask();
-    } catch (error) {
-      if (!/there is no member|in sync with leader|not enough started/.test(String(error))) throw error;
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-  }
-}
-
-/** Overwrites some bytes in the middle of the log. */
-function damageLog(data: string): void {
-  const [segment] = readdirSync(join(data, "log")).toSorted();
-  const path = join(data, "log", segment!);
-  const bytes = readFileSync(path);
-  bytes.fill(0x5a, 600, 700);
-  writeFileSync(path, bytes);
 }

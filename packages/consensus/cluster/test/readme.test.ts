@@ -3,7 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { freePort } from "./member/members.ts";
+import { freePort } from "../../../../test/harness/clusters/free-seat.ts";
+import { SteppedClock } from "../../../../test/harness/clusters/stepped-clock.ts";
 
 it("the README's example starts a cluster and reads what it wrote", async () => {
   const readme = readFileSync(join(import.meta.dirname, "..", "README.md"), "utf8");
@@ -17,6 +18,7 @@ it("the README's example starts a cluster and reads what it wrote", async () => 
     .replace('"@lattice/cluster"', '"../src/index.ts"');
   // In this directory, imports resolve as they do for users of the package.
   const file = join(import.meta.dirname, `readme-${process.pid}.ts`);
+  using _ = SteppedClock.install();
   const said = vi.spyOn(console, "log").mockReturnValue();
   try {
     writeFileSync(file, example);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { logIndex, memberId, NO_INDEX, PackWriter, term, type MemberId, type Message } from "@lattice/raft";
 import { describe, expect, it, vi } from "vitest";
+import { until } from "../../../../test/harness/until.ts";
 import { HEADER_BYTES, sealFrame } from "../src/frame.ts";
 import { Lane, VERSION } from "../src/hello.ts";
 import { introduce } from "../src/introduction.ts";
@@ -212,9 +213,11 @@ describe("connections", () => {
     await until(() => anns.refusals.length > 0);
     expect(anns.refusals).toEqual([[BOB, "removed", "it is too old"]]);
     expect(anns.losses).toEqual([]);
-    await until(() => ann.connected.includes(BOB));
-    ann.send({ ...HEARTBEAT, from: ANN, to: BOB });
-    await until(() => bobs.messages.length > 0);
+    // The refused connection may still be closing, and drops what it gets.
+    await until(() => {
+      ann.send({ ...HEARTBEAT, from: ANN, to: BOB });
+      return bobs.messages.length > 0;
+    });
   });
 
   it("tell a banned member from a dismissed one, whatever the text", async () => {
@@ -332,11 +335,6 @@ it("a message that arrives slowly is reported before it is complete", async () =
   socket.destroy();
   expect(arriving[0]).toBe(ANN);
 });
-
-/** A generous timeout, because machines can be slow. */
-function until(isSo: () => boolean): Promise<unknown> {
-  return vi.waitUntil(isSo, { timeout: 60_000, interval: 5 });
-}
 
 function credentials(name: string): PeerCredentials {
   const pem = (file: string) => readFileSync(join(import.meta.dirname, "certificates", file));

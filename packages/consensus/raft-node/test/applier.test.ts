@@ -1,9 +1,10 @@
 /** A member whose state machine takes long for one request. */
 import { LatticeError } from "@lattice/model";
 import { expect, it } from "vitest";
+import { RaftCluster } from "../../../../test/harness/clusters/raft-cluster.ts";
+import { TextMachine } from "../../../../test/harness/clusters/text-machine.ts";
+import { until } from "../../../../test/harness/until.ts";
 import type { ApplyPause, Committed, ResultForecast, StateMachine } from "../src/index.ts";
-import { bytes, Cluster, until } from "./harness/cluster.ts";
-import type { TextMachine } from "./harness/text-machine.ts";
 
 const textOf = (request: Uint8Array): string => Buffer.from(request).toString();
 
@@ -26,21 +27,21 @@ function slowDown(
 }
 
 it("during a long request, entries are committed, and foreseen results come before they are applied", async () => {
-  await using cluster = await Cluster.start(3);
+  await using cluster = await RaftCluster.start(3);
   const { node, machine } = await cluster.leader();
   const follower = await cluster.follower();
-  await node.propose(bytes("a=1"));
+  await node.propose(Buffer.from("a=1"));
   const gate = { isDone: false, pauses: 0 };
   using _ = { [Symbol.dispose]: () => void (gate.isDone = true) };
   slowDown(machine, gate);
-  const long = node.propose(bytes("long=1"));
+  const long = node.propose(Buffer.from("long=1"));
   await until(() => gate.pauses > 0);
   expect(node.caughtUp()).toBeUndefined();
-  expect(await node.propose(bytes("soon=1"))).toBe("foreseen");
-  const waiting = [node.propose(bytes("late=1")), node.propose(bytes("soon=2"))];
+  expect(await node.propose(Buffer.from("soon=1"))).toBe("foreseen");
+  const waiting = [node.propose(Buffer.from("late=1")), node.propose(Buffer.from("soon=2"))];
   const reads = [node.readBarrier(), node.caughtUp()!].map((each) => each.then(() => machine.get("soon")));
-  expect(await node.propose(bytes("any=1"))).toBe("previewed");
-  expect(await follower.node.propose(bytes("b=1"))).toBe("8: b is 1");
+  expect(await node.propose(Buffer.from("any=1"))).toBe("previewed");
+  expect(await follower.node.propose(Buffer.from("b=1"))).toBe("8: b is 1");
   expect(machine.get("long")).toBeUndefined();
   gate.isDone = true;
   expect(await Promise.all([long, ...waiting])).toEqual(["3: long is 1", "5: late is 1", "6: soon is 2"]);
@@ -48,12 +49,12 @@ it("during a long request, entries are committed, and foreseen results come befo
 });
 
 it("a member that stops during a long request finishes it first", async () => {
-  await using cluster = await Cluster.start(1);
+  await using cluster = await RaftCluster.start(1);
   const { node, machine } = await cluster.leader();
-  await node.propose(bytes("a=1"));
+  await node.propose(Buffer.from("a=1"));
   const gate = { isDone: false, pauses: 0 };
   slowDown(machine, gate);
-  const refused = node.propose(bytes("long=1")).catch(() => "refused");
+  const refused = node.propose(Buffer.from("long=1")).catch(() => "refused");
   await until(() => gate.pauses > 0);
   const stopped = node.stop();
   const { pauses } = gate;
@@ -64,9 +65,9 @@ it("a member that stops during a long request finishes it first", async () => {
 });
 
 it("a forecast that meets damage ends the paused request, for which checkpoints wait", async () => {
-  await using cluster = await Cluster.start(1);
+  await using cluster = await RaftCluster.start(1);
   const { node, machine } = await cluster.leader();
-  await node.propose(bytes("a=1"));
+  await node.propose(Buffer.from("a=1"));
   let isEnded = false;
   const forecast = (): never => {
     throw new LatticeError("corrupt", "a row is damaged");
@@ -78,6 +79,6 @@ it("a forecast that meets damage ends the paused request, for which checkpoints 
       isEnded = true;
     }
   };
-  await expect(node.propose(bytes("long=1"))).rejects.toThrow("a row is damaged");
+  await expect(node.propose(Buffer.from("long=1"))).rejects.toThrow("a row is damaged");
   expect(isEnded).toBe(true);
 });

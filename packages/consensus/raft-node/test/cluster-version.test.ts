@@ -11,11 +11,12 @@ import {
 } from "@lattice/raft";
 import { LatticeError } from "@lattice/model";
 import { describe, expect, it } from "vitest";
+import { RaftCluster, type RaftMember } from "../../../../test/harness/clusters/raft-cluster.ts";
+import { TextDisk, TextMachine } from "../../../../test/harness/clusters/text-machine.ts";
+import { until } from "../../../../test/harness/until.ts";
 import { ClusterVersion, type MemberVersion } from "../src/members/cluster-version.ts";
 import { systemMonotonicClock } from "../src/index.ts";
 import { encodeRequests, requestsIn } from "../src/request-group.ts";
-import { bytes, Cluster, until, type Member } from "./harness/cluster.ts";
-import { TextDisk, TextMachine } from "./harness/text-machine.ts";
 
 const ONE = memberId(1);
 const TWO = memberId(2);
@@ -98,23 +99,23 @@ describe("a leader", () => {
 
 describe("members of different releases", () => {
   it("work together during upgrades and downgrades, until all are new", async () => {
-    await using cluster = new Cluster(3);
+    await using cluster = new RaftCluster(3);
     for (const id of [ONE, TWO, THREE]) await cluster.start(id, {}, { supported: 0 });
     for (const id of [ONE, TWO, ONE, TWO]) {
       const isNew = cluster.member(id).machine.versions.supported === 2;
       await restart(cluster, id, isNew ? 0 : 2);
-      expect(await (await cluster.leader()).node.propose(bytes("a=1"))).not.toContain("!");
+      expect(await (await cluster.leader()).node.propose(Buffer.from("a=1"))).not.toContain("!");
     }
     for (const id of [ONE, TWO, THREE]) await restart(cluster, id, 2);
     await until(() => versionsOf(cluster).every((version) => version === 2));
-    expect(await (await cluster.follower()).node.propose(bytes("a=2"))).toMatch(/a is 2!$/);
+    expect(await (await cluster.follower()).node.propose(Buffer.from("a=2"))).toMatch(/a is 2!$/);
   });
 
   it("tell a joining member that it is too old and send it nothing; it joins after an update", async () => {
-    await using cluster = new Cluster(1, { snapshotCount: 5, tailCount: 0 });
+    await using cluster = new RaftCluster(1, { snapshotCount: 5, tailCount: 0 });
     const { node } = await cluster.start(ONE, {}, { supported: 2 });
     await until(() => versionsOf(cluster)[0] === 2);
-    for (let count = 0; count < 20; count++) await node.propose(bytes(`a=${count}`));
+    for (let count = 0; count < 20; count++) await node.propose(Buffer.from(`a=${count}`));
     await node.changeMembership([{ kind: "add-learner", member: TWO }]);
     const removed: string[] = [];
     const { machine } = await cluster.start(TWO, { removed: (why) => removed.push(why) }, { supported: 0 });
@@ -130,7 +131,7 @@ describe("members of different releases", () => {
   });
 
   it("include one that is too old: it stops and says what to do", async () => {
-    await using cluster = new Cluster(1);
+    await using cluster = new RaftCluster(1);
     const { node } = await cluster.start(ONE, {}, { supported: 3 });
     await until(() => versionsOf(cluster)[0] === 3);
     await node.changeMembership([{ kind: "add-learner", member: TWO }]);
@@ -152,28 +153,28 @@ describe("members of different releases", () => {
   });
 
   it("switch to a new version once the old member is removed, and keep it when the leader changes", async () => {
-    await using cluster = new Cluster(3);
+    await using cluster = new RaftCluster(3);
     for (const id of [ONE, TWO]) await cluster.start(id, {}, { supported: 2 });
     await cluster.start(THREE, {}, { supported: 0 });
     const leader = await cluster.leader();
-    await leader.node.propose(bytes("a=1"));
+    await leader.node.propose(Buffer.from("a=1"));
     if (leader.node.id === THREE) await leader.node.transfer(ONE);
     const { node: next } = await cluster.leader();
-    await next.propose(bytes("a=2"));
+    await next.propose(Buffer.from("a=2"));
     await next.changeMembership([{ kind: "remove", member: THREE }]);
     await cluster.kill(THREE);
     await until(() => versionsOf(cluster).every((version) => version === 2));
     const { node } = await cluster.leader();
     await node.transfer(node.id === ONE ? TWO : ONE);
-    expect(await node.propose(bytes("a=3"))).toMatch(/!$/);
+    expect(await node.propose(Buffer.from("a=3"))).toMatch(/!$/);
   });
 });
 
-function versionsOf({ members }: Cluster): readonly number[] {
+function versionsOf({ members }: RaftCluster): readonly number[] {
   return Array.from(members.values(), ({ machine }) => machine.versions.inForce);
 }
 
-async function restart(cluster: Cluster, id: MemberId, supported: number): Promise<Member> {
+async function restart(cluster: RaftCluster, id: MemberId, supported: number): Promise<RaftMember> {
   await cluster.kill(id);
   return await cluster.start(id, {}, { supported });
 }
@@ -198,11 +199,11 @@ class LoneLeader {
       index: logIndex(1),
       term: term(1),
       kind: EntryKind.MEMBERSHIP,
-      data: bytes(""),
+      data: Buffer.from(""),
       membership,
     };
     const rest = entries.map((text, at): Entry => {
-      const data = encodeRequests([bytes(text)]);
+      const data = encodeRequests([Buffer.from(text)]);
       return { index: logIndex(at + 2), term: term(1), kind: EntryKind.DATA, data, membership: undefined };
     });
     this.#log = new RaftLog({
@@ -214,7 +215,7 @@ class LoneLeader {
     this.version = new ClusterVersion({
       id: ONE,
       machine: this.machine,
-      about: bytes(""),
+      about: Buffer.from(""),
       network: {
         handle: () => {},
         call: async (to) => {
@@ -235,7 +236,7 @@ class LoneLeader {
 
   /** With `supported` 0, the member does not know the call. */
   async hears(member: MemberId, supported: number): Promise<void> {
-    const answer = { supported, inForce: 1, about: bytes("") };
+    const answer = { supported, inForce: 1, about: Buffer.from("") };
     this.#answers.set(member, supported === 0 ? undefined : answer);
     this.version.connected(member);
     await new Promise(setImmediate);

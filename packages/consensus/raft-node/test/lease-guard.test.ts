@@ -1,38 +1,17 @@
 import { memberId } from "@lattice/raft";
 import { MemoryPeers } from "@lattice/raft-net/testing";
 import { expect, it } from "vitest";
-import { bytes, Cluster, until } from "./harness/cluster.ts";
+import { RaftCluster } from "../../../../test/harness/clusters/raft-cluster.ts";
+import { until } from "../../../../test/harness/until.ts";
 
 const LEASES = { electionTimeoutMs: 300, heartbeatMs: 20, lease: { driftMax: 0.1 } };
-
-/** One millisecond passes in each turn of the event loop. */
-function turnClock() {
-  let [nowMs, isStopped] = [0, false];
-  const timers = new Set<{ atMs: number; callback: () => void }>();
-  const step = () => {
-    nowMs++;
-    for (const timer of [...timers]) if (timer.atMs <= nowMs && timers.delete(timer)) timer.callback();
-    if (!isStopped) setImmediate(step);
-  };
-  step();
-  return {
-    nowMs: () => nowMs,
-    after(ms: number, callback: () => void) {
-      const timer = { atMs: nowMs + ms, callback };
-      timers.add(timer);
-      return () => void timers.delete(timer);
-    },
-    [Symbol.dispose]: () => void (isStopped = true),
-  };
-}
 
 /** Member 1 leads, loses all messages, and is asked for a read. */
 async function readAlone(third: object) {
   let isCut = false;
   const refused: number[] = [];
-  using clock = turnClock();
   const peers = new MemoryPeers({ carry: (_, arrive) => void (isCut || setImmediate(arrive)) });
-  await using cluster = new Cluster(3, { clock, raft: LEASES, random: () => 0.9 }, peers);
+  await using cluster = new RaftCluster(3, { peers, raft: LEASES, random: () => 0.9 });
   const { node } = await cluster.start(
     memberId(1),
     { leaseRefused: (id) => refused.push(id) },
@@ -41,8 +20,8 @@ async function readAlone(third: object) {
   await cluster.start(memberId(2));
   await cluster.start(memberId(3), {}, { raft: { ...LEASES, ...third } });
   await until(() => node.leader === 1);
-  await node.propose(bytes("a=1"));
-  await new Promise<void>((resolve) => clock.after(2 * LEASES.electionTimeoutMs, resolve));
+  await node.propose(Buffer.from("a=1"));
+  await cluster.clock.pass(2 * LEASES.electionTimeoutMs);
   isCut = true;
   const result = await node.readBarrier().then(
     () => "answered",

@@ -1,18 +1,20 @@
 import { isJoint, memberId } from "@lattice/raft";
 import { describe, expect, it } from "vitest";
-import { askToReplace, leaderIn, reasonOf, systemMonotonicClock, type Replacement } from "../src/index.ts";
-import { bytes, CLUSTER, Cluster, promote, rejection, until } from "./harness/cluster.ts";
+import { CLUSTER, RaftCluster } from "../../../../test/harness/clusters/raft-cluster.ts";
+import { until } from "../../../../test/harness/until.ts";
+import { askToReplace, leaderIn, reasonOf, type Replacement } from "../src/index.ts";
+import { rejection } from "./rejection.ts";
 
 const FOUR = memberId(4);
 
 describe("leadership", () => {
   it("can be transferred to a given member without losing proposals", async () => {
-    await using cluster = await Cluster.start(3);
+    await using cluster = await RaftCluster.start(3);
     const leader = await cluster.leader();
     const follower = await cluster.follower();
-    const proposals = Array.from({ length: 50 }, (_, at) => leader.node.propose(bytes(`a=${at}`)));
+    const proposals = Array.from({ length: 50 }, (_, at) => leader.node.propose(Buffer.from(`a=${at}`)));
     const transfer = leader.node.transfer(follower.node.id);
-    for (let at = 50; at < 100; at++) proposals.push(leader.node.propose(bytes(`a=${at}`)));
+    for (let at = 50; at < 100; at++) proposals.push(leader.node.propose(Buffer.from(`a=${at}`)));
     await transfer;
     await Promise.all(proposals);
     expect(leader.node.leader).toBe(follower.node.id);
@@ -21,7 +23,7 @@ describe("leadership", () => {
   });
 
   it("cannot be transferred to a non-voter, or by a follower", async () => {
-    await using cluster = await Cluster.start(3);
+    await using cluster = await RaftCluster.start(3);
     const leader = await cluster.leader();
     const follower = await cluster.follower();
     expect(reasonOf(await rejection(leader.node.transfer(memberId(9))))).toBe("invalid");
@@ -30,47 +32,47 @@ describe("leadership", () => {
   });
 
   it("stays with the leader if the other member does not respond", async () => {
-    await using cluster = await Cluster.start(3);
+    await using cluster = await RaftCluster.start(3);
     const leader = await cluster.leader();
     const follower = await cluster.follower();
     await cluster.kill(follower.node.id);
     expect(reasonOf(await rejection(leader.node.transfer(follower.node.id)))).toBe("timeout");
-    await leader.node.propose(bytes("a=1"));
+    await leader.node.propose(Buffer.from("a=1"));
   });
 
   it("is transferred when the leader stops", async () => {
-    await using cluster = await Cluster.start(3);
+    await using cluster = await RaftCluster.start(3);
     const leader = await cluster.leader();
     const others = [...cluster.members.values()].filter((each) => each !== leader);
-    await leader.node.propose(bytes("a=1"));
+    await leader.node.propose(Buffer.from("a=1"));
     cluster.members.delete(leader.node.id);
     await leader.node.stop({ transfer: true });
     const [next] = others.filter(({ node }) => node.status().role === "leader");
     expect(next).toBeDefined();
-    await next!.node.propose(bytes("a=2"));
+    await next!.node.propose(Buffer.from("a=2"));
   });
 });
 
 describe("members", () => {
   it("can join and leave while requests are answered", async () => {
-    await using cluster = await Cluster.start(3, { snapshotCount: 20, tailCount: 5 });
+    await using cluster = await RaftCluster.start(3, { snapshotCount: 20, tailCount: 5 });
     const leader = await cluster.leader();
     // A new leader cannot change the membership before it has committed an entry.
-    await leader.node.propose(bytes("begun=yes"));
+    await leader.node.propose(Buffer.from("begun=yes"));
     let isOver = false;
     let count = 0;
     const load = [...cluster.members.values()].map(async ({ node }) => {
       while (!isOver) {
         count += 1;
-        await node.propose(bytes(`key${count % 10}=${count}`));
+        await node.propose(Buffer.from(`key${count % 10}=${count}`));
       }
     });
     for (let round = 0; round < 3; round++) {
       const id = memberId(10 + round);
       await leader.node.changeMembership([{ kind: "add-learner", member: id }]);
       const joined = await cluster.start(id);
-      await promote(leader, id);
-      await joined.node.propose(bytes(`joined=${id}`));
+      await cluster.promote(id);
+      await joined.node.propose(Buffer.from(`joined=${id}`));
       await leader.node.changeMembership([{ kind: "remove", member: id }]);
     }
     isOver = true;
@@ -79,11 +81,11 @@ describe("members", () => {
   });
 
   it("can only be changed by the leader, one change at a time", async () => {
-    await using cluster = await Cluster.start(3);
+    await using cluster = await RaftCluster.start(3);
     const leader = await cluster.leader();
     const follower = await cluster.follower();
     const change = [{ kind: "add-learner", member: FOUR }] as const;
-    await leader.node.propose(bytes("begun=yes"));
+    await leader.node.propose(Buffer.from("begun=yes"));
     expect(reasonOf(await rejection(follower.node.changeMembership(change)))).toBe("not-leader");
     const first = leader.node.changeMembership(change);
     expect(reasonOf(await rejection(leader.node.changeMembership(change)))).toBe("change-under-way");
@@ -91,11 +93,11 @@ describe("members", () => {
   });
 
   it("learn that they were removed, also after a restart", async () => {
-    await using cluster = await Cluster.start(3);
+    await using cluster = await RaftCluster.start(3);
     const leader = await cluster.leader();
     const follower = await cluster.follower();
     const { id } = follower.node;
-    await leader.node.propose(bytes("begun=yes"));
+    await leader.node.propose(Buffer.from("begun=yes"));
     await cluster.kill(id);
     await leader.node.changeMembership([{ kind: "remove", member: id }]);
     const { membership, applied } = leader.node.status();
@@ -111,15 +113,15 @@ describe("members", () => {
 describe("a member whose log is damaged", () => {
   it("is replaced by a new one, which becomes a voter automatically", async () => {
     const prepared: Replacement[] = [];
-    await using cluster = await Cluster.start(3, {
+    await using cluster = await RaftCluster.start(3, {
       prepareReplacement: async (replacement) => void prepared.push(replacement),
     });
     const leader = await cluster.leader();
     const follower = await cluster.follower();
-    await leader.node.propose(bytes("a=1"));
+    await leader.node.propose(Buffer.from("a=1"));
     const replaced = follower.node.id;
     await cluster.kill(replaced);
-    const note = bytes("still the same name");
+    const note = Buffer.from("still the same name");
     const request = { cluster: CLUSTER, replaced, by: FOUR, note };
     await ask(cluster, request);
     // A member that crashed before it got the answer asks again.
@@ -136,14 +138,14 @@ describe("a member whose log is damaged", () => {
     expect(node.status().role).toBe("follower");
     expect(machine.get("a")).toBe("1");
     await cluster.kill([...cluster.members.keys()].find((id) => id !== FOUR && id !== leader.node.id)!);
-    await leader.node.propose(bytes("a=2"));
+    await leader.node.propose(Buffer.from("a=2"));
     expect(machine.count).toBeGreaterThanOrEqual(2);
   });
 
   it("is told why it cannot be replaced", async () => {
-    await using cluster = await Cluster.start(3);
+    await using cluster = await RaftCluster.start(3);
     const leader = await cluster.leader();
-    const note = bytes("");
+    const note = Buffer.from("");
     const elsewhere = ask(cluster, { cluster: 99, replaced: leader.node.id, by: FOUR, note });
     expect(await rejection(elsewhere)).toMatchObject({ code: "failed-precondition" });
     const unknown = ask(cluster, { cluster: CLUSTER, replaced: memberId(9), by: FOUR, note });
@@ -155,14 +157,14 @@ describe("a member whose log is damaged", () => {
       by: FOUR,
       note,
       members: [],
-      clock: systemMonotonicClock,
+      clock: cluster.clock,
       signal,
     });
     expect(await rejection(nobody)).toMatchObject({ code: "unavailable" });
   });
 });
 
-function ask(cluster: Cluster, request: Replacement & { readonly cluster: number }): Promise<void> {
+function ask(cluster: RaftCluster, request: Replacement & { readonly cluster: number }): Promise<void> {
   const guest = cluster.peers.join({
     cluster: CLUSTER,
     id: memberId(999),
@@ -173,5 +175,5 @@ function ask(cluster: Cluster, request: Replacement & { readonly cluster: number
     const address = cluster.peers.addressOf(id);
     return (method: string, bytesOf: Uint8Array) => guest.introduce(address, method, bytesOf, { signal });
   });
-  return askToReplace({ ...request, members, clock: systemMonotonicClock, signal });
+  return askToReplace({ ...request, members, clock: cluster.clock, signal });
 }

@@ -6,7 +6,7 @@ import { snapshotDirectory, type SnapshotFiles } from "../src/index.ts";
 import { MemorySnapshotFiles } from "../src/testing/index.ts";
 import { readPieces, writePieces, type PieceFileSize } from "../src/snapshots/piece-file.ts";
 import type { SnapshotFile } from "../src/snapshots/snapshot-files.ts";
-import { temporaryDirectory } from "./harness/temporary-directory.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 async function* each(pieces: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   yield* pieces;

@@ -1,21 +1,18 @@
 import { logIndex, memberId, term, type MemberId } from "@lattice/raft";
 import { expect, it, vi } from "vitest";
-import { fetchState, systemMonotonicClock, type Comparison, type FetchStateOptions } from "../src/index.ts";
+import { CLUSTER, Place, QUICK, RaftCluster, type RaftMember } from "../../../../test/harness/clusters/raft-cluster.ts";
+import { TextDisk, TextMachine } from "../../../../test/harness/clusters/text-machine.ts";
+import { until } from "../../../../test/harness/until.ts";
+import { fetchState, type Comparison, type FetchStateOptions } from "../src/index.ts";
 import { CheckedFile } from "../src/repair/checked-file.ts";
 import { judgeHashes } from "../src/repair/judge-hashes.ts";
-import { bytes, Cluster, CLUSTER, Place, QUICK, rejection, until, type Member } from "./harness/cluster.ts";
-import { TextDisk, TextMachine } from "./harness/text-machine.ts";
+import { rejection } from "./rejection.ts";
 
 const FEW = { snapshotCount: 10, tailCount: 3, raft: { ...QUICK, chunkBytesMax: 64 } };
 
-async function write(cluster: Cluster, count: number): Promise<void> {
-  for (let left = count; left > 0;) {
-    const { node } = await cluster.leader();
-    await node.propose(bytes(`name${left % 20}=${left}`)).then(
-      () => (left -= 1),
-      () => undefined,
-    );
-  }
+async function write(cluster: RaftCluster, count: number): Promise<void> {
+  const { node } = await cluster.leader();
+  for (let left = count; left > 0; left--) await node.propose(Buffer.from(`name${left % 20}=${left}`));
 }
 
 /** Flips a bit in the first file that is created there. */
@@ -37,7 +34,7 @@ function damageOnce({ snapshots }: Place): void {
 it.each(["sender", "receiver"])("a snapshot that is damaged at its %s is sent again", async (where) => {
   const damaged: string[] = [];
   const events = { snapshotDamaged: ({ message }: Error) => damaged.push(message) };
-  await using cluster = await Cluster.start(3, { ...FEW, events });
+  await using cluster = await RaftCluster.start(3, { ...FEW, events });
   const { id } = (await cluster.follower()).node;
   await cluster.kill(id);
   await write(cluster, 40);
@@ -80,29 +77,34 @@ it.each([
 });
 
 it("members compare their states at one entry while writes continue, and a wrong leader loses", async () => {
-  await using cluster = new Cluster(3);
+  await using cluster = new RaftCluster(3);
   const verdicts = new Map<MemberId, Comparison["verdict"]>();
   const ids = [1, 2, 3].map(memberId);
   for (const id of ids) await cluster.start(id, { compared: ({ verdict }) => verdicts.set(id, verdict) });
   const leader = await cluster.leader();
   // The request reaches only this member's state.
-  leader.machine.apply([{ kind: "requests", id: leader.machine.applied, requests: [bytes("wrong=yes")] }]);
-  while (!ids.every((id) => (verdicts.get(id) ?? "undecided") !== "undecided")) {
-    const { node } = await cluster.follower();
-    await Promise.all([node.compareStates().catch(() => undefined), write(cluster, 20)]);
-  }
+  leader.machine.apply([
+    { kind: "requests", id: leader.machine.applied, requests: [Buffer.from("wrong=yes")] },
+  ]);
+  const { node } = await cluster.follower();
+  await Promise.all([node.compareStates(), write(cluster, 20)]);
+  await until(() => verdicts.size === ids.length);
   expect(ids.map((id) => verdicts.get(id))).toEqual(
     ids.map((id) => (id === leader.node.id ? "outvoted" : "agreed")),
   );
 });
 
-function fetchFor(cluster: Cluster, id: MemberId, own: Partial<FetchStateOptions> = {}): Promise<MemberId> {
+function fetchFor(
+  cluster: RaftCluster,
+  id: MemberId,
+  own: Partial<FetchStateOptions> = {},
+): Promise<MemberId> {
   const place = cluster.places.get(id)!;
   place.state.kept = new TextDisk().kept;
   place.log = place.log.crash();
   return fetchState({
     ...{ cluster: CLUSTER, id, log: place.log, machine: new TextMachine(place.state) },
-    ...{ clock: systemMonotonicClock, graceMs: Infinity, signal: new AbortController().signal },
+    ...{ clock: cluster.clock, graceMs: Infinity, signal: new AbortController().signal },
     members: [...cluster.members.keys()].map(
       (to) => (method, request, signal) =>
         cluster.peers.introduce({ from: id, to }, { method, request, signal }),
@@ -111,7 +113,7 @@ function fetchFor(cluster: Cluster, id: MemberId, own: Partial<FetchStateOptions
   });
 }
 
-async function settled(cluster: Cluster): Promise<Member> {
+async function settled(cluster: RaftCluster): Promise<RaftMember> {
   await write(cluster, 40);
   const leader = await cluster.leader();
   const members = [...cluster.members.values()];
@@ -120,7 +122,7 @@ async function settled(cluster: Cluster): Promise<Member> {
 }
 
 it("a member that fetches a state keeps its vote and the entries that only it may have", async () => {
-  await using cluster = await Cluster.start(3, FEW);
+  await using cluster = await RaftCluster.start(3, FEW);
   const { node, machine } = await settled(cluster);
   await cluster.kill(node.id);
   await cluster.kill([...cluster.members.keys()][0]!);
@@ -136,7 +138,7 @@ it("a member that fetches a state keeps its vote and the entries that only it ma
 });
 
 it("a fetched state that is ahead of the log starts the log again, also after a crash in between", async () => {
-  await using cluster = await Cluster.start(3, FEW);
+  await using cluster = await RaftCluster.start(3, FEW);
   const { id } = (await settled(cluster)).node;
   await cluster.kill(id);
   const { count } = (await settled(cluster)).machine;
@@ -147,7 +149,7 @@ it("a fetched state that is ahead of the log starts the log again, also after a 
 });
 
 it("a state that fell back behind the log's snapshot catches up from the entries before it", async () => {
-  await using cluster = await Cluster.start(1, { snapshotCount: 10, tailCount: 1000 });
+  await using cluster = await RaftCluster.start(1, { snapshotCount: 10, tailCount: 1000 });
   const { node, machine } = await settled(cluster);
   await cluster.kill(node.id);
   const place = cluster.places.get(node.id)!;
@@ -158,7 +160,7 @@ it("a state that fell back behind the log's snapshot catches up from the entries
 });
 
 it("a member that gets no state learns why", async () => {
-  await using cluster = await Cluster.start(2);
+  await using cluster = await RaftCluster.start(2);
   const id = memberId(1);
   await cluster.kill(id);
   const refused = await rejection(fetchFor(cluster, id, { cluster: CLUSTER + 1, graceMs: 0 }));

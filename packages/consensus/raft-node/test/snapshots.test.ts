@@ -1,15 +1,16 @@
 import { logIndex, memberId } from "@lattice/raft";
 import { expect, it, vi } from "vitest";
-import { bytes, Cluster, promote, QUICK, until, type Member } from "./harness/cluster.ts";
+import { QUICK, RaftCluster, type RaftMember } from "../../../../test/harness/clusters/raft-cluster.ts";
+import { until } from "../../../../test/harness/until.ts";
 
 const FEW = { snapshotCount: 10, tailCount: 3, raft: { ...QUICK, chunkBytesMax: 64 } };
 
-async function write(member: Member, from: number, count: number): Promise<void> {
-  for (let at = from; at < from + count; at++) await member.node.propose(bytes(`name${at % 20}=${at}`));
+async function write(member: RaftMember, from: number, count: number): Promise<void> {
+  for (let at = from; at < from + count; at++) await member.node.propose(Buffer.from(`name${at % 20}=${at}`));
 }
 
 it("the log is truncated after a checkpoint, except for its most recent entries", async () => {
-  await using cluster = await Cluster.start(1, FEW);
+  await using cluster = await RaftCluster.start(1, FEW);
   const member = await cluster.leader();
   await write(member, 0, 35);
   await until(() => cluster.places.get(memberId(1))!.log.latest.base.index > 20);
@@ -19,7 +20,7 @@ it("the log is truncated after a checkpoint, except for its most recent entries"
 });
 
 it("a follower that was offline for long gets the state while writes continue", async () => {
-  await using cluster = await Cluster.start(3, FEW);
+  await using cluster = await RaftCluster.start(3, FEW);
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   await write(leader, 0, 5);
@@ -28,17 +29,17 @@ it("a follower that was offline for long gets the state while writes continue", 
   const replaced: number[] = [];
   const back = await cluster.start(follower.node.id, { stateReplaced: ({ index }) => replaced.push(index) });
   for (let at = 105; back.node.status().applied < 50; at++) await write(leader, at, 1);
-  await leader.node.propose(bytes("last=yes"));
+  await leader.node.propose(Buffer.from("last=yes"));
   await until(() => back.machine.get("last") === "yes");
   expect(replaced.length).toBeGreaterThan(0);
   expect(back.machine.count).toBe(leader.machine.count);
-  await back.node.propose(bytes("more=yes"));
+  await back.node.propose(Buffer.from("more=yes"));
   // Both sides delete the snapshot file when it is no longer needed.
   await until(() => [...cluster.places.values()].every(({ snapshots }) => snapshots.names.length === 0));
 });
 
 it("no snapshot is created for an offline follower, and the log stays short", async () => {
-  await using cluster = await Cluster.start(3, FEW);
+  await using cluster = await RaftCluster.start(3, FEW);
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   await write(leader, 0, 5);
@@ -51,7 +52,7 @@ it("no snapshot is created for an offline follower, and the log stays short", as
 });
 
 it("a new member gets the state, can become a voter, and can be removed again", async () => {
-  await using cluster = await Cluster.start(3, FEW);
+  await using cluster = await RaftCluster.start(3, FEW);
   const leader = await cluster.leader();
   await write(leader, 0, 100);
   const id = memberId(4);
@@ -59,15 +60,15 @@ it("a new member gets the state, can become a voter, and can be removed again", 
   const removed: string[] = [];
   const joined = await cluster.start(id, { removed: (why) => removed.push(why) });
   await until(() => joined.machine.get("name19") === "99");
-  await promote(leader, id);
+  await cluster.promote(id);
   expect(leader.node.status().membership.voters).toContain(id);
-  await joined.node.propose(bytes("joined=yes"));
+  await joined.node.propose(Buffer.from("joined=yes"));
   await leader.node.changeMembership([{ kind: "remove", member: id }]);
   await until(() => removed.length > 0);
 });
 
 it("a new member is not stopped by old memberships without it", async () => {
-  await using cluster = await Cluster.start(3);
+  await using cluster = await RaftCluster.start(3);
   const leader = await cluster.leader();
   await write(leader, 0, 5);
   const id = memberId(4);
@@ -81,7 +82,7 @@ it("a new member is not stopped by old memberships without it", async () => {
 });
 
 it("a crash before a snapshot is recorded in the log keeps the old state; a crash after it uses the new state", async () => {
-  await using cluster = await Cluster.start(3, FEW);
+  await using cluster = await RaftCluster.start(3, FEW);
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   const { id } = follower.node;

@@ -2,26 +2,25 @@ import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { expect, onTestFinished, test } from "vitest";
+import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import { openClusterClient, openClusterView, type OpenClusterView } from "../../src/client/index.ts";
-import { Members } from "../server/members.ts";
 
 const decoder = new TextDecoder();
 
-function endpointOf(members: Members): string {
-  return `127.0.0.1:${members.of("a").member.ports.client}`;
-}
-
-async function fill(members: Members, values: Readonly<Record<string, string>>): Promise<bigint> {
-  await using client = await openClusterClient({ endpoints: [endpointOf(members)] });
+async function fill(cluster: LocalCluster, values: Readonly<Record<string, string>>): Promise<bigint> {
+  await using client = await openClusterClient({ endpoints: [cluster.get("a").endpoint], timeoutMs: 60_000 });
   await Promise.all(
     Object.entries(values).map(([key, value]) => client.kv.put({ key: utf8(key), value: utf8(value) })),
   );
   return (await client.maintenance.status({})).header!.clusterId;
 }
 
-async function view(clusters: readonly Members[], user?: { name: string; password: string }) {
-  const opened = await openClusterView({ endpoints: clusters.map((members) => endpointOf(members)), user });
+async function view(clusters: readonly LocalCluster[], user?: { name: string; password: string }) {
+  const opened = await openClusterView({
+    endpoints: clusters.map((cluster) => cluster.get("a").endpoint),
+    user,
+  });
   onTestFinished(() => opened.close());
   return opened;
 }
@@ -39,19 +38,19 @@ async function searchAll(clusters: OpenClusterView, request: Partial<daemon.Sear
 }
 
 test("a search finds text and counts folders, with pages of any size", async () => {
-  await using members = await Members.start(["a"]);
+  await using cluster = await LocalCluster.start(["a"]);
   const many = Array.from(
     { length: 150 },
     (_, at) => [`b/${100 + at}`, at === 140 ? "Zürich" : "Oslo"] as const,
   );
-  const clusterId = await fill(members, {
+  const clusterId = await fill(cluster, {
     a: "1",
     ...Object.fromEntries(many),
     b0: "zür",
     "c/d/e": "2",
     "c/f": "3",
   });
-  const clusters = await view([members]);
+  const clusters = await view([cluster]);
   for (const limit of [0, 1, 2]) {
     const search = (request: object) => searchAll(clusters, { clusterId, limit, ...request });
     expect(await search({ folders: true })).toEqual(["a 1", "b/ 150", "b0 zür", "c/ 2"]);
@@ -65,20 +64,20 @@ test("a search finds text and counts folders, with pages of any size", async () 
 });
 
 test("large values after small ones do not fail a search", async () => {
-  await using members = await Members.start(["a"]);
+  await using cluster = await LocalCluster.start(["a"]);
   const small = Array.from({ length: 16 }, (_, at) => [`a${at}`, ""] as const);
   const large = Array.from({ length: 17 }, (_, at) => [`b${at}`, "x".repeat(1 << 20)] as const);
-  const clusterId = await fill(members, Object.fromEntries([...small, ...large, ["c", "needle"]]));
-  expect(await searchAll(await view([members]), { clusterId, text: "needle" })).toEqual(["c needle"]);
+  const clusterId = await fill(cluster, Object.fromEntries([...small, ...large, ["c", "needle"]]));
+  expect(await searchAll(await view([cluster]), { clusterId, text: "needle" })).toEqual(["c needle"]);
 });
 
 test("a key has its revisions and the time of its lease", async () => {
-  await using members = await Members.start(["a"]);
-  const clusterId = await fill(members, { k: "one" });
-  await using client = await openClusterClient({ endpoints: [endpointOf(members)] });
+  await using cluster = await LocalCluster.start(["a"]);
+  const clusterId = await fill(cluster, { k: "one" });
+  await using client = await openClusterClient({ endpoints: [cluster.get("a").endpoint], timeoutMs: 60_000 });
   const { id: lease } = await client.lease.leaseGrant({ ttl: 600n });
   await client.kv.put({ key: utf8("k"), value: utf8("two"), lease });
-  const clusters = await view([members]);
+  const clusters = await view([cluster]);
   const found = await clusters.get({ clusterId, key: utf8("k") });
   expect(found).toMatchObject({ createRevision: 2n, modRevision: 3n, version: 2n, lease, size: 3n });
   expect(decoder.decode(found.value)).toBe("two");
@@ -91,21 +90,21 @@ test("a key has its revisions and the time of its lease", async () => {
 
 test("keys are read as the configured user, also after the configured member has gone", async () => {
   const { Auth } = etcdserverpb;
-  await using members = await Members.start(["a", "b", "c"]);
-  const clusterId = await fill(members, { k: "v" });
-  const { client } = members.of("a");
+  await using cluster = await LocalCluster.start(["a", "b", "c"]);
+  const clusterId = await fill(cluster, { k: "v" });
+  const { client } = cluster.get("a");
   const root = { name: "root", password: "secret" };
   const guest = { name: "guest", password: "secret" };
   for (const user of [root, guest]) await client.ask(Auth, "UserAdd", user);
   await client.ask(Auth, "UserGrantRole", { user: "root", role: "root" });
   await client.ask(Auth, "AuthEnable", {});
-  await expect(searchAll(await view([members], guest), { clusterId })).rejects.toThrow("may not read");
-  await expect(searchAll(await view([members]), { clusterId })).rejects.toThrow();
-  const clusters = await view([members], root);
+  await expect(searchAll(await view([cluster], guest), { clusterId })).rejects.toThrow("may not read");
+  await expect(searchAll(await view([cluster]), { clusterId })).rejects.toThrow();
+  const clusters = await view([cluster], root);
   expect(await searchAll(clusters, { clusterId })).toEqual(["k v"]);
   await until(async () =>
     expect(await clusters.members()).toMatchObject([{ away: "" }, { away: "" }, { away: "" }]),
   );
-  await members.stop("a");
+  await cluster.stop("a");
   await until(async () => expect(await searchAll(clusters, { clusterId })).toEqual(["k v"]));
 });

@@ -1,11 +1,10 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { expect, onTestFinished, test } from "vitest";
+import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import { openClusterView, type ClusterViewOptions, type OpenClusterView } from "../../src/client/index.ts";
-import { Members } from "../server/members.ts";
 import { ScriptedMember } from "./scripted-member.ts";
 
 const { ClusterMember_Role: Role } = daemon;
@@ -16,30 +15,21 @@ async function view(options: ClusterViewOptions): Promise<OpenClusterView> {
   return opened;
 }
 
-function endpointOf(members: Members, name: string): string {
-  return `127.0.0.1:${members.of(name).member.ports.client}`;
-}
-
 /** Waits until `count` members answer and agree on a leader. */
-async function settled(clusters: OpenClusterView, count: number): Promise<readonly daemon.ClusterMember[]> {
-  for (;;) {
+function settled(clusters: OpenClusterView, count: number): Promise<readonly daemon.ClusterMember[]> {
+  return until(async () => {
     const told = await clusters.members();
     const roles = told.filter(({ away }) => away === "").map(({ role }) => role);
-    const leaders = roles.filter((role) => role === Role.LEADER);
-    if (
-      roles.length === count &&
-      leaders.length === 1 &&
-      roles.every((role) => role === Role.LEADER || role === Role.FOLLOWER)
-    )
-      return told;
-    await nextTurn();
-  }
+    expect(roles.filter((role) => role !== Role.FOLLOWER)).toEqual([Role.LEADER]);
+    expect(roles).toHaveLength(count);
+    return told;
+  });
 }
 
 test("one configured member reports all others, which stay known when it is unreachable", async () => {
-  await using members = await Members.start(["a", "b", "c"]);
-  const clusters = await view({ endpoints: [`http://${endpointOf(members, "a")}`] });
-  const addresses = ["a", "b", "c"].map((name) => endpointOf(members, name));
+  await using cluster = await LocalCluster.start(["a", "b", "c"]);
+  const clusters = await view({ endpoints: [`http://${cluster.get("a").endpoint}`] });
+  const addresses = ["a", "b", "c"].map((name) => cluster.get(name).endpoint);
   const before = await settled(clusters, 3);
   expect(clusters.endpoints).toEqual([addresses[0]]);
   expect(before.map(({ name }) => name).toSorted()).toEqual(["a", "b", "c"]);
@@ -49,7 +39,7 @@ test("one configured member reports all others, which stay known when it is unre
     expect(appliedIndex).toBeLessThanOrEqual(committedIndex);
     expect(version).not.toBe("");
   }
-  await members.stop("a");
+  await cluster.stop("a");
   const after = await settled(clusters, 2);
   expect(after.find(({ name }) => name === "a")).toMatchObject({
     role: Role.UNSPECIFIED,
@@ -68,11 +58,7 @@ test("configured members that do not answer are listed with the reason, and foun
     { id: 0n, clusterId: 0n, endpoint: member.endpoint, away },
   ]);
   await member.listen();
-  for (;;) {
-    const [told] = await clusters.members();
-    if (told!.away === "") break;
-    await nextTurn();
-  }
+  await until(async () => expect(await clusters.members()).toMatchObject([{ away: "" }]));
   expect(member.asked.map(({ method }) => method)).toContain("Status");
 });
 
@@ -93,12 +79,12 @@ test("concurrent calls share one round of requests", async () => {
 
 test("a cluster with authentication shows its members only to its users", async () => {
   const { Auth } = etcdserverpb;
-  await using members = await Members.start(["a", "b"]);
-  const { client } = members.of("a");
+  await using cluster = await LocalCluster.start(["a", "b"]);
+  const { client } = cluster.get("a");
   await client.ask(Auth, "UserAdd", { name: "root", password: "secret" });
   await client.ask(Auth, "UserGrantRole", { user: "root", role: "root" });
   await client.ask(Auth, "AuthEnable", {});
-  const endpoints = [endpointOf(members, "a")];
+  const endpoints = [cluster.get("a").endpoint];
   const user = { name: "root", password: "secret" };
   const known = await view({ endpoints, user });
   expect((await settled(known, 2)).map(({ name }) => name).toSorted()).toEqual(["a", "b"]);

@@ -8,12 +8,14 @@ import { openClusterClient, type ClusterClient, type ClusterClientOptions } from
 import { ScriptedMember } from "./scripted-member.ts";
 
 const KEY = { key: utf8("k") };
+/** For tests that wait for the timeout, and need a request to arrive before it although the machine stalls. */
+const AWAITED = { timeoutMs: 8_000 };
 
 async function client(
   members: readonly ScriptedMember[],
   options: Partial<ClusterClientOptions> = {},
 ): Promise<ClusterClient> {
-  const opened = await openClusterClient({ endpoints: members.map(({ endpoint }) => endpoint), ...options });
+  const opened = await openClusterClient({ endpoints: members.map(({ endpoint }) => endpoint), timeoutMs: 60_000, ...options });
   onTestFinished(() => opened.close());
   return opened;
 }
@@ -46,7 +48,7 @@ describe("a read", () => {
   test("does not wait forever for a member that does not respond", async () => {
     const [first, second] = await members(2);
     first!.script.set("Range", ["hang"]);
-    const { kv } = await client([first!, second!]);
+    const { kv } = await client([first!, second!], AWAITED);
     expect((await kv.range(KEY)).count).toBe(5n);
   });
 
@@ -72,7 +74,7 @@ describe("a read", () => {
     const all = await members(3);
     all[0]!.script.set("Range", Array(1000).fill("noLeader"));
     for (const member of all.slice(1)) await member.stop();
-    const { kv } = await client(all, { timeoutMs: 2000 });
+    const { kv } = await client(all, AWAITED);
     await expect(kv.range(KEY)).rejects.toEqual(EtcdError.of("noLeader"));
   });
 
@@ -110,7 +112,7 @@ describe("a write", () => {
     async (act) => {
       const [first, second] = await members(2);
       first!.script.set("Put", [act]);
-      const { kv } = await client([first!, second!], { sessions: false, timeoutMs: 1_000 });
+      const { kv } = await client([first!, second!], { sessions: false, ...AWAITED });
       await expect(kv.put(KEY)).rejects.toThrow();
       expect(second!.asked).toEqual([]);
       expect(first!.asked).toMatchObject([{ session: undefined, seq: undefined }]);
@@ -121,7 +123,7 @@ describe("a write", () => {
     const [first, second] = await members(2);
     await second!.stop();
     first!.script.set("Put", ["hang"]);
-    const { kv } = await client([first!, second!], { timeoutMs: 2_000 });
+    const { kv } = await client([first!, second!], AWAITED);
     const failure = kv.put(KEY).catch((error: unknown) => error);
     await until(() => expect(first!.asked.length).toBe(1));
     await first!.stop();

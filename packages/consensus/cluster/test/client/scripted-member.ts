@@ -10,6 +10,7 @@ import {
   type UnaryHandler,
 } from "@lattice/grpc-front";
 import { onTestFinished } from "vitest";
+import { freePort } from "../../../../../test/harness/clusters/free-seat.ts";
 
 const header = { clusterId: 1n, memberId: 1n, revision: 7n, raftTerm: 1n };
 
@@ -31,15 +32,17 @@ export class ScriptedMember {
   streams: ((call: StreamCall) => Promise<void>)[] = [];
   tokens = 0;
   #front: GrpcFront | undefined;
-  #port = 0;
+  /** It stays free while the member is stopped. */
+  readonly #port: number;
   readonly #tls: TlsOptions | undefined;
 
-  private constructor(tls?: TlsOptions) {
+  private constructor(port: number, tls?: TlsOptions) {
+    this.#port = port;
     this.#tls = tls;
   }
 
   static async start(tls?: TlsOptions): Promise<ScriptedMember> {
-    const member = new ScriptedMember(tls);
+    const member = new ScriptedMember(await freePort(), tls);
     await member.listen();
     onTestFinished(() => member.stop());
     return member;
@@ -83,7 +86,6 @@ export class ScriptedMember {
       port: this.#port,
       ...(this.#tls === undefined ? {} : { tls: this.#tls }),
     });
-    this.#port = this.#front.port;
   }
 
   async stop(): Promise<void> {

@@ -3,11 +3,9 @@ import {
   credentials,
   makeGenericClientConstructor,
   Metadata,
-  status,
   type ChannelCredentials,
   type ClientDuplexStream,
 } from "@grpc/grpc-js";
-import { etcdserverpb } from "@lattice/etcd-proto";
 import type { MethodInfo, ServiceType } from "@protobuf-ts/runtime-rpc";
 import type { TranscriptSubject } from "./transcript.ts";
 
@@ -60,19 +58,6 @@ export class GrpcClient implements TranscriptSubject {
     } finally {
       stream.on("error", () => {});
       stream.cancel();
-    }
-  }
-
-  /** Waits until the cluster has a leader. Other errors do not matter. */
-  async untilServing(): Promise<void> {
-    for (;;) {
-      try {
-        await this.ask(etcdserverpb.KV, "Range", { key: Buffer.from("x") });
-        return;
-      } catch (error) {
-        if (!(error instanceof Error) || !("code" in error) || error.code !== status.UNAVAILABLE) return;
-        await new Promise((resolve) => setImmediate(resolve));
-      }
     }
   }
 

@@ -1,9 +1,13 @@
 import { readFileSync } from "node:fs";
 import { etcdserverpb, v3electionpb, v3lockpb } from "@lattice/etcd-proto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import {
+  LocalCluster,
+  startOneMember,
+  type OneMember,
+} from "../../../../../test/harness/clusters/local-cluster.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import { methodInfoOf, ROUTES } from "../../src/http/gateway/routes.ts";
-import { Members, until } from "../member/members.ts";
-import { startOneMember, type OneMember } from "../server/one-member.ts";
 import { base64, HttpClient } from "./http-client.ts";
 
 const header = expect.objectContaining({ revision: expect.stringMatching(/^\d+$/) as string }) as object;
@@ -133,8 +137,8 @@ describe("the gateway", () => {
 
 test("lists of hosts and origins decide who may ask", async () => {
   const httpAccess = { hosts: ["etcd.example", "::1"], origins: ["http://page.example"] };
-  await using members = await Members.start(1, { httpAccess });
-  const http = new HttpClient(members.get("m1").member);
+  await using cluster = await LocalCluster.start(1, { httpAccess });
+  const http = new HttpClient(cluster.get("m1").member);
   expect(await http.line("/version")).toMatch(/^421 the host "127.0.0.1" is not allowed/);
   expect((await http.ask("/version", undefined, { host: "[::1]:2379" })).status).toBe(200);
   const from = (origin: string) =>
@@ -167,7 +171,7 @@ test("with users, the gateway refuses a client certificate that has a common nam
   const read = (name: string): Buffer =>
     readFileSync(new URL(`../../../grpc-front/test/certificates/${name}`, import.meta.url));
   const tls = { key: read("server.key"), cert: read("server.crt"), clientCa: read("authority.crt") };
-  await using members = await Members.start(1, {
+  await using cluster = await LocalCluster.start(1, {
     client: { host: "127.0.0.1", port: 0, tls },
     passwordCost: 4,
   });
@@ -177,14 +181,14 @@ test("with users, the gateway refuses a client certificate that has a common nam
     cert: read("alice.crt"),
     servername: "localhost",
   };
-  const http = new HttpClient(members.get("m1").member, alice);
+  const http = new HttpClient(cluster.get("m1").member, alice);
   await enableAuth(http);
   expect(await http.line("/v3/kv/range", { key: base64("a") })).toMatch(/^400 CommonName of client/);
   expect((await http.ask("/health")).status).toBe(200);
 });
 
 test("the gateway can be turned off", async () => {
-  await using one = await startOneMember({ options: { httpAccess: { hasGateway: false } } });
+  await using one = await startOneMember({ httpAccess: { hasGateway: false } });
   const http = new HttpClient(one.member);
   for (const prefix of ["v3", "v3beta"])
     expect((await http.ask(`/${prefix}/kv/range`, { key: base64("a") })).status).toBe(404);

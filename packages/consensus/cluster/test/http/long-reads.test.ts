@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, onTestFinished, test } from "vitest";
-import { startOneMember } from "../server/one-member.ts";
+import { startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { base64 } from "./http-client.ts";
 
 const SLOT_COUNT = 16;
@@ -27,7 +27,7 @@ test.each([
   await using one = await startOneMember();
   for (let at = 0; at < 10; at++)
     await one.client.ask(KV, "Put", { key: utf8(`k${at}`), value: new Uint8Array(100_000) });
-  const session = connect(`http://127.0.0.1:${one.member.ports.client}`).on("error", () => {});
+  const session = connect(`http://${one.endpoint}`).on("error", () => {});
   onTestFinished(() => session.destroy());
   const post = (to: string, contentType: string, bytes: string | Buffer): ClientHttp2Stream =>
     session

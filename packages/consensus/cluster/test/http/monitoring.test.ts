@@ -1,8 +1,10 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { expect, test } from "vitest";
+import { freePort } from "../../../../../test/harness/clusters/free-seat.ts";
+import { LocalCluster, startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { put, statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import { GrpcClient } from "../etcd/grpc-client.ts";
-import { freePort, Members, put, putAtLast, refusal, until } from "../member/members.ts";
-import { startOneMember } from "../server/one-member.ts";
 import { base64, HttpClient } from "./http-client.ts";
 
 const HEALTHY = '200 {"health":"true","reason":""}';
@@ -24,13 +26,15 @@ test.each(["own", "native"] as const)(
   "an address for metrics gives no access to data (%s)",
   async (frontKind) => {
     const port = await freePort();
-    await using members = await Members.start(1, { frontKind, metrics: [{ host: "127.0.0.1", port }] });
-    const http = new HttpClient(members.get("m1").member, { port });
+    await using cluster = await LocalCluster.start(1, { frontKind, metrics: [{ host: "127.0.0.1", port }] });
+    const http = new HttpClient(cluster.get("m1").member, { port });
     expect(await http.line("/health")).toBe(HEALTHY);
     expect(await http.metrics()).toMatchObject({ etcd_server_has_leader: 1 });
     expect((await http.ask("/v3/kv/range", { key: base64("a") })).status).toBe(404);
     const grpc = new GrpcClient(`127.0.0.1:${port}`);
-    expect(await refusal(grpc.ask(etcdserverpb.KV, "Range", {}))).toBe("12 unknown service etcdserverpb.KV");
+    expect(await statusOfCall(grpc.ask(etcdserverpb.KV, "Range", {}))).toBe(
+      "12 unknown service etcdserverpb.KV",
+    );
     grpc.close();
   },
 );
@@ -57,12 +61,12 @@ test("alarms fail the checks that they concern, unless these are excluded", asyn
 });
 
 test("a member without a majority is alive, but not ready", async () => {
-  await using members = await Members.start(2);
-  const [leader, follower] = [await members.leader(), await members.follower()];
+  await using cluster = await LocalCluster.start(2);
+  const [leader, follower] = [await cluster.leader(), await cluster.follower()];
   const http = new HttpClient(follower.member);
   expect(await http.line("/readyz")).toBe("200 ok\n");
   expect(await http.metrics()).toMatchObject({ etcd_server_has_leader: 1, etcd_server_is_leader: 0 });
-  await members.stop(leader.name);
+  await cluster.stop(leader.name);
   await until(async () => (await http.metrics())["etcd_server_has_leader"] === 0);
   expect(await http.line("/health")).toBe(unhealthy("RAFT NO LEADER"));
   expect(await http.line("/health?serializable=true")).toBe(HEALTHY);
@@ -79,8 +83,8 @@ test("a member without a majority is alive, but not ready", async () => {
 });
 
 test("metrics follow keys, watches, leases and calls", async () => {
-  await using members = await Members.start(1, { quotaBytes: 1 << 30 });
-  const seat = members.get("m1");
+  await using cluster = await LocalCluster.start(1, { quotaBytes: 1 << 30 });
+  const seat = cluster.get("m1");
   const http = new HttpClient(seat.member);
   for (const key of ["a", "b", "b"]) await put(seat, key, "1");
   expect(await http.metrics()).toMatchObject({ etcd_debugging_mvcc_keys_total: 2 });
@@ -116,12 +120,14 @@ test("metrics follow keys, watches, leases and calls", async () => {
 });
 
 test("the number of keys is right after a restart and a snapshot from the leader", async () => {
-  await using members = await Members.start(3, { snapshotCount: 5, tailCount: 1 });
-  const [leader, { name }] = [await members.leader(), await members.follower()];
-  await putAtLast(leader, "first", "");
-  await members.stop(name);
-  for (let at = 0; at < 30; at++) await putAtLast(leader, `key-${at}`, "");
-  const http = new HttpClient((await members.start(name)).member);
+  await using cluster = await LocalCluster.start(3, { snapshotCount: 5, tailCount: 1 });
+  const [leader, { name }] = [await cluster.leader(), await cluster.follower()];
+  await put(leader, "first", "");
+  await cluster.stop(name);
+  for (let at = 0; at < 30; at++) await put(leader, `key-${at}`, "");
+  // Time passes only when the leader has written its checkpoint and truncated its log.
+  await cluster.clock.pass(100);
+  const http = new HttpClient((await cluster.start(name)).member);
   await until(async () => (await http.metrics())["etcd_debugging_mvcc_current_revision"]! >= 32);
   await until(async () => (await http.metrics())["etcd_debugging_mvcc_keys_total"] === 31);
   expect((await http.metrics())["etcd_mvcc_put_total"]).toBeLessThan(31);

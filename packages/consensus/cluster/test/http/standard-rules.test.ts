@@ -1,6 +1,8 @@
 /** The metrics and labels that the alerts and dashboards of etcd's mixin read, and the buckets of etcd 3.5. */
 import { expect, test } from "vitest";
-import { askMaintenance, Members, putAtLast, until } from "../member/members.ts";
+import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { askMaintenance, put } from "../../../../../test/harness/clusters/requests.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import { HttpClient } from "./http-client.ts";
 
 const CALL = ["grpc_method", "grpc_service", "grpc_type"];
@@ -44,11 +46,11 @@ function boundsOf(samples: Samples, prefix: string): string {
 }
 
 test("etcd's rules find their metrics, and the metrics follow requests and members", async () => {
-  await using members = await Members.start(3, { snapshotCount: 5, electionTimeoutMs: 1_000 });
-  const [seat, other] = [await members.leader(), await members.follower()];
+  await using cluster = await LocalCluster.start(3, { snapshotCount: 5 });
+  const [seat, other] = [await cluster.leader(), await cluster.follower()];
   const http = new HttpClient(seat.member);
   const id = other.member.id.toString(16);
-  await putAtLast(seat, "first", "");
+  await put(seat, "first", "");
   const before = await http.metrics();
   expect(Object.fromEntries(Object.keys(LABELS).map((name) => [name, labelsOf(before, name)]))).toEqual(
     LABELS,
@@ -65,8 +67,8 @@ test("etcd's rules find their metrics, and the metrics follow requests and membe
 
   const grows = (series: string, by: number, from = before) =>
     until(async () => (await http.metrics())[series]! >= from[series]! + by);
-  for (let at = 0; at < 10; at++) await putAtLast(seat, `key-${at}`, LARGE);
-  await putAtLast(other, "forwarded", LARGE);
+  for (let at = 0; at < 10; at++) await put(seat, `key-${at}`, LARGE);
+  await put(other, "forwarded", LARGE);
   await grows(`grpc_server_handling_seconds_count{${PUT}}`, 10);
   await grows(`grpc_server_handling_seconds_sum{${PUT}}`, 1e-6);
   await grows("etcd_network_client_grpc_received_bytes_total", 10 * LARGE.length);
@@ -88,13 +90,13 @@ test("etcd's rules find their metrics, and the metrics follow requests and membe
 
   const pair = `{Local="${seat.member.id.toString(16)}",Remote="${id}"}`;
   const logs = (start: string) =>
-    until(() => members.log.some((line) => line.startsWith(`${seat.name} ${start}`)));
+    until(() => cluster.log.some((line) => line.startsWith(`${seat.name} ${start}`)));
   await logs(`info is connected to member ${other.name} (${id})`);
-  await members.stop(other.name);
+  await cluster.stop(other.name);
   await grows(`etcd_network_peer_sent_failures_total{To="${id}"}`, 3, healthy);
   await grows(`etcd_network_disconnected_peers_total${pair}`, 1, healthy);
   expect((await http.metrics())[`etcd_network_active_peers${pair}`]).toBe(0);
   await logs(`warn lost the connection to member ${other.name} (${id})`);
-  await members.start(other.name);
-  await until(() => members.log.some((line) => line.includes(`(${id})`) && line.endsWith(" again")));
+  await cluster.start(other.name);
+  await until(() => cluster.log.some((line) => line.includes(`(${id})`) && line.endsWith(" again")));
 });

@@ -3,38 +3,41 @@ import { Readable } from "node:stream";
 import { etcdserverpb, mvccpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { LocalCluster, type Overrides } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { put, range, statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import { openClusterClient, type ClusterClient, type ClusterClientOptions } from "../../src/client/index.ts";
 import { Import, type ImportState, type ImportStep } from "../../src/gen/lattice/cluster/v1/import.ts";
 import { ImportTarget } from "../../src/import/importer/import-target.ts";
 import { abortImport, importEtcd, type ImportEvent, type ImportOptions } from "../../src/index.ts";
-import { freePort, Members, put, range, refusal, until, type Overrides } from "../member/members.ts";
 import { ALL_KEYS, fillKeys, fillUsers, pictureOf, READER, ROOT } from "../restore/sample-data.ts";
 import { WritingLoad } from "./writing-load.ts";
 
 const KEY = Buffer.from("key");
 
-let sources: Members;
-let targets: Members;
+let sources: LocalCluster;
+let targets: LocalCluster;
 let source: ClusterClient;
 let events: ImportEvent[];
 
 beforeEach(async () => {
-  [sources, targets, events] = [new Members({ passwordCost: 4 }), new Members({ passwordCost: 4 }), []];
+  [sources, targets, events] = [new LocalCluster(), new LocalCluster(), []];
   onTestFinished(
     async () => void (await Promise.all([sources, targets].map((each) => each[Symbol.asyncDispose]()))),
   );
-  // The target restarts on the same port.
-  const client = { host: "127.0.0.1", port: await freePort() };
-  await Promise.all([sources.start("one"), targets.start("one", { client })]);
+  await Promise.all([sources.start("one"), targets.start("one")]);
   source = await clientOf(sources);
 });
 
-function addressOf(members: Members): ClusterClientOptions {
-  return { endpoints: [`127.0.0.1:${members.get("one").member.ports.client}`], timeoutMs: 60_000 };
+function addressOf(cluster: LocalCluster): ClusterClientOptions {
+  return { endpoints: [cluster.get("one").endpoint], timeoutMs: 60_000 };
 }
 
-async function clientOf(members: Members, more: Partial<ClusterClientOptions> = {}): Promise<ClusterClient> {
-  const client = await openClusterClient({ ...addressOf(members), ...more });
+async function clientOf(
+  cluster: LocalCluster,
+  more: Partial<ClusterClientOptions> = {},
+): Promise<ClusterClient> {
+  const client = await openClusterClient({ ...addressOf(cluster), ...more });
   onTestFinished(() => client.close());
   return client;
 }
@@ -58,9 +61,8 @@ async function importUntil(kind: ImportEvent["kind"], more: Partial<ImportOption
 }
 
 async function restartTarget(overrides: Overrides = {}): Promise<void> {
-  const port = targets.get("one").member.ports.client;
   await targets.stop("one");
-  await targets.start("one", { client: { host: "127.0.0.1", port }, ...overrides });
+  await targets.start("one", overrides);
 }
 
 /** Raises the fence of an importer that was killed. */
@@ -107,7 +109,7 @@ it("the cluster refuses clients until the switch, also after a restart, and then
   await source.kv.put({ key: KEY, lease: id });
   await importUntil("caught-up");
   await restartTarget();
-  for (const call of [put(targets.get("one"), "a", "b"), range(targets.get("one"), "a")].map(refusal))
+  for (const call of [put(targets.get("one"), "a", "b"), range(targets.get("one"), "a")].map(statusOfCall))
     expect(await call).toMatch(/^14 lattice: the cluster is importing/);
   const url = `http://${addressOf(targets).endpoints[0]}`;
   expect([(await fetch(`${url}/livez`)).status, (await fetch(`${url}/readyz`)).status]).toEqual([200, 503]);
@@ -116,7 +118,7 @@ it("the cluster refuses clients until the switch, also after a restart, and then
   expect(kinds()).not.toContain("copied");
   const target = await clientOf(targets);
   expect((await target.kv.range({ key: KEY, revision: 2n })).kvs).toMatchObject([{ lease: id }]);
-  await until(async () => (await target.kv.range({ key: KEY })).count === 0n);
+  await targets.clock.hurry(until(async () => (await target.kv.range({ key: KEY })).count === 0n));
   await source.close();
   await renewing;
 });
@@ -174,7 +176,7 @@ it("a cluster with users needs an administrator, and keeps them if the source ha
     optionsOf({ target: { ...addressOf(targets), user }, switches: true });
   await expect(importEtcd(as(READER))).rejects.toThrow("permission denied");
   await importEtcd(as(ROOT));
-  expect(await refusal(put(targets.get("one"), "a", "b"))).toContain("user name is empty");
+  expect(await statusOfCall(put(targets.get("one"), "a", "b"))).toContain("user name is empty");
 });
 
 it("members apply a step once, and refuse one that does not fit", async () => {

@@ -3,6 +3,7 @@ import { wholeAnswer, type Method, type StreamCall } from "@lattice/grpc-front";
 import { utf8 } from "@lattice/model";
 import fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";
+import { until } from "../../../../../test/harness/until.ts";
 import { electionService } from "../../src/lock-election/election-service.ts";
 import { lockService } from "../../src/lock-election/lock-service.ts";
 import { callContext, statusOf, type CallOptions } from "../auth/auth-world.ts";
@@ -60,8 +61,8 @@ async function resign(leader: v3electionpb.LeaderKey): Promise<void> {
 }
 
 /** Waits until there are exactly this many watches. */
-async function untilWatching(count: number): Promise<void> {
-  while (keys.watchCount !== count) await new Promise((resolve) => setImmediate(resolve));
+function untilWatching(count: number): Promise<void> {
+  return until(() => expect(keys.watchCount).toBe(count));
 }
 
 /** One watch for the previous claim, and one for the client's own. */

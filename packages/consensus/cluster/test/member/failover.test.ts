@@ -1,93 +1,86 @@
+import { once } from "node:events";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { expect, test } from "vitest";
+import { LocalCluster, type TestMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import {
   askLease,
   askMaintenance,
-  Members,
   put,
-  putAtLast,
   range,
-  refusal,
-  until,
+  statusOfCall,
   valueOf,
-  type RunningSeat,
-} from "./members.ts";
+} from "../../../../../test/harness/clusters/requests.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import { Watching } from "./watching.ts";
 
 type TimeToLive = etcdserverpb.LeaseTimeToLiveResponse;
 
-function grant(seat: RunningSeat, ttl: number, id = 0n): Promise<etcdserverpb.LeaseGrantResponse> {
+function grant(seat: TestMember, ttl: number, id = 0n): Promise<etcdserverpb.LeaseGrantResponse> {
   return askLease(seat, "LeaseGrant", { ttl: BigInt(ttl), id });
 }
 
 test("when a leader stops, another follows, no data is lost, and a watch continues without a gap", async () => {
-  await using members = await Members.start(3);
-  const leader = await members.leader();
-  const follower = await members.follower();
+  await using cluster = await LocalCluster.start(3);
+  const leader = await cluster.leader();
+  const follower = await cluster.follower();
   using watching = new Watching(follower).create();
   await watching.untilCreated();
-  for (let at = 0; at < 50; at++) await putAtLast(leader, "k", String(at));
-  await members.stop(leader.name);
-  for (let at = 50; at < 100; at++) await putAtLast(follower, "k", String(at));
+  for (let at = 0; at < 50; at++) await put(leader, "k", String(at));
+  await cluster.stop(leader.name);
+  await cluster.leader();
+  for (let at = 50; at < 100; at++) await put(follower, "k", String(at));
   await watching.untilEvents(100);
   const values = watching.events.map((text) => Number(text.slice(2)));
-  // Retried puts may have been applied twice.
-  expect([...new Set(values)]).toEqual(Array.from({ length: 100 }, (_, at) => at));
+  expect(values).toEqual(Array.from({ length: 100 }, (_, at) => at));
   const revisions = watching.responses.flatMap(({ events }) =>
     events.map(({ kv }) => Number(kv!.modRevision)),
   );
   expect(revisions).toEqual(Array.from(revisions, (_, at) => at + revisions[0]!));
-  const again = await members.start(leader.name);
-  await until(async () => ((await valueOf(again, "k", { serializable: true })) === "99" ? true : undefined));
+  const again = await cluster.start(leader.name);
+  await cluster.leader();
+  expect(await valueOf(again, "k", { serializable: true })).toBe("99");
 });
 
 test("leadership is handed over on request, and when a leader is stopped", async () => {
-  await using members = await Members.start(3);
-  const leader = await members.leader();
-  const follower = await members.follower();
+  await using cluster = await LocalCluster.start(3);
+  const leader = await cluster.leader();
+  const follower = await cluster.follower();
   const targetID = BigInt(follower.member.id);
-  expect(await refusal(askMaintenance(follower, "MoveLeader", { targetID }))).toBe(
+  expect(await statusOfCall(askMaintenance(follower, "MoveLeader", { targetID }))).toBe(
     "9 etcdserver: not leader",
   );
-  expect(await refusal(askMaintenance(leader, "MoveLeader", { targetID: 77n }))).toBe(
+  expect(await statusOfCall(askMaintenance(leader, "MoveLeader", { targetID: 77n }))).toBe(
     "9 etcdserver: bad leader transferee",
   );
   await askMaintenance(leader, "MoveLeader", { targetID });
-  expect((await members.leader()).name).toBe(follower.name);
-  const before = (await members.leader()).member.status().term;
+  expect((await cluster.leader()).name).toBe(follower.name);
+  const before = (await cluster.leader()).member.status().term;
   await follower.member.stop({ transfer: true });
-  const others = members.all.filter(({ name }) => name !== follower.name);
-  const next = await until(() => others.find(({ member }) => member.status().leader === member.id));
-  expect(next.member.status().term).toBe(before + 1);
+  expect((await cluster.leader()).member.status().term).toBe(before + 1);
 });
 
 test("leases have a minimum TTL, delete their keys, and report errors like etcd", async () => {
-  await using members = await Members.start(3);
-  const follower = await members.follower();
-  expect(await refusal(askLease(follower, "LeaseGrant", { ttl: 9_000_000_001n }))).toBe(
+  await using cluster = await LocalCluster.start(3);
+  const follower = await cluster.follower();
+  expect(await statusOfCall(askLease(follower, "LeaseGrant", { ttl: 9_000_000_001n }))).toBe(
     "11 etcdserver: too large lease TTL",
   );
-  expect(await refusal(askLease(follower, "LeaseRevoke", { id: 12n }))).toBe(
+  expect(await statusOfCall(askLease(follower, "LeaseRevoke", { id: 12n }))).toBe(
     "5 etcdserver: requested lease not found",
   );
   expect(await askLease(follower, "LeaseTimeToLive", { id: 12n })).toMatchObject({ id: 12n, ttl: -1n });
   using watching = new Watching(follower).create();
   await watching.untilCreated();
-  // On a busy machine, such a short lease can end before its key is written.
-  await until(async () => {
-    const { id, ttl } = await grant(follower, 1);
-    // The minimum is 1.5 election timeouts, rounded up to seconds.
-    expect(ttl).toBe(1n);
-    return await put(follower, "gone", "1", { lease: id }).catch((error: unknown) => {
-      expect(String(error)).toContain("requested lease not found");
-    });
-  });
-  expect(await watching.untilEvents(2)).toEqual(["gone=1", "gone="]);
+  const { id, ttl } = await grant(follower, 1);
+  // The minimum is 1.5 election timeouts, rounded up to seconds.
+  expect(ttl).toBe(2n);
+  await put(follower, "gone", "1", { lease: id });
+  expect(await cluster.clock.hurry(watching.untilEvents(2))).toEqual(["gone=1", "gone="]);
   const list = await askLease<etcdserverpb.LeaseLeasesResponse>(follower, "LeaseLeases", {});
   expect(list.leases).toEqual([]);
   const long = await grant(follower, 100, 5n);
   expect(long.id).toBe(5n);
-  expect(await refusal(grant(follower, 5, 5n))).toBe("9 etcdserver: lease already exists");
+  expect(await statusOfCall(grant(follower, 5, 5n))).toBe("9 etcdserver: lease already exists");
   await put(follower, "kept", "1", { lease: 5n });
   const left = await askLease<TimeToLive>(follower, "LeaseTimeToLive", { id: 5n, keys: true });
   expect(left).toMatchObject({ grantedTTL: 100n, keys: [Buffer.from("kept")] });
@@ -97,73 +90,68 @@ test("leases have a minimum TTL, delete their keys, and report errors like etcd"
 });
 
 test("a lease that is kept alive at any member survives a change of the leader", async () => {
-  await using members = await Members.start(3);
-  const leader = await members.leader();
-  const follower = await members.follower();
-  const { id } = await grant(follower, 1);
+  await using cluster = await LocalCluster.start(3);
+  const leader = await cluster.leader();
+  const follower = await cluster.follower();
+  const { id } = await grant(follower, 2);
   await put(follower, "k", "1", { lease: id });
   const { LeaseKeepAliveRequest, LeaseKeepAliveResponse } = etcdserverpb;
-  const stream = follower.client.stream("/etcdserverpb.Lease/LeaseKeepAlive", {});
-  const ttls: bigint[] = [];
-  stream.on("data", (bytes: Buffer) => ttls.push(LeaseKeepAliveResponse.fromBinary(bytes).ttl));
-  stream.on("error", () => {});
-  const ask = (): void => void stream.write(LeaseKeepAliveRequest.toBinary({ id }));
-  const pace = setInterval(ask, 100);
-  ask();
-  await until(() => ttls.length > 5 || undefined);
-  await members.stop(leader.name);
-  await until(() => ttls.length > 25 || undefined);
-  expect(new Set(ttls)).toEqual(new Set([1n]));
+  const stream = follower.client.stream("/etcdserverpb.Lease/LeaseKeepAlive", {}).on("error", () => {});
+  const renew = async (): Promise<bigint> => {
+    stream.write(LeaseKeepAliveRequest.toBinary({ id }));
+    const [answer] = (await once(stream, "data")) as [Buffer];
+    return LeaseKeepAliveResponse.fromBinary(answer).ttl;
+  };
+  for (let second = 0; second < 8; second++) {
+    if (second === 3) await cluster.stop(leader.name);
+    expect(await renew()).toBe(2n);
+    await cluster.clock.pass(1_000);
+  }
   expect(await valueOf(follower, "k")).toBe("1");
-  clearInterval(pace);
-  await until(async () => ((await valueOf(follower, "k")) === undefined ? true : undefined));
-  ask();
-  expect(await until(() => ttls.find((ttl) => ttl === 0n))).toBe(0n);
+  await cluster.clock.hurry(until(async () => (await valueOf(follower, "k")) === undefined));
+  expect(await renew()).toBe(0n);
   stream.cancel();
 });
 
 test("without a majority, writes and linearizable reads fail at once, stale reads work, and the log says what to do", async () => {
-  await using members = await Members.start(3);
-  await put(await members.leader(), "k", "1");
-  const [last, ...others] = members.all as [RunningSeat, ...RunningSeat[]];
-  await until(async () => ((await valueOf(last, "k", { serializable: true })) === "1" ? true : undefined));
+  await using cluster = await LocalCluster.start(3);
+  await put(await cluster.leader(), "k", "1");
+  const [last, ...others] = cluster.all as [TestMember, ...TestMember[]];
   using wanting = new Watching(last, { hasleader: "true" }).create();
   using patient = new Watching(last).create();
   await Promise.all([wanting.untilCreated(), patient.untilCreated()]);
-  for (const { name } of others) await members.stop(name);
-  await until(() => last.member.status().leader === 0 || undefined);
-  await until(async () =>
-    (await refusal(put(last, "k", "2"))) === "14 etcdserver: no leader" ? true : undefined,
-  );
-  expect(await refusal(range(last, "k"))).toBe("14 etcdserver: no leader");
+  for (const { name } of others) await cluster.stop(name);
+  const advice = await cluster.clock.hurry(until(() => last.member.status().advice ?? false));
+  expect(await statusOfCall(put(last, "k", "2"))).toBe("14 etcdserver: no leader");
+  expect(await statusOfCall(range(last, "k"))).toBe("14 etcdserver: no leader");
   expect(await valueOf(last, "k", { serializable: true })).toBe("1");
-  expect(await until(() => wanting.ending)).toBe("14 etcdserver: no leader");
+  expect(await until(() => wanting.ending ?? false)).toBe("14 etcdserver: no leader");
   expect(patient.ending).toBe(undefined);
   const status = await askMaintenance<etcdserverpb.StatusResponse>(last, "Status");
   expect(status).toMatchObject({ leader: 0n, errors: ["etcdserver: no leader"] });
-  const advice = await until(() => last.member.status().advice);
   expect(advice).toMatch(/1 of 3 members are reachable, and 2 are needed\. Start "m\d" .*, "m\d"/);
-  expect(members.log.some((line) => line.includes(advice))).toBe(true);
+  expect(cluster.log.some((line) => line.includes(advice))).toBe(true);
 });
 
 test("a follower that was away for long gets a snapshot, and its watches miss nothing", async () => {
-  await using members = await Members.start(3, { snapshotCount: 50, tailCount: 10 });
-  const { name } = await members.follower();
+  await using cluster = await LocalCluster.start(3, { snapshotCount: 50, tailCount: 10 });
+  const { name } = await cluster.follower();
   const [k, none] = [Buffer.from("k"), Buffer.alloc(0)];
-  const hasSnapshot = (): boolean =>
-    members.log.some((line) => line.startsWith(name) && line.includes("as a snapshot"));
-  let count = 0;
-  // The leader decides when it truncates its log, so this may take several rounds.
-  while (!hasSnapshot()) {
-    await members.stop(name);
-    const leader = await members.leader();
-    for (const end = count + 120; count < end; count++) await put(leader, "k", String(count));
-    const back = await members.start(name);
-    using watching = new Watching(back).create({ key: k, rangeEnd: none, startRevision: 2n });
-    expect(await watching.untilEvents(count)).toEqual(Array.from({ length: count }, (_, at) => `k=${at}`));
-  }
+  await cluster.stop(name);
+  const leader = await cluster.leader();
+  for (let at = 0; at < 120; at++) await put(leader, "k", String(at));
+  // Time passes only when the leader has written its checkpoint and truncated its log.
+  await cluster.clock.pass(100);
+  using watching = new Watching(await cluster.start(name)).create({
+    key: k,
+    rangeEnd: none,
+    startRevision: 2n,
+  });
+  expect(await watching.untilEvents(120)).toEqual(Array.from({ length: 120 }, (_, at) => `k=${at}`));
+  await cluster.leader();
+  expect(cluster.log).toContainEqual(expect.stringMatching(`^${name} .* as a snapshot`));
   const hashes = await Promise.all(
-    members.all.map(async (each) => {
+    cluster.all.map(async (each) => {
       await range(each, "k");
       return (await askMaintenance<etcdserverpb.HashKVResponse>(each, "HashKV")).hash;
     }),
@@ -172,8 +160,8 @@ test("a follower that was away for long gets a snapshot, and its watches miss no
 });
 
 test("a lease that nobody renews ends although no leader stays for as long as its TTL", async () => {
-  await using members = await Members.start(3);
-  const first = await members.leader();
+  await using cluster = await LocalCluster.start(3);
+  const first = await cluster.leader();
   await until(
     async () =>
       (await askMaintenance<etcdserverpb.StatusResponse>(first, "Status")).release?.clusterVersion === 4,
@@ -182,9 +170,8 @@ test("a lease that nobody renews ends although no leader stays for as long as it
   const leftSeconds = async () => (await askLease<TimeToLive>(first, "LeaseTimeToLive", { id })).ttl;
   for (let left = await leftSeconds(); left >= 0n;) {
     const before = left;
-    await until(async () => (left = await leftSeconds()) < before);
-    const targetID = BigInt((await members.follower()).member.id);
-    await askMaintenance(await members.leader(), "MoveLeader", { targetID }).catch(() => undefined);
+    await cluster.clock.hurry(until(async () => (await leftSeconds()) < before));
+    await cluster.lead((await cluster.follower()).name);
     left = await leftSeconds();
   }
   expect((await askLease<etcdserverpb.LeaseLeasesResponse>(first, "LeaseLeases", {})).leases).toEqual([]);

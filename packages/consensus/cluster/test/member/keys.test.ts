@@ -1,19 +1,25 @@
 import type { etcdserverpb } from "@lattice/etcd-proto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { etcdserverpb as pb } from "@lattice/etcd-proto";
-import { askMaintenance, Members, put, range, refusal, valueOf, type RunningSeat } from "./members.ts";
+import { LocalCluster, type TestMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import {
+  askMaintenance,
+  put,
+  range,
+  statusOfCall,
+  valueOf,
+} from "../../../../../test/harness/clusters/requests.ts";
 
-let members: Members;
-let seat: RunningSeat;
+let cluster: LocalCluster;
+let seat: TestMember;
 
 beforeAll(async () => {
-  // Large values delay heartbeats, because all members share this process.
-  members = await Members.start(3, { electionTimeoutMs: 2_000, heartbeatMs: 100 });
-  seat = await members.follower();
+  cluster = await LocalCluster.start(3);
+  seat = await cluster.follower();
 });
 
 afterAll(async () => {
-  await members[Symbol.asyncDispose]();
+  await cluster[Symbol.asyncDispose]();
 });
 
 const bytes = (text: string): Buffer => Buffer.from(text);
@@ -46,7 +52,7 @@ test("a value that was put at one member is read at all others, with the header 
     clusterId: BigInt(seat.member.clusterId),
     memberId: BigInt(seat.member.id),
   });
-  for (const other of members.all) {
+  for (const other of cluster.all) {
     const answer = await range(other, "a");
     expect(answer.header).toMatchObject({ memberId: BigInt(other.member.id), revision: header!.revision });
     expect(answer).toMatchObject({ count: 1n, more: false });
@@ -57,47 +63,57 @@ test("a value that was put at one member is read at all others, with the header 
 test("invalid requests get etcd's errors", async () => {
   const key = bytes("k");
   const none = bytes("");
-  expect(await refusal(range(seat, ""))).toBe("3 etcdserver: key is not provided");
-  expect(await refusal(put(seat, "", "1"))).toBe("3 etcdserver: key is not provided");
-  expect(await refusal(put(seat, "k", "1", { ignoreValue: true }))).toBe("3 etcdserver: value is provided");
-  expect(await refusal(put(seat, "k", "1", { ignoreLease: true, lease: 5n }))).toBe(
+  expect(await statusOfCall(range(seat, ""))).toBe("3 etcdserver: key is not provided");
+  expect(await statusOfCall(put(seat, "", "1"))).toBe("3 etcdserver: key is not provided");
+  expect(await statusOfCall(put(seat, "k", "1", { ignoreValue: true }))).toBe(
+    "3 etcdserver: value is provided",
+  );
+  expect(await statusOfCall(put(seat, "k", "1", { ignoreLease: true, lease: 5n }))).toBe(
     "3 etcdserver: lease is provided",
   );
-  expect(await refusal(put(seat, "never", "", { ignoreValue: true }))).toBe("3 etcdserver: key not found");
-  expect(await refusal(put(seat, "k", "1", { lease: 99n }))).toBe("5 etcdserver: requested lease not found");
-  expect(await refusal(range(seat, "k", { revision: 1_000_000n }))).toBe(
-    "11 etcdserver: mvcc: required revision is a future revision",
-  );
-  expect(await refusal(range(seat, "k", { sortTarget: 9 }))).toBe("3 etcdserver: invalid sort option");
-  expect(await refusal(seat.client.ask(pb.KV, "Compact", { revision: 1_000_000n }))).toBe(
-    "11 etcdserver: mvcc: required revision is a future revision",
-  );
-  expect(await refusal(txn({ success: Array.from({ length: 129 }, (_, at) => putOp(`t${at}`)) }))).toBe(
-    "3 etcdserver: too many operations in txn request",
-  );
-  expect(await refusal(txn({ success: [putOp("x"), putOp("x")] }))).toBe(
-    "3 etcdserver: duplicate key given in txn request",
-  );
-  expect(await refusal(txn({ success: [{ request: { oneofKind: undefined } }] }))).toBe(
+  expect(await statusOfCall(put(seat, "never", "", { ignoreValue: true }))).toBe(
     "3 etcdserver: key not found",
   );
-  expect(await refusal(txn({ compare: [{ key: none, targetUnion: { oneofKind: undefined } }] }))).toBe(
+  expect(await statusOfCall(put(seat, "k", "1", { lease: 99n }))).toBe(
+    "5 etcdserver: requested lease not found",
+  );
+  expect(await statusOfCall(range(seat, "k", { revision: 1_000_000n }))).toBe(
+    "11 etcdserver: mvcc: required revision is a future revision",
+  );
+  expect(await statusOfCall(range(seat, "k", { sortTarget: 9 }))).toBe("3 etcdserver: invalid sort option");
+  expect(await statusOfCall(seat.client.ask(pb.KV, "Compact", { revision: 1_000_000n }))).toBe(
+    "11 etcdserver: mvcc: required revision is a future revision",
+  );
+  expect(await statusOfCall(txn({ success: Array.from({ length: 129 }, (_, at) => putOp(`t${at}`)) }))).toBe(
+    "3 etcdserver: too many operations in txn request",
+  );
+  expect(await statusOfCall(txn({ success: [putOp("x"), putOp("x")] }))).toBe(
+    "3 etcdserver: duplicate key given in txn request",
+  );
+  expect(await statusOfCall(txn({ success: [{ request: { oneofKind: undefined } }] }))).toBe(
+    "3 etcdserver: key not found",
+  );
+  expect(await statusOfCall(txn({ compare: [{ key: none, targetUnion: { oneofKind: undefined } }] }))).toBe(
     "3 etcdserver: key is not provided",
   );
-  expect(await refusal(seat.client.ask(pb.KV, "DeleteRange", { key: none }))).toBe(
+  expect(await statusOfCall(seat.client.ask(pb.KV, "DeleteRange", { key: none }))).toBe(
     "3 etcdserver: key is not provided",
   );
-  expect(await refusal(put(seat, "k", "x".repeat(1_600_000)))).toBe("3 etcdserver: request is too large");
-  expect(await refusal(put(seat, "k", "x".repeat(2_200_000)))).toMatch(
+  expect(await statusOfCall(put(seat, "k", "x".repeat(1_600_000)))).toBe(
+    "3 etcdserver: request is too large",
+  );
+  expect(await statusOfCall(put(seat, "k", "x".repeat(2_200_000)))).toMatch(
     /^8 grpc: received message larger than max \(22\d+ vs\. 2097152\)$/,
   );
-  expect(await refusal(seat.client.send("/etcdserverpb.KV/Put", Buffer.from([0xff]), {}))).toMatch(/^13 /);
-  expect(await refusal(seat.client.send("/etcdserverpb.KV/Nothing", key, {}))).toMatch(/^12 /);
+  expect(await statusOfCall(seat.client.send("/etcdserverpb.KV/Put", Buffer.from([0xff]), {}))).toMatch(
+    /^13 /,
+  );
+  expect(await statusOfCall(seat.client.send("/etcdserverpb.KV/Nothing", key, {}))).toMatch(/^12 /);
 });
 
 test("a value of the maximum size is accepted", async () => {
   await put(seat, "large", "x".repeat(1_500_000));
-  expect((await valueOf(members.all[0]!, "large"))!.length).toBe(1_500_000);
+  expect((await valueOf(cluster.all[0]!, "large"))!.length).toBe(1_500_000);
 });
 
 test("a transaction is all or nothing, and one that only reads creates no revision", async () => {
@@ -129,14 +145,14 @@ test("compacted history is gone, and all members have the same hash", async () =
   await Promise.all(Array.from({ length: 300 }, (_, at) => put(seat, `c${at % 7}`, String(at))));
   const { header } = await put(seat, "c", "last");
   await seat.client.ask(pb.KV, "Compact", { revision: header!.revision, physical: true });
-  expect(await refusal(range(seat, "c1", { revision: header!.revision - 1n }))).toBe(
+  expect(await statusOfCall(range(seat, "c1", { revision: header!.revision - 1n }))).toBe(
     "11 etcdserver: mvcc: required revision has been compacted",
   );
-  expect(await refusal(seat.client.ask(pb.KV, "Compact", { revision: header!.revision }))).toBe(
+  expect(await statusOfCall(seat.client.ask(pb.KV, "Compact", { revision: header!.revision }))).toBe(
     "11 etcdserver: mvcc: required revision has been compacted",
   );
   const hashes = [];
-  for (const each of members.all) {
+  for (const each of cluster.all) {
     await range(each, "c");
     hashes.push(await askMaintenance<etcdserverpb.HashKVResponse>(each, "HashKV"));
   }

@@ -3,8 +3,9 @@ import { etcdserverpb as pb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import type { IMessageType, JsonObject } from "@protobuf-ts/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { LocalCluster, type TestMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { askLease, put, range } from "../../../../../test/harness/clusters/requests.ts";
 import { responseJson } from "../../src/http/gateway/response-json.ts";
-import { askLease, Members, put, range, type RunningSeat } from "./members.ts";
 
 const KEY_COUNT = 1_500;
 const VALUE = "v".repeat(100);
@@ -13,16 +14,16 @@ const ALL = { key: btoa("k"), range_end: btoa("l") };
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 const keysOf = (kvs: readonly { key: Uint8Array }[]): string[] => kvs.map(({ key }) => textOf(key));
 
-let members: Members;
-let seat: RunningSeat;
+let cluster: LocalCluster;
+let seat: TestMember;
 
 beforeAll(async () => {
-  members = await Members.start(1, { txnOpsMax: KEY_COUNT });
-  seat = members.all[0]!;
+  cluster = await LocalCluster.start(1, { txnOpsMax: KEY_COUNT });
+  seat = cluster.all[0]!;
   await askLease(seat, "LeaseGrant", { id: 7n, ttl: 600n });
 });
 
-afterAll(() => members[Symbol.asyncDispose]());
+afterAll(() => cluster[Symbol.asyncDispose]());
 
 const txn = (json: object): Promise<pb.TxnResponse> =>
   seat.client.ask(pb.KV, "Txn", pb.TxnRequest.fromJson(json as JsonObject));
@@ -35,7 +36,7 @@ async function expectSameJson<T extends object>(
   type: IMessageType<T>,
   response: T,
 ) {
-  const url = `http://127.0.0.1:${seat.member.ports.client}/v3/${path}`;
+  const url = `http://${seat.endpoint}/v3/${path}`;
   const answer = await fetch(url, { method: "POST", body: JSON.stringify(body) });
   expect(await answer.text()).toBe(responseJson(type, type.toBinary(response)));
 }

@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import { expect, test } from "vitest";
+import { freePort } from "../../../../../test/harness/clusters/free-seat.ts";
+import { startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import { LIMIT_LOG_MS } from "../../src/limits.ts";
 import { RequestKind } from "../../src/machine/request.ts";
@@ -10,8 +12,6 @@ import { RaftMemberPort, type RaftMemberPortOptions } from "../../src/member/raf
 import { LimitReports } from "../../src/warnings/limit-reports.ts";
 import { GrpcClient } from "../etcd/grpc-client.ts";
 import { base64, HttpClient } from "../http/http-client.ts";
-import { startOneMember } from "../server/one-member.ts";
-import { freePort } from "./members.ts";
 
 const FULL = "all 3 are in use, so new clients are refused";
 
@@ -21,10 +21,8 @@ test.each(["own", "native"] as const)(
     const lines: string[] = [];
     const port = await freePort();
     await using one = await startOneMember({
-      options: {
-        ...{ frontKind, connectionsMax: 3, streamsMax: 7, metrics: [{ host: "127.0.0.1", port }] },
-        log: (_level, text) => lines.push(text),
-      },
+      ...{ frontKind, connectionsMax: 3, streamsMax: 7, metrics: [{ host: "127.0.0.1", port }] },
+      log: (_level, text) => lines.push(text),
     });
     one.client.close();
     const [http, monitor] = [new HttpClient(one.member), new HttpClient(one.member, { port })];
@@ -33,7 +31,7 @@ test.each(["own", "native"] as const)(
     for (const watch of watches) watch.send({ create_request: { key: base64("k") } });
     await Promise.all(watches.map((watch) => watch.next()));
 
-    const refused = new GrpcClient(`127.0.0.1:${one.member.ports.client}`);
+    const refused = new GrpcClient(one.endpoint);
     await expect(refused.ask(etcdserverpb.KV, "Range", { key: Uint8Array.of(1) })).rejects.toThrow();
     refused.close();
     for (const each of [http, monitor]) {

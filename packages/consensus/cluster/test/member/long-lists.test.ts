@@ -5,8 +5,9 @@ import { once } from "node:events";
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
 import { etcdserverpb as pb } from "@lattice/etcd-proto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { LocalCluster, type TestMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { put, range } from "../../../../../test/harness/clusters/requests.ts";
 import { HELD_RANGE_BYTES, SHORT_RANGE_BYTES } from "../../src/limits.ts";
-import { Members, put, range, type RunningSeat } from "./members.ts";
 
 const KEY_COUNT = 100;
 const VALUE = "v".repeat(HELD_RANGE_BYTES / 25);
@@ -44,14 +45,14 @@ class SlowCall {
 }
 
 describe.each(["own", "native"] as const)("a long list, with the %s gRPC server", (frontKind) => {
-  let members: Members;
-  let seat: RunningSeat;
+  let cluster: LocalCluster;
+  let seat: TestMember;
   let session: ClientHttp2Session;
 
   beforeAll(async () => {
-    members = await Members.start(1, { frontKind, electionTimeoutMs: 2_000, heartbeatMs: 100 });
-    seat = members.all[0]!;
-    session = connect(`http://127.0.0.1:${seat.member.ports.client}`);
+    cluster = await LocalCluster.start(1, { frontKind });
+    seat = cluster.all[0]!;
+    session = connect(`http://${seat.endpoint}`);
     await once(session, "connect");
     // The client needs a large window too, so that one unread call does not block the others.
     session.setLocalWindowSize(16 << 20);
@@ -60,7 +61,7 @@ describe.each(["own", "native"] as const)("a long list, with the %s gRPC server"
 
   afterAll(async () => {
     session.destroy();
-    await members[Symbol.asyncDispose]();
+    await cluster[Symbol.asyncDispose]();
   });
 
   test("is consistent, whatever is written and compacted while the client receives it", async () => {

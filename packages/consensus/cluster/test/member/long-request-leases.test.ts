@@ -2,15 +2,17 @@
 import { etcdserverpb as pb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { LocalCluster, type TestMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { askLease, collect } from "../../../../../test/harness/clusters/requests.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import type { EtcdMachine } from "../../src/machine/etcd-machine.ts";
 import { RequestKind } from "../../src/machine/request.ts";
 import { TimedMachine } from "../../src/member/timed-machine.ts";
-import { askLease, collect, Members, until, type RunningSeat } from "./members.ts";
 
 const KEY_COUNT = 1_500;
 const [KEPT, REVOKED] = [7n, 8n];
 
-async function renew(seat: RunningSeat, id: bigint): Promise<bigint> {
+async function renew(seat: TestMember, id: bigint): Promise<bigint> {
   const request = pb.LeaseKeepAliveRequest.toBinary({ id });
   const [answer] = await collect(seat, "/etcdserverpb.Lease/LeaseKeepAlive", request);
   return pb.LeaseKeepAliveResponse.fromBinary(answer!).ttl;
@@ -37,8 +39,8 @@ function holdPause(): { isOpen: boolean; isReached: boolean } {
 }
 
 test("a lease is renewed during a long request, unless its revoke waits behind that", async () => {
-  await using members = await Members.start(1, { txnOpsMax: KEY_COUNT });
-  const seat = await members.leader();
+  await using cluster = await LocalCluster.start(1, { txnOpsMax: KEY_COUNT });
+  const seat = await cluster.leader();
   for (const id of [KEPT, REVOKED]) await askLease(seat, "LeaseGrant", { id, ttl: 600n });
   const success = Array.from({ length: KEY_COUNT }, (_, at) => ({ request_put: { key: btoa(`k${at}`) } }));
   await seat.client.ask(pb.KV, "Txn", pb.TxnRequest.fromJson({ success }));

@@ -2,35 +2,33 @@ import { createHash } from "node:crypto";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { health, reflection } from "@lattice/proto";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { LocalCluster, type TestMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import {
-  askCluster,
   askLease,
   askMaintenance,
   collect,
-  Members,
   put,
   range,
-  refusal,
   snapshotOf,
-  until,
+  statusOfCall,
   valueOf,
-  type RunningSeat,
-} from "./members.ts";
+} from "../../../../../test/harness/clusters/requests.ts";
+import { until } from "../../../../../test/harness/until.ts";
 
 type Alarms = etcdserverpb.AlarmResponse;
 const { NOSPACE, CORRUPT } = etcdserverpb.AlarmType;
 const { GET, ACTIVATE, DEACTIVATE } = etcdserverpb.AlarmRequest_AlarmAction;
 
-let members: Members;
-let seat: RunningSeat;
+let cluster: LocalCluster;
+let seat: TestMember;
 
 beforeAll(async () => {
-  members = await Members.start(1, { quotaBytes: 4 << 20 });
-  seat = members.get("m1");
+  cluster = await LocalCluster.start(1, { quotaBytes: 4 << 20 });
+  seat = cluster.get("m1");
 });
 
 afterAll(async () => {
-  await members[Symbol.asyncDispose]();
+  await cluster[Symbol.asyncDispose]();
 });
 
 test("the status describes the member", async () => {
@@ -66,11 +64,6 @@ test("a snapshot consists of whole sectors and a checksum, as etcd's clients exp
 test("the hash changes only with the state", async () => {
   const hash = async (): Promise<number> =>
     (await askMaintenance<etcdserverpb.HashResponse>(seat, "Hash")).hash;
-  // The member publishes its address in the background, which changes the state.
-  await until(async () => {
-    const list = await askCluster<etcdserverpb.MemberListResponse>(seat, "MemberList");
-    return list.members[0]!.clientURLs.length > 0;
-  });
   expect(await hash()).toBe(await hash());
   const before = await hash();
   await put(seat, "k", "2");
@@ -88,8 +81,8 @@ test("alarms can be raised, listed and disarmed, and NOSPACE permits only reads 
   expect(await askMaintenance<Alarms>(seat, "Alarm", { action: GET })).toMatchObject({ alarms: [alarm] });
   expect((await askMaintenance<Alarms>(seat, "Alarm", { action: GET, alarm: CORRUPT })).alarms).toEqual([]);
   const noSpace = "8 etcdserver: mvcc: database space exceeded";
-  expect(await refusal(put(seat, "k", "3"))).toBe(noSpace);
-  expect(await refusal(askLease(seat, "LeaseGrant", { ttl: 5n }))).toBe(noSpace);
+  expect(await statusOfCall(put(seat, "k", "3"))).toBe(noSpace);
+  expect(await statusOfCall(askLease(seat, "LeaseGrant", { ttl: 5n }))).toBe(noSpace);
   expect(await valueOf(seat, "k")).toBe("2");
   await seat.client.ask(etcdserverpb.KV, "DeleteRange", { key: Buffer.from("s1") });
   const status = await askMaintenance<etcdserverpb.StatusResponse>(seat, "Status");
@@ -103,17 +96,12 @@ test("alarms can be raised, listed and disarmed, and NOSPACE permits only reads 
 
 test("a state over its quota refuses writes and raises an alarm, until it is compacted", async () => {
   const value = "x".repeat(100_000);
-  const full = await until(async () => {
-    const text = await put(seat, "big", value).then(
-      () => undefined,
-      (error: { code: number; details: string }) => `${error.code} ${error.details}`,
-    );
-    return text;
-  });
+  let full = "ok";
+  while (full === "ok") full = await statusOfCall(put(seat, "big", value));
   expect(full).toBe("8 etcdserver: mvcc: database space exceeded");
   const { alarms } = await until(async () => {
     const answer = await askMaintenance<Alarms>(seat, "Alarm", { action: GET });
-    return answer.alarms.length > 0 ? answer : undefined;
+    return answer.alarms.length > 0 && answer;
   });
   expect(alarms).toEqual([{ memberID: BigInt(seat.member.id), alarm: NOSPACE }]);
   expect(await valueOf(seat, "k")).toBe("3");
@@ -139,7 +127,7 @@ test("health and reflection services answer", async () => {
   };
   expect(await check("")).toBe(Status.SERVING);
   expect(await check("etcdserverpb.KV")).toBe(Status.SERVING);
-  expect(await refusal(check("nothing"))).toBe("5 unknown service");
+  expect(await statusOfCall(check("nothing"))).toBe("5 unknown service");
   for (const version of ["v1", "v1alpha"]) {
     const request = reflection.ServerReflectionRequest.toBinary({
       host: "",

@@ -1,8 +1,8 @@
 /** A watch of all keys, on its own stream. */
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import { etcdserverpb } from "@lattice/etcd-proto";
-import type { RunningSeat } from "./members.ts";
-import { until } from "./members.ts";
+import type { TestMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { until } from "../../../../../test/harness/until.ts";
 
 const { WatchCreateRequest, WatchRequest, WatchResponse } = etcdserverpb;
 
@@ -12,7 +12,7 @@ export class Watching implements Disposable {
   /** Code and text of the error that ended the stream. */
   ending: string | undefined;
 
-  constructor({ client }: RunningSeat, fields: Readonly<Record<string, string>> = {}) {
+  constructor({ client }: TestMember, fields: Readonly<Record<string, string>> = {}) {
     this.#stream = client.stream("/etcdserverpb.Watch/Watch", fields);
     this.#stream.on("data", (bytes: Buffer) => this.responses.push(WatchResponse.fromBinary(bytes)));
     this.#stream.on("error", (error: Error & { code: number; details: string }) => {
@@ -42,12 +42,12 @@ export class Watching implements Disposable {
   }
 
   async untilEvents(count: number): Promise<string[]> {
-    await until(() => this.events.length >= count || undefined);
+    await until(() => this.events.length >= count);
     return this.events;
   }
 
   async untilCreated(): Promise<this> {
-    await until(() => this.responses.some(({ created }) => created) || undefined);
+    await until(() => this.responses.some(({ created }) => created));
     return this;
   }
 

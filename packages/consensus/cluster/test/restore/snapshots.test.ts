@@ -5,48 +5,50 @@ import { gunzipSync } from "node:zlib";
 import { encodeBolt, measureBolt, type BucketSource, type Row } from "@lattice/bbolt";
 import { authpb, etcdserverpb, mvccpb } from "@lattice/etcd-proto";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { snapshotOf } from "../../../../../test/harness/clusters/requests.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import { openClusterClient, type ClusterClient, type UserPassword } from "../../src/client/index.ts";
 import { restoreSnapshot, type RestoreOptions } from "../../src/index.ts";
 import { encodeRevisionKey } from "../../src/restore/etcd-buckets.ts";
 import { wantedFormat } from "../../src/restore/snapshot-format.ts";
-import { Members, snapshotOf, until } from "../member/members.ts";
 import { ALL_KEYS, fillKeys, fillUsers, pictureOf, READER, ROOT } from "./sample-data.ts";
 
 const FIXTURE = gunzipSync(readFileSync(join(import.meta.dirname, "etcd-3.5.db.gz")));
 
-let members: Members;
+let cluster: LocalCluster;
 beforeEach(() => {
-  members = new Members({ passwordCost: 4 });
-  onTestFinished(() => members[Symbol.asyncDispose]());
+  cluster = new LocalCluster();
+  onTestFinished(() => cluster[Symbol.asyncDispose]());
 });
 
 async function clientOf(name: string, user?: UserPassword): Promise<ClusterClient> {
-  const endpoints = [`127.0.0.1:${members.get(name).member.ports.client}`];
+  const endpoints = [cluster.get(name).endpoint];
   const client = await openClusterClient({ endpoints, user, timeoutMs: 60_000 });
   onTestFinished(() => client.close());
   return client;
 }
 
 async function restore(content: Uint8Array, options: Partial<RestoreOptions> = {}): Promise<unknown> {
-  const file = join(members.directory, "saved");
+  const file = join(cluster.directory, "saved");
   writeFileSync(file, content);
-  const initial = { members: { new: await members.addressOf("new") } };
+  const initial = { members: { new: await cluster.addressOf("new") } };
   return await restoreSnapshot({
     file,
     name: "new",
-    dataDirectory: members.directoryOf("new"),
+    dataDirectory: cluster.directoryOf("new"),
     initial,
     ...options,
   });
 }
 
 async function startRestored(user?: UserPassword): Promise<ClusterClient> {
-  await members.start("new", { initial: undefined });
+  await cluster.start("new", { initial: undefined });
   return await clientOf("new", user);
 }
 
 async function startFilled(): Promise<ClusterClient> {
-  await members.start("old");
+  await cluster.start("old");
   const client = await clientOf("old");
   await fillKeys(client);
   await fillUsers(client);
@@ -118,13 +120,13 @@ it.each(["etcd", "lattice"] as const)("a snapshot in the format of %s keeps ever
 it("a snapshot for etcd keeps sessions, and the cluster version", async () => {
   const session = { "lattice-session": "ab".repeat(16), "lattice-seq": "1" };
   const put = (name: string): Promise<etcdserverpb.PutResponse> =>
-    members.get(name).client.ask(etcdserverpb.KV, "Put", { key: Buffer.from("once") }, session);
-  await members.start("old");
+    cluster.get(name).client.ask(etcdserverpb.KV, "Put", { key: Buffer.from("once") }, session);
+  await cluster.start("old");
   const { maintenance } = await clientOf("old");
   await until(async () => (await maintenance.status({})).release?.clusterVersion === 4);
   await put("old");
-  await restore(Buffer.concat((await snapshotOf(members.get("old"))).map(({ blob }) => blob)));
-  await expect(members.start("new", { initial: undefined, supportedVersion: 1 })).rejects.toThrow(
+  await restore(Buffer.concat((await snapshotOf(cluster.get("old"))).map(({ blob }) => blob)));
+  await expect(cluster.start("new", { initial: undefined, supportedVersion: 1 })).rejects.toThrow(
     "version 4",
   );
   await (await startRestored()).kv.range(ALL_KEYS);
@@ -183,7 +185,7 @@ describe("a restore fails, and leaves nothing behind", () => {
     ["can be raised to at most", FIXTURE, { bumpRevision: 2 ** 53 }],
   ])("with: %s", async (text, content, options) => {
     await expect(restore(content, options)).rejects.toThrow(text);
-    const directory = members.directoryOf("new");
+    const directory = cluster.directoryOf("new");
     expect(existsSync(directory) ? readdirSync(directory) : []).toEqual([]);
   });
 });

@@ -1,10 +1,10 @@
 /** Sends random calls to etcd and to a member, and compares the answers. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
 import { hasEtcd, startEtcd } from "../etcd/etcd-process.ts";
 import { playTranscript, type TranscriptSubject } from "../etcd/transcript.ts";
-import { startOneMember } from "./one-member.ts";
-import { statusOfCall } from "./status.ts";
 
 /**
  * With distinct first keys: if two ranges start with the same key, etcd sometimes stores one of them twice.

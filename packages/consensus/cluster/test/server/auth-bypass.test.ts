@@ -2,8 +2,8 @@
 import { etcdserverpb, v3electionpb, v3lockpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { statusOfCall as status } from "./status.ts";
-import { startOneMember, type OneMember } from "./one-member.ts";
+import { startOneMember, type OneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { statusOfCall as status } from "../../../../../test/harness/clusters/requests.ts";
 import { WatchCall } from "./watch-call.ts";
 
 const { Auth, Cluster, KV, Lease, Maintenance } = etcdserverpb;

@@ -3,9 +3,9 @@ import { credentials, type ChannelCredentials } from "@grpc/grpc-js";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
+import { startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
 import { HttpClient } from "../http/http-client.ts";
-import { startOneMember } from "./one-member.ts";
-import { statusOfCall } from "./status.ts";
 import { WatchCall } from "./watch-call.ts";
 
 const { Auth, KV } = etcdserverpb;
@@ -20,7 +20,7 @@ function alicesChannel(): ChannelCredentials {
 
 test("a client certificate identifies the user by its common name, unless there is a token", async () => {
   const tls = { key: read("server.key"), cert: read("server.crt"), clientCa: read("authority.crt") };
-  await using one = await startOneMember({ tls, channel: alicesChannel() });
+  await using one = await startOneMember({ clientTls: tls, channel: alicesChannel() });
   const { client } = one;
   await client.ask(Auth, "UserAdd", { name: "root", password: "root" });
   await client.ask(Auth, "UserGrantRole", { user: "root", role: "root" });
@@ -58,8 +58,11 @@ test("a client certificate identifies the user by its common name, unless there 
 
 test("a certificate can be required without identifying a user", async () => {
   const tls = { key: read("server.key"), cert: read("server.crt"), clientCa: read("authority.crt") };
-  const options = { isCommonNameUser: false };
-  await using one = await startOneMember({ tls, channel: alicesChannel(), options });
+  await using one = await startOneMember({
+    clientTls: tls,
+    channel: alicesChannel(),
+    isCommonNameUser: false,
+  });
   const { client } = one;
   for (const name of ["root", "alice"]) {
     await client.ask(Auth, "UserAdd", { name, password: name });

@@ -1,9 +1,9 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
+import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
 import type { GrpcClient } from "../etcd/grpc-client.ts";
-import { Members } from "./members.ts";
-import { statusOfCall } from "./status.ts";
 
 const { Auth, KV, Maintenance } = etcdserverpb;
 const UNKNOWN = "16 etcdserver: invalid auth token";
@@ -25,8 +25,8 @@ const get = (client: GrpcClient, token: string) =>
   client.ask(KV, "Range", { key: utf8("k"), serializable: true }, { token });
 
 test("a token from one member is valid at all of them at once", async () => {
-  await using members = await Members.start(["a", "b", "c"]);
-  const clients = ["a", "b", "c"].map((name) => members.of(name).client);
+  await using cluster = await LocalCluster.start(["a", "b", "c"]);
+  const clients = ["a", "b", "c"].map((name) => cluster.get(name).client);
   await tellUsersApart(clients[0]!);
   for (const giver of clients) {
     const token = await logIn(giver);
@@ -38,8 +38,8 @@ test("a token from one member is valid at all of them at once", async () => {
 });
 
 test("a token that was revoked at one member is invalid at all of them", async () => {
-  await using members = await Members.start(["a", "b", "c"]);
-  const clients = ["a", "b", "c"].map((name) => members.of(name).client);
+  await using cluster = await LocalCluster.start(["a", "b", "c"]);
+  const clients = ["a", "b", "c"].map((name) => cluster.get(name).client);
   await tellUsersApart(clients[0]!);
   const token = await logIn(clients[1]!);
   await clients[2]!.ask(Auth, "UserChangePassword", { name: "root", password: "root" }, { token });
@@ -51,36 +51,37 @@ test("a token that was revoked at one member is invalid at all of them", async (
 });
 
 test("a restarted member knows the users, and may require a new login", async () => {
-  await using members = await Members.start(["a", "b", "c"], { snapshotCount: 50 });
-  const a = members.of("a").client;
+  await using cluster = await LocalCluster.start(["a", "b", "c"], { snapshotCount: 50 });
+  const a = cluster.get("a").client;
   await tellUsersApart(a);
   const token = await logIn(a);
-  await members.stop("c");
+  await cluster.stop("c");
   for (let round = 0; round < 20; round++) {
     await Promise.all(Array.from({ length: 50 }, () => put(a, token)));
   }
   await a.ask(Auth, "UserAdd", { name: "late", password: "late" }, { token });
-  const { client: c } = await members.start("c");
-  await c.untilServing();
+  const { client: c } = await cluster.start("c");
+  await cluster.leader();
   // It accepts the token only if the part of the log that it replays contains it.
   expect(["ok", UNKNOWN]).toContain(await statusOfCall(put(c, token)));
   expect(await statusOfCall(put(c))).toBe("3 etcdserver: user name is empty");
   const request = { name: "late", password: "late" };
   const late = (await c.ask<etcdserverpb.AuthenticateResponse>(Auth, "Authenticate", request)).token;
   expect(await statusOfCall(get(c, late))).toBe("7 etcdserver: permission denied");
-  expect(await statusOfCall(get(members.of("b").client, late))).toBe("7 etcdserver: permission denied");
+  expect(await statusOfCall(get(cluster.get("b").client, late))).toBe("7 etcdserver: permission denied");
   const fresh = await logIn(c);
+  await cluster.leader();
   const hashes = await Promise.all(
     ["a", "b", "c"].map((name) =>
-      members.of(name).client.ask<etcdserverpb.HashKVResponse>(Maintenance, "HashKV", {}, { token: fresh }),
+      cluster.get(name).client.ask<etcdserverpb.HashKVResponse>(Maintenance, "HashKV", {}, { token: fresh }),
     ),
   );
   expect(new Set(hashes.map(({ hash }) => hash)).size).toBe(1);
 });
 
 test("many concurrent logins do not block other calls, and beyond a limit they are refused", async () => {
-  await using members = await Members.start(["a"]);
-  const { client } = members.of("a");
+  await using cluster = await LocalCluster.start(["a"]);
+  const { client } = cluster.get("a");
   await tellUsersApart(client);
   const token = await logIn(client);
   const guesses = Array.from({ length: 400 }, (_, at) =>

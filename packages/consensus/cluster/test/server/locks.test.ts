@@ -1,9 +1,10 @@
 import { etcdserverpb, v3electionpb, v3lockpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
+import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { statusOfCall, valueOf } from "../../../../../test/harness/clusters/requests.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import type { GrpcClient } from "../etcd/grpc-client.ts";
-import { Members } from "./members.ts";
-import { statusOfCall } from "./status.ts";
 
 const { KV, Lease } = etcdserverpb;
 const { Lock } = v3lockpb;
@@ -15,34 +16,27 @@ async function grant(client: GrpcClient): Promise<bigint> {
   return (await client.ask<etcdserverpb.LeaseGrantResponse>(Lease, "LeaseGrant", { ttl: 600n })).id;
 }
 
-async function valueOf(client: GrpcClient, key: string): Promise<string | undefined> {
-  const { kvs } = await client.ask<etcdserverpb.RangeResponse>(KV, "Range", { key: utf8(key) });
-  return kvs[0] && Buffer.from(kvs[0].value).toString();
-}
-
 test("the holder of a lock reads and writes alone, at any member", async () => {
-  await using members = await Members.start(["a", "b", "c"]);
-  const clients = ["a", "b", "c"].map((each) => members.of(each).client);
-  for (const client of clients) await client.untilServing();
+  await using cluster = await LocalCluster.start(["a", "b", "c"]);
+  const clients = ["a", "b", "c"].map((each) => cluster.get(each).client);
   const add = async (client: GrpcClient): Promise<void> => {
     const lease = await grant(client);
     const { key } = await client.ask<v3lockpb.LockResponse>(Lock, "Lock", { name, lease });
-    const before = Number((await valueOf(client, "count")) ?? 0);
+    const before = Number((await valueOf({ client }, "count")) ?? 0);
     await client.ask(KV, "Put", { key: utf8("count"), value: utf8(String(before + 1)) });
     await client.ask(Lock, "Unlock", { key });
   };
   await Promise.all(Array.from({ length: 30 }, (_, at) => add(clients[at % 3]!)));
-  expect(await valueOf(clients[0]!, "count")).toBe("30");
+  expect(await valueOf(cluster.get("a"), "count")).toBe("30");
 });
 
 test("a lock is passed on when a lease ends, and refused to waiting clients without a lease", async () => {
-  await using members = await Members.start(["a", "b", "c"]);
-  const [a, b, c] = ["a", "b", "c"].map((each) => members.of(each).client) as [
+  await using cluster = await LocalCluster.start(["a", "b", "c"]);
+  const [a, b, c] = ["a", "b", "c"].map((each) => cluster.get(each).client) as [
     GrpcClient,
     GrpcClient,
     GrpcClient,
   ];
-  for (const client of [a, b, c]) await client.untilServing();
   const leases = [await grant(a), await grant(a), await grant(a)] as const;
   await a.ask(Lock, "Lock", { name, lease: leases[0] });
   const waitsInVain = statusOfCall(b.ask(Lock, "Lock", { name, lease: leases[1] }));
@@ -56,9 +50,8 @@ test("a lock is passed on when a lease ends, and refused to waiting clients with
 });
 
 test("an election has a next winner although the member of the last one is gone", async () => {
-  await using members = await Members.start(["a", "b", "c"]);
-  const [a, b] = ["a", "b"].map((each) => members.of(each).client) as [GrpcClient, GrpcClient];
-  for (const client of [a, b]) await client.untilServing();
+  await using cluster = await LocalCluster.start(["a", "b", "c"]);
+  const [a, b] = ["a", "b"].map((each) => cluster.get(each).client) as [GrpcClient, GrpcClient];
   const [first, second] = [await grant(a), await grant(a)];
   await a.ask(Election, "Campaign", { name, lease: first, value: utf8("first") });
   const won = b.ask<v3electionpb.CampaignResponse>(Election, "Campaign", {
@@ -67,8 +60,8 @@ test("an election has a next winner although the member of the last one is gone"
     value: utf8("second"),
   });
   await untilKeys(b, 2);
-  await members.stop("a");
-  await b.untilServing();
+  await cluster.stop("a");
+  await cluster.leader();
   await b.ask(Lease, "LeaseRevoke", { id: first });
   expect((await won).leader!.lease).toBe(second);
   const { kv } = await b.ask<v3electionpb.LeaderResponse>(Election, "Leader", { name });
@@ -78,7 +71,7 @@ test("an election has a next winner although the member of the last one is gone"
 /** Waits until there are this many claims. */
 async function untilKeys(client: GrpcClient, count: number): Promise<void> {
   const request = { key: utf8("n/"), rangeEnd: utf8("n0"), countOnly: true };
-  while ((await client.ask<etcdserverpb.RangeResponse>(KV, "Range", request)).count < count) {
-    await new Promise((resolve) => setImmediate(resolve));
-  }
+  await until(
+    async () => (await client.ask<etcdserverpb.RangeResponse>(KV, "Range", request)).count >= count,
+  );
 }

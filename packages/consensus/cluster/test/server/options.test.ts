@@ -2,11 +2,12 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
+import { freePort } from "../../../../../test/harness/clusters/free-seat.ts";
+import { startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import { JwtTokens } from "../../src/auth/jwt-tokens.ts";
 import type { GrpcClient } from "../etcd/grpc-client.ts";
-import { freePort, until } from "../member/members.ts";
-import { startOneMember } from "./one-member.ts";
-import { statusOfCall } from "./status.ts";
 import { WatchCall } from "./watch-call.ts";
 
 const { Auth, Cluster, KV, Maintenance, WatchRequest, WatchResponse } = etcdserverpb;
@@ -25,9 +26,7 @@ async function logIn(client: GrpcClient): Promise<{ token: string }> {
 }
 
 test("the limits of requests, transactions and learners can be raised", async () => {
-  await using one = await startOneMember({
-    options: { requestBytesMax: 5 << 20, txnOpsMax: 200, learnersMax: 2 },
-  });
+  await using one = await startOneMember({ requestBytesMax: 5 << 20, txnOpsMax: 200, learnersMax: 2 });
   const puts = (count: number, bytes: number) => {
     const success = Array.from({ length: count }, (_, at) => ({
       request: { oneofKind: "requestPut", requestPut: { key: utf8(`k${at}`), value: new Uint8Array(bytes) } },
@@ -48,7 +47,7 @@ test("the limits of requests, transactions and learners can be raised", async ()
 });
 
 test("an idle watch gets progress reports at the chosen interval", async () => {
-  await using one = await startOneMember({ options: { watchProgressMs: 20 } });
+  await using one = await startOneMember({ watchProgressMs: 20 });
   const stream = one.client.stream("/etcdserverpb.Watch/Watch", {}).on("error", () => {});
   const createRequest = etcdserverpb.WatchCreateRequest.create({ key, progressNotify: true });
   stream.write(
@@ -58,25 +57,27 @@ test("an idle watch gets progress reports at the chosen interval", async () => {
   );
   const answers: etcdserverpb.WatchResponse[] = [];
   stream.on("data", (bytes: Buffer) => answers.push(WatchResponse.fromBinary(bytes)));
-  expect(await until(() => answers[1])).toMatchObject({ created: false, canceled: false, events: [] });
+  expect(await until(() => answers[1] ?? false)).toMatchObject({
+    created: false,
+    canceled: false,
+    events: [],
+  });
   stream.cancel();
 });
 
 test("a simple token lasts as long as chosen", async () => {
-  await using one = await startOneMember({ options: { tokenTtlMs: 1 } });
+  await using one = await startOneMember({ tokenTtlMs: 1 });
   await enableAuth(one.client);
   const fields = await logIn(one.client);
   const refusal = await until(async () => {
     const status = await statusOfCall(one.client.ask(KV, "Range", { key }, fields));
-    return status === "ok" ? undefined : status;
+    return status !== "ok" && status;
   });
   expect(refusal).toBe("16 etcdserver: invalid auth token");
 });
 
 test("the history is compacted automatically, also with authentication", async () => {
-  await using one = await startOneMember({
-    options: { autoCompaction: { mode: "periodic", retentionMs: 50 } },
-  });
+  await using one = await startOneMember({ autoCompaction: { mode: "periodic", retentionMs: 50 } });
   await enableAuth(one.client);
   const fields = await logIn(one.client);
   for (const value of ["a", "b"]) await one.client.ask(KV, "Put", { key, value: utf8(value) }, fields);
@@ -87,7 +88,7 @@ test("the history is compacted automatically, also with authentication", async (
 
 test("a JSON Web Token is valid until users or roles change", async () => {
   const jwt = { method: "HS256", privateKey: utf8("secret") } as const;
-  await using one = await startOneMember({ options: { jwt } });
+  await using one = await startOneMember({ jwt });
   const { client } = one;
   const use = async (fields: { token: string }) => [
     await statusOfCall(client.ask(KV, "Put", { key }, fields)),

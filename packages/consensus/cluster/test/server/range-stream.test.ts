@@ -1,9 +1,9 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { startOneMember, type OneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
 import { openClusterClient, type ClusterClient } from "../../src/client/index.ts";
-import { startOneMember, type OneMember } from "./one-member.ts";
-import { statusOfCall } from "./status.ts";
 
 const { RangeRequest, RangeResponse, PutRequest, RangeRequest_SortOrder: Order } = etcdserverpb;
 const ALL = { key: utf8("k"), rangeEnd: utf8("l") };
@@ -31,7 +31,7 @@ function merged(parts: readonly etcdserverpb.RangeResponse[]): Buffer {
 
 beforeAll(async () => {
   one = await startOneMember();
-  client = await openClusterClient({ endpoints: [`127.0.0.1:${one.member.ports.client}`] });
+  client = await openClusterClient({ endpoints: [one.endpoint], timeoutMs: 60_000 });
   await Promise.all(Array.from({ length: KEY_COUNT }, (_, at) => put(at, 1)));
 });
 

@@ -1,10 +1,9 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
+import { LocalCluster, startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
 import type { GrpcClient } from "../etcd/grpc-client.ts";
-import { Members } from "./members.ts";
-import { startOneMember } from "./one-member.ts";
-import { statusOfCall } from "./status.ts";
 
 const { KV, Lease, Maintenance } = etcdserverpb;
 
@@ -22,9 +21,8 @@ const put = (client: GrpcClient, value: string, fields: Record<string, string>) 
   );
 
 test("a write that is sent to all members, repeatedly, is applied once and gets the same answer", async () => {
-  await using members = await Members.start(["a", "b", "c"]);
-  const clients = ["a", "b", "c"].map((name) => members.of(name).client);
-  for (const client of clients) await client.untilServing();
+  await using cluster = await LocalCluster.start(["a", "b", "c"]);
+  const clients = ["a", "b", "c"].map((name) => cluster.get(name).client);
   for (let seq = 1; seq <= 20; seq++) {
     const sent = [...clients, ...clients].map((client) => put(client, `${seq}`, session(seq)));
     const answers = [...(await Promise.all(sent)), await put(clients[seq % 3]!, `${seq}`, session(seq))];
@@ -36,11 +34,11 @@ test("a write that is sent to all members, repeatedly, is applied once and gets 
 });
 
 test("a restarted member remembers its answers", async () => {
-  await using members = await Members.start(["a"]);
-  const first = await put(members.of("a").client, "x", session(1));
-  await members.stop("a");
-  const { client } = await members.start("a");
-  await client.untilServing();
+  await using cluster = await LocalCluster.start(["a"]);
+  const first = await put(cluster.get("a").client, "x", session(1));
+  await cluster.stop("a");
+  const { client } = await cluster.start("a");
+  await cluster.leader();
   const again = await put(client, "x", session(1));
   expect(again.header!.revision).toBe(first.header!.revision);
 });

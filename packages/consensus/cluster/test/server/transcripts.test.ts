@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { playTranscript } from "../etcd/transcript.ts";
-import { startOneMember } from "./one-member.ts";
 
 test.each(["auth.txt", "lock-election.txt"])("a member answers like etcd in %s", async (name) => {
   const transcript = readFileSync(new URL(`../transcripts/${name}`, import.meta.url), "utf8");

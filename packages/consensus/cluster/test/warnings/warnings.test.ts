@@ -2,12 +2,13 @@ import { etcdserverpb } from "@lattice/etcd-proto";
 import { memberId } from "@lattice/raft";
 import type { MonotonicClock } from "@lattice/raft-node";
 import { expect, test } from "vitest";
+import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
+import { put, range } from "../../../../../test/harness/clusters/requests.ts";
 import { RareWarnings } from "../../src/warnings/rare-warnings.ts";
 import { requestSummary } from "../../src/warnings/request-summary.ts";
 import { warnOfBlocks } from "../../src/warnings/warn-of-blocks.ts";
 import { warnOfLostPeers } from "../../src/warnings/warn-of-lost-peers.ts";
 import { base64, HttpClient } from "../http/http-client.ts";
-import { Members, put, range } from "../member/members.ts";
 
 /** A log, and a clock whose timers all fire when the test lets time pass. */
 function world() {
@@ -32,14 +33,14 @@ function world() {
 }
 
 test("slow requests are logged with their keys, and without values or passwords", async () => {
-  await using members = await Members.start(1, { slowRequestMs: 0, slowApplyMs: 0, passwordCost: 9 });
-  const seat = members.get("m1");
+  await using cluster = await LocalCluster.start(1, { slowRequestMs: 0, slowApplyMs: 0, passwordCost: 9 });
+  const seat = cluster.get("m1");
   const http = new HttpClient(seat.member);
   await put(seat, "colour", "secret");
   await range(seat, "a", { rangeEnd: Buffer.from("z") });
   await http.call("kv/txn", { success: [{ request_put: { key: base64("k"), value: base64("secret") } }] });
   await http.call("auth/user/add", { name: "ada", password: "secret" });
-  const text = members.log.join("\n");
+  const text = cluster.log.join("\n");
   expect(text).toMatch(
     /warn slow request: Put of "colour" \(16 bytes\) took \d+ ms, for the client 127\.0\.0\.1:/,
   );

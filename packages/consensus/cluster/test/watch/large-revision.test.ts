@@ -1,8 +1,8 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
+import { startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { base64, HttpClient } from "../http/http-client.ts";
-import { startOneMember } from "../server/one-member.ts";
 
 interface Line {
   readonly result: { readonly events: readonly { readonly prev_kv?: { readonly value: string } }[] };

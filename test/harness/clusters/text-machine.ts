@@ -3,14 +3,14 @@
  * "NAME=TEXT". "version!=N" puts a cluster version in force; from version 2 on, results end with an
  * exclamation mark.
  */
-import { NO_INDEX, NO_TERM, type EntryId } from "@lattice/raft";
+import { NO_INDEX, NO_TERM, type EntryId } from "../../../packages/consensus/raft/src/index.ts";
 import {
   tooOld,
   type Committed,
   type MachineVersions,
   type StateMachine,
   type StateView,
-} from "../../src/index.ts";
+} from "../../../packages/consensus/raft-node/src/index.ts";
 
 export interface TextState {
   readonly id: EntryId;
