@@ -142,8 +142,7 @@ describe.skipIf(!hasPrograms || !hasContainers)("kube-apiserver", () => {
         if ((await server.send("POST", MAPS, { metadata })).status === 201) acknowledged.push(metadata.name);
       }
     });
-    const untilMore = () =>
-      until(() => expect(acknowledged.length).toBeGreaterThan(acknowledged.length + 20));
+    const untilMore = (before = acknowledged.length) => until(() => acknowledged.length > before + 20);
     await untilMore();
     const leader = await plane.leader();
     await leader.end("SIGKILL");
