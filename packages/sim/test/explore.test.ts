@@ -1,5 +1,6 @@
 import type { Message } from "@lattice/raft";
 import { describe, expect, it } from "vitest";
+import { effort } from "../../../test/harness/effort.ts";
 import { smallBounds, type Bounds } from "../src/explore/bounds.ts";
 import { Explorer, type ExploreOptions } from "../src/explore/explorer.ts";
 import { honestRules, type Rules } from "../src/explore/rules.ts";
@@ -23,7 +24,7 @@ function broken(bounds: Partial<Bounds>, rules: Partial<Rules>) {
   return { check: found.violation.check, steps: found.path.length, text: lines.join("\n") };
 }
 
-describe("a small cluster", { timeout: 120_000 }, () => {
+describe("a small cluster", () => {
   it("is explored completely and without violations", () => {
     const first = explore({ bounds: { ...tiny, entries: 1 }, progressEvery: 500 });
     expect(first.found).toBeUndefined();
@@ -34,7 +35,7 @@ describe("a small cluster", { timeout: 120_000 }, () => {
 
   it("is explored in the same way each time", () => {
     const options = {
-      bounds: { ...tiny, entries: process.env["LATTICE_LONG_TESTS"] ? 1 : 0 },
+      bounds: { ...tiny, entries: effort(0, 1) },
       progressEvery: 500,
     };
     expect(explore(options).figures).toEqual(explore(options).figures);
@@ -52,7 +53,7 @@ describe("a small cluster", { timeout: 120_000 }, () => {
   });
 });
 
-describe("a deliberate bug", { timeout: 120_000 }, () => {
+describe("a deliberate bug", () => {
   it("a disk that forgets votes is found before a member votes twice", () => {
     const forgetful = ({ hardState, ...rest }: Parameters<Rules["recover"]>[0]) => {
       return { ...rest, hardState: { ...hardState, vote: 0 as typeof hardState.vote } };

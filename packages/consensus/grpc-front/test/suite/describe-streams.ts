@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { setImmediate } from "node:timers/promises";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { GrpcCode, GrpcError, type OpenFront } from "../../src/index.ts";
 import { GrpcClient, readAll, statusOf } from "../grpc-client.ts";
 import { RawClient } from "../raw-client.ts";
@@ -141,6 +141,8 @@ export function describeStreams(open: OpenFront): void {
     });
 
     it("ends at its deadline", async () => {
+      vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+      onTestFinished(() => void vi.useRealTimers());
       const seen = Promise.withResolvers<Error>();
       const waits = stream(async (call) => {
         call.send(Buffer.from("wait"));
@@ -148,9 +150,9 @@ export function describeStreams(open: OpenFront): void {
       });
       await using front = await opened(open, { "/test.Echo/Wait": waits });
       using client = new GrpcClient(front.port);
-      const { code, messages } = await readAll(
-        client.stream("/test.Echo/Wait", { deadline: Date.now() + 200 }),
-      );
+      const waiting = client.stream("/test.Echo/Wait", { deadline: Date.now() + 60_000 });
+      waiting.once("data", () => void setImmediate().then(() => vi.advanceTimersByTime(60_001)));
+      const { code, messages } = await readAll(waiting);
       expect(code).toBe(GrpcCode.DEADLINE_EXCEEDED);
       expect(messages.map(String)).toEqual(["wait"]);
       await seen.promise;

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { LatticeError } from "@lattice/model";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { GrpcCode, GrpcError, type CallContext, type OpenFront, type UnaryHandler } from "../../src/index.ts";
 import { GrpcClient } from "../grpc-client.ts";
 import { RawClient } from "../raw-client.ts";
@@ -165,19 +165,22 @@ export function describeUnary(open: OpenFront): void {
     });
 
     it("ends at its deadline, which its handler knows", async () => {
+      vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+      onTestFinished(() => void vi.useRealTimers());
       const seen = Promise.withResolvers<Error>();
       let waitMs = 0;
       const waits = unary(async (request, call) => {
         waitMs = call.deadlineMs! - performance.now();
+        void setImmediate().then(() => vi.advanceTimersByTime(60_001));
         seen.resolve(await aborted(call.signal));
         return request;
       });
       await using front = await opened(open, { "/test.Echo/Wait": waits });
       using client = new GrpcClient(front.port);
-      const { code } = await client.unary("/test.Echo/Wait", undefined, { deadline: Date.now() + 200 });
+      const { code } = await client.unary("/test.Echo/Wait", undefined, { deadline: Date.now() + 60_000 });
       expect(code).toBe(GrpcCode.DEADLINE_EXCEEDED);
       expect(waitMs).toBeGreaterThan(0);
-      expect(waitMs).toBeLessThanOrEqual(200);
+      expect(waitMs).toBeLessThanOrEqual(60_000);
       // Either the server's timer or the client's cancellation comes first.
       const { code: reason } = (await seen.promise) as GrpcError;
       expect([GrpcCode.DEADLINE_EXCEEDED, GrpcCode.CANCELLED]).toContain(reason);
