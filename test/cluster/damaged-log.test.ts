@@ -1,26 +1,16 @@
 /** A real process, because one without sockets and timers ends. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
+import { damageLog } from "../harness/clusters/damage-log.ts";
+import { ProcessCluster } from "../harness/clusters/process-cluster.ts";
 import { until } from "../harness/until.ts";
-import { lattice, TestCluster, type MemberProcess } from "../../packages/testkit/src/clusters/index.ts";
+import { type MemberProcess } from "../../packages/testkit/src/clusters/index.ts";
 
-const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
-
-it("a member with a damaged log waits for the others to come back", { timeout: 180_000 }, async () => {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-damaged-log-"));
-  const cluster = await TestCluster.start({ program: lattice(LATTICE), size: 3, directory });
-  onTestFinished(async () => {
-    await cluster.end();
-    rmSync(directory, { recursive: true, force: true });
-  });
+it("a member with a damaged log waits for the others to come back", async () => {
+  // After all members were down, only a timeout starts an election.
+  await using cluster = await ProcessCluster.start(3, { hasRealTimeout: true });
   const [damaged, ...others] = cluster.members as [MemberProcess, ...MemberProcess[]];
-  await Promise.all(cluster.members.map((member) => member.end("SIGKILL")));
-  const segment = join(damaged.dataDirectory, "log", "0000000001.raft");
-  const bytes = readFileSync(segment);
-  bytes[700]! ^= 1;
-  writeFileSync(segment, bytes);
+  await cluster.kill();
+  damageLog(damaged.dataDirectory);
 
   damaged.start();
   await until(() => expect(damaged.output).toContain("asking the cluster to replace"));

@@ -30,6 +30,8 @@ import {
 const ENTRY = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
 const PKI = join(import.meta.dirname, "../../packages/consensus/raft-net/test/certificates");
 const CLIENT_PKI = join(import.meta.dirname, "../../packages/consensus/grpc-front/test/certificates");
+/** The timeout of clients, which no stall of the machine reaches. */
+const PATIENCE = "2m";
 const has = (program: string): boolean => spawnSync(program, ["--help"]).error === undefined;
 
 type Variables = NodeJS.Dict<string>;
@@ -86,12 +88,20 @@ class Host {
   }
 
   run(program: string, ...argv: string[]): string {
-    const { stdout, stderr } = spawnSync(program, argv, { cwd: this.directory, encoding: "utf8" });
+    const env = { ...process.env, ETCDCTL_DIAL_TIMEOUT: PATIENCE, ETCDCTL_COMMAND_TIMEOUT: PATIENCE };
+    const { stdout, stderr } = spawnSync(program, argv, { cwd: this.directory, env, encoding: "utf8" });
     return stdout + stderr;
   }
 
   cluster(...argv: string[]): string {
-    return this.run(process.execPath, ENTRY, "cluster", ...argv);
+    const hasNoNeed = argv[0] === "start" || argv.some((word) => word.startsWith("--timeout"));
+    return this.run(
+      process.execPath,
+      ENTRY,
+      "cluster",
+      ...argv,
+      ...(hasNoNeed ? [] : ["--timeout", PATIENCE]),
+    );
   }
 }
 
@@ -122,7 +132,7 @@ function handshake(
   });
 }
 
-describe.skipIf(!existsSync(ENTRY))("a link named etcd", () => {
+describe("a link named etcd", () => {
   test("explains itself, and leaves etcd's data alone", async () => {
     const host = new Host();
     const etcd = (...argv: string[]) => host.run(process.execPath, host.link, ...argv);
@@ -222,7 +232,7 @@ print("bound", flush=True); print(s.recv(99).decode(), flush=True)`;
       /^error: /,
     );
     for (const path of ["/livez", "/readyz", "/health?serializable=true"])
-      expect((await fetch(metrics[0] + path)).status).toBe(200);
+      await until(async () => expect((await fetch(metrics[0] + path)).status).toBe(200));
     const own = { cert: readFileSync(`${PKI}/member.crt`), key: readFileSync(`${PKI}/member.key`) };
     for (const url of [a!, peerA!]) {
       expect(await handshake(url, own)).toBe(suite);
@@ -299,7 +309,8 @@ print("bound", flush=True); print(s.recv(99).decode(), flush=True)`;
         const member = await host.member(flags(b, peerB), env);
         const listed = () => host.run("etcdctl", `--endpoints=${a}`, "member", "list");
         await until(() => expect(listed()).toContain(`started, b, ${peerB}, ${b}, false`));
-        expect(host.run("etcdctl", `--endpoints=${b}`, "get", "k", "--print-value-only")).toBe("v\n");
+        const read = () => host.run("etcdctl", `--endpoints=${b}`, "get", "k", "--print-value-only");
+        await until(() => expect(read()).toBe("v\n"));
         expect(await member.end("SIGTERM")).toBe(0);
       }
     },
@@ -317,6 +328,7 @@ print("bound", flush=True); print(s.recv(99).decode(), flush=True)`;
         host.member([
           `--listen-client-urls=${client}`,
           `--listen-peer-urls=${peer}`,
+          "--bcrypt-cost=4",
           `--auth-token=jwt,sign-method=ES256,${key}`,
         ]);
       const etcdctl = (...argv: string[]) => host.run("etcdctl", `--endpoints=${client}`, ...argv);

@@ -1,42 +1,31 @@
 /** Real members, whose system calls strace holds up or records. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { ProcessCluster } from "../harness/clusters/process-cluster.ts";
 import { until } from "../harness/until.ts";
-import {
-  calls,
-  EtcdClient,
-  lattice,
-  TestCluster,
-  type MemberProcess,
-} from "../../packages/testkit/src/clusters/index.ts";
+import { calls, EtcdClient, type MemberProcess } from "../../packages/testkit/src/clusters/index.ts";
 import { canDelayDisks, delayDisk, FOREVER_MS, SYNCS, WRITES } from "./chaos/delay-disk.ts";
 
-const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
 const CALL = { deadlineMs: 60_000 };
 
-describe.skipIf(!canDelayDisks)("a member's disk", { timeout: 240_000 }, () => {
-  let directory: string;
-  let cluster: TestCluster;
+describe.skipIf(!canDelayDisks)("a member's disk", () => {
+  let cluster: ProcessCluster;
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), "lattice-slow-disk-"));
-    cluster = await TestCluster.start({ program: lattice(LATTICE), size: 3, directory });
-  }, 120_000);
-
-  afterAll(async () => {
-    await cluster.end();
-    rmSync(directory, { recursive: true, force: true });
+    // A disk counts as slow after an election timeout.
+    cluster = await ProcessCluster.start(3, { hasRealTimeout: true });
   });
+
+  afterAll(() => cluster[Symbol.asyncDispose]());
 
   it("stalls: the leader says so and hands over, and every member goes on renewing leases", async () => {
     const sick = await cluster.leader();
     const healthy = cluster.members.find((member) => member !== sick)!;
     using client = new EtcdClient(healthy.address);
-    const { id } = await client.call(calls.leaseGrant, { ttl: 600n }, CALL);
+    const { id } = await until(() => client.call(calls.leaseGrant, { ttl: 600n }, CALL));
     const renewEverywhere = () => Promise.all(cluster.members.map((member) => renew(member, id)));
     // After fast writes, a stall is the greatest surprise.
     for (let left = 50; left > 0; left--) await put(healthy, 1);
@@ -68,16 +57,17 @@ describe.skipIf(!canDelayDisks)("a member's disk", { timeout: 240_000 }, () => {
     using client = new EtcdClient(behind.address);
     await until(async () => expect(await client.call(calls.status, {}, CALL)).toBeDefined());
 
-    const record = join(directory, "syncs");
+    const record = join(cluster.directory, "syncs");
     const strace = spawn("strace", ["-f", "-o", record, "-e", `trace=${SYNCS}`, "-p", `${behind.pid}`]);
     const closed = once(strace, "close");
     try {
       await once(strace.stderr, "data");
       for (const member of cluster.members) member.resume();
       await cluster.untilServing(behind);
-      await until(async () => expect(await put(behind, 1)).toBe(true));
-      const { header } = await client.call(calls.range, { key: Buffer.from("none") }, CALL);
-      await client.call(calls.compact, { revision: header!.revision, physical: true }, CALL);
+      await until(async () => {
+        const { header } = await client.call(calls.put, { key: Buffer.from("key") }, CALL);
+        await client.call(calls.compact, { revision: header!.revision, physical: true }, CALL);
+      });
       await client.call(calls.defragment, {}, CALL);
     } finally {
       strace.kill();

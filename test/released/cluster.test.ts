@@ -1,15 +1,14 @@
 /**
  * Updates a cluster of each release member by member while clients write.
  */
-import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { Etcd3 } from "etcd3";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { LATTICE } from "../../apps/cli/demo/node-process.ts";
+import { ProcessCluster } from "../harness/clusters/process-cluster.ts";
+import { CURRENT, runCluster } from "../harness/clusters/programs.ts";
+import { until } from "../harness/until.ts";
 import { openLatticeClient } from "../../packages/consensus/cluster/src/client/index.ts";
 import { kvstore } from "../../packages/kvstore/src/index.ts";
 import {
@@ -18,111 +17,50 @@ import {
   etcdserverpb,
   GrpcChannel,
   lattice,
-  TestCluster,
   type MemberProcess,
   type ServerProgram,
 } from "../../packages/testkit/src/clusters/index.ts";
+import { effort, isSoak } from "../harness/effort.ts";
 import { playAuth, sendRandomKeyRequests } from "./every-request.ts";
-import { isReleasedMissing, releasedCommand } from "../harness/daemons/index.ts";
+import { isReleasedMissing, releasedCommand, type Release } from "../harness/daemons/releases.ts";
 import { SteadyWrites } from "./steady-writes.ts";
 
-const FLAGS = [
-  "--election-timeout",
-  "500",
-  "--heartbeat-interval",
-  "50",
-  "--store",
-  "notes=core:kvstore",
-  "--verbose",
-];
+const FLAGS = ["--store", "notes=core:kvstore", "--verbose"];
 
-class MixedCluster {
-  readonly #cluster: TestCluster;
-  readonly #programs: Map<string, string>;
+async function startCluster(release: Release) {
+  const released = lattice(releasedCommand(release));
+  const flags = release === "0.1" ? FLAGS : [...FLAGS, "--bcrypt-cost", "4"];
+  const cluster = await ProcessCluster.start(3, { program: released, flags });
+  onTestFinished(() => cluster[Symbol.asyncDispose]());
+  const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
+  return { cluster, released, first, second, third };
+}
 
-  private constructor(cluster: TestCluster, programs: Map<string, string>) {
-    this.#cluster = cluster;
-    this.#programs = programs;
-  }
+async function update(cluster: ProcessCluster, member: MemberProcess, program = CURRENT): Promise<void> {
+  await cluster.restart(member, { program });
+  await cluster.untilServing(member);
+}
 
-  static async start(released = releasedCommand("0.1")): Promise<MixedCluster> {
-    const directory = mkdtempSync(join(tmpdir(), "lattice-released-"));
-    const programs = new Map<string, string>();
-    const program: ServerProgram = {
-      name: "lattice",
-      command: (options) => lattice(programs.get(options.seat.name) ?? released).command(options),
-    };
-    const cluster = await TestCluster.start({ program, size: 3, directory, flags: FLAGS });
-    onTestFinished(async () => {
-      await cluster.end();
-      rmSync(directory, { recursive: true, force: true });
-    });
-    return new MixedCluster(cluster, programs);
-  }
+function untilStatus({ addresses }: ProcessCluster, pattern: RegExp): Promise<void> {
+  return until(async () =>
+    expect(await runCluster("status", "--endpoints", addresses.join(","))).toMatch(pattern),
+  );
+}
 
-  get members(): readonly MemberProcess[] {
-    return this.#cluster.members;
-  }
+/** Compares the whole state of the members, once all have applied the same entries. Nobody may write meanwhile. */
+async function expectSameState({ addresses }: ProcessCluster): Promise<void> {
+  const applied = () => Promise.all(addresses.map(appliedIndex));
+  const hashes = await until(async () => {
+    const before = await applied();
+    const taken = await Promise.all(addresses.map(stateHash));
+    return new Set([...before, ...(await applied())]).size === 1 && taken;
+  });
+  expect(new Set(hashes).size).toBe(1);
+}
 
-  get addresses(): readonly string[] {
-    return this.#cluster.addresses;
-  }
-
-  /** Restarts a member with another command. */
-  async change(
-    member: MemberProcess,
-    program: string,
-    signal: "SIGTERM" | "SIGKILL" = "SIGTERM",
-  ): Promise<void> {
-    await member.end(signal);
-    this.#programs.set(member.name, program);
-    member.start();
-  }
-
-  serving(member: MemberProcess): Promise<void> {
-    return this.#cluster.untilServing(member);
-  }
-
-  async lead(member: MemberProcess): Promise<void> {
-    using next = new EtcdClient(member.address);
-    const targetID = (await next.call(calls.status, {})).header!.memberId;
-    for (
-      let leader = await this.#cluster.leader();
-      leader !== member;
-      leader = await this.#cluster.leader()
-    ) {
-      using client = new EtcdClient(leader.address);
-      await client.call(calls.moveLeader, { targetID }).catch(() => undefined);
-    }
-  }
-
-  /** Runs today's `lattice cluster`. */
-  async answer(...words: string[]): Promise<string> {
-    const env = { ...process.env, LATTICE_ENDPOINTS: this.addresses.join(",") };
-    const { stdout } = await promisify(execFile)(process.execPath, [LATTICE, "cluster", ...words], { env });
-    return stdout.trimEnd();
-  }
-
-  /**
-   * Hashes of each member's whole state, once all have applied the same entries. Nobody may write meanwhile.
-   */
-  async stateHashes(): Promise<readonly string[]> {
-    for (;;) {
-      const before = await this.#applied();
-      const hashes = await Promise.all(this.addresses.map(stateHash));
-      const indexes = new Set([...before, ...(await this.#applied())]);
-      if (indexes.size === 1) return hashes;
-    }
-  }
-
-  #applied(): Promise<bigint[]> {
-    return Promise.all(
-      this.addresses.map(async (address) => {
-        using client = new EtcdClient(address);
-        return (await client.call(calls.status, {})).raftAppliedIndex;
-      }),
-    );
-  }
+async function appliedIndex(address: string): Promise<bigint> {
+  using client = new EtcdClient(address);
+  return (await client.call(calls.status, {})).raftAppliedIndex;
 }
 
 /** More than the log keeps for slow members. */
@@ -153,7 +91,7 @@ function noteWrites(key: string): readonly object[] {
 /** Writes keys with an etcd client, and notes to a `core:kvstore`. */
 async function openLoads(addresses: readonly string[]) {
   const etcd = new Etcd3({ hosts: addresses.map((address) => `http://${address}`) });
-  const notes = await openLatticeClient({ endpoints: addresses, timeoutMs: 5_000 });
+  const notes = await openLatticeClient({ endpoints: addresses, timeoutMs: 60_000 });
   onTestFinished(async () => {
     etcd.close();
     await notes.close();
@@ -182,21 +120,19 @@ async function openLoads(addresses: readonly string[]) {
 }
 
 /** `run` restarts members with other commands while clients write. */
-async function underLoad(cluster: MixedCluster) {
+async function underLoad(cluster: ProcessCluster) {
   const { keys, notes, lostKeys, lostNotes } = await openLoads(cluster.addresses);
   const loads = [keys, notes];
-  const run = async (...changes: readonly (readonly [MemberProcess, string])[]): Promise<void> => {
+  const run = async (...changes: readonly (readonly [MemberProcess, ServerProgram])[]): Promise<void> => {
     for (const load of loads) load.start();
     for (const [member, program] of changes) {
-      await cluster.change(member, program);
-      await cluster.serving(member);
+      await update(cluster, member, program);
       await Promise.all(loads.map((load) => load.more(20)));
     }
     await Promise.all(loads.map((load) => load.stop()));
   };
   const expectSame = async (): Promise<void> => {
-    const hashes = await cluster.stateHashes();
-    expect(new Set(hashes).size).toBe(1);
+    await expectSameState(cluster);
     expect(await lostKeys(keys.acknowledged)).toEqual([]);
     expect(await lostNotes(notes.acknowledged)).toEqual([]);
   };
@@ -204,25 +140,99 @@ async function underLoad(cluster: MixedCluster) {
   return { run, expectSame };
 }
 
-describe.skipIf(isReleasedMissing)("a cluster of release 0.1", () => {
-  it("can be updated under load, and downgraded only until all members are updated", async () => {
-    const released = releasedCommand("0.1");
-    const cluster = await MixedCluster.start();
-    const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
+/** The first member is updated. It sends its state to an old member, and gets that of another one. */
+async function exchangeStates(release: Release): ReturnType<typeof startCluster> {
+  const started = await startCluster(release);
+  const { cluster, first, second, third } = started;
+  await update(cluster, first);
+  await sendState(cluster, first, third);
+  await sendState(cluster, second, first);
+  return started;
+}
+
+/** The leader sends its whole state to a member that was away for long. */
+async function sendState(
+  cluster: ProcessCluster,
+  leader: MemberProcess,
+  behind: MemberProcess,
+): Promise<void> {
+  await cluster.lead(leader.name);
+  // The leader decides when it truncates its log, so this may take several rounds.
+  do {
+    await behind.end("SIGKILL");
+    await writeMuch(leader);
+    behind.start();
+    await cluster.untilServing(behind);
+    await expectSameState(cluster);
+  } while (!behind.output.includes("its state came from the leader"));
+}
+
+/** Today's member starts without its state, and with a log that cannot rebuild it. */
+async function loseState(cluster: ProcessCluster, member: MemberProcess): Promise<void> {
+  await member.end("SIGTERM");
+  rmSync(join(member.dataDirectory, "state"), { recursive: true });
+  await update(cluster, member);
+  await expectSameState(cluster);
+}
+
+describe.skipIf(isReleasedMissing)("a cluster", () => {
+  it.each([
+    ["0.1", /\ncluster version 1; version 4 waits for n(2, n3|3, n2)$/],
+    ["0.2", / 0\.2 +version 2$/m],
+    ["0.3", /\ncluster version 4$/],
+  ] as const)(
+    "of release %s handles every request like a current member, and can be updated under load",
+    async (release, mixedStatus) => {
+      const { cluster, first, second, third } = await startCluster(release);
+      await update(cluster, first);
+      await untilStatus(cluster, mixedStatus);
+      const [theirs, ours] = await playAuth(cluster.addresses);
+      expect(ours).toBe(theirs);
+      await expectSameState(cluster);
+      for (const seed of effort([1], [1, 2, 3])) {
+        expect(await sendRandomKeyRequests(cluster.addresses, seed)).toBeGreaterThan(100);
+        await expectSameState(cluster);
+      }
+
+      const { run, expectSame } = await underLoad(cluster);
+      await run([second, CURRENT], [third, CURRENT]);
+      await untilStatus(cluster, /\ncluster version 4$/);
+      await expectSame();
+      await sendRandomKeyRequests(cluster.addresses, 4);
+      await expectSameState(cluster);
+    },
+  );
+
+  it("of release 0.3 exchanges its state with a current member, repairs it, and lets it be downgraded", async () => {
+    const { cluster, released, first } = await exchangeStates("0.3");
+    await loseState(cluster, first);
+    expect(first.output).toContain("is repaired with the state of member");
+    await update(cluster, first, released);
+    await expectSameState(cluster);
+  });
+
+  if (isSoak) describeOlderReleases();
+});
+
+function describeOlderReleases(): void {
+  it("of release 0.1 exchanges its state with a current member", async () => {
+    await exchangeStates("0.1");
+  });
+
+  it("of release 0.1 can be downgraded under load, but only until all members are updated", async () => {
+    const { cluster, released, first, second, third } = await startCluster("0.1");
     const { run, expectSame } = await underLoad(cluster);
 
-    await run([first, LATTICE], [second, LATTICE]);
-    expect(await cluster.answer("status")).toMatch(/\ncluster version 1; version 4 waits for n3$/);
+    await run([first, CURRENT], [second, CURRENT]);
+    await untilStatus(cluster, /\ncluster version 1; version 4 waits for n3$/);
     await expectSame();
 
     await run([first, released]);
-    expect(await cluster.answer("status")).toMatch(
-      /\ncluster version 1; version 4 waits for n(1, n3|3, n1)$/,
-    );
+    await untilStatus(cluster, /\ncluster version 1; version 4 waits for n(1, n3|3, n1)$/);
     await expectSame();
 
-    await run([third, LATTICE], [first, LATTICE]);
-    while (!(await cluster.answer("status")).endsWith("\ncluster version 4"));
+    await run([third, CURRENT], [first, CURRENT]);
+    await untilStatus(cluster, /\ncluster version 4$/);
 
     // After a kill, the state on disk is older than the cluster version, which the member then learns from
     // the log or its peers.
@@ -231,84 +241,32 @@ describe.skipIf(isReleasedMissing)("a cluster of release 0.1", () => {
       [second, "SIGTERM"],
     ] as const) {
       const printed = member.output.length;
-      await cluster.change(member, released, signal);
+      await member.end(signal);
+      // A member that is sent away ends after an election timeout.
+      await cluster.restart(member, { program: released, hasRealTimeout: true });
       await member.ended();
       expect(member.ending).toBe(1);
       expect(member.output.slice(printed)).toMatch(
         /This Lattice is too old for the cluster\. Update Lattice, then start the member again\.|too old for cluster version 4/,
       );
-      await run([member, LATTICE]);
+      await run([member, CURRENT]);
       await expectSame();
     }
   });
 
-  it("handles every request like current members", async () => {
-    const cluster = await MixedCluster.start();
-    const [first] = cluster.members as [MemberProcess];
-    await cluster.change(first, LATTICE);
-    await cluster.serving(first);
-    const [theirs, ours] = await playAuth(cluster.addresses);
-    expect(ours).toBe(theirs);
-    expect(new Set(await cluster.stateHashes()).size).toBe(1);
-    for (const seed of [1, 2]) {
-      expect(await sendRandomKeyRequests(cluster.addresses, seed)).toBeGreaterThan(100);
-      expect(new Set(await cluster.stateHashes()).size).toBe(1);
-    }
-  });
-
-  it("exchanges snapshots of the whole state with current members", async () => {
-    const cluster = await MixedCluster.start();
-    const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
-    await cluster.change(first, LATTICE);
-    await cluster.serving(first);
-    for (const [leader, behind] of [
-      [first, third],
-      [second, first],
-    ] as const) {
-      // The leader decides when it truncates its log, so this may take several rounds.
-      do {
-        await cluster.lead(leader);
-        await behind.end("SIGKILL");
-        await writeMuch(leader);
-        behind.start();
-        await cluster.serving(behind);
-        expect(new Set(await cluster.stateHashes()).size).toBe(1);
-      } while (!behind.output.includes("its state came from the leader"));
-    }
-  });
-});
-
-describe.skipIf(isReleasedMissing)("a cluster of release 0.2", () => {
-  it("handles every request like current members, and can be updated and downgraded under load", async () => {
-    const released = releasedCommand("0.2");
-    const cluster = await MixedCluster.start(released);
-    const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
+  it("of release 0.2 can be downgraded under load", async () => {
+    const { cluster, released, first, second } = await startCluster("0.2");
     const { run, expectSame } = await underLoad(cluster);
-    await run([first, LATTICE]);
+    await run([first, CURRENT]);
     await expectSame();
-    expect(await cluster.answer("status")).toMatch(/ 0\.2 +version 2$/m);
-    await run([second, LATTICE], [first, released]);
+    await run([second, CURRENT], [first, released]);
     await expectSame();
-    const [theirs, ours] = await playAuth(cluster.addresses);
-    expect(ours).toBe(theirs);
-    expect(await sendRandomKeyRequests(cluster.addresses, 3)).toBeGreaterThan(100);
-    expect(new Set(await cluster.stateHashes()).size).toBe(1);
-
-    await run([first, LATTICE], [third, LATTICE]);
-    while (!(await cluster.answer("status")).endsWith("\ncluster version 4"));
-    await sendRandomKeyRequests(cluster.addresses, 4);
-    expect(new Set(await cluster.stateHashes()).size).toBe(1);
   });
 
-  it("replaces a current member that has lost its state, because it cannot repair it", async () => {
-    const cluster = await MixedCluster.start(releasedCommand("0.2"));
-    const [first] = cluster.members as [MemberProcess];
+  it("of release 0.2 replaces a current member that has lost its state, because it cannot repair it", async () => {
+    const { cluster, first } = await startCluster("0.2");
     await writeMuch(first);
-    await first.end("SIGTERM");
-    rmSync(join(first.dataDirectory, "state"), { recursive: true });
-    await cluster.change(first, LATTICE);
-    await cluster.serving(first);
+    await loseState(cluster, first);
     expect(first.output).toMatch(/run an older release.*\n.*continues as the new member/);
-    expect(new Set(await cluster.stateHashes()).size).toBe(1);
   });
-});
+}

@@ -1,7 +1,11 @@
-/** Snapshots move between release 0.1 and this one. */
+/** Snapshots move between each release and this one. */
+import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { LATTICE } from "../../apps/cli/demo/node-process.ts";
+import { LoneProcess } from "../harness/clusters/lone-process.ts";
+import { CURRENT, runCluster } from "../harness/clusters/programs.ts";
 import { STATE_MAGIC } from "../../packages/consensus/cluster/src/machine/state-stream.ts";
 import {
   fillKeys,
@@ -10,42 +14,44 @@ import {
   ROOT,
 } from "../../packages/consensus/cluster/test/restore/sample-data.ts";
 import { lattice } from "../../packages/testkit/src/clusters/index.ts";
-import { BackupWorld, CURRENT, run } from "../cluster/backup/backup-world.ts";
 import { isReleasedMissing, releasedCommand } from "../harness/daemons/index.ts";
+import { temporaryDirectory } from "../harness/daemons/test-daemons.ts";
 
-it.skipIf(isReleasedMissing)(
-  "snapshots of release 0.1 restore, and both commands save its format",
-  async () => {
-    const released = releasedCommand("0.1");
-    const world = new BackupWorld();
-    const snapshot = (command: string, ...args: string[]) =>
-      run(process.execPath, command, "cluster", "snapshot", ...args);
-    const save = async (command: string, file: string, address: string): Promise<void> => {
-      await snapshot(
-        command,
-        "save",
-        world.path(file),
-        "--endpoints",
-        address,
-        "--user",
-        `root:${ROOT.password}`,
-      );
-      expect(readFileSync(world.path(file), "latin1").startsWith(STATE_MAGIC)).toBe(true);
+const AS_ROOT = ["--user", `root:${ROOT.password}`];
+
+it.skipIf(isReleasedMissing).each(["0.1", "0.3"] as const)(
+  "snapshots of release %s restore, and both commands save its format",
+  async (release) => {
+    const directory = temporaryDirectory();
+    const runReleased = (...words: string[]) =>
+      promisify(execFile)(process.execPath, [
+        releasedCommand(release),
+        "cluster",
+        ...words,
+        "--timeout",
+        "2m",
+      ]);
+    const save = async (
+      run: typeof runReleased | typeof runCluster,
+      name: string,
+      { address }: LoneProcess,
+    ) => {
+      const file = join(directory, name);
+      await run("snapshot", "save", file, "--endpoints", address, ...AS_ROOT);
+      expect(readFileSync(file, "latin1").startsWith(STATE_MAGIC)).toBe(true);
+      return file;
     };
 
-    const old = world.start(lattice(released), await world.seat("old"));
-    const filling = await world.client(old);
+    const old = await LoneProcess.start(lattice(releasedCommand(release)));
+    const filling = await old.client();
     await fillKeys(filling);
     await fillUsers(filling);
-    await save(LATTICE, "of-old", old.address);
-
-    const seat = await world.seat("new");
-    await snapshot(LATTICE, "restore", world.path("of-old"), ...world.restoreFlags(seat));
-    const current = world.start(CURRENT, seat);
-    expect(await pictureOf(await world.client(current, { user: ROOT }))).toEqual(
-      await pictureOf(await world.client(old, { user: ROOT })),
-    );
-    await save(released, "by-old-command", current.address);
-    await save(LATTICE, "by-new-command", current.address);
+    const current = await LoneProcess.create(CURRENT);
+    await runCluster("snapshot", "restore", await save(runCluster, "of-old", old), ...current.restoreFlags);
+    current.start();
+    const expected = await pictureOf(await old.client({ user: ROOT }));
+    expect(await pictureOf(await current.client({ user: ROOT }))).toEqual(expected);
+    await save(runReleased, "by-old-command", current);
+    await save(runCluster, "by-new-command", current);
   },
 );

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { until } from "../harness/until.ts";
 
 /** Without a pace, the load takes the processors from the member that is starting. */
 const INTERVAL_MS = 50;
@@ -11,7 +12,6 @@ export class SteadyWrites {
   #count = 0;
   #isStopped = true;
   #running: Promise<void> = Promise.resolve();
-  #acknowledge = (): void => undefined;
 
   /** `write` is not retried. It rejects if the outcome is unknown. */
   constructor(prefix: string, write: (key: string) => Promise<unknown>) {
@@ -32,8 +32,7 @@ export class SteadyWrites {
   /** Resolves after `count` more acknowledged writes. */
   async more(count: number): Promise<void> {
     const enough = this.acknowledged.length + count;
-    while (this.acknowledged.length < enough)
-      await new Promise<void>((resolve) => (this.#acknowledge = resolve));
+    await until(() => this.acknowledged.length >= enough);
   }
 
   async #run(): Promise<void> {
@@ -45,7 +44,6 @@ export class SteadyWrites {
         () => false,
       );
       if (isAcknowledged) this.acknowledged.push(key);
-      this.#acknowledge();
       await turn;
     }
   }

@@ -4,9 +4,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, it, onTestFinished } from "vitest";
+import { LoneProcess } from "../../harness/clusters/lone-process.ts";
+import { CURRENT, runCluster } from "../../harness/clusters/programs.ts";
+import { until } from "../../harness/until.ts";
 import { LATTICE } from "../../../apps/cli/demo/node-process.ts";
 import { WritingLoad } from "../../../packages/consensus/cluster/test/import/writing-load.ts";
-import { until } from "../../harness/until.ts";
 import {
   fillKeys,
   fillUsers,
@@ -15,7 +17,6 @@ import {
   ROOT,
 } from "../../../packages/consensus/cluster/test/restore/sample-data.ts";
 import { etcd, versionOf, type ServerProgram } from "../../../packages/testkit/src/clusters/index.ts";
-import { BackupWorld, CURRENT, runCluster } from "./backup-world.ts";
 
 const [CA, CERT, KEY] = ["cluster.crt", "member.crt", "member.key"].map((name) =>
   join(import.meta.dirname, "../../../packages/consensus/raft-net/test/certificates", name),
@@ -33,7 +34,7 @@ const etcdWithTls = (program: string): ServerProgram => ({
 
 /** Kills the command as soon as it has printed the text. */
 async function killAt(text: string, args: readonly string[]): Promise<void> {
-  const child = spawn(process.execPath, [LATTICE, "cluster", ...args], {
+  const child = spawn(process.execPath, [LATTICE, "cluster", ...args, "--timeout", "2m"], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   onTestFinished(() => void child.kill("SIGKILL"));
@@ -47,15 +48,14 @@ for (const program of ["etcd", "etcd-3.4"])
   it.skipIf(versionOf(program, "--version") === undefined)(
     `an import from ${program} with TLS and users survives kill -9, and loses no write`,
     async () => {
-      const world = new BackupWorld();
-      const source = world.start(etcdWithTls(program), await world.seat("etcd"), ["--bcrypt-cost", "4"]);
-      const target = world.start(CURRENT, await world.seat("lattice"));
+      const source = await LoneProcess.start(etcdWithTls(program), ["--bcrypt-cost", "4"]);
+      const target = await LoneProcess.start(CURRENT);
       const tls = { ca: readFileSync(CA), cert: readFileSync(CERT), key: readFileSync(KEY) };
-      const filling = await world.client(source, { tls });
+      const filling = await source.client({ tls });
       await fillKeys(filling);
       await fillUsers(filling);
-      const root = await world.client(source, { tls, user: ROOT, sessions: false });
-      await world.client(target);
+      const root = await source.client({ tls, user: ROOT, sessions: false });
+      await target.client();
       const load = new WritingLoad(root);
       const command = [
         ...[
@@ -67,7 +67,7 @@ for (const program of ["etcd", "etcd-3.4"])
           "--endpoints",
           target.address,
         ],
-        ...["--from-cacert", CA, "--from-cert", CERT, "--from-key", KEY, "--timeout", "60s"],
+        ...["--from-cacert", CA, "--from-cert", CERT, "--from-key", KEY],
       ];
 
       await killAt("caught up", command);
@@ -82,9 +82,9 @@ for (const program of ["etcd", "etcd-3.4"])
       expect(await runCluster(...command, "--switch")).toMatch(/switched at revision \d+/);
 
       expect(new Set(await load.ended)).toEqual(new Set(["etcdserver: corrupt cluster"]));
-      const moved = await world.client(target, { user: ROOT });
+      const moved = await target.client({ user: ROOT });
       expect(await load.lostIn(moved)).toEqual([]);
       expect(await pictureOf(moved)).toEqual(await pictureOf(root));
-      await world.client(target, { user: { ...READER, password: "changed" } });
+      await target.client({ user: { ...READER, password: "changed" } });
     },
   );

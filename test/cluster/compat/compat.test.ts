@@ -1,9 +1,8 @@
 /**
  * Compares our answers with etcd's recorded ones. `pnpm compat` compares more, with a running etcd.
  */
-import { join } from "node:path";
 import { expect, it } from "vitest";
-import { lattice, type ServerProgram } from "../../../packages/testkit/src/clusters/index.ts";
+import { LocalCluster } from "../../harness/clusters/local-cluster.ts";
 import { allowedDifferences } from "./allowed-differences.ts";
 import { compare } from "./compare.ts";
 import { probes } from "./probes/all.ts";
@@ -11,19 +10,12 @@ import { readRecorded } from "./recorded.ts";
 import { report } from "./report.ts";
 import { runScript } from "./run-script.ts";
 import { npmEtcd3 } from "./scripts/programs.ts";
+import { NAMES } from "./side.ts";
 
-const LATTICE = join(import.meta.dirname, "../../../apps/cli/dist/lattice.js");
 const { version, transcripts } = readRecorded();
 
-/** The probes log in many times, and no answer depends on the cost of a password's hash. */
-const withCheapPasswords: ServerProgram = {
-  name: "lattice",
-  command: (options) =>
-    lattice(LATTICE).command({ ...options, flags: [...options.flags, "--bcrypt-cost", "4"] }),
-};
-
 it.each(probes)(`$name answers as ${version} does`, async (probe) => {
-  const { transcript, failure } = await runScript(probe, withCheapPasswords);
+  const { transcript, failure } = await runScript(probe, LocalCluster.start(NAMES));
   expect(failure).toBeUndefined();
   const comparison = compare(probe.name, transcripts[probe.name]!, transcript, allowedDifferences["3.5"]);
   const open = comparison.differences.filter(({ allowed }) => allowed === undefined);
@@ -32,7 +24,10 @@ it.each(probes)(`$name answers as ${version} does`, async (probe) => {
 });
 
 it("npm's etcd3 does with Lattice what it does with etcd", async () => {
-  const { transcript, failure } = await runScript({ name: "npm-etcd3", run: npmEtcd3 }, lattice(LATTICE));
+  const { transcript, failure } = await runScript(
+    { name: "npm-etcd3", run: npmEtcd3 },
+    LocalCluster.start(NAMES),
+  );
   expect(failure).toBeUndefined();
   const [exchange] = transcript;
   // The program reached its last part.

@@ -7,9 +7,10 @@
  * It uses the etcd, etcdctl and etcdutl on the PATH.
  */
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { etcd, lattice, versionOf } from "../../../packages/testkit/src/clusters/index.ts";
+import { ProcessCluster } from "../../harness/clusters/process-cluster.ts";
+import { CURRENT } from "../../harness/clusters/programs.ts";
+import { etcd, versionOf, type ServerProgram } from "../../../packages/testkit/src/clusters/index.ts";
 import { allowedDifferences } from "./allowed-differences.ts";
 import { compare, type Comparison } from "./compare.ts";
 import { seriesOf, type EtcdSeries } from "./etcd-series.ts";
@@ -20,8 +21,6 @@ import { runScript } from "./run-script.ts";
 import type { Script } from "./script.ts";
 import { scripts as commands } from "./scripts/all.ts";
 import type { Transcript } from "./transcript.ts";
-
-const LATTICE = join(import.meta.dirname, "../../../apps/cli/dist/lattice.js");
 
 const { values } = parseArgs({
   options: {
@@ -55,10 +54,13 @@ async function compareAll(series: EtcdSeries): Promise<void> {
     process.exitCode = 2;
     return;
   }
-  const other = values.against === "etcd" ? etcd : lattice(LATTICE);
+  const other = values.against === "etcd" ? etcd : CURRENT;
   const comparisons: Comparison[] = [];
   for (const script of wanted) {
-    const [theirs, ours] = await Promise.all([runScript(script, etcd), runScript(script, other)]);
+    const [theirs, ours] = await Promise.all([
+      runScript(script, start(etcd)),
+      runScript(script, start(other)),
+    ]);
     for (const [{ name }, { failure }] of [
       [etcd, theirs],
       [other, ours],
@@ -75,6 +77,11 @@ async function compareAll(series: EtcdSeries): Promise<void> {
   else writeFileSync(values.report, `${text}\n`);
 }
 
+/** The shortest lease depends on the election timeout. */
+function start(program: ServerProgram): Promise<ProcessCluster> {
+  return ProcessCluster.start(3, { program, hasRealTimeout: true });
+}
+
 function tell({ script, exchangeCount, differences }: Comparison): void {
   const open = differences.filter(({ allowed }) => allowed === undefined).length;
   console.error(`${script.padEnd(16)} ${exchangeCount} compared, ${open} differ`);
@@ -84,7 +91,7 @@ function tell({ script, exchangeCount, differences }: Comparison): void {
 async function record(): Promise<void> {
   const transcripts: Record<string, Transcript> = {};
   for (const probe of probes) {
-    const { transcript, failure } = await runScript(probe, etcd);
+    const { transcript, failure } = await runScript(probe, start(etcd));
     if (failure !== undefined) throw new Error(`${probe.name} failed`, { cause: failure });
     transcripts[probe.name] = transcript;
     console.error(`${probe.name.padEnd(16)} ${transcript.length} answers`);

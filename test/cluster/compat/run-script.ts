@@ -1,9 +1,5 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import type { ServerProgram } from "../../../packages/testkit/src/clusters/index.ts";
 import type { Script } from "./script.ts";
-import { Side } from "./side.ts";
+import { Side, type ComparedCluster } from "./side.ts";
 import type { Transcript } from "./transcript.ts";
 
 export interface Ran {
@@ -12,17 +8,14 @@ export interface Ran {
   readonly failure: unknown;
 }
 
-export async function runScript(script: Script, program: ServerProgram): Promise<Ran> {
-  const directory = mkdtempSync(join(tmpdir(), "lattice-compat-"));
+/** Ends the cluster afterwards. */
+export async function runScript(script: Script, starting: Promise<ComparedCluster>): Promise<Ran> {
+  await using cluster = await starting;
+  using side = await Side.of(cluster);
   try {
-    await using side = await Side.start(program, directory);
-    try {
-      await script.run(side);
-      return { transcript: side.transcript, failure: undefined };
-    } catch (failure) {
-      return { transcript: side.transcript, failure };
-    }
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
+    await script.run(side);
+    return { transcript: side.transcript, failure: undefined };
+  } catch (failure) {
+    return { transcript: side.transcript, failure };
   }
 }

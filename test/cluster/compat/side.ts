@@ -1,22 +1,17 @@
 /** One of the compared clusters. */
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync } from "node:fs";
-import { join } from "node:path";
 import { buffer, text } from "node:stream/consumers";
-import { setTimeout as delay } from "node:timers/promises";
 import {
   calls,
   EtcdClient,
-  freePorts,
-  MemberProcess,
-  TestCluster,
+  type etcdserverpb,
   type IMessageType,
   type Seat,
-  type ServerProgram,
 } from "../../../packages/testkit/src/clusters/index.ts";
 import { Mask } from "./mask.ts";
 import type { Exchange, Transcript } from "./transcript.ts";
+import { until } from "../../harness/until.ts";
 
 export interface Answer {
   readonly out: string;
@@ -42,39 +37,50 @@ export interface CommandOptions {
   readonly isSilent?: boolean;
 }
 
-/** Only prevents the tests from hanging. */
-const PATIENCE_MS = 30_000;
-const RETRY_MS = 50;
-
-export class Side implements AsyncDisposable {
-  readonly cluster: TestCluster;
+/** What `LocalCluster` and `ProcessCluster` have in common. Its members are n1, n2 and n3. */
+export interface ComparedCluster extends AsyncDisposable {
   readonly directory: string;
+  seatOf(name: string): Promise<Seat>;
+  lead(name: string): Promise<void>;
+  join(name: string): Promise<unknown>;
+  ended(name: string): Promise<void>;
+}
+
+interface Member extends Seat {
+  readonly address: string;
+  readonly peerUrl: string;
+}
+
+export const NAMES = ["n1", "n2", "n3"];
+/** Only prevents the tests from hanging. */
+export const PATIENCE_MS = 120_000;
+
+export class Side implements Disposable {
+  readonly cluster: ComparedCluster;
+  readonly members: Member[] = [];
   readonly mask = new Mask();
-  /** Always the first member. */
-  readonly leader: MemberProcess;
   readonly #exchanges: Exchange[] = [];
   readonly #running = new Set<ChildProcessWithoutNullStreams>();
 
-  private constructor(cluster: TestCluster, directory: string, leader: MemberProcess) {
+  private constructor(cluster: ComparedCluster) {
     this.cluster = cluster;
-    this.directory = directory;
-    this.leader = leader;
   }
 
-  static async start(program: ServerProgram, directory: string): Promise<Side> {
-    mkdirSync(directory, { recursive: true });
-    const cluster = await TestCluster.start({ program, size: 3, directory });
-    const side = new Side(cluster, directory, cluster.members[0]!);
-    side.mask.name(directory, "directory");
-    for (const { seat } of cluster.members) side.#nameSeat(seat);
-    try {
-      await side.#nameMembers();
-      await side.#leadFirst();
-    } catch (error) {
-      await cluster.end();
-      throw error;
-    }
+  static async of(cluster: ComparedCluster): Promise<Side> {
+    const side = new Side(cluster);
+    side.mask.name(cluster.directory, "directory");
+    for (const name of NAMES) side.members.push(await side.newMember(name));
+    await side.#nameMembers();
+    await cluster.lead(side.leader.name);
     return side;
+  }
+
+  get leader(): Member {
+    return this.members[0]!;
+  }
+
+  get directory(): string {
+    return this.cluster.directory;
   }
 
   get transcript(): Transcript {
@@ -82,7 +88,7 @@ export class Side implements AsyncDisposable {
   }
 
   get addresses(): string[] {
-    return this.cluster.addresses;
+    return this.members.map(({ address }) => address);
   }
 
   async idOf(name: string): Promise<string> {
@@ -123,26 +129,20 @@ export class Side implements AsyncDisposable {
     this.#exchanges.push({ asked: this.mask.apply(asked), answered: this.mask.apply(answered) });
   }
 
-  /** The member's peer port must be the announced one. */
-  join(seat: Seat): MemberProcess {
-    const { program, members } = this.cluster;
-    const member = new MemberProcess({
-      program,
-      seat,
-      seats: [...members.map((each) => each.seat), seat],
-      isJoining: true,
-      directory: join(this.directory, seat.name),
-    });
-    member.start();
-    members.push(member);
-    return member;
+  /** Chooses the ports of a member that does not run yet. */
+  async newMember(name: string): Promise<Member> {
+    const seat = await this.cluster.seatOf(name);
+    const [address, peer] = [`127.0.0.1:${seat.clientPort}`, `127.0.0.1:${seat.peerPort}`];
+    this.mask.name(address, `client ${name}`);
+    this.mask.name(peer, `peer ${name}`);
+    return { ...seat, address, peerUrl: `http://${peer}` };
   }
 
-  async newSeat(name: string): Promise<Seat> {
-    const [clientPort, peerPort] = (await freePorts(2)) as [number, number];
-    const seat = { name, clientPort, peerPort, peerPortSeen: peerPort };
-    this.#nameSeat(seat);
-    return seat;
+  /** Resolves when the member has announced its client address. */
+  async join(member: Member): Promise<void> {
+    await this.cluster.join(member.name);
+    this.members.push(member);
+    await this.#untilAnnounced();
   }
 
   async nameMember(name: string, peerUrl: string): Promise<bigint> {
@@ -153,21 +153,8 @@ export class Side implements AsyncDisposable {
     return id;
   }
 
-  /** Waits until a member that joins has announced its client address. */
-  async untilStarted(id: bigint): Promise<void> {
-    using client = new EtcdClient(this.leader.address);
-    const giveUpAt = performance.now() + PATIENCE_MS;
-    while (performance.now() < giveUpAt) {
-      const { members } = await client.call(calls.memberList, {});
-      if (members.find((each) => each.id === id)!.clientURLs.length > 0) return;
-      await delay(RETRY_MS);
-    }
-    throw new Error("the new member does not announce its client address");
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
+  [Symbol.dispose](): void {
     for (const child of this.#running) child.kill("SIGKILL");
-    await this.cluster.end();
   }
 
   #spawn(words: readonly string[], options: CommandOptions): ChildProcessWithoutNullStreams {
@@ -193,37 +180,17 @@ export class Side implements AsyncDisposable {
     this.#exchanges.push({ asked, answered: parts.filter((part) => part !== "").join("\n") });
   }
 
-  #nameSeat({ name, clientPort, peerPortSeen }: Seat): void {
-    this.mask.name(`127.0.0.1:${clientPort}`, `client ${name}`);
-    this.mask.name(`127.0.0.1:${peerPortSeen}`, `peer ${name}`);
-  }
-
-  /** Waits until each member has announced its client address. */
   async #nameMembers(): Promise<void> {
-    using client = new EtcdClient(this.leader.address);
-    const giveUpAt = performance.now() + PATIENCE_MS;
-    for (;;) {
-      const { header, members } = await client.call(calls.memberList, {});
-      if (members.every(({ clientURLs }) => clientURLs.length > 0)) {
-        this.mask.nameCluster(header!.clusterId, members);
-        return;
-      }
-      if (performance.now() > giveUpAt) throw new Error("a member does not announce its client address");
-      await delay(RETRY_MS);
-    }
+    const { header, members } = await this.#untilAnnounced();
+    this.mask.nameCluster(header!.clusterId, members);
   }
 
-  async #leadFirst(): Promise<void> {
-    const giveUpAt = performance.now() + PATIENCE_MS;
-    for (;;) {
-      const leader = await this.cluster.leader();
-      if (leader === this.leader) return;
-      if (performance.now() > giveUpAt) throw new Error(`${this.leader.name} does not become the leader`);
-      using client = new EtcdClient(leader.address);
-      const id = BigInt(`0x${await this.idOf(this.leader.name)}`);
-      await client.call(calls.moveLeader, { targetID: id }).catch(() => undefined);
-      await delay(RETRY_MS);
-    }
+  async #untilAnnounced(): Promise<etcdserverpb.MemberListResponse> {
+    using client = new EtcdClient(this.leader.address);
+    return await until(async () => {
+      const list = await client.call(calls.memberList, {});
+      return list.members.every(({ clientURLs }) => clientURLs.length > 0) && list;
+    });
   }
 }
 
@@ -234,19 +201,14 @@ export class Running {
   readonly #ended: Promise<unknown[]>;
   #out = "";
   #err = "";
-  #wake = (): void => undefined;
 
   constructor(child: ChildProcessWithoutNullStreams, note: (answer: Answer) => void) {
     this.#child = child;
     this.#note = note;
     child.stdin.on("error", () => undefined);
-    child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
-      this.#out += chunk;
-      this.#wake();
-    });
+    child.stdout.setEncoding("utf8").on("data", (chunk: string) => (this.#out += chunk));
     child.stderr.setEncoding("utf8").on("data", (chunk: string) => (this.#err += chunk));
     this.#ended = once(child, "close");
-    child.once("close", () => this.#wake());
   }
 
   write(line: string): void {
@@ -254,15 +216,12 @@ export class Running {
   }
 
   /** Waits for output that matches, and returns the match. */
-  async until(pattern: RegExp): Promise<RegExpExecArray> {
-    const giveUpAt = performance.now() + PATIENCE_MS;
-    for (;;) {
+  until(pattern: RegExp): Promise<RegExpExecArray> {
+    return until(() => {
       const found = pattern.exec(this.#out);
-      if (found !== null) return found;
-      const isOver = this.#child.exitCode !== null || performance.now() > giveUpAt;
-      if (isOver) throw new Error(`no output matches ${pattern}:\n${this.#out}\n${this.#err}`);
-      await Promise.race([new Promise<void>((resolve) => (this.#wake = resolve)), delay(PATIENCE_MS / 10)]);
-    }
+      if (found === null) throw new Error(`no output matches ${pattern}:\n${this.#out}\n${this.#err}`);
+      return found;
+    });
   }
 
   async stop(signal: NodeJS.Signals = "SIGINT"): Promise<Answer> {

@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { request, type IncomingMessage } from "node:http";
 import { expect, test } from "vitest";
+import { ProcessCluster } from "../../harness/clusters/process-cluster.ts";
 import { etcd, versionOf } from "../../../packages/testkit/src/clusters/index.ts";
 import { STEPS, type Step } from "./gateway-steps.ts";
-import { startCluster } from "./start-cluster.ts";
 
 const VERSION = versionOf("etcd", "--version");
 const IS_3_5 = VERSION?.includes(" 3.4.") === false;
@@ -18,8 +18,8 @@ const MASKED = new Set([
 const OPTIONAL = new Set(["storageVersion", "dbSizeQuota", "downgradeInfo", "hash_revision"]);
 
 test.skipIf(VERSION === undefined)(`plain requests get the same answers as from ${VERSION}`, async () => {
-  await using theirs = await startCluster(1, etcd);
-  await using ours = await startCluster(1);
+  await using theirs = await ProcessCluster.start(1, { program: etcd });
+  await using ours = await ProcessCluster.start(1);
   const [reference, lattice] = [new Server(theirs.addresses[0]!), new Server(ours.addresses[0]!)];
   const has = {
     "3.5": IS_3_5,
@@ -35,11 +35,8 @@ test.skipIf(VERSION === undefined)(`plain requests get the same answers as from 
 
 test.skipIf(!IS_3_5)("the metrics have the names and types of etcd 3.5 and later", async () => {
   // Only with this flag does etcd measure the duration of requests.
-  await using theirs = await startCluster(1, {
-    ...etcd,
-    command: (options) => [...etcd.command(options), "--metrics=extensive"],
-  });
-  await using ours = await startCluster(1);
+  await using theirs = await ProcessCluster.start(1, { program: etcd, flags: ["--metrics=extensive"] });
+  await using ours = await ProcessCluster.start(1);
   const [reference, lattice] = [new Server(theirs.addresses[0]!), new Server(ours.addresses[0]!)];
   for (const server of [reference, lattice]) for (const step of STEPS) await server.ask(step);
   const known = await reference.metricTypes();

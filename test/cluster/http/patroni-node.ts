@@ -5,7 +5,7 @@ import { chownSync, existsSync, globSync, readFileSync, writeFileSync } from "no
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { freePorts, versionOf } from "../../../packages/testkit/src/clusters/index.ts";
-import { testDirectory } from "./start-cluster.ts";
+import { temporaryDirectory } from "../../harness/daemons/test-daemons.ts";
 
 /** Debian keeps the server's programs out of PATH. */
 const [POSTGRES] = [
@@ -21,7 +21,7 @@ const USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined
 export class PatroniNode implements AsyncDisposable {
   readonly name: string;
   output = "";
-  readonly #directory = testDirectory();
+  readonly #directory = temporaryDirectory();
   readonly #apiPort: number;
   readonly #sqlPort: number;
   readonly #process: ChildProcess;

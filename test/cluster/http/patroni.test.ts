@@ -1,15 +1,15 @@
 /** Needs Debian's `patroni`, `python3-etcd` and `postgresql`. */
 import { expect, onTestFailed, test } from "vitest";
+import { ProcessCluster } from "../../harness/clusters/process-cluster.ts";
 import { until } from "../../harness/until.ts";
 import { hasPatroni, PatroniNode } from "./patroni-node.ts";
-import { startCluster } from "./start-cluster.ts";
 
 const LOGIN = { username: "patroni", password: "secret" };
 
 test.skipIf(!hasPatroni)(
   "patroni forms a cluster, switches over, and fails over after the loss of a member",
   async () => {
-    await using cluster = await startCluster(3);
+    await using cluster = await ProcessCluster.start(3, { hasRealTimeout: true });
     // Patroni must find the other members by itself, because this one will be killed.
     const known = await cluster.leader();
     const etcd3 = { hosts: [known.address] };
@@ -46,7 +46,7 @@ test.skipIf(!hasPatroni)(
 );
 
 test.skipIf(!hasPatroni)("patroni logs in with a password, and holds its lock with a lease", async () => {
-  await using cluster = await startCluster(1);
+  await using cluster = await ProcessCluster.start(1);
   const address = cluster.addresses[0]!;
   await addUser(address);
   // Otherwise patroni 3.0 lists the members before it logs in, which current versions of etcd refuse as well.

@@ -6,8 +6,8 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
+import { ProcessCluster } from "../../harness/clusters/process-cluster.ts";
 import { versionOf } from "../../../packages/testkit/src/clusters/index.ts";
-import { startCluster } from "./start-cluster.ts";
 
 /** Debian's packages are for Debian's Python, which need not be the first on PATH. */
 const PYTHON = "/usr/bin/python3";
@@ -30,13 +30,13 @@ test.for([
   { scheme: "etcd3", query: "", check: "import tooz.drivers.etcd3" },
 ])("tooz uses locks and groups through $scheme", async ({ scheme, query, check }, { skip }) => {
   skip(versionOf(PYTHON, "-c", check) === undefined, "this driver cannot run here");
-  await using cluster = await startCluster(1);
+  await using cluster = await ProcessCluster.start(1);
   expect(await run("tooz-client.py", `${scheme}://${cluster.addresses[0]}${query}`)).toBe(EXPECTED);
 });
 
 test("etcd3gw, the library below tooz, uses leases, watches and locks", async ({ skip }) => {
   skip(versionOf(PYTHON, "-c", "import etcd3gw") === undefined, "etcd3gw is not installed");
-  await using cluster = await startCluster(1);
+  await using cluster = await ProcessCluster.start(1);
   const output = await run("etcd3gw-client.py", String(cluster.members[0]!.seat.clientPort));
   expect(output).toBe("True False [b'key'] 60\n200000\nDELETE\nTrue False\n");
 });

@@ -96,6 +96,16 @@ export class LocalCluster implements AsyncDisposable {
     return running;
   }
 
+  /** Starts a member that was added to the cluster. */
+  async join(name: string, overrides: Overrides = {}): Promise<TestMember> {
+    return this.start(name, { ...overrides, join: [await this.addressOf((await this.leader()).name)] });
+  }
+
+  /** Resolves when the member has ended by itself, which a removed one does after an election timeout. */
+  async ended(name: string): Promise<void> {
+    await this.clock.hurry(Promise.resolve(this.#running.get(name)?.member.ended));
+  }
+
   async stop(name: string): Promise<void> {
     const running = this.get(name);
     this.#forget(running);

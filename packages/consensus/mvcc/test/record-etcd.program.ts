@@ -15,6 +15,7 @@ import { etcdserverpb } from "@lattice/etcd-proto";
 import { freePorts } from "@lattice/testkit/clusters";
 import fc from "fast-check";
 import { batches, rangeRequest, type Command } from "./commands.ts";
+import { until } from "../../../../test/harness/until.ts";
 
 interface Method {
   readonly name: string;
@@ -153,22 +154,13 @@ const etcd = spawn(
   { stdio: "ignore" },
 );
 try {
-  for (;;) {
-    const session = connect(client);
-    const isUp = await Promise.race([
-      once(session, "connect").then(() => true),
-      once(session, "error").then(
-        () => false,
-        () => false,
-      ),
-    ]).catch(() => false);
-    if (isUp) {
-      await record(session, Number(process.argv[2] ?? 1));
-      session.close();
-      break;
-    }
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
+  const session = await until(async () => {
+    const opened = connect(client);
+    await once(opened, "connect");
+    return opened;
+  });
+  await record(session, Number(process.argv[2] ?? 1));
+  session.close();
 } finally {
   etcd.kill();
   await once(etcd, "exit");

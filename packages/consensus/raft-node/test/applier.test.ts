@@ -2,7 +2,7 @@
 import { LatticeError } from "@lattice/model";
 import { expect, it } from "vitest";
 import { RaftCluster } from "../../../../test/harness/clusters/raft-cluster.ts";
-import { TextMachine } from "../../../../test/harness/clusters/text-machine.ts";
+import type { TextMachine } from "../../../../test/harness/clusters/text-machine.ts";
 import { until } from "../../../../test/harness/until.ts";
 import type { ApplyPause, Committed, ResultForecast, StateMachine } from "../src/index.ts";
 

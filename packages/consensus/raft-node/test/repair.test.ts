@@ -1,6 +1,12 @@
 import { logIndex, memberId, term, type MemberId } from "@lattice/raft";
 import { expect, it, vi } from "vitest";
-import { CLUSTER, Place, QUICK, RaftCluster, type RaftMember } from "../../../../test/harness/clusters/raft-cluster.ts";
+import {
+  CLUSTER,
+  Place,
+  QUICK,
+  RaftCluster,
+  type RaftMember,
+} from "../../../../test/harness/clusters/raft-cluster.ts";
 import { TextDisk, TextMachine } from "../../../../test/harness/clusters/text-machine.ts";
 import { until } from "../../../../test/harness/until.ts";
 import { fetchState, type Comparison, type FetchStateOptions } from "../src/index.ts";

@@ -1,15 +1,14 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { until } from "../../../harness/until.ts";
 import { etcdserverpb as pb } from "../../../../packages/testkit/src/clusters/index.ts";
 import type { Prober } from "./prober.ts";
 import { rpcs } from "./rpcs.ts";
 
-const RETRY_MS = 200;
 const { AlarmRequest_AlarmAction: Action, AlarmType } = pb;
 
 export async function clusterProbes(prober: Prober): Promise<void> {
   const id = BigInt(`0x${await prober.side.idOf("n1")}`);
   const second = BigInt(`0x${await prober.side.idOf("n2")}`);
-  const known = prober.side.cluster.members[1]!.peerUrl;
+  const known = prober.side.members[1]!.peerUrl;
   const add = (peerURLs: string[], isLearner = false) => prober.ask(rpcs.memberAdd, { peerURLs, isLearner });
   for (const url of [
     "",
@@ -45,14 +44,13 @@ export async function clusterProbes(prober: Prober): Promise<void> {
 
 /** etcd is healthy only after all members have been connected for five seconds. */
 export async function untilHealthy(prober: Prober, known: string): Promise<void> {
-  for (;;) {
-    try {
-      await prober.client().call(rpcs.memberAdd, { peerURLs: [known], isLearner: true });
-    } catch (error) {
-      if (!(error instanceof Error && error.message.includes("unhealthy"))) return;
-    }
-    await delay(RETRY_MS);
-  }
+  const add = () => prober.client().call(rpcs.memberAdd, { peerURLs: [known], isLearner: true });
+  await until(() =>
+    add().then(
+      () => false,
+      (error: Error) => !error.message.includes("unhealthy"),
+    ),
+  );
 }
 
 async function alarms(prober: Prober, memberID: bigint): Promise<void> {

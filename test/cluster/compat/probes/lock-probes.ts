@@ -1,9 +1,8 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { until } from "../../../harness/until.ts";
 import { v3electionpb, type IMessageType } from "../../../../packages/testkit/src/clusters/index.ts";
 import type { Prober } from "./prober.ts";
 import { rpcs } from "./rpcs.ts";
 
-const RETRY_MS = 20;
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 export async function lockProbes(prober: Prober): Promise<void> {
@@ -51,11 +50,7 @@ async function elections(prober: Prober): Promise<void> {
 /** Waits until both clients have a key with this prefix: the owner and the one that waits. */
 async function untilQueued(prober: Prober, name: string): Promise<void> {
   const request = { key: bytes(`${name}/`), rangeEnd: bytes(`${name}0`), countOnly: true };
-  for (;;) {
-    const answer = await prober.ask(rpcs.range, request, { isSilent: true });
-    if (answer?.count === 2n) return;
-    await delay(RETRY_MS);
-  }
+  await until(async () => (await prober.ask(rpcs.range, request, { isSilent: true }))?.count === 2n);
 }
 
 function noteLeader(prober: Prober, { value }: IteratorResult<Uint8Array, unknown>): void {

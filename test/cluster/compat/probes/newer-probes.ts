@@ -1,4 +1,5 @@
 /** Behavior that came with etcd 3.5. */
+import { until } from "../../../harness/until.ts";
 import {
   calls,
   etcdserverpb as pb,
@@ -73,21 +74,18 @@ async function downgrade(prober: Prober): Promise<void> {
 
 async function learner(prober: Prober): Promise<void> {
   const { side } = prober;
-  const seat = await side.newSeat("n4");
-  const url = `http://127.0.0.1:${seat.peerPortSeen}`;
+  const member = await side.newMember("n4");
+  const url = member.peerUrl;
   await untilHealthy(prober, side.leader.peerUrl);
   await prober.ask(rpcs.memberAdd, { peerURLs: [url], isLearner: true }, { isSilent: true });
-  const id = await side.nameMember("n4", url);
-  side.join(seat);
-  await side.untilStarted(id);
+  await side.nameMember("n4", url);
+  await side.join(member);
   // The leader may know that before the learner does.
-  const status = () =>
-    prober
-      .client("n4")
-      .call(calls.status, {})
-      .catch(() => undefined);
   const { header } = await prober.client().call(calls.status, {});
-  for (let own; own?.isLearner !== true || own.header!.revision < header!.revision;) own = await status();
+  await until(async () => {
+    const own = await prober.client("n4").call(calls.status, {});
+    return own.isLearner && own.header!.revision >= header!.revision;
+  });
   const at = { at: "n4", about: "at a learner" };
   const key = bytes("none");
   await prober.ask(rpcs.range, { key }, at);

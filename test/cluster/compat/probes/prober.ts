@@ -9,7 +9,7 @@ import {
   type PartialMessage,
   type Rpc,
 } from "../../../../packages/testkit/src/clusters/index.ts";
-import type { Side } from "../side.ts";
+import { PATIENCE_MS, type Side } from "../side.ts";
 
 export interface AskOptions {
   /** Describes the probe if the request does not. */
@@ -25,7 +25,6 @@ export interface AskOptions {
   readonly answer?: IMessageType<object>;
 }
 
-const DEADLINE_MS = 10_000;
 /** Longer strings are cut. */
 const SHOWN_BYTES_MAX = 64;
 
@@ -46,7 +45,7 @@ export class Prober implements Disposable {
     const asked = `${rpc.path.slice(1)} ${options.about ?? inWords(rpc.request, message)}`;
     const { metadata = {} } = options;
     try {
-      const answer = await this.client(options.at).call(rpc, request, { deadlineMs: DEADLINE_MS, metadata });
+      const answer = await this.client(options.at).call(rpc, request, { deadlineMs: PATIENCE_MS, metadata });
       this.#note(asked, inWords(rpc.response, answer), options);
       return answer;
     } catch (error) {
@@ -61,7 +60,7 @@ export class Prober implements Disposable {
     const { metadata = {} } = options;
     try {
       const answer = await this.client(options.at).channel.unary(path, bytes, {
-        deadlineMs: DEADLINE_MS,
+        deadlineMs: PATIENCE_MS,
         metadata,
       });
       const type = options.answer;
@@ -93,7 +92,7 @@ export class Prober implements Disposable {
   client(name = this.side.leader.name): EtcdClient {
     const known = this.#clients.get(name);
     if (known !== undefined) return known;
-    const client = new EtcdClient(this.side.cluster.members.find((member) => member.name === name)!.address);
+    const client = new EtcdClient(this.side.members.find((member) => member.name === name)!.address);
     this.#clients.set(name, client);
     return client;
   }

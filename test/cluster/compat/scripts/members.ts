@@ -1,9 +1,7 @@
-import { setTimeout as delay } from "node:timers/promises";
-import { calls, CallFailure, EtcdClient } from "../../../../packages/testkit/src/clusters/index.ts";
+import { until } from "../../../harness/until.ts";
+import { calls, EtcdClient } from "../../../../packages/testkit/src/clusters/index.ts";
 import type { CommandOptions, Side } from "../side.ts";
 
-const TRIES = 200;
-const RETRY_MS = 50;
 const LEARNER_ERROR = "Error: etcdserver: rpc not supported for learner";
 
 export async function members(side: Side): Promise<void> {
@@ -24,9 +22,9 @@ async function refused(side: Side): Promise<void> {
   await side.run(["member", "add", "x", "--peer-urls="]);
   await side.run(["member", "add", "x", "--peer-urls=nonsense"]);
   await untilHealthy(side);
-  await side.run(["member", "add", "x", `--peer-urls=${side.cluster.members[0]!.peerUrl}`]);
+  await side.run(["member", "add", "x", `--peer-urls=${side.members[0]!.peerUrl}`]);
   await side.run(["member", "update", first]);
-  await side.run(["member", "update", first, `--peer-urls=${side.cluster.members[1]!.peerUrl}`]);
+  await side.run(["member", "update", first, `--peer-urls=${side.members[1]!.peerUrl}`]);
   await side.run(["member", "update", "abc123", "--peer-urls=http://127.0.0.1:1"]);
   await side.run(["member", "promote", first]);
   await side.run(["member", "promote", "abc123"]);
@@ -37,16 +35,15 @@ async function refused(side: Side): Promise<void> {
 }
 
 async function learner(side: Side): Promise<void> {
-  const seat = await side.newSeat("n4");
-  const url = `http://127.0.0.1:${seat.peerPortSeen}`;
+  const member = await side.newMember("n4");
+  const url = member.peerUrl;
   const added = await addRetried(side, ["member", "add", "n4", "--learner", `--peer-urls=${url}`]);
   const id = await side.nameMember("n4", url);
   side.note("etcdctl member add n4 --learner", sortedCluster(side.mask.apply(added)));
   await side.run(["member", "list"], { isSorted: true });
   await side.run(["member", "add", "n5", "--learner", "--peer-urls=http://127.0.0.1:2"]);
   await side.run(["member", "promote", id.toString(16)]);
-  const member = side.join(seat);
-  await side.untilStarted(id);
+  await side.join(member);
   await side.run(["put", "while-learning", "1"]);
   await side.run(["get", "while-learning", "--consistency=s"], { at: [member.address], isSilent: true });
   // etcdctl retries until its timeout, and either error can come last.
@@ -58,29 +55,21 @@ async function learner(side: Side): Promise<void> {
   await promoted(side, id);
   await side.run(["member", "list"], { isSorted: true });
   await side.run(["member", "promote", id.toString(16)]);
-  await side.cluster.untilServing(member);
+  await until(
+    async () => (await side.run(["get", "none"], { at: [member.address], isSilent: true })).code === 0,
+  );
   await side.run(["get", "while-learning"], { at: [member.address] });
   await side.run(["endpoint", "health"], { at: side.addresses, isSorted: true });
 }
 
 async function promoted(side: Side, id: bigint): Promise<void> {
   using client = new EtcdClient(side.leader.address);
-  for (let tries = 0; tries < TRIES; tries++) {
-    try {
-      await client.call(calls.memberPromote, { id });
-      return;
-    } catch (error) {
-      if (!(error instanceof CallFailure)) throw error;
-      await delay(RETRY_MS);
-    }
-  }
-  throw new Error("the learner is not promoted");
+  await until(() => client.call(calls.memberPromote, { id }));
 }
 
 /** The fifth member never starts, but the other four have a majority. */
 async function voter(side: Side): Promise<void> {
-  const seat = await side.newSeat("n5");
-  const url = `http://127.0.0.1:${seat.peerPortSeen}`;
+  const { peerUrl: url } = await side.newMember("n5");
   const added = await addRetried(side, ["member", "add", "n5", `--peer-urls=${url}`]);
   const id = await side.nameMember("n5", url);
   side.note("etcdctl member add n5", sortedCluster(side.mask.apply(added)));
@@ -111,20 +100,13 @@ async function addRetried(side: Side, words: readonly string[]): Promise<string>
  * another error.
  */
 async function untilHealthy(side: Side): Promise<void> {
-  const words = ["member", "add", "x", "--learner", `--peer-urls=${side.cluster.members[0]!.peerUrl}`];
-  for (let tries = 0; tries < TRIES; tries++) {
-    const { err } = await side.run(words, { isSilent: true });
-    if (!err.includes("unhealthy cluster")) return;
-    await delay(RETRY_MS);
-  }
-  throw new Error("the cluster stays unhealthy");
+  const words = ["member", "add", "x", "--learner", `--peer-urls=${side.members[0]!.peerUrl}`];
+  await until(async () => !(await side.run(words, { isSilent: true })).err.includes("unhealthy cluster"));
 }
 
 async function removed(side: Side): Promise<void> {
-  const member = side.cluster.members.at(-1)!;
   await side.run(["member", "remove", await side.idOf("n4")]);
-  await member.ended();
-  side.note("n4 ends by itself", `ended: ${!member.isRunning}`);
+  await side.cluster.ended("n4");
   await side.run(["member", "list"], { isSorted: true });
   await side.run(["put", "after", "1"]);
 }

@@ -1,8 +1,5 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { until } from "../../../harness/until.ts";
 import type { Side } from "../side.ts";
-
-const TRIES = 200;
-const RETRY_MS = 50;
 
 export async function mirror(side: Side): Promise<void> {
   for (const key of ["1", "2", "3"]) await side.run(["put", `from/${key}`, `v${key}`]);
@@ -21,10 +18,6 @@ export async function mirror(side: Side): Promise<void> {
 }
 
 async function untilThere(side: Side, key: string, value: string): Promise<void> {
-  for (let tries = 0; tries < TRIES; tries++) {
-    const { out } = await side.run(["get", key, "--print-value-only"], { isSilent: true });
-    if (out.trimEnd() === value) return;
-    await delay(RETRY_MS);
-  }
-  throw new Error(`the mirror does not set ${key} to ${JSON.stringify(value)}`);
+  const words = ["get", key, "--print-value-only"];
+  await until(async () => (await side.run(words, { isSilent: true })).out.trimEnd() === value);
 }

@@ -12,7 +12,7 @@ export async function npmEtcd3(side: Side): Promise<void> {
 
 export async function pythonEtcd3(side: Side): Promise<void> {
   side.mask.name(FOLDER, "programs");
-  const { clientPort } = side.leader.seat;
+  const { clientPort } = side.leader;
   side.mask.name(`${clientPort}`, "client port");
   const program = join(FOLDER, "python_etcd3.py");
   await side.run([program, "127.0.0.1", `${clientPort}`], { command: "/usr/bin/python3" });

@@ -15,7 +15,11 @@ async function client(
   members: readonly ScriptedMember[],
   options: Partial<ClusterClientOptions> = {},
 ): Promise<ClusterClient> {
-  const opened = await openClusterClient({ endpoints: members.map(({ endpoint }) => endpoint), timeoutMs: 60_000, ...options });
+  const opened = await openClusterClient({
+    endpoints: members.map(({ endpoint }) => endpoint),
+    timeoutMs: 60_000,
+    ...options,
+  });
   onTestFinished(() => opened.close());
   return opened;
 }

@@ -91,16 +91,16 @@ test("a member that lost its directory cannot continue, but can join as a new on
     `is empty: run "lattice cluster member remove ${id.toString(16)}" and "lattice cluster member add http://`,
   );
   const leader = await cluster.leader();
-  expect(
-    await failure(cluster.start(follower.name, { join: [await cluster.addressOf(leader.name)] })),
-  ).toMatch(`is empty: run "lattice cluster member remove ${id.toString(16)}"`);
+  expect(await failure(cluster.join(follower.name))).toMatch(
+    `is empty: run "lattice cluster member remove ${id.toString(16)}"`,
+  );
   await askCluster(leader, "MemberRemove", { id: BigInt(id) });
   // A member that starts takes the first answer, which may come from a follower.
   await cluster.leader();
   const address = await cluster.addressOf(follower.name);
-  expect(
-    await failure(cluster.start(follower.name, { join: [await cluster.addressOf(leader.name)] })),
-  ).toMatch(/^failed-precondition: cluster [0-9a-f]+ has no member at .*: add it first/);
+  expect(await failure(cluster.join(follower.name))).toMatch(
+    /^failed-precondition: cluster [0-9a-f]+ has no member at .*: add it first/,
+  );
   expect(await failure(cluster.start(follower.name))).toMatch(
     `is empty: it was removed, so run "lattice cluster member add http://${address}", then start it with --join`,
   );
@@ -109,7 +109,7 @@ test("a member that lost its directory cannot continue, but can join as a new on
   expect(await failure(cluster.start(follower.name))).toMatch(
     /is empty: it was added again, so start it with --join http:\S+ and without --initial$/,
   );
-  const back = await cluster.start(follower.name, { join: [await cluster.addressOf(leader.name)] });
+  const back = await cluster.join(follower.name);
   expect(back.member.id).not.toBe(id);
   await cluster.leader();
   await put(back, "k", "1");

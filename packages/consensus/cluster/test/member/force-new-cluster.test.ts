@@ -28,7 +28,7 @@ async function read(cluster: LocalCluster, seat: TestMember): Promise<string | u
 async function addLearner(cluster: LocalCluster, name: string): Promise<TestMember> {
   const peerURLs = [`http://${await cluster.addressOf(name)}`];
   await askCluster(await cluster.leader(), "MemberAdd", { peerURLs, isLearner: true });
-  const seat = await cluster.start(name, { join: [await cluster.addressOf("m1")] });
+  const seat = await cluster.join(name);
   await seat.member.ready();
   return seat;
 }

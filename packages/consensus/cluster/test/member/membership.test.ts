@@ -71,13 +71,13 @@ test("a member that was offline follows a leader that was added meanwhile", asyn
   const [second, third] = [cluster.get("m2"), cluster.get("m3")];
   const address = await cluster.addressOf("m4");
   const { member } = await add(third, address, true);
-  const added = await cluster.start("m4", { join: [await cluster.addressOf("m3")] });
+  const added = await cluster.join("m4");
   await cluster.clock.hurry(added.member.ready());
   await cluster.leader();
   await askCluster(third, "MemberPromote", { id: member!.id });
   await cluster.lead("m4");
   await askCluster(third, "MemberRemove", { id: BigInt(second.member.id) });
-  await cluster.clock.hurry(second.member.ended);
+  await cluster.ended("m2");
   await cluster.start("m1", { initial: undefined });
   expect(await cluster.leader()).toBe(added);
 });
@@ -112,7 +112,7 @@ test("changes that could cost the majority and invalid addresses are refused", a
   // A new member must start before the next one can be added.
   const address = await cluster.addressOf("m2");
   await add(only, address);
-  const second = await cluster.start("m2", { join: [await cluster.addressOf("m1")] });
+  const second = await cluster.join("m2");
   await cluster.leader();
   await put(second, "k", "1");
   await until(async () => (await listed(only)).includes("m2"));

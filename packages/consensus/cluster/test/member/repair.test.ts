@@ -3,8 +3,19 @@ import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { openLmdbStorage } from "@lattice/storage";
 import { expect, onTestFinished, test } from "vitest";
-import { LocalCluster, type Overrides, type TestMember } from "../../../../../test/harness/clusters/local-cluster.ts";
-import { askCluster, askMaintenance, collect, put, statusOfCall, valueOf } from "../../../../../test/harness/clusters/requests.ts";
+import {
+  LocalCluster,
+  type Overrides,
+  type TestMember,
+} from "../../../../../test/harness/clusters/local-cluster.ts";
+import {
+  askCluster,
+  askMaintenance,
+  collect,
+  put,
+  statusOfCall,
+  valueOf,
+} from "../../../../../test/harness/clusters/requests.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import { USER_TABLE } from "../../src/auth/auth-rows.ts";
 import { STATE_TABLES } from "../../src/machine/etcd-machine.ts";
@@ -133,7 +144,7 @@ test("the founder of a cluster is repaired by a member that joined later", async
   const founder = cluster.get("m1");
   const { initial } = cluster.options("m1");
   await askCluster(founder, "MemberAdd", { peerURLs: [`http://${await cluster.addressOf("m2")}`] });
-  await expectWell(await cluster.start("m2", { join: [await cluster.addressOf("m1")] }));
+  await expectWell(await cluster.join("m2"));
   await cluster.stop("m1");
   rmSync(join(cluster.directoryOf("m1"), "state"), { recursive: true });
   await expectWell(await cluster.start("m1", { initial }));

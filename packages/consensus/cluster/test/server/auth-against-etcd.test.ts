@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
+import { effort, SEED } from "../../../../../test/harness/effort.ts";
 import { hasEtcd, startEtcd } from "../etcd/etcd-process.ts";
 import { playTranscript, type TranscriptSubject } from "../etcd/transcript.ts";
 
@@ -126,7 +127,7 @@ const BEGINNING = [
 ];
 
 describe.runIf(hasEtcd)("etcd and a member give the same answers", () => {
-  test.each([1, 2, 3])("to random calls (seed %i)", async (seed) => {
+  test.each(effort([SEED], [SEED, SEED + 1, SEED + 2]))("to random calls (seed %i)", async (seed) => {
     const [commands] = fc.sample(fc.array(someCommand, { minLength: 300, maxLength: 300, size: "max" }), {
       seed,
       numRuns: 1,
