@@ -80,7 +80,7 @@ export class GrpcChannel implements Disposable {
         ":path": path,
         "content-type": "application/grpc",
         te: "trailers",
-        ...(deadlineMs === undefined ? {} : { "grpc-timeout": `${Math.ceil(deadlineMs * 1000)}u` }),
+        ...(deadlineMs === undefined ? {} : { "grpc-timeout": `${Math.ceil(deadlineMs)}m` }),
         ...this.#metadata,
         ...metadata,
       },
