@@ -120,7 +120,12 @@ export class ProcessCluster implements AsyncDisposable {
   async #start(size: number): Promise<void> {
     this.#launches.set("n1", { hasRealTimeout: true });
     const program: ServerProgram = { name: "lattice", command: (options) => this.#command(options) };
-    this.#cluster = await TestCluster.start({ program, size, directory: this.directory });
+    this.#cluster = await TestCluster.start({ program, size, directory: this.directory }).catch(
+      (error: unknown) => {
+        rmSync(this.directory, { recursive: true, force: true });
+        throw error;
+      },
+    );
     for (const { name, seat } of this.members) this.#seats.set(name, seat);
     if (this.#usual.hasRealTimeout === true) return;
     await this.restart(this.#get("n1"));
