@@ -141,7 +141,7 @@ async function underLoad(cluster: ProcessCluster) {
 }
 
 /** The first member is updated. It sends its state to an old member, and gets that of another one. */
-async function exchangeStates(release: Release): ReturnType<typeof startCluster> {
+async function expectStatesExchanged(release: Release): ReturnType<typeof startCluster> {
   const started = await startCluster(release);
   const { cluster, first, second, third } = started;
   await update(cluster, first);
@@ -204,7 +204,7 @@ describe.skipIf(isReleasedMissing)("a cluster", () => {
   );
 
   it("of release 0.3 exchanges its state with a current member, repairs it, and lets it be downgraded", async () => {
-    const { cluster, released, first } = await exchangeStates("0.3");
+    const { cluster, released, first } = await expectStatesExchanged("0.3");
     await loseState(cluster, first);
     expect(first.output).toContain("is repaired with the state of member");
     await update(cluster, first, released);
@@ -216,7 +216,7 @@ describe.skipIf(isReleasedMissing)("a cluster", () => {
 
 function describeOlderReleases(): void {
   it("of release 0.1 exchanges its state with a current member", async () => {
-    await exchangeStates("0.1");
+    await expectStatesExchanged("0.1");
   });
 
   it("of release 0.1 can be downgraded under load, but only until all members are updated", async () => {
