@@ -2,8 +2,8 @@
  * `pnpm package`: builds the npm packages in `dist/`: the command (`cli`) and the libraries.
  *
  *     pnpm package [NAME …]          builds and packs all packages, or some
- *     pnpm package --try [NAME …]    also installs them into empty folders, and uses them
- *     pnpm package --try --all       includes the slow trials: the git URL with pnpm, npx and --global, and two clones
+ *     pnpm package --try [NAME …]    also installs them with npm into empty folders, and uses them
+ *     pnpm package --try --all       adds the slow trials: each package alone, pnpm, the git URL, bundlers, linters, two clones
  *     pnpm package --only TEXT       runs the trials whose names contain TEXT
  */
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The ways to install the packages. */
+/** The ways to install the packages. The usual trials install each package with npm; the others are slow. */
 import { spawnSync } from "node:child_process";
 import { pathToFileURL } from "node:url";
 import { root } from "../run.ts";
@@ -9,6 +9,7 @@ import {
   BUNDLED_MEMBERS,
   BUNDLED_PAGES,
   BUNDLED_PROGRAMS,
+  EVERY_IMPORT,
   HTTP_CLIENT,
   KERNEL_BESIDE_RUNTIME,
   KERNEL_README,
@@ -42,26 +43,46 @@ interface TarballTrial extends Pick<Trial, "limits" | "uses"> {
   readonly also?: readonly string[];
 }
 
+const NPM = ["npm", "install"];
+const PNPM = ["pnpm", "add", "--ignore-scripts"];
+
 const TOOLS = ["esbuild@0.28.2", "fast-check@4.10.2", "vite@8.3.8", "vitest@5.1.1"];
 
-const TARBALL_TRIALS: readonly TarballTrial[] = [
+/** The oldest supported version of TypeScript, which checks the declarations too, and what they import. */
+const TYPES = ["typescript@5.4", "@types/node@22", "react@19.3.1", "@types/react@19.3.3", "yjs@13.6.33"];
+const PROTOBUF = ["@protobuf-ts/runtime@2.11.1", "@protobuf-ts/runtime-rpc@2.11.1"];
+
+/** The starter tries the other two packages. */
+const TOGETHER: TarballTrial = {
+  name: "the command and the libraries",
+  packages: ["cli", "yjs", ...LIBRARIES, ...APP_LIBRARIES],
+  also: [...TYPES, ...PROTOBUF, ...TOOLS],
+  uses: [
+    runNode("node_modules/.bin/lattice"),
+    EVERY_IMPORT,
+    KERNEL_README,
+    STACK_TRACES,
+    RUNTIME,
+    KERNEL_BESIDE_RUNTIME,
+    HTTP_CLIENT,
+    TYPE_CHECK,
+    APP_TYPE_CHECK,
+    // It replaces package.json.
+    TUTORIAL,
+  ],
+};
+
+/** These show that no package relies on what another one installs. */
+const APART: readonly TarballTrial[] = [
   {
     name: "TypeScript and bundlers",
     packages: [...LIBRARIES, ...APP_LIBRARIES],
-    // The oldest supported version. It checks the declarations too.
-    also: [
-      "typescript@5.4",
-      "@types/node@22",
-      "react@19.3.1",
-      "@types/react@19.3.3",
-      "yjs@13.6.33",
-      ...TOOLS,
-    ],
+    also: [...TYPES, ...TOOLS],
     uses: [TYPE_CHECK, APP_TYPE_CHECK, ...BUNDLED_PAGES, ...BUNDLED_MEMBERS, ...BUNDLED_PROGRAMS],
   },
   {
     packages: ["store", "testkit", "cli"],
-    also: ["@protobuf-ts/runtime@2.11.1", "@protobuf-ts/runtime-rpc@2.11.1", ...TOOLS],
+    also: [...PROTOBUF, ...TOOLS],
     uses: [TUTORIAL],
   },
   { packages: ["cli"], uses: [runNode("node_modules/.bin/lattice")] },
@@ -81,12 +102,21 @@ const TARBALL_TRIALS: readonly TarballTrial[] = [
 
 /** Returns the trials that these tarballs allow, the longest first. */
 export function trials(tarballs: ReadonlyMap<string, string>): Trial[] {
+  const together = installedWith(NPM, TOGETHER, tarballs);
+  const apart = (manager: readonly string[]) =>
+    APART.flatMap((trial) => installedWith(manager, trial, tarballs));
   return [
-    ...(tarballs.has("cli") ? gitTrials() : []),
+    ...slow(tarballs.has("cli") ? gitTrials() : []),
     ...starterTrial(tarballs),
-    linters([...tarballs.values()]),
-    ...TARBALL_TRIALS.flatMap((trial) => withEachManager(trial, tarballs)),
+    ...together,
+    ...slow([linters([...tarballs.values()]), ...apart(PNPM)]),
+    // If only some packages are built, no other trial uses them.
+    ...(together.length === 0 ? apart(NPM) : slow(apart(NPM))),
   ];
+}
+
+function slow(some: readonly Trial[]): Trial[] {
+  return some.map((trial) => ({ ...trial, isSlow: true }));
 }
 
 /** These install the last commit of this checkout, as users would install a public repository. */
@@ -101,19 +131,16 @@ function gitTrials(): Trial[] {
       name: "git URL with --global",
       install: ["npm", "install", "--global", "--prefix", "global", url],
       uses: [runNode("global/bin/lattice")],
-      isSlow: true,
     },
     {
       name: "git URL with npx",
       install: ["npx", "--yes", url, "--version"],
       uses: [runNode("npx", "--yes", url)],
-      isSlow: true,
     },
     {
       name: "git URL with pnpm",
       install: ["pnpm", "add", `--allow-build=lattice@${repository}`, url],
       uses,
-      isSlow: true,
     },
   ];
 }
@@ -143,12 +170,13 @@ function linters(tarballs: readonly string[]): Trial {
   };
 }
 
-function withEachManager(trial: TarballTrial, tarballs: ReadonlyMap<string, string>): Trial[] {
+function installedWith(
+  manager: readonly string[],
+  trial: TarballTrial,
+  tarballs: ReadonlyMap<string, string>,
+): Trial[] {
   const { packages, name = packages.join(" + "), also = [], ...rest } = trial;
   if (!packages.every((each) => tarballs.has(each))) return [];
-  const all = [...packages.map((each) => tarballs.get(each)!), ...also];
-  return [
-    { ...rest, name: `${name} with npm`, install: ["npm", "install", ...all] },
-    { ...rest, name: `${name} with pnpm`, install: ["pnpm", "add", "--ignore-scripts", ...all] },
-  ];
+  const install = [...manager, ...packages.map((each) => tarballs.get(each)!), ...also];
+  return [{ ...rest, name: `${name} with ${manager[0]}`, install }];
 }

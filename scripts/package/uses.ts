@@ -34,11 +34,23 @@ export const APP_LIBRARIES: readonly string[] = ["rows", "app", "react"];
 /** Runs a node, which must have both transports. */
 export function runNode(...lattice: readonly string[]): Use {
   return {
-    command: [...lattice, "--embedded", "--data", "data"],
+    command: [...lattice, "--embedded", "--data", "of-command"],
     input: "store create --root\nput hello world\nget hello\nnode status\n",
     expected: /^world\n[^]*udp.*quic-v1.*tcp/m,
   };
 }
+
+/** Prints the libraries that export nothing. */
+export const EVERY_IMPORT: Use = {
+  files: () => ({
+    "imports.js": `
+        for (const name of ${JSON.stringify([...LIBRARIES, ...APP_LIBRARIES, "yjs"])})
+          if (Object.keys(await import("@lattice/" + name)).length === 0) console.log(name);
+      `,
+  }),
+  command: ["node", "imports.js"],
+  expected: /^$/,
+};
 
 export const KERNEL_README: Use = {
   files: (folder) => {
@@ -72,7 +84,7 @@ export const TUTORIAL: Use = {
   command: [
     "sh",
     "-c",
-    "npm run generate && npm test && npm run build && lattice --embedded --data data --types . -",
+    "npm run generate && npm test -- --test-timeout 300000 && npm run build && lattice --embedded --data data --types . -",
   ],
   input: "store create score --root --type example:counter\nincrement 5\nincrement -2\nget\n",
   expected: /^3$/m,
@@ -80,7 +92,11 @@ export const TUTORIAL: Use = {
 
 /** Tests, builds and starts the app that the starter has created. */
 export const STARTER: readonly Use[] = [
-  { command: ["sh", "-c", "cd app && npm test && npm run build"], expected: /1 passed[^]*built in/ },
+  // A busy machine exceeds the default timeout of five seconds.
+  {
+    command: ["sh", "-c", "cd app && npm test -- --test-timeout 300000 && npm run build"],
+    expected: /1 passed[^]*built in/,
+  },
   {
     files: () => ({
       "app/dev.js": `
@@ -115,7 +131,7 @@ export const RUNTIME: Use = {
         import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
         import { methodsOfStore } from "@lattice/api";
         import { KvStoreClient } from "@lattice/kvstore";
-        await using lattice = await openRuntime({ dataDirectory: "data", listen: [{ host: "127.0.0.1" }] });
+        await using lattice = await openRuntime({ dataDirectory: "of-node", listen: [{ host: "127.0.0.1" }] });
         const { id } = await lattice.client.store.create({ name: "notes" });
         const store = methodsOfStore(lattice.client, { store: id, service: KvStoreClient });
         await store.put({ key: Buffer.from("hello"), value: Buffer.from("world") });
