@@ -61,8 +61,12 @@ export class NodeProcess {
     const ended = this.#errors.then((errors) => {
       throw new Error(`the daemon did not start: ${errors.trim()}`);
     });
-    const [line] = (await Promise.race([once(daemon.stdout, "data"), ended])) as [Buffer];
-    return line.toString().trimEnd();
+    return await Promise.race([this.nextOutput(), ended]);
+  }
+
+  /** Resolves with what the latest daemon prints next. */
+  async nextOutput(): Promise<string> {
+    return String(await once(this.#daemon!.stdout!, "data")).trimEnd();
   }
 
   /** Resolves when the latest daemon has ended, with everything it wrote to stderr. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { LATTICE, NodeProcess, type Answer } from "../../../apps/cli/demo/node-process.ts";
 import { connect, type LatticeClient } from "../../../packages/api/src/index.ts";
 import { freePorts } from "../../../packages/testkit/src/clusters/free-ports.ts";
-import { runInProcess } from "./run-in-process.ts";
+import { InProcessCommand } from "./in-process-command.ts";
 
 export interface DaemonOptions {
   readonly directory: string;
@@ -15,6 +15,8 @@ export interface DaemonOptions {
   readonly hasPage?: boolean;
   /** Another build of the command. */
   readonly program?: string | undefined;
+  /** Runs commands with today's code, which is much cheaper, although the daemon is another build. */
+  readonly hasTodaysCommands?: boolean;
   /** Goes in front of the command, such as `nsenter` or `prlimit` with its flags. */
   readonly wrapper?: readonly string[];
   /** JavaScript that each process runs before the command. */
@@ -59,8 +61,9 @@ export class Daemon extends NodeProcess {
   /** Today's commands run in this process, because starting one takes much longer than most commands do. */
   override run(words: readonly string[], input = ""): Promise<Answer> {
     const opensNode = words.includes("--embedded") || words.includes("--daemon");
-    if (opensNode || this.program !== LATTICE) return this.runProcess(words, input);
-    return runInProcess(words, { env: this.env, input });
+    const { hasTodaysCommands = this.program === LATTICE } = this.#options;
+    if (opensNode || !hasTodaysCommands) return this.runProcess(words, input);
+    return new InProcessCommand(words, { env: this.env, input }).answer;
   }
 
   runProcess(words: readonly string[], input = ""): Promise<Answer> {

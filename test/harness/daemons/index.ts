@@ -8,6 +8,7 @@
  *     const updated = await startNode({ directory: eve.dataDirectory });
  *     await expectSame(ann, updated);
  *
+ * With the options `IN_PROCESS`, the daemon runs in the process of the test, which is much cheaper.
  * Programs that run without vitest, such as benchmarks, import `daemon.ts` alone.
  */
 export { LATTICE, type Answer } from "../../../apps/cli/demo/node-process.ts";
@@ -23,6 +24,7 @@ export {
 } from "./releases.ts";
 export { SharedStore } from "./shared-store.ts";
 export {
+  IN_PROCESS,
   newKeeper,
   newNode,
   sharedNode,

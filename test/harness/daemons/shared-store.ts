@@ -1,4 +1,4 @@
-/** One node's copy of a root store with a child and a grandchild. */
+/** One node's copy of a store, by name. `create` gives a root store a child and a grandchild. */
 import { expect } from "vitest";
 import type { Answer } from "../../../apps/cli/demo/node-process.ts";
 import { until } from "../until.ts";
@@ -28,7 +28,7 @@ export class SharedStore {
   }
 
   async admit(guest: SharedStore, role = "writer"): Promise<void> {
-    await guest.node.answer("join", await this.answer(`peer invite --role ${role}`));
+    await this.node.admit(guest.node, "--store", this.name, "--role", role);
   }
 
   run(line: string): Promise<Answer> {
@@ -37,6 +37,10 @@ export class SharedStore {
 
   answer(line: string): Promise<string> {
     return this.node.answer("--store", this.name, ...line.split(" "));
+  }
+
+  async digest(): Promise<string> {
+    return (await this.node.json<{ digest: string }>("--store", this.name, "debug", "digest")).digest;
   }
 
   /** Repeats a command until its output matches. */

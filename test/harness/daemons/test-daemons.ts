@@ -5,17 +5,22 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
 import { Daemon, type DaemonOptions } from "./daemon.ts";
-import { KeeperDaemon } from "./keeper-daemon.ts";
+import { InProcessNode } from "./in-process-node.ts";
+import { KeeperDaemon, type KeeperOptions } from "./keeper-daemon.ts";
 import { releasedCommand, type Release } from "./releases.ts";
 
 interface Options extends Partial<Omit<DaemonOptions, "program">> {
   /** Default: today's build. */
   readonly release?: Release | undefined;
+  /** Such a node takes only a directory and an environment. */
+  readonly isInProcess?: boolean;
 }
 
+export const IN_PROCESS = { isInProcess: true } as const;
+
 /** The second node has joined the store of the first. */
-export async function startPair(): Promise<[Daemon, Daemon]> {
-  const [first, second] = await Promise.all([startNode(), startNode()]);
+export async function startPair(options: Options = {}): Promise<[Daemon, Daemon]> {
+  const [first, second] = await Promise.all([startNode(options), startNode(options)]);
   await first.answer("store", "create", "--root");
   await first.admit(second);
   return [first, second];
@@ -23,7 +28,10 @@ export async function startPair(): Promise<[Daemon, Daemon]> {
 
 /** Starts a node that has nothing but the identity of another one. */
 export async function withIdentityOf(old: Daemon): Promise<Daemon> {
-  const [node, file] = [newNode(), join(temporaryDirectory(), "identity.txt")];
+  const [node, file] = [
+    newNode({ isInProcess: old instanceof InProcessNode }),
+    join(temporaryDirectory(), "identity.txt"),
+  ];
   await old.answer("node", "identity", "export", file);
   await node.answer("node", "identity", "import", file);
   await node.start();
@@ -38,11 +46,11 @@ export async function startNode(options: Options = {}): Promise<Daemon> {
 
 /** The node is not started. */
 export function newNode(options: Options = {}): Daemon {
-  return killedAfterTest(new Daemon(completed(options)));
+  return killedAfterTest(nodeWith(options));
 }
 
 /** The keeper is not started. */
-export function newKeeper(options: Options & { readonly port?: number | undefined } = {}): KeeperDaemon {
+export function newKeeper(options: Options & KeeperOptions = {}): KeeperDaemon {
   return killedAfterTest(new KeeperDaemon(completed(options)));
 }
 
@@ -50,7 +58,7 @@ export function newKeeper(options: Options & { readonly port?: number | undefine
 export function sharedNode(options: Omit<Options, "directory" | "release"> = {}): Daemon {
   // A suite that is filtered out runs no hooks, so only the hook creates the directory.
   const directory = join(tmpdir(), `lattice-e2e-${randomUUID().slice(0, 8)}`);
-  const node = new Daemon({ ...options, directory });
+  const node = nodeWith({ ...options, directory });
   beforeAll(async () => {
     mkdirSync(directory, { mode: 0o700 });
     await node.start();
@@ -60,6 +68,10 @@ export function sharedNode(options: Omit<Options, "directory" | "release"> = {})
     rmSync(directory, { recursive: true, force: true });
   });
   return node;
+}
+
+function nodeWith({ isInProcess = false, ...options }: Options): Daemon {
+  return new (isInProcess ? InProcessNode : Daemon)(completed(options));
 }
 
 function completed({ release, directory = temporaryDirectory(), ...rest }: Options): DaemonOptions {
