@@ -3,11 +3,10 @@
  */
 import { execFileSync, spawn, spawnSync, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
-import { fileURLToPath } from "node:url";
+import { Daemon, LATTICE } from "../test/harness/daemons/daemon.ts";
 import { median, perSecond, rate, report } from "./report.ts";
 import { withScratch } from "./scratch.ts";
 
-const LATTICE = fileURLToPath(new URL("../apps/cli/dist/lattice.js", import.meta.url));
 const ROUNDS = 31;
 const SCRIPT_LINES = 50_000;
 const PROMPT = /lattice:[0-9a-f]{4}> $/;
@@ -17,16 +16,10 @@ export async function benchCli(): Promise<void> {
 }
 
 async function measure(data: string): Promise<void> {
-  const env = {
-    ...process.env,
-    LATTICE_DATA: data,
-    LATTICE_LISTEN: "127.0.0.1",
-    LATTICE_STORE: "",
-    TERM: "dumb",
-  };
-  const daemon = spawn(process.execPath, [LATTICE, "--daemon"], { env });
+  const daemon = new Daemon({ directory: data, env: { TERM: "dumb" } });
+  const { env } = daemon;
+  await daemon.start();
   try {
-    await once(daemon.stdout, "data");
     const run = (...words: string[]) =>
       spawnSync(process.execPath, [LATTICE, ...words], { env, encoding: "utf8" });
     run("store", "create", "--root");
@@ -45,8 +38,7 @@ async function measure(data: string): Promise<void> {
     const scriptMs = timed(() => execFileSync(process.execPath, [LATTICE, "-"], { env, input }));
     report("lines of a script, each a durable put", rate(perSecond(SCRIPT_LINES, scriptMs)), "-");
   } finally {
-    daemon.kill("SIGTERM");
-    await once(daemon, "exit");
+    await daemon.stop();
   }
 }
 

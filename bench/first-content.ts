@@ -1,14 +1,11 @@
 /** Measures how soon the page of a node shows its answer on a slow line, with an empty cache. */
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { chromium, type BrowserContext } from "playwright-core";
+import { Daemon } from "../test/harness/daemons/daemon.ts";
 import { CHROMIUM } from "./chromium.ts";
 import { median, report } from "./report.ts";
 import { withScratch } from "./scratch.ts";
 
-const LATTICE = join(import.meta.dirname, "../apps/cli/dist/lattice.js");
 const LINE = { offline: false, latency: 400, downloadThroughput: 50_000, uploadThroughput: 50_000 };
 const ROUNDS = 5;
 
@@ -20,25 +17,22 @@ const WATCH = `window.firstContent = new Promise((resolve) =>
 export async function benchFirstContent(): Promise<void> {
   if (!existsSync(CHROMIUM)) return console.log(`there is no Chromium at ${CHROMIUM}: set LATTICE_CHROMIUM`);
   await withScratch(async (directory) => {
-    const env = { ...process.env, LATTICE_DATA: directory, LATTICE_LISTEN: "127.0.0.1", LATTICE_STORE: "" };
-    const run = (...words: string[]): string =>
-      execFileSync(process.execPath, [LATTICE, ...words], { env, encoding: "utf8" }).trim();
-    const daemon = spawn(process.execPath, [LATTICE, "--daemon", "--web", "0"], { env });
+    const daemon = new Daemon({ directory, hasPage: true });
+    const run = async (...words: string[]): Promise<string> => (await daemon.runProcess(words)).out.trim();
+    await daemon.start();
     try {
-      await once(daemon.stdout, "data");
-      run("node", "set-name", "ada");
-      const id = run("store", "create", "notes", "--root").replaceAll("-", "");
-      run("put", "hello", "world");
+      await run("node", "set-name", "ada");
+      const id = (await run("store", "create", "notes", "--root")).replaceAll("-", "");
+      await run("put", "hello", "world");
       await using browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--disable-gpu"] });
       const context = await browser.newContext();
-      const link = run("node", "link");
+      const link = await run("node", "link");
       await (await context.newPage()).goto(link);
       const { origin } = new URL(link);
       report("the home page at 400 ms and 50 kB/s", await timeOf(context, origin), "≤ 2.5 s");
       report("  a link to the keys of a store", await timeOf(context, `${origin}/stores/${id}`), "none");
     } finally {
-      daemon.kill();
-      await once(daemon, "exit");
+      await daemon.stop();
     }
   });
 }

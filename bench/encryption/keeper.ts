@@ -1,20 +1,17 @@
 /** `lattice keeper` with many small teams. The active ones are real. A closed team costs only its record, so the others are only that. */
-import { spawn, type ChildProcess } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { sizeText, utf8 } from "@lattice/model";
 import type { Runtime } from "@lattice/runtime";
 import { keeperToken } from "@lattice/runtime/keeper";
 import type { Page } from "playwright-core";
+import { KeeperDaemon } from "../../test/harness/daemons/keeper-daemon.ts";
 import { timedIn, withPage } from "../member-page.ts";
 import { median, report, timed } from "../report.ts";
 import { withScratch } from "../scratch.ts";
 import { openMember } from "./open-member.ts";
 
-const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
 const TEAM_COUNT = 10_000;
 const ACTIVE_COUNT = Number(process.env["BENCH_ACTIVE_TEAMS"] ?? 200);
 /** A connection has at most 256 sessions. */
@@ -24,8 +21,7 @@ const PUT_COUNT = 20;
 const WINDOW_MS = 30 * 86_400_000;
 
 interface Running {
-  readonly process: ChildProcess;
-  readonly port: number;
+  readonly process: KeeperDaemon;
   readonly metrics: string;
 }
 
@@ -36,7 +32,8 @@ export function benchKeeper(): Promise<void> {
 async function measure(directory: string, page: Page): Promise<void> {
   const dataDirectory = join(directory, "keeper");
   const members: Runtime[] = [];
-  let keeper = await start(dataDirectory, 0);
+  const daemon = new KeeperDaemon({ directory: dataDirectory, hasBrowsers: true });
+  let keeper = await start(daemon);
   try {
     const limits = { teamCountMax: TEAM_COUNT, quotaBytes: 2 ** 40 };
     const token = keeperToken({ dataDirectory, account: "bench", ...limits });
@@ -49,17 +46,17 @@ async function measure(directory: string, page: Page): Promise<void> {
       await timedIn(page, `await (await lattice.create(${options})).confirmed()`);
       await page.reload();
     }
-    await stop(keeper);
+    await daemon.stop();
     const teamBytes = Math.round(diskBytes(dataDirectory) / (ACTIVE_COUNT + PAGE_TEAM_COUNT));
     report("disk for a team with 20 small writes", sizeText(teamBytes), "-");
     addClosedTeams(join(dataDirectory, "teams"));
-    const readyMs = await timed(async () => (keeper = await start(dataDirectory, keeper.port)));
+    const readyMs = await timed(async () => (keeper = await start(daemon)));
     report(`start with ${TEAM_COUNT.toLocaleString("en")} teams`, `${readyMs.toFixed(0)} ms`, "≤ 2,000 ms");
     report("  its memory", memoryOf(keeper), "-");
     await reportActive(keeper, members);
     await reportPage(page);
   } finally {
-    await Promise.all([stop(keeper), ...members.map((member) => member.close())]);
+    await Promise.all([daemon.stop(), ...members.map((member) => member.close())]);
   }
 }
 
@@ -123,20 +120,9 @@ function addClosedTeams(teams: string): void {
   }
 }
 
-async function start(dataDirectory: string, port: number): Promise<Running> {
-  const flags = ["--data", dataDirectory, "--listen", `127.0.0.1:${port}`, "--metrics", "0"];
-  const child = spawn(process.execPath, [LATTICE, "keeper", ...flags, "--json"], {
-    stdio: ["ignore", "pipe", "ignore"],
-  });
-  for await (const line of createInterface(child.stdout)) {
-    const { addresses, metrics } = JSON.parse(line) as { addresses: string[]; metrics: string };
-    return { process: child, port: Number(addresses[0]!.split("/")[4]), metrics };
-  }
-  throw new Error("the keeper has not started: run pnpm build, and free the ports 7421 and 7422");
-}
-
-async function stop({ process: child }: Running): Promise<void> {
-  if (child.kill()) await once(child, "exit");
+async function start(daemon: KeeperDaemon): Promise<Running> {
+  const { metrics } = JSON.parse(await daemon.start("--metrics", "0", "--json")) as { metrics: string };
+  return { process: daemon, metrics };
 }
 
 async function metricOf({ metrics }: Running, name: string): Promise<number> {

@@ -6,13 +6,13 @@ import { appendFileSync, createReadStream, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { sizeText } from "@lattice/model";
+import { LATTICE } from "../../test/harness/daemons/daemon.ts";
 import { report } from "../report.ts";
 import { withScratch } from "../scratch.ts";
 import { WatchedDaemon } from "./watched-daemon.ts";
 
 const MEBIBYTES = Number(process.env["BENCH_FILE_MIB"] ?? 1024);
 const BYTES = MEBIBYTES << 20;
-const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
 const BARE = join(import.meta.dirname, "bare-transport.ts");
 const PRINT_USAGE = "process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))";
 const MEMORY_TARGET = "≤ 200 MB";

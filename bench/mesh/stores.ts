@@ -16,7 +16,7 @@ const MEASURE_MS = 30_000;
 export function benchStores(): Promise<void> {
   return withScratch(async (directory) => {
     const start = (name: string): Promise<WatchedDaemon> =>
-      WatchedDaemon.start(join(directory, name), { hasWatcher: false, before: ["prlimit", ...LIMITS] });
+      WatchedDaemon.start(join(directory, name), { hasWatcher: false, wrapper: ["prlimit", ...LIMITS] });
     const names = Array.from({ length: STORE_COUNT }, (_, at) => `team ${at}`);
     {
       await using host = await start("host");

@@ -1,13 +1,7 @@
 /** A daemon of the built command whose pauses and memory are measured. */
-import { spawn, type ChildProcessByStdio } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { createInterface } from "node:readline";
-import type { Readable } from "node:stream";
-import { connect, type LatticeClient } from "@lattice/api";
-
-const LATTICE = join(import.meta.dirname, "../../apps/cli/dist/lattice.js");
+import type { LatticeClient } from "@lattice/api";
+import { Daemon, type DaemonOptions } from "../../test/harness/daemons/daemon.ts";
 
 /** On a signal, prints the longest pause since the last one. A pause shows only at the tick after it. */
 const WATCHER = `
@@ -29,52 +23,31 @@ export interface Peaks {
 
 export class WatchedDaemon implements AsyncDisposable {
   readonly client: LatticeClient;
-  readonly #process: ChildProcessByStdio<null, Readable, null>;
-  readonly #directory: string;
-  readonly #lines: AsyncIterator<string>;
+  readonly #daemon: Daemon;
   readonly #sampling = setInterval(() => this.#sample(), 50);
   #megabytes = 0;
 
-  private constructor(
-    child: ChildProcessByStdio<null, Readable, null>,
-    lines: AsyncIterator<string>,
-    { client, directory }: { client: LatticeClient; directory: string },
-  ) {
-    this.#directory = directory;
-    this.#process = child;
-    this.#lines = lines;
+  private constructor(daemon: Daemon, client: LatticeClient) {
+    this.#daemon = daemon;
     this.client = client;
   }
 
-  /** The watcher wakes the daemon all the time. Without it, `peaks` must not be called. `before` is a wrapper, such as `prlimit`. */
+  /** The watcher wakes the daemon all the time. Without it, `peaks` must not be called. */
   static async start(
     directory: string,
-    { hasWatcher = true, program = LATTICE, before = [] as readonly string[] } = {},
+    {
+      hasWatcher = true,
+      ...options
+    }: Pick<DaemonOptions, "program" | "wrapper"> & { hasWatcher?: boolean } = {},
   ): Promise<WatchedDaemon> {
-    const watcher = `--import=data:text/javascript,${encodeURIComponent(hasWatcher ? WATCHER : "")}`;
-    const [command, ...words] = [
-      ...before,
-      process.execPath,
-      watcher,
-      program,
-      "--daemon",
-      "--data",
-      directory,
-    ];
-    const child = spawn(command, words, {
-      env: { ...process.env, LATTICE_LISTEN: "127.0.0.1", LATTICE_WEB: "off", LATTICE_LOG_LEVEL: "error" },
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-    if ((await lines.next()).done === true) throw new Error("the daemon did not start");
-    return new WatchedDaemon(child, lines, {
-      client: await connect(join(directory, "lattice.sock")),
-      directory,
-    });
+    const env = { LATTICE_LOG_LEVEL: "error" };
+    const daemon = new Daemon({ ...options, directory, env, preload: hasWatcher ? WATCHER : undefined });
+    await daemon.start();
+    return new WatchedDaemon(daemon, await daemon.connect());
   }
 
   get pid(): number {
-    return this.#process.pid!;
+    return this.#daemon.pid;
   }
 
   /** The processor time so far, of all threads and of the main one. */
@@ -86,14 +59,15 @@ export class WatchedDaemon implements AsyncDisposable {
   }
 
   run(...words: string[]): Promise<void> {
-    return runLattice(this.#directory, ...words);
+    return runLattice(this.#daemon.dataDirectory, ...words);
   }
 
   /** Returns the peaks since the last call. */
   async peaks(): Promise<Peaks> {
-    this.#process.kill("SIGUSR2");
+    const printed = this.#daemon.nextOutput();
+    process.kill(this.pid, "SIGUSR2");
     this.#sample();
-    const peaks = { pauseMs: Number((await this.#lines.next()).value), megabytes: this.#megabytes };
+    const peaks = { pauseMs: Number(await printed), megabytes: this.#megabytes };
     this.#megabytes = 0;
     return peaks;
   }
@@ -101,12 +75,12 @@ export class WatchedDaemon implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     clearInterval(this.#sampling);
     await this.client.close();
-    if (this.#process.kill()) await once(this.#process, "exit");
+    await this.#daemon.stop();
+    process.stderr.write(await this.#daemon.errors);
   }
 
   #sample(): void {
-    const [, kibibytes = 0] =
-      /RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${this.#process.pid}/status`, "utf8")) ?? [];
+    const [, kibibytes = 0] = /RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${this.pid}/status`, "utf8")) ?? [];
     this.#megabytes = Math.max(this.#megabytes, Math.round(Number(kibibytes) / 1024));
   }
 }
@@ -119,10 +93,6 @@ function cpuMsIn(stat: string): number {
 
 /** Exit code 1 is no failure here, because most members are offline. */
 export async function runLattice(directory: string, ...words: string[]): Promise<void> {
-  const command = spawn(process.execPath, [LATTICE, "--data", directory, ...words], {
-    env: { ...process.env, LATTICE_LISTEN: "127.0.0.1" },
-    stdio: "ignore",
-  });
-  const [code] = (await once(command, "exit")) as [number];
-  if (code > 1) throw new Error(`lattice ${words.join(" ")} has exited with ${code}`);
+  const { code, err } = await new Daemon({ directory }).runProcess(words);
+  if (code !== 0 && code !== 1) throw new Error(`lattice ${words.join(" ")} has exited with ${code}: ${err}`);
 }

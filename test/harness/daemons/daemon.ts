@@ -6,6 +6,8 @@ import { connect, type LatticeClient } from "../../../packages/api/src/index.ts"
 import { freePorts } from "../../../packages/testkit/src/clusters/free-ports.ts";
 import { InProcessCommand } from "./in-process-command.ts";
 
+export { LATTICE };
+
 export interface DaemonOptions {
   readonly directory: string;
   readonly env?: NodeJS.ProcessEnv | undefined;

@@ -11,8 +11,8 @@
  * With the options `IN_PROCESS`, the daemon runs in the process of the test, which is much cheaper.
  * Programs that run without vitest, such as benchmarks, import `daemon.ts` alone.
  */
-export { LATTICE, type Answer } from "../../../apps/cli/demo/node-process.ts";
-export { Daemon, freePort } from "./daemon.ts";
+export type { Answer } from "../../../apps/cli/demo/node-process.ts";
+export { Daemon, freePort, LATTICE } from "./daemon.ts";
 export { expectRefusal, expectSame, expectVerified } from "./expectations.ts";
 export { KeyValues } from "./key-values.ts";
 export {
