@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { until } from "../harness/until.ts";
-import { isForBrowsers, parseBrowserEndpoint } from "../../packages/net/src/index.ts";
-import { expectSame, isReleasedMissing, newNode, type Daemon } from "../harness/daemons/index.ts";
+import { isForBrowsers } from "../../packages/net/src/index.ts";
+import { newNode, type Daemon } from "../harness/daemons/index.ts";
 
 async function addressesForPages(node: Daemon): Promise<string[]> {
   return (await node.json<{ addresses: string[] }>("node", "status")).addresses.filter(isForBrowsers);
@@ -38,20 +38,3 @@ it.skipIf(process.platform !== "linux")("its gateways die with it, and its ports
   await node.stop();
   expect(await node.errors).toBe("");
 });
-
-it.skipIf(isReleasedMissing)(
-  "a node of release 0.1 joins by an invite with addresses for pages",
-  async () => {
-    const [node, old] = [newNode(), newNode({ release: "0.1" })];
-    await Promise.all([node.start("--browsers", "--announce", "wss://localhost:1/sync"), old.start()]);
-    expect((await addressesForPages(node)).map((address) => parseBrowserEndpoint(address)!.isTls)).toContain(
-      true,
-    );
-    await node.answer("store", "create", "--root");
-    await old.answer("join", await node.answer("peer", "invite"));
-    await old.answer("put", "a", "1");
-    await old.stop();
-    await old.start();
-    await expectSame(old, node);
-  },
-);

@@ -1,10 +1,11 @@
-/** Copies, files and backups together with both released versions. */
+/** Copies, files and backups together with the releases. */
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import {
   expectRefusal,
+  IN_PROCESS,
   isReleasedMissing,
   newNode,
   SharedStore,
@@ -15,7 +16,7 @@ import {
 import { until } from "../harness/until.ts";
 
 async function pairWith(release: Release): Promise<{ ann: SharedStore; old: SharedStore; photo: string }> {
-  const [ann, old] = [newNode(), newNode({ release })].map((node) => new SharedStore(node, "team"));
+  const [ann, old] = [newNode(IN_PROCESS), newNode({ release })].map((node) => new SharedStore(node, "team"));
   await Promise.all([ann!.node.start(), old!.node.start()]);
   await old!.node.answer("node", "set-name", "eve");
   await ann!.create();
@@ -36,33 +37,39 @@ describe.skipIf(isReleasedMissing)("beside a released node", () => {
     expect(await old.child.answer("get a")).toBe("1");
   });
 
-  it("release 0.2 exchanges files, and stops counting once it has deleted a child", async () => {
-    const { ann, old, photo } = await pairWith("0.2");
-    await old.child.answer(`put cat ${photo} --wait 2`);
-    await ann.child.answer("store files --drop");
-    expect(await ann.child.answer("store files")).toMatch(/cat .* no +eve/);
-    await old.child.answer("delete cat --wait 2");
-    await ann.answer("store wait 2");
-    await old.answer("store sync-children none");
-    await old.child.answer("store delete --yes");
-    await ann.answer("store sync-children none");
-    expectRefusal(await ann.child.run("store delete --yes"), "may exist only on this node");
-    expectRefusal(await ann.run("store wait 2 --wait-timeout 1s"), "eve does not keep this store");
-  });
+  it.each(["0.2", "0.3"] as const)(
+    "release %s exchanges files, and stops counting once it has deleted a child",
+    async (release) => {
+      const { ann, old, photo } = await pairWith(release);
+      await old.child.answer(`put cat ${photo} --wait 2`);
+      await ann.child.answer("store files --drop");
+      expect(await ann.child.answer("store files")).toMatch(/cat .* no +eve/);
+      await old.child.answer("delete cat --wait 2");
+      await ann.answer("store wait 2");
+      await old.answer("store sync-children none");
+      await old.child.answer("store delete --yes");
+      await ann.answer("store sync-children none");
+      expectRefusal(await ann.child.run("store delete --yes"), "may exist only on this node");
+      expectRefusal(await ann.run("store wait 2 --wait-timeout 1s"), "eve does not keep this store");
+    },
+  );
 
-  it("a backup of release 0.2 with a destroyed child restores the others", async () => {
-    const old = new SharedStore(newNode({ release: "0.2" }), "team");
-    await old.node.start();
-    await old.create();
-    await old.answer("store create zzz");
-    const last = new SharedStore(old.node, "zzz");
-    for (const store of [old.child, old.deep, last]) await store.answer("put a 1");
-    await old.child.answer("store destroy --yes");
-    const backup = join(temporaryDirectory(), "backup.lattice");
-    await old.answer(`store export ${backup}`);
-    const empty = await startNode();
-    await empty.answer("store", "import", backup);
-    expect(await new SharedStore(empty, "zzz").answer("get a")).toBe("1");
-    expect((await new SharedStore(empty, "team").child.run("get a")).code).toBe(1);
-  });
+  it.each(["0.2", "0.3"] as const)(
+    "a backup of release %s with a destroyed child restores the others",
+    async (release) => {
+      const old = new SharedStore(newNode({ release }), "team");
+      await old.node.start();
+      await old.create();
+      await old.answer("store create zzz");
+      const last = new SharedStore(old.node, "zzz");
+      for (const store of [old.child, old.deep, last]) await store.answer("put a 1");
+      await old.child.answer("store destroy --yes");
+      const backup = join(temporaryDirectory(), "backup.lattice");
+      await old.answer(`store export ${backup}`);
+      const empty = await startNode(IN_PROCESS);
+      await empty.answer("store", "import", backup);
+      expect(await new SharedStore(empty, "zzz").answer("get a")).toBe("1");
+      expect((await new SharedStore(empty, "team").child.run("get a")).code).toBe(1);
+    },
+  );
 });

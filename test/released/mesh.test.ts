@@ -3,14 +3,18 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { isForBrowsers, parseBrowserEndpoint } from "../../packages/net/src/index.ts";
+import { VERSION } from "../../packages/runtime/src/version.ts";
 import { until } from "../harness/until.ts";
 import { makeContribution } from "../e2e/types/contributed-type.ts";
 import {
   expectRefusal,
+  expectSame,
+  IN_PROCESS,
   isReleasedMissing,
   newNode,
+  startNode,
   withIdentityOf,
-  type Daemon,
 } from "../harness/daemons/index.ts";
 
 const workshop = mkdtempSync(join(tmpdir(), "lattice-released-"));
@@ -35,11 +39,7 @@ function withReset(text: string): string {
     );
 }
 
-async function join2(host: Daemon, guest: Daemon, ...flags: string[]): Promise<void> {
-  await guest.answer("join", await host.answer("peer", "invite", ...flags));
-}
-
-describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", () => {
+describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
   beforeAll(() => {
     makeContribution({ directory: counter });
     makeContribution({ directory: counter2, edit: withReset });
@@ -49,49 +49,83 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
   it("use each other's invites, and share writes with a spanning tree between them", async () => {
     const [eve, fay] = [newNode({ release: "0.1" }), newNode({ release: "0.1" })];
     const of02 = newNode({ release: "0.2" });
-    const [ann, ...others] = [newNode(), newNode(), newNode(), newNode(), of02] as const;
+    const of03 = newNode({ release: "0.3" });
+    const [ann, ...others] = [
+      newNode(IN_PROCESS),
+      newNode(IN_PROCESS),
+      newNode(IN_PROCESS),
+      of02,
+      of03,
+    ] as const;
     const all = [eve, fay, ann, ...others];
     await Promise.all(all.map((node) => node.start()));
     await eve.answer("store", "create", "--root");
-    await join2(eve, ann, "--role", "admin");
+    await eve.admit(ann, "--role", "admin");
     // The last invite names further members, in fields that release 0.1 does not know.
-    for (const guest of [...others, fay]) await join2(ann, guest);
+    for (const guest of [...others, fay]) await ann.admit(guest);
     await Promise.all(all.map((node, at) => node.answer("put", `k${at}`, "v")));
     for (const node of all) await until(async () => expect(await node.answer("count")).toBe("7"));
     expect((await ann.answer("store", "why")).match(/in sync/g)).toHaveLength(6);
     const versionsAt = async (node: typeof ann): Promise<string[]> => {
-      const { peers } = JSON.parse(await node.answer("peer", "list", "--json")) as {
-        peers: { software: string; outdated?: boolean }[];
-      };
+      const { peers } = await node.json<{ peers: { software: string; outdated?: boolean }[] }>(
+        "peer",
+        "list",
+      );
       return [...new Set(peers.map(({ software, outdated }) => software + (outdated ? " outdated" : "")))];
     };
-    expect((await versionsAt(ann)).toSorted()).toEqual(["0.1 outdated", "0.2", "0.4.0"]);
-    expect(await versionsAt(of02)).toContain("0.4.0");
+    expect((await versionsAt(ann)).toSorted()).toEqual(["0.1 outdated", "0.2", "0.3.0", VERSION]);
+    for (const older of [of02, of03]) expect(await versionsAt(older)).toContain(VERSION);
   });
 
-  it.each(["link", "invite"])("bring the creator back after a lost disk, by %s", async (way) => {
-    const [ann, eve] = [newNode(), newNode({ release: "0.1" })];
-    await Promise.all([ann.start(), eve.start()]);
-    await ann.answer("store", "create", "--root");
-    await ann.answer("put", "a", "1");
-    await join2(ann, eve, "--role", "admin");
-    const token = await (way === "link" ? ann : eve).answer("peer", way);
-    await ann.kill();
-    const back = await withIdentityOf(ann);
-    await back.answer("join", token);
-    await back.answer("put", "a", `${await back.answer("get", "a")}2`);
-    await back.answer("store", "sync");
-    expect(await eve.answer("get", "a")).toBe("12");
-    expect(await back.answer("peer", "list")).toMatch(/ 0\.1(?: |$)/m);
-  });
+  it.each(["0.1", "0.3"] as const)(
+    "meet by an invite with addresses for pages, on release %s",
+    async (release) => {
+      const [node, old] = [newNode(), newNode({ release })];
+      await Promise.all([node.start("--browsers", "--announce", "wss://localhost:1/sync"), old.start()]);
+      const { addresses } = await node.json<{ addresses: string[] }>("node", "status");
+      expect(
+        addresses.filter(isForBrowsers).map((address) => parseBrowserEndpoint(address)!.isTls),
+      ).toContain(true);
+      await node.answer("store", "create", "--root");
+      await node.admit(old);
+      await old.answer("put", "a", "1");
+      await old.stop();
+      await old.start();
+      await expectSame(old, node);
+    },
+  );
 
-  it("show the same data until an upgrade, after which the older node waits for its update", async () => {
-    const ann = newNode();
+  it.each([
+    { way: "link", release: "0.1", shown: "0.1" },
+    { way: "invite", release: "0.1", shown: "0.1" },
+    { way: "link", release: "0.3", shown: "0.3.0" },
+    { way: "invite", release: "0.3", shown: "0.3.0" },
+  ] as const)(
+    "bring the creator back after a lost disk, by $way from $release",
+    async ({ way, release, shown }) => {
+      const [ann, eve] = [newNode(IN_PROCESS), newNode({ release })];
+      await Promise.all([ann.start(), eve.start()]);
+      await ann.answer("store", "create", "--root");
+      await ann.answer("put", "a", "1");
+      await ann.admit(eve, "--role", "admin");
+      const token = await (way === "link" ? ann : eve).answer("peer", way);
+      await ann.kill();
+      const back = await withIdentityOf(ann);
+      await back.answer("join", token);
+      await back.answer("put", "a", `${await back.answer("get", "a")}2`);
+      await back.answer("store", "sync");
+      expect(await eve.answer("get", "a")).toBe("12");
+      expect((await back.answer("peer", "list")).split(/\s+/)).toContain(shown);
+    },
+  );
+
+  it("show the same data until an upgrade, after which release 0.1 waits for its update", async () => {
+    const ann = newNode(IN_PROCESS);
     const eve = newNode({ release: "0.1" });
     await Promise.all([ann.start(), eve.start()]);
     await eve.answer("node", "set-name", "eve");
     await ann.answer("store", "create", "notes", "--root");
-    await join2(ann, eve);
+    await ann.admit(eve);
     await ann.answer("put", "a", "1");
     await eve.answer("put", "b", "2");
     expect(await ann.answer("store", "sync")).toContain("(same)");
@@ -121,8 +155,8 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     expect(tooOld.err).toContain("this store needs a newer Lattice: update, then join again");
     await Promise.all([late.stop(), eve.stop()]);
     const [updated, joining] = [
-      newNode({ directory: eve.dataDirectory }),
-      newNode({ directory: late.dataDirectory }),
+      newNode({ ...IN_PROCESS, directory: eve.dataDirectory }),
+      newNode({ ...IN_PROCESS, directory: late.dataDirectory }),
     ];
     await Promise.all([updated.start(), joining.start()]);
     await joining.answer("join", token);
@@ -133,8 +167,19 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     }
   });
 
-  it("never show a file as a value on the older node, which waits for its update", async () => {
-    const [ann, eve] = [newNode(), newNode({ release: "0.1" })];
+  it("go on together after an upgrade, if the older node has release 0.3", async () => {
+    const [ann, eve] = await Promise.all([startNode(IN_PROCESS), startNode({ release: "0.3" })]);
+    await eve.answer("store", "create", "--root");
+    await eve.admit(ann, "--role", "admin");
+    await ann.answer("store", "upgrade");
+    await ann.answer("put", "a", "1", "--wait", "all");
+    await eve.answer("put", "b", "2", "--wait", "all");
+    expect(await eve.answer("list")).toBe("KEY  VALUE\na    1\nb    2");
+    await expectSame(ann, eve);
+  });
+
+  it("never show a file as a value on release 0.1, which waits for its update", async () => {
+    const [ann, eve] = [newNode(IN_PROCESS), newNode({ release: "0.1" })];
     await Promise.all([ann.start(), eve.start()]);
     await ann.answer("store", "create", "--root");
     const content = "x".repeat(600_000);
@@ -143,19 +188,19 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     await until(async () => expect(await eve.answer("store", "status")).toMatch(/update (?:it|this node)/));
     expect(await eve.run(["get", "photo"])).toMatchObject({ code: 1, out: "" });
     await eve.stop();
-    const updated = newNode({ directory: eve.dataDirectory });
+    const updated = newNode({ ...IN_PROCESS, directory: eve.dataDirectory });
     await updated.start();
     await updated.answer("store", "sync");
     expect(await updated.answer("get", "photo")).toBe(content);
   });
 
-  it("agree on a revocation after the older node is updated, which relays until then", async () => {
-    const [ann, ben, cara] = [newNode(), newNode(), newNode()];
+  it("agree on a revocation after release 0.1 is updated, which relays until then", async () => {
+    const [ann, ben, cara] = [newNode(IN_PROCESS), newNode(IN_PROCESS), newNode(IN_PROCESS)];
     const eve = newNode({ release: "0.1" });
     await Promise.all([ann, ben, cara, eve].map((node) => node.start()));
     await Promise.all([eve.answer("node", "set-name", "eve"), cara.answer("node", "set-name", "cara")]);
     await ann.answer("store", "create", "--root");
-    for (const guest of [eve, ben, cara]) await join2(ann, guest);
+    for (const guest of [eve, ben, cara]) await ann.admit(guest);
     await cara.answer("put", "kept", "1", "--wait", "3");
     await ann.answer("store", "sync");
     await ben.stop();
@@ -183,7 +228,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     await ben.start();
     await until(async () => expect(await ben.answer("list")).toBe(right));
     await eve.stop();
-    const updated = newNode({ directory: eve.dataDirectory });
+    const updated = newNode({ ...IN_PROCESS, directory: eve.dataDirectory });
     await updated.start();
     await until(async () => expect(await updated.answer("list")).toBe(right));
     expect(await updated.digest()).toBe(await ben.digest());
@@ -195,7 +240,7 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     await first.answer("store", "create", "notes", "--root");
     await first.run([], "put a 1\nput b 2\ndelete a\n");
     const digests: string[] = [];
-    for (const release of [undefined, "0.1", "0.2", undefined] as const) {
+    for (const release of [undefined, "0.1", "0.2", "0.3", undefined] as const) {
       await first.stop();
       const node = newNode({ directory: first.dataDirectory, release });
       await node.start();
@@ -207,38 +252,43 @@ describe.skipIf(isReleasedMissing)("a current node and a node of release 0.1", (
     expect(new Set(digests).size).toBe(1);
   });
 
-  it("use the new operations of a store type only after an upgrade", async () => {
-    const eve = newNode({ release: "0.1" });
-    const ann = newNode();
-    await Promise.all([eve.start("--types", counter), ann.start("--types", counter2)]);
-    await eve.answer("store", "create", "score", "--root", "--type", "example:counter");
-    await eve.answer("increment", "5");
-    await join2(eve, ann, "--role", "admin");
-    await ann.answer("increment", "2");
-    const early = await ann.run(["reset"]);
-    expect([early.code, early.err]).toEqual([
-      1,
-      expect.stringContaining("needs schema 2 of example:counter"),
-    ]);
-    await eve.answer("store", "sync");
-    expect([await eve.answer("get"), await ann.answer("get")]).toEqual(["7", "7"]);
+  it.each(["0.1", "0.3"] as const)(
+    "use the new operations of a store type only after an upgrade, beside %s",
+    async (release) => {
+      const eve = newNode({ release });
+      const ann = newNode();
+      await Promise.all([eve.start("--types", counter), ann.start("--types", counter2)]);
+      await eve.answer("store", "create", "score", "--root", "--type", "example:counter");
+      await eve.answer("increment", "5");
+      await eve.admit(ann, "--role", "admin");
+      await ann.answer("increment", "2");
+      const early = await ann.run(["reset"]);
+      expect([early.code, early.err]).toEqual([
+        1,
+        expect.stringContaining("needs schema 2 of example:counter"),
+      ]);
+      await eve.answer("store", "sync");
+      expect([await eve.answer("get"), await ann.answer("get")]).toEqual(["7", "7"]);
 
-    await ann.answer("store", "upgrade", "--yes");
-    await ann.answer("reset");
-    await ann.run(["store", "sync"]);
-    expect([await eve.answer("get"), await ann.answer("get")]).toEqual(["7", "0"]);
-    expect(await eve.answer("store", "status")).toMatch(/update (?:it to go on|this node)/);
-    await eve.stop();
+      await ann.answer("store", "upgrade", "--yes");
+      await ann.answer("reset");
+      await ann.run(["store", "sync"]);
+      // Release 0.1 shows old values without being asked to.
+      const stale = release === "0.1" ? [] : ["--stale"];
+      expect([await eve.answer("get", ...stale), await ann.answer("get")]).toEqual(["7", "0"]);
+      expect(await eve.answer("store", "status")).toMatch(/update (?:it to go on|this node)/);
+      await eve.stop();
 
-    // With the old store type, today's command waits as well, instead of showing old values.
-    const waiting = newNode({ directory: eve.dataDirectory });
-    await waiting.start("--types", counter);
-    const read = await waiting.run(["get"]);
-    expect([read.code, read.out, read.err]).toEqual([1, "", expect.stringContaining("update this node")]);
-    expect(await waiting.answer("get", "--stale")).toBe("7");
-    await waiting.stop();
-    const updated = newNode({ directory: eve.dataDirectory });
-    await updated.start("--types", counter2);
-    expect(await updated.answer("get")).toBe("0");
-  });
+      // With the old store type, today's command waits as well, instead of showing old values.
+      const waiting = newNode({ directory: eve.dataDirectory });
+      await waiting.start("--types", counter);
+      const read = await waiting.run(["get"]);
+      expect([read.code, read.out, read.err]).toEqual([1, "", expect.stringContaining("update this node")]);
+      expect(await waiting.answer("get", "--stale")).toBe("7");
+      await waiting.stop();
+      const updated = newNode({ directory: eve.dataDirectory });
+      await updated.start("--types", counter2);
+      expect(await updated.answer("get")).toBe("0");
+    },
+  );
 });

@@ -1,11 +1,11 @@
 /** A team that turns on people while members run the releases that know none. */
 import { describe, expect, it } from "vitest";
-import { expectRefusal, isReleasedMissing, newNode } from "../harness/daemons/index.ts";
+import { expectRefusal, IN_PROCESS, isReleasedMissing, newNode } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
 
 describe.skipIf(isReleasedMissing)("a store at level 3", () => {
   it("pauses on both releases, which say so, and is right after their update", async () => {
-    const [ann, phone] = [newNode(), newNode()];
+    const [ann, phone] = [newNode(IN_PROCESS), newNode(IN_PROCESS)];
     const old = [newNode({ release: "0.1" }), newNode({ release: "0.2" })];
     await Promise.all([ann, phone, ...old].map((node) => node.start()));
     await ann.answer("node", "set-name", "ann");
@@ -46,7 +46,7 @@ describe.skipIf(isReleasedMissing)("a store at level 3", () => {
     }
 
     await Promise.all(old.map((node) => node.stop()));
-    const updated = old.map(({ dataDirectory }) => newNode({ directory: dataDirectory }));
+    const updated = old.map(({ dataDirectory }) => newNode({ ...IN_PROCESS, directory: dataDirectory }));
     await Promise.all(updated.map((node) => node.start()));
     for (const node of updated) {
       await until(async () => expect(await node.digest()).toBe(await ann.digest()));

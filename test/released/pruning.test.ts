@@ -1,12 +1,18 @@
 /** A team in which one member runs a release that knows no windows. */
 import { describe, expect, it } from "vitest";
-import { expectRefusal, isReleasedMissing, newNode, SharedStore } from "../harness/daemons/index.ts";
+import {
+  expectRefusal,
+  IN_PROCESS,
+  isReleasedMissing,
+  newNode,
+  SharedStore,
+} from "../harness/daemons/index.ts";
 
 describe.skipIf(isReleasedMissing)("a store with a window", () => {
   it.each(["0.1", "0.2"] as const)(
     "stays closed on release %s, whose root goes on, and opens after the update",
     async (release) => {
-      const [ann, old] = [newNode(), newNode({ release })];
+      const [ann, old] = [newNode(IN_PROCESS), newNode({ release })];
       await Promise.all([ann.start(), old.start()]);
       const [team, oldTeam, notes] = [
         new SharedStore(ann, "team"),
@@ -22,19 +28,23 @@ describe.skipIf(isReleasedMissing)("a store with a window", () => {
 
       await oldTeam.answer("put c 3");
       await oldTeam.answer("store sync");
-      const digests = await Promise.all(
-        [team, oldTeam].map(async (each) => JSON.parse(await each.answer("debug digest --json")).digest),
-      );
+      const digests = await Promise.all([team, oldTeam].map((each) => each.digest()));
       expect(digests[0]).toBe(digests[1]);
       await oldTeam.shows("store list", /pruned:/);
 
       if (release === "0.2")
         expectRefusal(
-          await newNode({ directory: old.dataDirectory }).run(["store", "create", "x", "--window", "1h"]),
+          await newNode({ ...IN_PROCESS, directory: old.dataDirectory }).run([
+            "store",
+            "create",
+            "x",
+            "--window",
+            "1h",
+          ]),
           "too old for --window",
         );
       await old.stop();
-      const updated = newNode({ directory: old.dataDirectory });
+      const updated = newNode({ ...IN_PROCESS, directory: old.dataDirectory });
       await updated.start();
       await new SharedStore(updated, "notes").shows("count", /^2$/);
     },

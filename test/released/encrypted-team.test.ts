@@ -1,0 +1,156 @@
+/** What only release 0.3 can share with today's code: people, encryption, windows and keepers, all in one team. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import {
+  expectRefusal,
+  IN_PROCESS,
+  isReleasedMissing,
+  newKeeper,
+  SharedStore,
+  startNode,
+  temporaryDirectory,
+  type Daemon,
+} from "../harness/daemons/index.ts";
+import { effort } from "../harness/effort.ts";
+import { until } from "../harness/until.ts";
+
+/** Too large for a value, so it becomes a file. */
+const PHOTO = "pixel ".repeat(100_000);
+const NODES = { "0.3": { release: "0.3", hasTodaysCommands: true }, today: IN_PROCESS } as const;
+const KEEPERS = { "0.3": { release: "0.3" }, today: {} } as const;
+
+/** Nodes of both releases write to and read from a keeper of each, even in the first two. */
+const MEETINGS = [
+  { founder: "0.3", others: "today", keeper: "today" },
+  { founder: "today", others: "0.3", keeper: "0.3" },
+  { founder: "0.3", others: "today", keeper: "0.3" },
+  { founder: "today", others: "0.3", keeper: "today" },
+] as const;
+
+describe.skipIf(isReleasedMissing)("an encrypted team", () => {
+  it.each(MEETINGS.slice(0, effort(2, 4)))(
+    "of $founder meets $others through a keeper of $keeper",
+    async (releases) => {
+      const keeper = newKeeper(KEEPERS[releases.keeper]);
+      const [ann, ben] = await Promise.all([
+        startNode(NODES[releases.founder]),
+        startNode(NODES[releases.others]),
+        keeper.start(),
+      ]);
+      await found(ann, await keeper.token());
+      const invite = await teamAt(ann).answer("peer invite");
+      await teamAt(ann).answer("store wait keeper");
+      await ann.stop();
+
+      await ben.answer("join", invite);
+      await expectWhole(ben);
+      await tablesAt(ben).answer("update issues a1 rank=5 --wait keeper");
+      await putPhoto(ben, "reply");
+      await ben.stop();
+      await ann.start();
+      await tablesAt(ann).shows("count issues title=first rank=5", /^1$/);
+      await expectPhoto(ann, "reply");
+    },
+  );
+
+  it.each([
+    { admin: "0.3", others: "today" },
+    { admin: "today", others: "0.3" },
+  ] as const)("of $admin adds a device of $others, and locks out a member of $others", async (releases) => {
+    const [keeper, others] = [newKeeper(), NODES[releases.others]];
+    const [ann, phone, ben] = await Promise.all([
+      startNode(NODES[releases.admin]),
+      startNode(others),
+      startNode(others),
+      keeper.start(),
+    ]);
+    await found(ann, await keeper.token());
+    await ben.answer("node", "set-name", "ben");
+    await phone.answer("join", await teamAt(ann).answer("device add"));
+    await teamAt(ann).admit(teamAt(ben));
+    await until(() => teamAt(ben).answer("put kept 1 --wait ann"));
+
+    await teamAt(ann).answer("peer revoke ben --yes");
+    await teamAt(ann).answer("put later 2");
+    await tablesAt(ann).answer("insert issues id=a3 title=later");
+    await teamAt(phone).shows("get later", /^2$/);
+    await tablesAt(phone).shows("count issues title=later", /^1$/);
+    expect(await teamAt(phone).answer("get kept")).toBe("1");
+    expect(await teamAt(phone).answer("peer list")).toMatch(
+      /ann, 2 devices[^]*former members:[^]*ben +removed/,
+    );
+    await until(async () => expectRefusal(await teamAt(ben).run("store sync"), "has removed this node"));
+    expect(await teamAt(ben).run("get later")).toMatchObject({ code: 1, out: "" });
+    for (const storeAt of [teamAt, tablesAt])
+      await until(async () => expect(await storeAt(phone).digest()).toBe(await storeAt(ann).digest()));
+    await teamAt(phone).answer("store verify");
+  });
+
+  it("of 0.3 is whole for today's code in its directory, in that of its keeper, and in its export", async () => {
+    const oldKeeper = newKeeper({ release: "0.3" });
+    const [old] = await Promise.all([startNode(NODES["0.3"]), oldKeeper.start()]);
+    const phrase = ["--phrase-file", await found(old, await oldKeeper.token())];
+    const [link, backup] = [
+      await teamAt(old).answer("peer link"),
+      join(temporaryDirectory(), "team.lattice"),
+    ];
+    expect((await old.runProcess(["--store", "team", "store", "export", backup])).code).toBe(0);
+    await teamAt(old).answer("store wait keeper");
+    await Promise.all([old.stop(), oldKeeper.stop()]);
+
+    const updated = await startNode({ ...IN_PROCESS, directory: old.dataDirectory });
+    await expectWhole(updated);
+    await teamAt(updated).answer("store verify");
+    await tablesAt(updated).answer("update issues a1 rank=5");
+    await updated.stop();
+
+    const imported = await startNode(IN_PROCESS);
+    // The snapshot can be read only with the key, which the phrase finds in the first import.
+    await imported.run(["store", "import", backup]);
+    await imported.answer("person", "recover", ...phrase);
+    await imported.answer("store", "import", backup);
+    await expectWhole(imported);
+    await imported.stop();
+
+    const keeper = newKeeper({ directory: oldKeeper.dataDirectory, port: oldKeeper.port });
+    const [recovered] = await Promise.all([startNode(IN_PROCESS), keeper.start()]);
+    await recovered.answer("person", "recover", link, ...phrase);
+    await expectWhole(recovered);
+  });
+});
+
+const teamAt = (node: Daemon): SharedStore => new SharedStore(node, "team");
+const tablesAt = (node: Daemon): SharedStore => new SharedStore(node, "tables");
+
+/** One row is only in a checkpoint, and the other in the log after it. Returns the file with the recovery phrase. */
+async function found(node: Daemon, keeperToken: string): Promise<string> {
+  const phrase = join(temporaryDirectory(), "words.txt");
+  await node.answer("person", "create", "ann", "--save-phrase", phrase);
+  await node.answer("store", "create", "team", "--root", "--encrypt");
+  await teamAt(node).answer(`keeper add ${keeperToken}`);
+  await teamAt(node).answer("store create tables --type rows --window 1h");
+  await tablesAt(node).answer("insert issues --new id=a1 title=first rank=4");
+  await tablesAt(node).answer("store erase --yes");
+  await tablesAt(node).answer("insert issues id=a2 title=second rank=7");
+  await putPhoto(node, "photo");
+  return phrase;
+}
+
+async function expectWhole(node: Daemon): Promise<void> {
+  await tablesAt(node).shows("list issues", /a1 +4 +first [^]*a2 +7 +second /);
+  await tablesAt(node).shows("store status", /checkpoint\s+\w{8}, .*covers [1-9]/);
+  await expectPhoto(node, "photo");
+}
+
+async function putPhoto(node: Daemon, key: string): Promise<void> {
+  const path = join(temporaryDirectory(), key);
+  writeFileSync(path, key + PHOTO);
+  await teamAt(node).answer(`put ${key} @${path} --wait keeper`);
+}
+
+async function expectPhoto(node: Daemon, key: string): Promise<void> {
+  const path = join(temporaryDirectory(), key);
+  await until(() => teamAt(node).answer(`get ${key} --output ${path}`));
+  expect(readFileSync(path, "utf8") === key + PHOTO).toBe(true);
+}
