@@ -1,18 +1,14 @@
 /** A few kills in each scenario. `pnpm crash` does many more. */
 import { expect, it } from "vitest";
-import { effort } from "../harness/effort.ts";
+import { effort, SEED } from "../harness/effort.ts";
 import { runScenario } from "./run-scenario.ts";
 import { fullDisk } from "./scenarios/full-disk.ts";
 import { scenarios } from "./scenarios/all.ts";
 
-const SEED = 20_261_122;
-const KILLS = effort(1, 4);
-/** For a busy machine. */
-const TIMEOUT_MS = 240_000;
+const KILLS = effort(2, 4);
 
 it.each(scenarios.filter((scenario) => scenario !== fullDisk))(
   "$name: nothing acknowledged is lost, whenever a node is killed",
-  { timeout: TIMEOUT_MS },
   async (scenario) => {
     const told: string[] = [];
     const { kills, checks } = await runScenario(scenario, {

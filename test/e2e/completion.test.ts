@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LATTICE, sharedNode } from "../harness/daemons/index.ts";
+import { effort } from "../harness/effort.ts";
 import { hasTmux, Screen } from "./tmux.ts";
 
 const node = sharedNode();
@@ -51,6 +52,12 @@ const CASES: readonly (readonly [line: string, offered: readonly string[]])[] = 
   ["lattice store call get fruit/p", ["fruit/pear"]],
   ["lattice list fruit/a", ["fruit/apple"]],
 ];
+
+/** The command decides what is offered, so the other shells usually get only one line of each form. */
+const SOME_CASES = effort<typeof CASES>(
+  CASES.filter(([line]) => /^lattice (sto|--dae|completion |get fruit\/)$/.test(line)),
+  CASES,
+);
 
 function has(shell: string): boolean {
   return spawnSync(shell, ["-c", "exit 0"]).status === 0;
@@ -101,7 +108,7 @@ describe.skipIf(!has("zsh"))("completion in zsh (skipped if zsh is not installed
       _lattice`,
     );
 
-  it.each(CASES)("completes %s", (line, offered) => {
+  it.each(SOME_CASES)("completes %s", (line, offered) => {
     expect(offeredFor(line)).toEqual(offered);
   });
 
@@ -117,7 +124,7 @@ describe.skipIf(!has("fish"))("completion in fish (skipped if fish is not instal
       (found) => found.split("\t")[0]!,
     );
 
-  it.each(CASES)("completes %s", (line, offered) => {
+  it.each(SOME_CASES)("completes %s", (line, offered) => {
     expect(offeredFor(line).toSorted()).toEqual(offered);
   });
 

@@ -1,19 +1,11 @@
 /**
  * Two containers share a data directory, as when a new version starts before the old one has stopped.
  */
-import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { CONTAINER, hasContainers } from "../container.ts";
-import { expectRefusal, LATTICE, startNode, type Answer } from "../harness/daemons/index.ts";
-
-function inContainer(...words: string[]): Answer {
-  const [command, ...rest] = [...CONTAINER, process.execPath, LATTICE, ...words];
-  const env = { ...process.env, LATTICE_LISTEN: "127.0.0.1", LATTICE_WEB: "off", LATTICE_LOG_LEVEL: "warn" };
-  const { status, signal, stdout, stderr } = spawnSync(command, rest, { env, encoding: "utf8" });
-  return { code: status ?? signal ?? "?", out: stdout, err: stderr };
-}
+import { expectRefusal, newNode, startNode } from "../harness/daemons/index.ts";
 
 it.skipIf(!hasContainers)(
   "a node keeps all acknowledged writes if another container tries to use its directory",
@@ -26,7 +18,7 @@ it.skipIf(!hasContainers)(
       files.map((file) => readFileSync(join(node.dataDirectory, file)).toString("base64"));
     const before = contents();
     for (const words of [["--daemon"], ["--embedded", "get", "before"]]) {
-      const answer = inContainer(...words, "--data", node.dataDirectory);
+      const answer = await newNode({ directory: node.dataDirectory, wrapper: CONTAINER }).run(words);
       expectRefusal(
         answer,
         `${node.dataDirectory} is in use by another process, perhaps in another container`,

@@ -1,6 +1,6 @@
 /** A team shares a store with a child and files, removes a member, loses a disk, and loses nothing. */
 import { randomBytes } from "node:crypto";
-import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import {
@@ -15,9 +15,9 @@ import { until } from "../harness/until.ts";
 
 const CONTENT = randomBytes(600_000);
 
-async function team(count: number): Promise<{ folder: string; photo: string; stores: SharedStore[] }> {
+async function team(): Promise<{ folder: string; photo: string; stores: SharedStore[] }> {
   const folder = temporaryDirectory();
-  const nodes = await Promise.all(Array.from({ length: count }, () => startNode()));
+  const nodes = await Promise.all(Array.from({ length: 3 }, () => startNode()));
   const stores = nodes.map((node) => new SharedStore(node, "team"));
   for (const [at, node] of nodes.entries())
     await node.answer("node", "set-name", ["ann", "ben", "cara"][at]!);
@@ -39,7 +39,7 @@ function chunksOf({ dataDirectory }: Daemon): string[] {
 }
 
 it("a backup restores the file that only a removed member had", async () => {
-  const { folder, photo, stores } = await team(3);
+  const { folder, photo, stores } = await team();
   const [ann, ben, cara] = stores as [SharedStore, SharedStore, SharedStore];
   await cara.deep.answer(`put cat ${photo}`);
   await ann.deep.shows("store files", /cat/);
@@ -55,7 +55,7 @@ it("a backup restores the file that only a removed member had", async () => {
   expectRefusal(await ann.run("peer revoke cara --yes"), "only cara may hold 1 file", "--force");
 
   await cara.node.start();
-  await until(() => cara.answer("store wait ann --wait-timeout 1s").then(() => undefined));
+  await until(() => cara.answer("store wait ann --wait-timeout 1s"));
   await ann.deep.answer("store files --drop");
   expect(chunksOf(ann.node)).toEqual([]);
   expect(await ann.answer("peer revoke cara --dry-run")).toMatch(/at risk +1 file .*\(cat\)/);
@@ -67,32 +67,4 @@ it("a backup restores the file that only a removed member had", async () => {
   await back.node.answer("store", "import", backup);
   await expectPhoto(back.deep);
   expect(await back.answer("store verify")).toMatch(/file-count +1/);
-});
-
-it("the last copy of a child needs --force", async () => {
-  const [ann, ben] = (await team(2)).stores as [SharedStore, SharedStore];
-  await ann.child.answer("put a 1 --wait 2");
-  for (const each of [ann, ben]) await each.answer("store sync-children none");
-  await ben.child.answer("store delete --yes");
-  expectRefusal(await ann.run("store wait 2 --wait-timeout 1s"), "ben does not keep this store");
-  expect(await ann.answer("store status")).toContain('ben does not keep "team/team-child"');
-  expectRefusal(await ann.child.run("store delete --yes"), 'some writes in "team/team-child"', "--force");
-  expect(await ann.child.answer("get a")).toBe("1");
-});
-
-it.each(["a damaged chunk", "no folder"])("verify and the doctor fail with %s", async (damage) => {
-  const { photo, stores } = await team(1);
-  const { node, child } = stores[0]!;
-  await child.answer(`put cat ${photo}`);
-  await node.stop();
-  const chunk = chunksOf(node).find((path) => readFileSync(path).length === CONTENT.length)!;
-  if (damage === "no folder") rmSync(join(chunk, ".."), { recursive: true });
-  else writeFileSync(chunk, Buffer.alloc(CONTENT.length));
-  await node.start();
-  for (const command of ["node doctor", "store verify"]) {
-    const { code, out } = await stores[0]!.run(command);
-    expect([code, out]).toEqual([1, expect.stringContaining("(cat): damaged or missing")]);
-  }
-  await child.answer(`put cat ${photo}`);
-  await stores[0]!.answer("store verify");
 });

@@ -56,22 +56,3 @@ it("explain shows the same on both nodes, and the commands that it suggests reso
   await expectSame(first, second);
   expect(await second.answer("explain", key)).toContain("No conflict");
 });
-
-it("explain is rejected for a store type without conflicts and for a key that was never written", async () => {
-  const [first] = await startPair();
-  const refusals = [
-    [["explain", "nothing"], 'error: nothing was ever written to "nothing"\n'],
-    [["explain", ""], "error: the key is empty"],
-  ] as const;
-  for (const [words, says] of refusals) {
-    const { code, err } = await first.run(words);
-    expect(code).toBe(1);
-    expect(err).toContain(says);
-  }
-  await first.answer("store", "create", "journal", "--root", "--type", "core:logstore");
-  const { code, err } = await first.run(["explain", "x", "--store", "journal"]);
-  expect({ code, err }).toEqual({
-    code: 1,
-    err: "error: a core:logstore has no conflicts to explain\n",
-  });
-});

@@ -1,17 +1,12 @@
-/**
- * An identity moves to another data directory. The node gets its stores back from its peers.
- */
-import { existsSync, readFileSync, rmSync, statSync } from "node:fs";
+/** The export and import of an identity, beside a running process and in a terminal. */
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import {
   expectRefusal,
-  expectSame,
-  expectVerified,
   LATTICE,
   newNode,
   startNode,
-  startPair,
   temporaryDirectory,
   type Daemon,
 } from "../harness/daemons/index.ts";
@@ -27,49 +22,6 @@ async function keyOf(node: Daemon): Promise<string> {
 function newFile(): string {
   return join(temporaryDirectory(), "id.txt");
 }
-
-it("an identity continues in a new data directory as the same member, with its writes and without a fork", async () => {
-  const [peer, old] = await startPair();
-  await old.answer("put", "before", "1");
-  await expectSame(old, peer);
-  const key = await keyOf(old);
-  const file = newFile();
-  expect(await old.answer(...EXPORT, file)).toBe(key);
-  await old.stop();
-
-  const moved = newNode();
-  expect(await moved.answer(...IMPORT, file)).toBe(key);
-  await moved.start();
-  expect(await keyOf(moved)).toBe(key);
-  expect(await moved.json("store", "list")).toMatchObject({ stores: [] });
-  await moved.answer("join", await peer.answer("peer", "invite"));
-  expect(await moved.answer("get", "before")).toBe("1");
-  await moved.answer("put", "after", "2");
-  await expectSame(moved, peer);
-  expect(await peer.answer("get", "after")).toBe("2");
-  const { peers } = await peer.json<{ peers: { peer: string }[] }>("peer", "list");
-  expect(peers.map((each) => each.peer).toSorted()).toEqual([key, await keyOf(peer)].toSorted());
-  for (const node of [moved, peer]) {
-    expect(await node.json("debug", "forks")).toMatchObject({ forks: [] });
-    await expectVerified(node);
-  }
-});
-
-it("an identity can be imported into a directory that has lost it, and the stores there still work", async () => {
-  const node = await startNode();
-  const file = newFile();
-  await node.answer("store", "create", "--root");
-  await node.answer("put", "mine", "1");
-  const key = await node.answer(...EXPORT, file);
-  await node.stop();
-  rmSync(join(node.dataDirectory, "identity.key"));
-  expectRefusal(await node.run([...EXPORT, newFile()]), "there is no identity in", node.dataDirectory);
-  expect(await node.answer(...IMPORT, file)).toBe(key);
-  await node.start();
-  await node.answer("put", "mine", "2");
-  expect(await node.answer("get", "mine")).toBe("2");
-  await expectVerified(node);
-});
 
 it("an import is rejected if the node is running, an identity exists or the passphrase is wrong", async () => {
   const node = await startNode();

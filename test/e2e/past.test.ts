@@ -11,6 +11,7 @@ import {
   expectRefusal,
   expectVerified,
   freePort,
+  IN_PROCESS,
   newNode,
   startNode,
   startPair,
@@ -37,7 +38,7 @@ async function withMistakes(node: Daemon): Promise<string> {
 
 describe("the past", () => {
   it("is read with --at, and restored after a confirmation", async () => {
-    const node = await startNode();
+    const node = await startNode(IN_PROCESS);
     const then = await withMistakes(node);
     const today = await node.answer("list");
     expect(await node.answer("get", "a/gone", "--at", then)).toBe("old");
@@ -102,7 +103,7 @@ describe("the past", () => {
   });
 
   it("loses the writes in a child store that a revocation cuts later", async () => {
-    const [ann, ben] = await startPair();
+    const [ann, ben] = await startPair(IN_PROCESS);
     const child = ["--store", await ann.answer("store", "create", "docs", "--wait", "all")];
     await ben.answer("put", "stolen", "1", "--wait", "all", ...child);
     const then = (await ann.answer("store", "activity", "--limit", "1", ...child)).split(" ")[0]!;
@@ -114,7 +115,7 @@ describe("the past", () => {
   });
 
   it("is read in a store of any type, which may not be able to restore it", async () => {
-    const node = await startNode();
+    const node = await startNode(IN_PROCESS);
     await node.answer("store", "create", "shop", "--root", "--type", "core:rows");
     await node.answer("insert", "items", "id=tea", "price=3", "--new");
     const then = await now(node);
@@ -128,7 +129,7 @@ describe("the past", () => {
   });
 
   it("is read and restored over HTTP", async () => {
-    const [node, port] = [newNode(), await freePort()];
+    const [node, port] = [newNode(IN_PROCESS), await freePort()];
     await node.start("--web", String(port));
     const then = await withMistakes(node);
     const [url, token] = [

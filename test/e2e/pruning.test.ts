@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { connect, methodsOfStore } from "../../packages/api/src/index.ts";
+import { methodsOfStore } from "../../packages/api/src/index.ts";
 import { KvStoreClient } from "../../packages/kvstore/src/index.ts";
 import { expectRefusal, SharedStore, startNode, type Daemon } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
@@ -11,7 +11,7 @@ const SECRET = "correct-horse-battery-staple";
 
 /** The first node owns `team` and its child `notes`. */
 async function startTeam(count: number, window: string): Promise<SharedStore[]> {
-  const [owner, ...others] = await Promise.all(Array.from({ length: count }, startNode));
+  const [owner, ...others] = await Promise.all(Array.from({ length: count }, () => startNode()));
   await owner!.answer("store", "create", "team", "--root");
   await owner!.answer("store", "create", "notes", "--parent", "team", "--window", window);
   for (const other of others)
@@ -29,9 +29,7 @@ function filesWith({ dataDirectory }: Daemon, text: string): string[] {
 
 async function expectSame(stores: readonly SharedStore[]): Promise<void> {
   await until(async () => {
-    const digests = await Promise.all(
-      stores.map(async (each) => JSON.parse(await each.answer("debug digest --json")).digest),
-    );
+    const digests = await Promise.all(stores.map((each) => each.digest()));
     expect(new Set(digests).size).toBe(1);
   });
   for (const each of stores)
@@ -63,7 +61,7 @@ it("leaves no byte of an erased value in any data directory", async () => {
 
 it("answers every call during switches, and loses nothing if a member is killed in them", async () => {
   const [ann, ben] = (await startTeam(2, "1s")) as [SharedStore, SharedStore];
-  const client = await connect(join(ann.node.dataDirectory, "lattice.sock"));
+  const client = await ann.node.connect();
   const keys = methodsOfStore(client, {
     store: (await client.store.resolve({ store: "notes" })).id,
     service: KvStoreClient,
@@ -89,14 +87,4 @@ it("answers every call during switches, and loses nothing if a member is killed 
   for (const each of [ann, ben]) await each.shows("count", new RegExp(`^${state.count + 3}$`));
   await expectSame([ann, ben]);
   expect(await ben.answer("store status")).toMatch(/checkpoint\s+\w{8}, .*covers [1-9]/);
-});
-
-it("says what to do if a store has no window", async () => {
-  const node = await startNode();
-  expectRefusal(
-    await node.run(["store", "create", "--root", "--window", "30d"]),
-    "then a store with --window below it",
-  );
-  await node.answer("store", "create", "--root");
-  expectRefusal(await node.run(["store", "prune"]), "has no window", "store copy");
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { LATTICE, newNode, startNode, type Daemon } from "../harness/daemons/index.ts";
+import { IN_PROCESS, LATTICE, startNode, type Daemon } from "../harness/daemons/index.ts";
 import { hasTmux, Screen } from "./tmux.ts";
 
 const PROMPT = /^lattice:[0-9a-f]{4}>$/;
@@ -29,7 +29,7 @@ async function open(node: Daemon, columns = 80): Promise<Screen> {
 }
 
 async function withStore(): Promise<Daemon> {
-  const node = await startNode();
+  const node = await startNode(IN_PROCESS);
   await node.answer("store", "create", "notes", "--root");
   await node.answer("put", "fruit/apple", "green");
   await node.answer("put", "fruit/pear", "yellow");
@@ -131,8 +131,7 @@ describe.skipIf(!hasTmux)("the prompt in a terminal (skipped if tmux is not inst
   });
 
   it("says when the node has stopped, and exits on Ctrl-D", async () => {
-    const node = newNode();
-    await node.start();
+    const node = await startNode();
     await node.answer("store", "create", "--root");
     const screen = await open(node);
     await node.stop();

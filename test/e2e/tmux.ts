@@ -1,6 +1,7 @@
 /** A terminal in tmux: types keys and reads the screen. */
-import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { onTestFinished } from "vitest";
+import { until } from "../harness/until.ts";
 
 export const hasTmux = spawnSync("tmux", ["-V"]).status === 0;
 
@@ -16,8 +17,6 @@ let count = 0;
 export class Screen {
   /** A separate server, which does not affect other terminals. */
   readonly #server = `lattice-test-${process.pid}-${++count}`;
-  readonly #watcher: ChildProcessWithoutNullStreams;
-  readonly #looks = new Set<() => void>();
 
   constructor({ command, env, columns = 80, rows = 30 }: ScreenOptions) {
     const size = ["-x", String(columns), "-y", String(rows)];
@@ -31,12 +30,6 @@ export class Screen {
       },
     );
     if (started.status !== 0) throw new Error(`tmux has failed: ${started.stderr}`);
-    // In control mode, tmux reports all output.
-    this.#watcher = spawn("tmux", ["-L", this.#server, "-C", "attach"], { env });
-    this.#watcher.stdout.on("data", () => {
-      for (const look of this.#looks) look();
-    });
-    this.#tmux("resize-window", "-x", String(columns), "-y", String(rows));
     onTestFinished(() => this.close());
   }
 
@@ -64,25 +57,13 @@ export class Screen {
     return this.#tmux("capture-pane", "-p", "-e").trimEnd();
   }
 
-  /**
-   * Resolves when the screen matches. The only timeout is that of the test, but after a minute the screen is
-   * printed.
-   */
-  async until(fits: (text: string) => boolean): Promise<string> {
-    const { promise, resolve } = Promise.withResolvers<string>();
-    const look = (): void => {
+  /** Resolves with the text of the screen when it fits. */
+  until(fits: (text: string) => boolean): Promise<string> {
+    return until(() => {
       const text = this.text();
-      if (fits(text)) resolve(text);
-    };
-    this.#looks.add(look);
-    const tell = setTimeout(() => console.error(`the screen has stayed at:\n${this.text()}`), TOLD_AFTER_MS);
-    look();
-    try {
-      return await promise;
-    } finally {
-      clearTimeout(tell);
-      this.#looks.delete(look);
-    }
+      if (!fits(text)) throw new Error(`the screen has stayed at:\n${text}`);
+      return text;
+    });
   }
 
   close(): void {
@@ -93,5 +74,3 @@ export class Screen {
     return spawnSync("tmux", ["-L", this.#server, ...args], { encoding: "utf8" }).stdout;
   }
 }
-
-const TOLD_AFTER_MS = 60_000;

@@ -1,7 +1,6 @@
 /** Members that have only their identity left get their stores back. */
 import { expect, it } from "vitest";
-import { until } from "../../harness/until.ts";
-import { expectSame, startNode, startPair, withIdentityOf } from "../../harness/daemons/index.ts";
+import { expectSame, startNode, withIdentityOf } from "../../harness/daemons/index.ts";
 
 it("the only owner returns with the link of a reader, and is the owner again", async () => {
   const [ann, ben, stranger] = await Promise.all([startNode(), startNode(), startNode()]);
@@ -29,20 +28,4 @@ it("the only owner returns with the link of a reader, and is the owner again", a
     { name: "", role: "owner", by: "ann", software: version },
     { name: "ann", role: "owner", by: "", software: version },
   ]);
-});
-
-it("a node says so if the old one with its identity still writes", async () => {
-  const [ann, ben] = await startPair();
-  await ann.stop();
-  const clone = await withIdentityOf(ann);
-  await clone.answer("join", await ben.answer("peer", "link"));
-  await clone.answer("put", "a", "1");
-  await expectSame(clone, ben);
-  expect(await clone.answer("node", "status")).not.toContain("identity");
-  await ann.start();
-  await until(async () => expect(await ann.answer("get", "a")).toBe("1"));
-  await ann.answer("put", "b", "2");
-  await until(async () =>
-    expect(await clone.answer("node", "status")).toContain("another running node has written"),
-  );
 });

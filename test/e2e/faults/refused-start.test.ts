@@ -4,7 +4,13 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { expectRefusal, newNode, temporaryDirectory } from "../../harness/daemons/index.ts";
+import {
+  expectRefusal,
+  freePort,
+  IN_PROCESS,
+  newNode,
+  temporaryDirectory,
+} from "../../harness/daemons/index.ts";
 
 async function takenPort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
@@ -20,7 +26,7 @@ async function expectNothingLeft(words: readonly string[], ...says: string[]): P
   expect(readdirSync(above)).toEqual([]);
   // An existing directory, such as the root of a disk, stays as it was.
   mkdirSync(join(data, "lost+found"), { recursive: true });
-  expectRefusal(await newNode({ directory: data }).run([...words, "--data", data]), ...says);
+  expectRefusal(await newNode({ ...IN_PROCESS, directory: data }).run([...words, "--data", data]), ...says);
   expect(readdirSync(data)).toEqual(["lost+found"]);
 }
 
@@ -66,7 +72,8 @@ it("a cluster member that cannot start leaves no files behind", async () => {
     "--initial",
     `n1=${peer}`,
   ];
-  const [taken, free] = [`127.0.0.1:${port}`, "127.0.0.1:2380"];
+  const peerPort = await freePort();
+  const [taken, free] = [`127.0.0.1:${port}`, `127.0.0.1:${peerPort}`];
   const above = temporaryDirectory();
   const data = join(above, "new", "long".repeat(100));
   expectRefusal(await newNode().run([...start(free), "--data", data]), "its name is too long");
@@ -75,9 +82,12 @@ it("a cluster member that cannot start leaves no files behind", async () => {
   await expectNothingLeft([...start(free), "--client", taken], taken);
   await expectNothingLeft(
     [...start(free), "--client", free],
-    "clients and members cannot both use port 2380",
+    `clients and members cannot both use port ${peerPort}`,
   );
-  await expectNothingLeft([...start(free), "--client", "0.0.0.0:2380"], "cannot both use port 2380");
+  await expectNothingLeft(
+    [...start(free), "--client", `0.0.0.0:${peerPort}`],
+    `cannot both use port ${peerPort}`,
+  );
   await expectNothingLeft([...start(free), "--store", "no:type"], "no store type no:type");
   const certificate = ["--cert-file", junk, "--key-file", junk];
   await expectNothingLeft([...start(free), ...certificate], "certificates for clients cannot be used");

@@ -1,9 +1,9 @@
 /** Clocks are wrong and then corrected. */
-import { writeFileSync } from "node:fs";
+import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
 import { newNode, temporaryDirectory, type Daemon } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -25,22 +25,15 @@ class Machine {
   readonly #clockFile: string;
 
   constructor(aheadMs = 0) {
-    const directory = temporaryDirectory();
-    const preload = join(directory, "clock.mjs");
-    this.#clockFile = join(directory, "clock");
-    writeFileSync(preload, PRELOAD);
+    this.#clockFile = join(temporaryDirectory(), "clock");
     this.setClock(aheadMs);
-    this.node = newNode({
-      directory: join(directory, "data"),
-      env: {
-        NODE_OPTIONS: `--import=${pathToFileURL(preload).href}`,
-        TEST_CLOCK_FILE: this.#clockFile,
-      },
-    });
+    this.node = newNode({ preload: PRELOAD, env: { TEST_CLOCK_FILE: this.#clockFile } });
   }
 
   setClock(aheadMs: number): void {
-    writeFileSync(this.#clockFile, String(aheadMs).padEnd(20));
+    // The node may read at any moment, so the file must never be empty.
+    writeFileSync(`${this.#clockFile}.new`, String(aheadMs));
+    renameSync(`${this.#clockFile}.new`, this.#clockFile);
   }
 }
 
@@ -66,7 +59,7 @@ describe("a clock that is ahead", () => {
     const [ann, ben] = await startBoth();
     ann.setClock(aheadMs);
     // On a busy machine, peers take a while to report their time.
-    while (!(await ann.node.answer("node", "status")).includes("ahead of ben's"));
+    await until(async () => expect(await ann.node.answer("node", "status")).toContain("ahead of ben's"));
     const wrong = await ann.node.run(["put", "k", "1"]);
     expect([wrong.code, wrong.out]).toEqual([0, ""]);
     expect(wrong.err).toMatch(/^warning: this computer's clock is .* ahead of ben's: .*others do not see/);

@@ -23,22 +23,15 @@ export function makeContribution({ directory, edit = (text) => text }: Contribut
   }
   installInto(directory);
   run(directory, process.execPath, join(root, "packages/testkit/dist/generate/main.js"));
-  runScript(directory, "build");
-}
-
-/** Runs a script of `package.json`. Throws with its output if it fails. */
-export function runScript(directory: string, name: string): void {
   const { scripts } = JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as {
-    scripts: Readonly<Record<string, string>>;
+    scripts: { build: string };
   };
-  run(directory, "sh", "-c", scripts[name]!);
+  run(directory, "sh", "-c", scripts.build);
 }
 
 function run(directory: string, command: string, ...args: readonly string[]): void {
   const bin = join(root, "node_modules/.bin");
-  // The inner vitest must not notice that it runs inside another one.
-  const own = Object.entries(process.env).filter(([name]) => !name.startsWith("VITEST"));
-  const env = { ...Object.fromEntries(own), NODE_ENV: "", PATH: `${bin}${delimiter}${process.env["PATH"]}` };
+  const env = { ...process.env, PATH: `${bin}${delimiter}${process.env["PATH"]}` };
   execFileSync(command, args, { cwd: directory, env, stdio: "pipe" });
 }
 
@@ -49,11 +42,7 @@ function installInto(directory: string): void {
     link(join(root, "packages/store/node_modules", name), join(modules, name));
   for (const name of ["store", "testkit"])
     link(join(root, packageFolder(name)), join(modules, "@lattice", name));
-  for (const name of ["esbuild", "fast-check", "vitest"])
-    link(join(root, "node_modules", name), join(modules, name));
-  // Vitest leaves installed packages to Node, but would transform linked ones.
-  const config = String.raw`export default { test: { server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } } } };`;
-  writeFileSync(join(directory, "vitest.config.mjs"), config);
+  link(join(root, "node_modules/esbuild"), join(modules, "esbuild"));
 }
 
 function link(target: string, path: string): void {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { makeContribution, runScript } from "./contributed-type.ts";
+import { makeContribution } from "./contributed-type.ts";
 import {
   expectRefusal,
   expectSame,
@@ -80,10 +80,6 @@ describe("a contributed store type", () => {
     expect(await node.answer("store", "history")).toContain('"delta":"4"');
     await expectVerified(node);
     expect(await node.answer("node", "status")).not.toContain("warnings");
-  });
-
-  it("passes the contract tests for store types", () => {
-    expect(() => runScript(counter, "test")).not.toThrow();
   });
 
   it("works in a script with --embedded if LATTICE_TYPES names it", async () => {

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { connect, methodsOfStore, type LatticeClient } from "../../../packages/api/src/index.ts";
+import { methodsOfStore, type LatticeClient } from "../../../packages/api/src/index.ts";
 import { httpClient } from "../../../packages/http-client/src/index.ts";
 import { DocumentsClient, LatticeProvider } from "../../../packages/types/yjs/src/index.ts";
 import { name, newDoc } from "../../../packages/types/yjs/test/replicas.ts";
@@ -13,9 +13,9 @@ import {
   newNode,
   type Daemon,
 } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
 
 const TYPES = ["--types", join(import.meta.dirname, "../../../packages/types/yjs")];
-const expectSoon = <T>(read: () => T) => expect.poll(read, { interval: 20, timeout: 60_000 });
 
 async function startPair(role: string): Promise<[Daemon, Daemon]> {
   const [ann, bob] = [newNode(), newNode()];
@@ -35,17 +35,15 @@ function editorOn(client: Pick<LatticeClient, "dynamic" | "close">): LatticeProv
   return provider;
 }
 
-const overGrpc = (node: Daemon) => connect(join(node.dataDirectory, "lattice.sock"));
-
 it("an editor's text survives kill -9, and a reader sees it and shows a cursor but cannot type", async () => {
   const [ann, bob] = await startPair("reader");
   const token = readFileSync(join(ann.dataDirectory, "lattice.token"), "utf8").trim();
   const url = new URL(await ann.answer("node", "link")).origin;
-  const [writer, reader] = [editorOn(await overGrpc(ann)), editorOn(await overGrpc(bob))];
+  const [writer, reader] = [editorOn(await ann.connect()), editorOn(await bob.connect())];
   const page = editorOn(httpClient({ url, token }));
   const text = writer.doc.getText("text");
   reader.awareness.setLocalStateField("user", "bob");
-  await expectSoon(() => page.awareness.getStates().get(reader.doc.clientID)).toEqual({ user: "bob" });
+  await until(() => expect(page.awareness.getStates().get(reader.doc.clientID)).toEqual({ user: "bob" }));
   page.doc.getText("large").insert(0, "x".repeat(1_200_000));
   text.insert(0, "saved");
   await Promise.all([page.flush(), writer.flush()]);
@@ -56,7 +54,7 @@ it("an editor's text survives kill -9, and a reader sees it and shows a cursor b
   await ann.start();
   await writer.flush();
   await ann.answer("compact", name);
-  await expectSoon(() => reader.doc.getText("text").toJSON()).toBe("saved, then unsaved");
+  await until(() => expect(reader.doc.getText("text").toJSON()).toBe("saved, then unsaved"));
   expect(reader.doc.getText("large").length).toBe(1_200_000);
 
   reader.doc.getText("text").insert(0, "no");
@@ -74,12 +72,12 @@ it("the command line edits a text, and a revocation takes back its member's edit
   await expectSame(ann, bob);
   await ann.answer("append", name, "!");
   await ann.answer("compact", name);
-  const editor = editorOn(await overGrpc(ann));
-  await expectSoon(() => editor.doc.getText("text").toJSON()).toBe("Hello, world SPAM!");
+  const editor = editorOn(await ann.connect());
+  await until(() => expect(editor.doc.getText("text").toJSON()).toBe("Hello, world SPAM!"));
 
   const { public_key } = await bob.json<{ public_key: string }>("node", "status");
   await ann.answer("peer", "revoke", public_key, "--since", "1h", "--yes");
-  await expectSoon(() => editor.doc.getText("text").toJSON()).toBe("Hello, world!");
+  await until(() => expect(editor.doc.getText("text").toJSON()).toBe("Hello, world!"));
   await expectVerified(ann);
   await ann.answer("store", "copy", "copy");
   expect(await ann.answer("list", "--store", "copy")).toBe(name);

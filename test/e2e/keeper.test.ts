@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { newKeeper, startNode, temporaryDirectory } from "../../harness/daemons/index.ts";
+import { newKeeper, startNode, temporaryDirectory } from "../harness/daemons/index.ts";
 
 it("a keeper carries a store to a new member across a crash, and learns nothing of it", async () => {
   const keeper = newKeeper({ flags: ["--metrics", "0", "--log-level", "debug", "--json"] });

@@ -8,10 +8,11 @@ import {
   expectRefusal,
   expectSame,
   expectVerified,
+  IN_PROCESS,
   startNode,
   startPair,
   type Daemon,
-} from "../../harness/daemons/index.ts";
+} from "../../../../test/harness/daemons/index.ts";
 
 const COUNT = 200;
 const keys = Array.from({ length: COUNT }, (_, at) => `key-${at}`);
@@ -47,7 +48,7 @@ async function writeAll(node: Daemon): Promise<string> {
 }
 
 async function startWritten(): Promise<{ node: Daemon; store: string }> {
-  const node = await startNode();
+  const node = await startNode(IN_PROCESS);
   await node.answer("store", "create", "--root");
   return { node, store: await writeAll(node) };
 }
@@ -59,7 +60,7 @@ async function expectAll(node: Daemon): Promise<void> {
 }
 
 it("damaged records of a log are reported, and a rebuild restores them from a peer", async () => {
-  const [node, peer] = await startPair();
+  const [node, peer] = await startPair(IN_PROCESS);
   const store = await writeAll(node);
   await expectSame(node, peer);
   await node.stop();

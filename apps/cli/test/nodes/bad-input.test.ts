@@ -2,10 +2,18 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { expectRefusal, newNode, sharedNode, startNode, type Answer } from "../../harness/daemons/index.ts";
+import {
+  expectRefusal,
+  freePort,
+  IN_PROCESS,
+  sharedNode,
+  startNode,
+  type Answer,
+} from "../../../../test/harness/daemons/index.ts";
+import { until } from "../../../../test/harness/until.ts";
 
 describe("a node with two stores", () => {
-  const node = sharedNode();
+  const node = sharedNode(IN_PROCESS);
   let store: string;
   let before: string;
 
@@ -63,11 +71,6 @@ describe("a node with two stores", () => {
       what: "a key that is too large",
       words: () => ["put", file("key", "k".repeat(4097)), "v", "--store", "first"],
       says: ["key has 4097 bytes", "at most 4096"],
-    },
-    {
-      what: "a key that is too large",
-      words: () => ["put", file("key", "k".repeat(4097)), "v", "--store", "first"],
-      says: ["4097 bytes", "at most 4096"],
     },
     {
       what: "a directory as a value",
@@ -208,8 +211,8 @@ describe("a node with two stores", () => {
 });
 
 describe("an invite", () => {
-  const inviter = sharedNode();
-  const guest = sharedNode();
+  const inviter = sharedNode(IN_PROCESS);
+  const guest = sharedNode(IN_PROCESS);
   beforeAll(() => inviter.answer("store", "create", "--root"));
 
   it("is rejected if it is damaged", async () => {
@@ -233,19 +236,17 @@ describe("an invite", () => {
   });
 
   it("is rejected if the inviter does not know it", async () => {
-    const forgetful = await startNode();
+    const forgetful = await startNode({
+      ...IN_PROCESS,
+      env: { LATTICE_LISTEN: `127.0.0.1:${await freePort()}` },
+    });
     await forgetful.answer("store", "create", "--root");
     const token = await forgetful.answer("peer", "invite");
-    const { addresses } = await forgetful.json<{ addresses: string[] }>("node", "status");
     await forgetful.stop();
     for (const name of ["stores", "meta.db"]) {
       rmSync(join(forgetful.dataDirectory, name), { recursive: true });
     }
-    const port = /\/tcp\/(\d+)/.exec(addresses.join())![1]!;
-    await newNode({
-      directory: forgetful.dataDirectory,
-      env: { LATTICE_LISTEN: `127.0.0.1:${port}` },
-    }).start();
+    await forgetful.start();
     expectRefusal(
       withoutNotes(await guest.run(["join", token])),
       "does not know this invite",
@@ -255,17 +256,19 @@ describe("an invite", () => {
 
   it("is rejected after it has expired", async () => {
     const token = await inviter.answer("peer", "invite", "--expires", "1s");
-    const early = await startNode();
+    const early = await startNode(IN_PROCESS);
     // The same node can use its invite again until it expires.
-    let answer = await early.run(["join", token]);
-    while (answer.code === 0) answer = await early.run(["join", token]);
+    const answer = await until(async () => {
+      const joined = await early.run(["join", token]);
+      return joined.code !== 0 && joined;
+    });
     expectRefusal(withoutNotes(answer), "expired", "ask for a new one");
   });
 
   it("is rejected after another node has used it", async () => {
     const token = await inviter.answer("peer", "invite");
     await guest.answer("join", token);
-    const late = await startNode();
+    const late = await startNode(IN_PROCESS);
     expectRefusal(
       withoutNotes(await late.run(["join", token])),
       "used by somebody else",
@@ -277,6 +280,36 @@ describe("an invite", () => {
       "another node",
     );
   });
+});
+
+it("explain is rejected for a store type without conflicts and for a key that was never written", async () => {
+  const node = await startNode(IN_PROCESS);
+  await node.answer("store", "create", "--root");
+  const refusals = [
+    [["explain", "nothing"], 'error: nothing was ever written to "nothing"\n'],
+    [["explain", ""], "error: the key is empty"],
+  ] as const;
+  for (const [words, says] of refusals) {
+    const { code, err } = await node.run(words);
+    expect(code).toBe(1);
+    expect(err).toContain(says);
+  }
+  await node.answer("store", "create", "journal", "--root", "--type", "core:logstore");
+  const { code, err } = await node.run(["explain", "x", "--store", "journal"]);
+  expect({ code, err }).toEqual({
+    code: 1,
+    err: "error: a core:logstore has no conflicts to explain\n",
+  });
+});
+
+it("store prune says what to do if a store has no window", async () => {
+  const node = await startNode(IN_PROCESS);
+  expectRefusal(
+    await node.run(["store", "create", "--root", "--window", "30d"]),
+    "then a store with --window below it",
+  );
+  await node.answer("store", "create", "--root");
+  expectRefusal(await node.run(["store", "prune"]), "has no window", "store copy");
 });
 
 /** A join prints its progress before the error. */

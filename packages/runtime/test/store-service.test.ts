@@ -5,10 +5,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { LatticeClient } from "../../packages/api/src/index.ts";
-import { kvstoreV1 } from "../../packages/kvstore/src/index.ts";
-import { utf8 } from "../../packages/model/src/index.ts";
-import { openRuntime } from "../../packages/runtime/src/index.ts";
+import type { LatticeClient } from "@lattice/api";
+import { kvstoreV1 } from "@lattice/kvstore";
+import { utf8 } from "@lattice/model";
+import { openRuntime } from "../src/index.ts";
 
 async function newNode(): Promise<LatticeClient> {
   const dataDirectory = mkdtempSync(join(tmpdir(), "lattice-names-"));

@@ -1,10 +1,18 @@
 /**
- * Changes of members and stores reach a member that was offline. Ann acts, while first Ben and then Cara is offline.
+ * Changes of members and stores reach a member that was offline. Ann acts, while Ben, whom most changes concern, is
+ * offline. Soak repeats that with the bystander Cara.
  * The cases use several root stores, each with a child and a grandchild, so that they all share one restart.
  */
 import { beforeAll, describe, expect, it } from "vitest";
-import { expectRefusal, sharedNode, SharedStore, type Daemon } from "../harness/daemons/index.ts";
-import { until } from "../harness/until.ts";
+import {
+  expectRefusal,
+  IN_PROCESS,
+  sharedNode,
+  SharedStore,
+  type Daemon,
+} from "../../../../test/harness/daemons/index.ts";
+import { effort } from "../../../../test/harness/effort.ts";
+import { until } from "../../../../test/harness/until.ts";
 
 interface Team {
   readonly ann: SharedStore;
@@ -160,8 +168,8 @@ const REFUSED: readonly (readonly [line: string, says: string | RegExp])[] = [
   ["store sync-children a,,b", "invalid pattern"],
 ];
 
-describe.each(["ben", "cara"] as const)("while %s is offline", (offline) => {
-  const nodes = { ann: sharedNode(), ben: sharedNode(), cara: sharedNode() };
+describe.each(effort<(keyof Team)[]>(["ben"], ["ben", "cara"]))("while %s is offline", (offline) => {
+  const nodes = { ann: sharedNode(IN_PROCESS), ben: sharedNode(IN_PROCESS), cara: sharedNode(IN_PROCESS) };
   const teams = new Map<string, Team>();
 
   beforeAll(async () => {
