@@ -1,5 +1,5 @@
 /** Runs the programs of docs/clients.md and the clients in examples/ against a node. */
-import { spawn, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
@@ -9,29 +9,26 @@ import { basename, dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { answersOf, consoleBlocks, SHELL } from "./console-blocks.ts";
-import { Daemon, freePort } from "../harness/daemons/index.ts";
+import { freePort, sharedNode } from "../harness/daemons/index.ts";
+import { isSoak } from "../harness/effort.ts";
+import { RunningProgram, type Command } from "./running-program.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const page = readFileSync(join(ROOT, "docs/clients.md"), "utf8");
 const directory = mkdtempSync(join(tmpdir(), "lattice-clients-"));
-const node = new Daemon({ directory: join(directory, "data"), env: { LATTICE_WEB: "0" } });
+const node = sharedNode({ hasPage: true });
 let port = "";
 let env: NodeJS.ProcessEnv = {};
 
 beforeAll(async () => {
-  [, port] = /localhost:(\d+)/.exec(await node.start("--json")) as unknown as [string, string];
+  ({ port } = new URL(await node.answer("node", "link")));
   const TOKEN = readFileSync(join(node.dataDirectory, "lattice.token"), "utf8").trim();
   env = { ...process.env, LATTICE_DATA: node.dataDirectory, TOKEN, PYTHONUNBUFFERED: "1", LANG: "C.UTF-8" };
   await node.answer("store", "create", "notes", "--root");
   await node.answer("store", "create", "cases", "--root");
 });
 
-afterAll(async () => {
-  await node.kill();
-  rmSync(directory, { recursive: true, force: true });
-});
-
-type Command = readonly [program: string, ...words: string[]];
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Language {
   readonly name: string;
@@ -39,6 +36,8 @@ interface Language {
   readonly fence: string;
   /** The tests are skipped if it is not installed. */
   readonly tool: string;
+  /** Its compiler is so slow that only soak runs it. */
+  readonly isSlow?: boolean;
   /** Also contains the program of the page. */
   readonly example?: { readonly program: string; readonly client: string; readonly cases: string };
   /** Where to run the program. Default: the directory of its file. */
@@ -67,6 +66,7 @@ const LANGUAGES: readonly Language[] = [
     name: "Kotlin",
     fence: "kotlin",
     tool: "kotlinc",
+    isSlow: true,
     example: {
       program: "examples/kotlin-client/Hello.kt",
       client: "examples/kotlin-client/LatticeClient.kt",
@@ -90,6 +90,7 @@ const LANGUAGES: readonly Language[] = [
     name: "Go",
     fence: "go",
     tool: "go",
+    isSlow: true,
     build: ([file]) => must("go", "build", "-o", `${file}.out`, file!),
     run: (file) => [`${file}.out`],
   },
@@ -106,7 +107,9 @@ const LANGUAGES: readonly Language[] = [
   },
 ];
 
-describe.each(LANGUAGES)("a program in $name", ({ name, fence, tool, example, cwd, build, run }) => {
+const TRIED = LANGUAGES.filter(({ isSlow = false }) => isSoak || !isSlow);
+
+describe.each(TRIED)("a program in $name", ({ name, fence, tool, example, cwd, build, run }) => {
   const isMissing = !has(tool);
   const skipped = isMissing ? ` (skipped because ${tool} is not installed)` : "";
 
@@ -122,19 +125,19 @@ describe.each(LANGUAGES)("a program in $name", ({ name, fence, tool, example, cw
   });
 
   it.skipIf(isMissing)(`writes, reads and watches as the page shows${skipped}`, async () => {
-    const program = new Running(run(hello), cwd);
+    const program = start(run(hello), cwd);
     const [, output] = /^```text\n(.*?)^```$/ms.exec(page)!;
-    await program.until(output!);
+    await program.prints((printed) => printed.endsWith(output!));
     await node.answer("--store", "notes", "put", "color", "red");
-    await program.until(`${output}color is red\n`);
+    await program.prints((printed) => printed.endsWith(`${output}color is red\n`));
     await node.answer("--store", "notes", "delete", "color");
-    await program.until(`${output}color is red\ncolor is deleted\n`);
+    await program.prints((printed) => printed.endsWith(`${output}color is red\ncolor is deleted\n`));
     if (example === undefined) return;
     expect(readFileSync(join(ROOT, example.program), "utf8")).toBe(blockOf(fence));
     await node.kill();
-    await node.start("--web", port);
+    await node.start();
     await node.answer("--store", "notes", "put", "color", "blue");
-    await program.until("color is deleted\ncolor is blue\n");
+    await program.prints((printed) => printed.endsWith("color is deleted\ncolor is blue\n"));
     await node.answer("--store", "notes", "delete", "color");
   });
 
@@ -142,14 +145,14 @@ describe.each(LANGUAGES)("a program in $name", ({ name, fence, tool, example, cw
 
   it.skipIf(isMissing)(`gets every value back, a clear error, and all changes${skipped}`, async () => {
     const command = run(join(own, basename(example.cases)));
-    const calls = new Running([...command, port, String(await freePort())]);
-    expect((await calls.end()).replaceAll(/port \d+/g, "port N").split("\n")).toEqual(CASES);
+    const calls = start([...command, port, String(await freePort())]);
+    expect((await outputOf(calls)).replaceAll(/port \d+/g, "port N").split("\n")).toEqual(CASES);
     const { promise: isRead, resolve: breakStream } = Promise.withResolvers<void>();
     const server = await brokenServer(isRead);
-    const watching = new Running([...command, String(server.port)]);
-    await watching.until("p3 a\n");
+    const watching = start([...command, String(server.port)]);
+    await watching.prints((printed) => printed.endsWith("p3 a\n"));
     breakStream();
-    expect((await watching.end()).split("\n")).toEqual(CHANGES);
+    expect((await outputOf(watching)).split("\n")).toEqual(CHANGES);
     expect(server.resumed).toEqual(["", "Mg==", "Mg==", "NA=="]);
   });
 });
@@ -258,41 +261,12 @@ function must(program: string, ...words: readonly string[]): void {
   expect(status, stderr).toBe(0);
 }
 
-/** A program that ends with the test. */
-class Running {
-  readonly #ended: Promise<unknown>;
-  #output = "";
-  #errors = "";
-  #look = (): void => undefined;
+function start(command: Command, cwd = directory): RunningProgram {
+  return new RunningProgram(command, { cwd, env });
+}
 
-  constructor([program, ...words]: Command, cwd = directory) {
-    const child = spawn(program, words, { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
-    this.#ended = once(child, "close");
-    onTestFinished(() => void child.kill("SIGKILL"));
-    child.stdout.setEncoding("utf8").on("data", (part: string) => {
-      this.#output += part;
-      this.#look();
-    });
-    child.stderr.setEncoding("utf8").on("data", (part: string) => (this.#errors += part));
-  }
-
-  /** Resolves when the output ends with `expected`. */
-  async until(expected: string): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.#look = () => {
-      if (this.#output.endsWith(expected)) resolve();
-    };
-    this.#look();
-    const ended = this.#ended.then(() => {
-      throw new Error(`the program ended: ${this.#output}${this.#errors}`);
-    });
-    await Promise.race([promise, ended]);
-  }
-
-  /** Resolves with the output when the program has ended. */
-  async end(): Promise<string> {
-    await this.#ended;
-    expect(this.#errors).toBe("");
-    return this.#output;
-  }
+async function outputOf(program: RunningProgram): Promise<string> {
+  await program.ended;
+  expect(program.errors).toBe("");
+  return program.output;
 }

@@ -3,16 +3,22 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { until } from "../harness/until.ts";
-import { expectSame, expectVerified, newNode, temporaryDirectory } from "../harness/daemons/index.ts";
+import {
+  expectSame,
+  expectVerified,
+  IN_PROCESS,
+  newNode,
+  temporaryDirectory,
+} from "../harness/daemons/index.ts";
 import { blocksOf, runBlock } from "./team-transcript.ts";
 
 it("an owner loses both devices, one to a thief, and returns with her phrase, as the example shows", async () => {
   const nodes = {
-    laptop: newNode(),
-    phone: newNode(),
-    server: newNode(),
-    thief: newNode(),
-    tablet: newNode(),
+    laptop: newNode(IN_PROCESS),
+    phone: newNode(IN_PROCESS),
+    server: newNode(IN_PROCESS),
+    thief: newNode(IN_PROCESS),
+    tablet: newNode(IN_PROCESS),
   };
   const { laptop, server, thief, tablet } = nodes;
   await Promise.all(Object.values(nodes).map((node) => node.start()));

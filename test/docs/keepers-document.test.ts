@@ -1,7 +1,7 @@
 /** Runs the examples for a team in docs/keepers.md. */
 import { it, onTestFinished } from "vitest";
 import { keeperToken, openKeeper } from "../../packages/runtime/src/keeper/index.ts";
-import { newNode, temporaryDirectory } from "../harness/daemons/index.ts";
+import { IN_PROCESS, newNode, temporaryDirectory } from "../harness/daemons/index.ts";
 import { blocksOf, runBlock } from "./team-transcript.ts";
 
 async function startKeeper(): Promise<{ key: string; token: string }> {
@@ -16,7 +16,7 @@ async function startKeeper(): Promise<{ key: string; token: string }> {
 }
 
 it("a team adds a keeper, meets through it, and moves to another, as the examples show", async () => {
-  const nodes = { ann: newNode(), ben: newNode() };
+  const nodes = { ann: newNode(IN_PROCESS), ben: newNode(IN_PROCESS) };
   const [first, second] = await Promise.all([
     startKeeper(),
     startKeeper(),
