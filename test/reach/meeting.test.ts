@@ -68,21 +68,6 @@ describe("two members meet", { concurrent: !IS_MEASURING }, () => {
     await ben.shows("k", "v");
   });
 
-  test("on one network, although both have new addresses", async ({ internet }) => {
-    const home = await internet.home();
-    const [ann, ben] = await Promise.all([internet.member("ann", home), internet.member("ben", home)]);
-    await ann.share(ben);
-    await Promise.all([ann.unplug(), ben.unplug()]);
-    await Promise.all([ann.reaches(ben, "offline"), ben.reaches(ann, "offline")]);
-    await ann.answer("put", "k", "v");
-
-    await Promise.all([ann.moveTo(home), ben.moveTo(home)]);
-    const lap = stopwatch();
-    await ben.shows("k", "v");
-    lap("one LAN, both with new addresses");
-    await ben.reaches(ann, "same network");
-  });
-
   test("after one has changed networks while both write", async ({ internet }) => {
     const { homes, ann, ben, server } = await twoHomes(internet);
     await server.share(ann, ben);

@@ -17,7 +17,8 @@ const IDLE_MS = 60_000;
 
 test(
   `${OFFICE_COUNT} members behind one router meet, and get each write about once`,
-  { timeout: 1_200_000 },
+  // Measuring takes minutes by design.
+  IS_MEASURING ? { timeout: 1_200_000 } : {},
   async ({ internet }) => {
     const office = await internet.home();
     const server = await internet.member("server", internet);
