@@ -12,6 +12,7 @@
  * Programs that run without vitest, such as benchmarks, import `daemon.ts` alone.
  */
 export type { Answer } from "../../../apps/cli/demo/node-process.ts";
+export { temporaryDirectory } from "../temporary-directory.ts";
 export { Daemon, freePort, LATTICE } from "./daemon.ts";
 export { expectRefusal, expectSame, expectVerified } from "./expectations.ts";
 export { KeyValues } from "./key-values.ts";
@@ -30,6 +31,5 @@ export {
   sharedNode,
   startNode,
   startPair,
-  temporaryDirectory,
   withIdentityOf,
 } from "./test-daemons.ts";

@@ -1,9 +1,10 @@
-/** Daemons and directories that last as long as a test or a suite. */
+/** Daemons that last as long as a test or a suite. */
 import { randomUUID } from "node:crypto";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
+import { temporaryDirectory } from "../temporary-directory.ts";
 import { Daemon, type DaemonOptions } from "./daemon.ts";
 import { InProcessNode } from "./in-process-node.ts";
 import { KeeperDaemon, type KeeperOptions } from "./keeper-daemon.ts";
@@ -81,10 +82,4 @@ function completed({ release, directory = temporaryDirectory(), ...rest }: Optio
 function killedAfterTest<Kind extends Daemon>(daemon: Kind): Kind {
   onTestFinished(() => daemon.kill());
   return daemon;
-}
-
-export function temporaryDirectory(): string {
-  const path = mkdtempSync(join(tmpdir(), "lattice-e2e-"));
-  onTestFinished(() => rmSync(path, { recursive: true, force: true }));
-  return path;
 }
