@@ -1,17 +1,13 @@
 /** Runs the same program with a node and with a cluster. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { until } from "../harness/until.ts";
+import { LocalCluster } from "../harness/clusters/local-cluster.ts";
+import { temporaryDirectory } from "../harness/temporary-directory.ts";
 import type { LatticeClient } from "../../packages/api/src/index.ts";
-import { startClusterMember, type ClusterMember } from "../../packages/consensus/cluster/src/index.ts";
 import { openClusterClient, openLatticeClient } from "../../packages/consensus/cluster/src/client/index.ts";
 import { LatticeError, utf8 } from "../../packages/model/src/index.ts";
 import { openRuntime, shippedStoreTypes } from "../../packages/runtime/src/index.ts";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { counter } from "../../examples/counter-store/src/index.ts";
 import { set } from "../../packages/types/set/src/index.ts";
-import { freePorts } from "../../packages/testkit/src/clusters/index.ts";
 
 type StoreType = (typeof shippedStoreTypes)[number];
 
@@ -28,42 +24,16 @@ async function onNode(): Promise<LatticeClient> {
   return runtime.client;
 }
 
-async function startThree(): Promise<{ readonly members: ClusterMember[]; readonly endpoints: string[] }> {
-  const ports = await freePorts(6);
-  const names = ["n1", "n2", "n3"];
-  const peerOf = (at: number): string => `127.0.0.1:${ports[2 * at + 1]}`;
-  const initial = { members: Object.fromEntries(names.map((name, at) => [name, peerOf(at)])) };
-  const directory = temporaryDirectory();
-  const members = await Promise.all(
-    names.map((name, at) =>
-      startClusterMember({
-        name,
-        dataDirectory: join(directory, name),
-        client: { host: "127.0.0.1", port: ports[2 * at]! },
-        peer: { host: "127.0.0.1", port: ports[2 * at + 1]! },
-        initial,
-        electionTimeoutMs: 300,
-        heartbeatMs: 30,
-        storeTypes: TYPES,
-      }),
-    ),
-  );
-  onTestFinished(async () => {
-    await Promise.all(members.map((member) => member.stop()));
-  });
-  return { members, endpoints: members.map(({ ports: { client } }) => `127.0.0.1:${client}`) };
+async function startThree(): Promise<{ readonly cluster: LocalCluster; readonly endpoints: string[] }> {
+  const cluster = await LocalCluster.start(3, { storeTypes: TYPES });
+  onTestFinished(() => cluster[Symbol.asyncDispose]());
+  return { cluster, endpoints: cluster.all.map(({ endpoint }) => endpoint) };
 }
 
 async function clientOf(endpoints: readonly string[]): Promise<LatticeClient> {
   const client = await openLatticeClient({ endpoints, timeoutMs: 20_000 });
   onTestFinished(() => client.close());
   return client;
-}
-
-function temporaryDirectory(): string {
-  const path = mkdtempSync(join(tmpdir(), "lattice-either-way-"));
-  onTestFinished(() => rmSync(path, { recursive: true, force: true }));
-  return path;
 }
 
 const places: readonly (readonly [string, () => Promise<LatticeClient>])[] = [
@@ -239,7 +209,7 @@ describe("on a cluster", () => {
   });
 
   test("no increment is lost or duplicated while the leader changes", async () => {
-    const { members, endpoints } = await startThree();
+    const { cluster, endpoints } = await startThree();
     const client = await clientOf(endpoints);
     const counters = await Called.make(client, "example:counter", "visits");
     let counted = 0;
@@ -249,17 +219,9 @@ describe("on a cluster", () => {
       if (code === "none") counted += 1;
       else unknown += 1;
     };
-    for (let round = 0; round < 3; round++) {
+    for (const leader of ["m2", "m3", "m1"]) {
       const counting = Array.from({ length: 40 }, count);
-      // On a busy machine, a transfer can time out.
-      await until(async () => {
-        const leader = members.find((member) => member.status().leader === member.id);
-        const others = members.filter((member) => member !== leader);
-        const admin = await openClusterClient({ endpoints: [`127.0.0.1:${leader!.ports.client}`] });
-        await admin.maintenance
-          .moveLeader({ targetID: BigInt(others[round % 2]!.id) })
-          .finally(() => void admin.close());
-      });
+      await cluster.lead(leader);
       await Promise.all(counting);
     }
     const { value } = await counters.call("get", { name: "page" });
