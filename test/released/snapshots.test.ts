@@ -15,7 +15,7 @@ import {
 } from "../../packages/consensus/cluster/test/restore/sample-data.ts";
 import { lattice } from "../../packages/testkit/src/clusters/index.ts";
 import { isReleasedMissing, releasedCommand } from "../harness/daemons/index.ts";
-import { temporaryDirectory } from "../harness/daemons/test-daemons.ts";
+import { temporaryDirectory } from "../harness/temporary-directory.ts";
 
 const AS_ROOT = ["--user", `root:${ROOT.password}`];
 

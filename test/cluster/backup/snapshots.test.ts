@@ -13,7 +13,7 @@ import {
   ROOT,
 } from "../../../packages/consensus/cluster/test/restore/sample-data.ts";
 import { etcd as etcdProgram, versionOf } from "../../../packages/testkit/src/clusters/index.ts";
-import { temporaryDirectory } from "../../harness/daemons/test-daemons.ts";
+import { temporaryDirectory } from "../../harness/temporary-directory.ts";
 
 const isEtcdMissing =
   versionOf("etcd", "--version") === undefined || versionOf("etcdctl", "version") === undefined;

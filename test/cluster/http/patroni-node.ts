@@ -5,7 +5,7 @@ import { chownSync, existsSync, globSync, readFileSync, writeFileSync } from "no
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { freePorts, versionOf } from "../../../packages/testkit/src/clusters/index.ts";
-import { temporaryDirectory } from "../../harness/daemons/test-daemons.ts";
+import { temporaryDirectory } from "../../harness/temporary-directory.ts";
 
 /** Debian keeps the server's programs out of PATH. */
 const [POSTGRES] = [

@@ -14,7 +14,7 @@ import {
   type ClusterClientOptions,
 } from "../../../packages/consensus/cluster/src/client/index.ts";
 import { MemberProcess, type ServerProgram } from "../../../packages/testkit/src/clusters/index.ts";
-import { temporaryDirectory } from "../daemons/test-daemons.ts";
+import { temporaryDirectory } from "../temporary-directory.ts";
 import { freeSeat } from "./free-seat.ts";
 
 export class LoneProcess extends MemberProcess {
