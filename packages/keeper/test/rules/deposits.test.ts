@@ -1,0 +1,206 @@
+/** Which files a keeper takes, and when it frees them (encryption.md §6). */
+import { fileKeyOf } from "@lattice/files";
+import type { Store } from "@lattice/kernel";
+import {
+  encodeFileRef,
+  hlcFromMs,
+  makeId,
+  sha256,
+  u64be,
+  utf8,
+  type FileRef,
+  type PubKey,
+  type StoreId,
+} from "@lattice/model";
+import { MemoryStorage } from "@lattice/storage";
+import { FakeClock } from "@lattice/testkit";
+import { expect, it, vi } from "vitest";
+import { partOf } from "../../../../test/harness/part-of.ts";
+import { TEAM_TABLES } from "../../src/keeper-disk.ts";
+import { FILE_EXTRA_BYTES, FILE_GRACE_MS, SCRUB_MS, SWEEP_MS } from "../../src/limits.ts";
+import { Registry } from "../../src/registry.ts";
+import { Deposits } from "../../src/team/deposits.ts";
+import { Quota } from "../../src/team/quota.ts";
+import { Shelf } from "../../src/team/shelf.ts";
+import { GRANT, recordOf } from "./records.ts";
+
+const [WRITER, READER, ID] = [utf8("writer") as PubKey, utf8("reader") as PubKey, utf8("store") as StoreId];
+const fileOf = (size: number): FileRef => ({ hash: sha256(utf8(String(size))), size: BigInt(size) });
+const FILE = fileOf(1_000);
+
+interface List {
+  readonly files?: readonly FileRef[];
+  readonly listedMs?: number;
+  readonly checkpointMs?: number;
+  readonly counts?: boolean;
+}
+
+function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
+  const [registry, clock] = [new Registry(), new FakeClock()];
+  registry.put(recordOf("team"));
+  const disk = { delivered: [FILE], archives: [] as number[], freeCount: 0, reread: [] as FileRef[] };
+  const files = {
+    entrusted: async () => disk.delivered.map((file) => ({ file })),
+    free: async () => (disk.freeCount += 1),
+    audit: { reread: async (file: FileRef) => disk.reread.push(file) },
+  };
+  const history: { snapshot?: object } = {};
+  const roster = { can: (peer: PubKey, right: string) => peer === WRITER && right === "write" };
+  const store = partOf<Store>({
+    id: ID,
+    isOpen: true,
+    history,
+    roster,
+    place: { archives: { list: () => disk.archives } },
+  });
+  const pruning = { checkpoint: (): object | undefined => undefined };
+  const log = vi.fn<(...line: unknown[]) => void>();
+  const deposits = new Deposits(
+    partOf({ clock, pruning, catalog: { open: () => [store] }, files: { of: async () => files } }),
+    {
+      storage,
+      quota: new Quota("team", { registry, clock }),
+      log,
+    },
+  );
+  const host = deposits.hostOf(store);
+  return {
+    ...{ clock, disk, host, store, storage, log },
+    bytes: () => registry.get("team")!.bytes,
+    take: (file = FILE, peer = WRITER) => host.take!(peer, file),
+    isKept: () => host.references!().has(fileKeyOf(FILE)),
+    tickAfter: (ms: number) => {
+      clock.jump(ms);
+      return deposits.onTick();
+    },
+    /** Follows a checkpoint. Its times count from now. */
+    follow: ({ files: listed = [], listedMs = 0, checkpointMs = listedMs, counts = true }: List) => {
+      const keys = [...listed.map(encodeFileRef), u64be(clock.now() + listedMs)];
+      history.snapshot = { ref: {}, rowsOf: () => keys.map((key) => [key]) };
+      const id = makeId(hlcFromMs(clock.now() + checkpointMs), sha256(ID));
+      pruning.checkpoint = () => ({ id, counts });
+    },
+  };
+}
+
+it("takes a file from a writer if it fits, counts it at once, and still has it after a crash", async () => {
+  const { take, bytes, storage, host } = newKeeper();
+  const rest = GRANT.quotaBytes - 1_000 - 2 * FILE_EXTRA_BYTES;
+  expect([await take(FILE, READER), await take(), bytes()]).toEqual([false, true, 1_000 + FILE_EXTRA_BYTES]);
+  expect([await take(fileOf(rest + 1)), await take(fileOf(rest))]).toEqual([false, true]);
+  expect([await take(FILE, READER), await take(), bytes()]).toEqual([true, true, GRANT.quotaBytes]);
+  expect([host.fetchMode!(), host.isSettled!(), newKeeper(storage.crash()).bytes()]).toEqual([
+    "always",
+    true,
+    GRANT.quotaBytes,
+  ]);
+});
+
+it.each<[string, List, boolean]>([
+  ["frees a file that a list lacks over a week after the request", { listedMs: FILE_GRACE_MS + 1 }, false],
+  ["keeps it within that week", { listedMs: FILE_GRACE_MS }, true],
+  ["keeps a file that is listed", { listedMs: 2 * FILE_GRACE_MS, files: [fileOf(1), FILE] }, true],
+  ["frees it beside others that are listed", { listedMs: 2 * FILE_GRACE_MS, files: [fileOf(1)] }, false],
+  [
+    "believes no list that is dated after its checkpoint",
+    { listedMs: 2 * FILE_GRACE_MS, checkpointMs: 0 },
+    true,
+  ],
+  ["goes by the list's date if that is earlier", { checkpointMs: 2 * FILE_GRACE_MS }, true],
+  ["believes no checkpoint that is cut", { listedMs: 2 * FILE_GRACE_MS, counts: false }, true],
+])("%s", async (_, list, isKept) => {
+  const keeper = newKeeper();
+  await keeper.take();
+  keeper.follow(list);
+  await keeper.tickAfter(0);
+  expect([keeper.isKept(), keeper.bytes() > 0, keeper.disk.freeCount]).toEqual([
+    isKept,
+    isKept,
+    Number(!isKept),
+  ]);
+  expect(newKeeper(keeper.storage.crash()).isKept()).toBe(isKept);
+});
+
+it("keeps an unlisted file while an older archive is left, or when a writer asks again", async () => {
+  const { take, follow, tickAfter, isKept, disk, clock, host, storage } = newKeeper();
+  const isFreeing = () => host.isFreeing!(fileKeyOf(FILE));
+  expect(isFreeing()).toBe(false);
+  await take();
+  disk.archives = [clock.now() + 2 * FILE_GRACE_MS];
+  follow({ listedMs: 2 * FILE_GRACE_MS });
+  await tickAfter(2 * FILE_GRACE_MS);
+  expect([isKept(), isFreeing()]).toEqual([true, true]);
+  await take();
+  expect([isFreeing(), newKeeper(storage.crash()).host.isFreeing!(fileKeyOf(FILE))]).toEqual([false, false]);
+});
+
+it("frees an unlisted file once the older archives are gone, unless the checkpoint goes back", async () => {
+  const { take, follow, tickAfter, isKept, disk, clock, host } = newKeeper();
+  await take();
+  disk.archives = [clock.now()];
+  for (const [listedMs, isFreeing] of [
+    [2 * FILE_GRACE_MS, true],
+    [0, false],
+    [2 * FILE_GRACE_MS, true],
+  ] as const) {
+    follow({ listedMs });
+    await tickAfter(SWEEP_MS);
+    expect(host.isFreeing!(fileKeyOf(FILE))).toBe(isFreeing);
+  }
+  disk.archives = [clock.now() + 1];
+  await tickAfter(SWEEP_MS - 1);
+  expect(isKept()).toBe(true);
+  await tickAfter(1);
+  expect(isKept()).toBe(false);
+});
+
+it("forgets a file whose content has not come within a week, but not while its store is closed", async () => {
+  const { take, tickAfter, isKept, disk, store } = newKeeper();
+  disk.delivered = [];
+  await take();
+  await tickAfter(FILE_GRACE_MS);
+  Object.assign(store, { isOpen: false });
+  await tickAfter(SWEEP_MS);
+  expect(isKept()).toBe(true);
+  Object.assign(store, { isOpen: true });
+  await tickAfter(SWEEP_MS);
+  expect(isKept()).toBe(false);
+});
+
+it("reads each file once a week, also across a restart, and logs damage", async () => {
+  const { take, tickAfter, disk, storage, host, log } = newKeeper();
+  await take();
+  await tickAfter(SCRUB_MS - SWEEP_MS);
+  expect(disk.reread).toEqual([]);
+  await tickAfter(SWEEP_MS);
+  const restarted = newKeeper(storage.crash());
+  await restarted.tickAfter(SCRUB_MS + SWEEP_MS);
+  expect([disk.reread, restarted.disk.reread]).toEqual([[FILE], []]);
+  (host.onDamage as () => void)();
+  expect(log).toHaveBeenCalledWith("warn", expect.any(String), { store: Buffer.from(ID).toString("hex") });
+});
+
+it("a shelf has the files of its own store, in a new map whenever one comes or goes", async () => {
+  const storage = new MemoryStorage({ tables: TEAM_TABLES });
+  const deposit = { file: FILE, names: [], askedMs: 1, unlistedMs: 2, readMs: 3 };
+  for (const name of ["a", "z"])
+    new Shelf(storage, utf8(name) as StoreId).put({ ...deposit, file: fileOf(5) });
+  const shelf = new Shelf(storage, ID);
+  const maps = new Set([shelf.files]);
+  for (const askedMs of [0, 1]) maps.add((shelf.put({ ...deposit, askedMs }), shelf.files));
+  shelf.remove(fileOf(5));
+  expect([maps.add(shelf.files).size, shelf.bytes]).toEqual([2, 1_000 + FILE_EXTRA_BYTES]);
+  expect([...new Shelf(storage, ID).files.values()]).toEqual([deposit]);
+  shelf.remove(FILE);
+  expect([maps.add(shelf.files).size, shelf.bytes]).toEqual([3, 0]);
+});
+
+it("a shelf forgets the deposits that a failed flush has lost", async () => {
+  const storage = new MemoryStorage({ tables: TEAM_TABLES });
+  const shelf = new Shelf(storage, ID);
+  for (const file of [FILE, fileOf(5)]) shelf.put({ file, names: [], askedMs: 1 });
+  new Shelf(storage, ID).remove(fileOf(5));
+  storage.flush = () => Promise.reject(new Error("the disk is full"));
+  await expect(shelf.flush()).rejects.toThrow("full");
+  expect([...shelf.files.keys()]).toEqual([fileKeyOf(FILE)]);
+});

@@ -1,0 +1,145 @@
+/** What a keeper takes from a team whose account is full (keepers.md). */
+import type { Store, StorePlace } from "@lattice/kernel";
+import { sha256, utf8, type Intention, type StoreId } from "@lattice/model";
+import type { SyncSession } from "@lattice/sync";
+import { FakeClock } from "@lattice/testkit";
+import { expect, it } from "vitest";
+import { partOf } from "../../../../test/harness/part-of.ts";
+import { DAY_MS, OVERDRAFT_BYTES, ROOT_ALLOWANCE_BYTES } from "../../src/limits.ts";
+import { Registry } from "../../src/registry.ts";
+import { Quota } from "../../src/team/quota.ts";
+import { GRANT, recordOf } from "./records.ts";
+
+const { quotaBytes } = GRANT;
+const [ROOT, CHILD] = [utf8("root") as StoreId, utf8("child") as StoreId];
+
+/** An archive has as many bytes as its name says. */
+function placeOf(logBytes: number, archives?: number[]): StorePlace {
+  const fileSizes = () => ({ logBytes, stateBytes: 7 });
+  return partOf({ fileSizes, archives: archives && { list: () => archives, bytes: (name: number) => name } });
+}
+
+function newTeam() {
+  const [registry, clock] = [new Registry(), new FakeClock()];
+  registry.put(recordOf("team"));
+  const quota = new Quota("team", { registry, clock });
+  const connect = (device: string, id = ROOT, host = quota) => {
+    const told: unknown[] = [];
+    const session = partOf<SyncSession>({
+      store: { id, parent: id === ROOT ? undefined : ROOT },
+      peer: sha256(utf8(device)),
+      send: (frame: unknown) => told.push(frame),
+      syncNow: () => Promise.reject(new Error(`${told.push("sync")}: the session has ended`)),
+    });
+    const [always, flagged] = host.extend(session);
+    const write = (...sizes: number[]) =>
+      always!.onTaken!(sizes.map((length) => partOf<Intention>({ body: { length } })));
+    return {
+      session,
+      told,
+      always: always!,
+      flagged: flagged!,
+      write,
+      isTaken: () => (always!.screen as () => boolean)(),
+    };
+  };
+  const fill = (bytes: number) => registry.put(recordOf("other team", { bytes }));
+  return { registry, clock, quota, connect, fill, bytes: () => registry.get("team")!.bytes };
+}
+
+it("counts the logs, files and all but the newest archive of each store", () => {
+  const { quota, bytes, connect, fill } = newTeam();
+  quota.attach(partOf({ id: ROOT, place: placeOf(1) }));
+  quota.measure(CHILD, placeOf(20, [100, 200, 5_000]));
+  expect(bytes()).toBe(321);
+  quota.setFileBytes(CHILD, 4_000);
+  expect(bytes()).toBe(4_321);
+  connect("ann").write(2, 3);
+  fill(50_000);
+  expect([bytes(), quota.roomBytes]).toEqual([4_326, quotaBytes - 54_326]);
+  quota.forget(CHILD);
+  expect(bytes()).toBe(6);
+  quota.measure(ROOT, partOf({ bytes: () => 9, archives: { list: () => [1, 2] } }));
+  expect(bytes()).toBe(9);
+});
+
+it("lowers the count of a log only when that is closed", () => {
+  const { quota, bytes } = newTeam();
+  const sizes = [
+    [50, true],
+    [30, true],
+    [40, undefined],
+  ] as const;
+  const counts = sizes.map(([size, isOpen]) => {
+    quota.measure(ROOT, placeOf(size), isOpen && { isOpen });
+    return bytes();
+  });
+  expect(counts).toEqual([50, 50, 40]);
+});
+
+it.each([
+  [quotaBytes - 1, { root: true, child: true, isOverdrawn: false }],
+  [quotaBytes, { root: true, child: false, isOverdrawn: false }],
+  [2 * quotaBytes + OVERDRAFT_BYTES, { root: true, child: false, isOverdrawn: false }],
+  [2 * quotaBytes + OVERDRAFT_BYTES + 1, { root: false, child: false, isOverdrawn: true }],
+])("an account with %i bytes takes writes: %o", (usedBytes, expected) => {
+  const { quota, connect, fill } = newTeam();
+  fill(usedBytes);
+  const [root, child] = [ROOT, CHILD].map((id) => connect("ann", id).isTaken());
+  expect({ root, child, isOverdrawn: quota.isOverdrawn }).toEqual(expected);
+});
+
+it("gives each device of a full team an allowance for each day, which outlasts the closing of the team", () => {
+  const { registry, clock, connect } = newTeam();
+  const [thief, ann] = [connect("thief"), connect("ann")];
+  thief.write(quotaBytes);
+  thief.write(ROOT_ALLOWANCE_BYTES - 1);
+  expect(thief.isTaken()).toBe(true);
+  thief.write(1);
+  ann.write(1);
+  clock.advance(DAY_MS - 1);
+  const again = connect("thief", ROOT, new Quota("team", { registry, clock }));
+  expect([thief.isTaken(), again.isTaken(), ann.isTaken()]).toEqual([false, false, true]);
+  clock.advance(1);
+  thief.write(ROOT_ALLOWANCE_BYTES - 1);
+  expect(thief.isTaken()).toBe(true);
+});
+
+it.each([
+  ["what is left, and the size of its log", 0, [], quotaBytes],
+  ["one as large as its log if it is full", quotaBytes - 500, [], 500],
+  ["another after a window", quotaBytes - 500, [-1, -1_000], 500],
+  ["none within a window of the last", quotaBytes - 500, [-5_000, -2_000, -999], 0],
+  ["none if it is overdrawn", 3 * quotaBytes + OVERDRAFT_BYTES, [], 0],
+])("a store may take a snapshot: %s", (_, otherBytes, switchedMs, bytesMax) => {
+  const { quota, clock, fill } = newTeam();
+  quota.measure(CHILD, placeOf(500));
+  fill(otherBytes);
+  const place = placeOf(500, switchedMs.length === 0 ? undefined : switchedMs.map((ms) => clock.now() + ms));
+  expect(quota.snapshotBytesMax(partOf<Store>({ id: CHILD, place, history: { windowMs: 1_000 } }))).toBe(
+    bytesMax,
+  );
+});
+
+it("tells a session when it starts and stops dropping batches, and then asks for them again", () => {
+  const { quota, connect } = newTeam();
+  const { session, told, always, flagged } = connect("ann", CHILD);
+  const frame = (usedBytes: number, isRefusing: boolean) => ({
+    oneofKind: "quota",
+    quota: { usedBytes, quotaBytes, isRefusing },
+  });
+  expect([always.flag, flagged.flag]).toEqual([undefined, "quota"]);
+  flagged.open!();
+  for (const bytes of [quotaBytes, 1]) quota.setFileBytes(CHILD, bytes);
+  quota.onSessionStarted(session);
+  for (const bytes of [2, quotaBytes, quotaBytes + 1]) quota.setFileBytes(CHILD, bytes);
+  (flagged.onCompared as () => void)();
+  quota.forget(CHILD);
+  (flagged.onCompared as () => void)();
+  flagged.close!();
+  quota.setFileBytes(CHILD, quotaBytes);
+  expect(told).toEqual([
+    ...[frame(0, false), frame(quotaBytes, true), frame(1, false)],
+    ...[frame(quotaBytes, true), frame(quotaBytes + 1, true), frame(0, false), "sync", frame(0, false)],
+  ]);
+});
