@@ -3,7 +3,8 @@ import { LatticeError, type OpenText, type RichText, type StoredFile } from "@la
 import { TeamProvider, useFileUrl, usePresence, useText } from "@lattice/react";
 import { act, createElement as h } from "react";
 import { describe, expect, it, vi } from "vitest";
-import { render, twoMembers, until, usePage, type schema } from "./page.ts";
+import { until } from "../../../test/harness/until.ts";
+import { render, twoMembers, usePage, type schema } from "./page.ts";
 
 usePage();
 

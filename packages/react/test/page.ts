@@ -1,10 +1,11 @@
 /** A simulated page with React in it. Test files share a process, so its globals exist only while one of them runs. */
-import { defineApp, file, richText, table } from "@lattice/app";
+import { defineApp, file, richText, table, type Snapshot } from "@lattice/app";
 import { inMemory } from "@lattice/app/memory";
 import { Window } from "happy-dom";
 import { act, Component, createElement, StrictMode, type ReactNode } from "react";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, vi } from "vitest";
 import { z } from "zod";
+import { until } from "../../../test/harness/until.ts";
 
 export const schema = {
   tables: {
@@ -73,18 +74,37 @@ export async function render(first: ReactNode) {
   onTestFinished(() => act(() => root.unmount()));
   show(first);
   const text = (): string => container.textContent;
-  return { container, show, text, shows: (wanted: string) => until(() => expect(text()).toBe(wanted)) };
+  const shows = (wanted: string) => until(() => nextTurn().then(() => expect(text()).toBe(wanted)));
+  return { container, show, text, shows };
 }
 
-/** Lets the nodes and React work until the check passes. */
-export function until(check: () => void): Promise<void> {
-  return vi.waitFor(
-    async () => {
-      await act(() => new Promise((resolve) => setImmediate(resolve)));
-      check();
-    },
-    { timeout: 120_000, interval: 2 },
-  );
+/** Lets React work, and all promises that wait for nothing else. */
+export async function nextTurn(): Promise<void> {
+  await act(() => new Promise<void>((resolve) => void setImmediate(resolve)));
+}
+
+/** A live value that the test sets. */
+export function liveOf<Value>(value: Value, isReady = true) {
+  type Listener = (now: Snapshot<Value>) => void;
+  const [listeners, loading] = [new Set<Listener>(), Promise.withResolvers<Value>()];
+  let snapshot: Snapshot<Value> = { value, isReady, error: undefined };
+  const subscribe = (listener: Listener) => {
+    listeners.add(listener);
+    return () => void listeners.delete(listener);
+  };
+  const set = (change: Partial<Snapshot<Value>>): void => {
+    snapshot = { ...snapshot, isReady: true, ...change };
+    loading.resolve(snapshot.value);
+    act(() => listeners.forEach((listener) => listener(snapshot)));
+  };
+  return {
+    listeners,
+    set,
+    subscribe,
+    watch: subscribe,
+    getSnapshot: () => snapshot,
+    ready: () => loading.promise,
+  };
 }
 
 export class Boundary extends Component<{ children?: ReactNode }, { error?: Error }> {

@@ -7,7 +7,8 @@ import { rows } from "@lattice/rows";
 import { act, createElement as h } from "react";
 import { renderToPipeableStream, renderToString } from "react-dom/server";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { app, Boundary, newContainer, render, schema, twoMembers, until, usePage, window } from "./page.ts";
+import { until } from "../../../test/harness/until.ts";
+import { app, Boundary, newContainer, render, schema, twoMembers, usePage, window } from "./page.ts";
 
 usePage();
 

@@ -2,7 +2,8 @@ import { TeamProvider, useField, useRow, useTeam } from "@lattice/react";
 import type { HTMLInputElement } from "happy-dom";
 import { act, createElement as h, Fragment } from "react";
 import { describe, expect, it } from "vitest";
-import { app, render, twoMembers, until, usePage, window, type schema } from "./page.ts";
+import { until } from "../../../test/harness/until.ts";
+import { app, render, twoMembers, usePage, window, type schema } from "./page.ts";
 
 usePage();
 
