@@ -5,13 +5,13 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, join } from "node:path";
+import { join, relative } from "node:path";
 
 export function installLibraries(folder = import.meta.dirname): void {
   const lock = readFileSync(join(folder, "package-lock.json"), "utf8");
   const installed = join(folder, "node_modules", ".installed-lock.json");
   if (existsSync(installed) && readFileSync(installed, "utf8") === lock) return;
-  console.error(`Installing the other libraries in bench/${basename(folder)}/node_modules`);
+  console.error(`Installing the other libraries in ${join(relative(".", folder), "node_modules")}`);
   const { status } = spawnSync("npm ci --ignore-scripts --loglevel=error", {
     cwd: folder,
     shell: true,

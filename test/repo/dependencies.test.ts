@@ -7,7 +7,11 @@ const root = join(import.meta.dirname, "../..");
 
 function declared(): Set<string> {
   const files = globSync(
-    ["package.json", `${PACKAGE_PARENTS}/*/package.json`, "{bench,bench/peers,bench/app}/package.json"],
+    [
+      "package.json",
+      `${PACKAGE_PARENTS}/*/package.json`,
+      "{bench,bench/peers,bench/app,test/mutation}/package.json",
+    ],
     {
       cwd: root,
     },

@@ -1,0 +1,54 @@
+/** The rules that `pnpm mutate` changes, and the tests that must notice. A rule counts only the tests of its own package. */
+
+export interface Part {
+  /** The patterns below start in this package. */
+  readonly folder: string;
+  readonly sources: readonly string[];
+  /** Long random searches and tests with real disks are left out, because each survivor would run them all. */
+  readonly tests: readonly string[];
+}
+
+export const SUBJECTS: Readonly<Record<string, readonly Part[]>> = {
+  membership: [
+    {
+      folder: "packages/systemstore",
+      // The other files hold texts, limits, and the formats of tokens and links.
+      sources: [
+        "src/{agreed,ancestry,apply-op,fold,invite-proof,revocation,roles,standing,system-state}.ts",
+        "src/settle-*.ts",
+        "src/{people,compat}/*.ts",
+      ],
+      tests: ["test/**/!(contract).test.ts"],
+    },
+    { folder: "packages/kernel", sources: ["src/core/roster.ts"], tests: ["test/roster.test.ts"] },
+  ],
+  keys: [
+    {
+      folder: "packages/keyring",
+      sources: ["src/!(hpke|index|limits).ts"],
+      tests: ["test/**/*.test.ts"],
+    },
+  ],
+  pruning: [
+    {
+      folder: "packages/kernel",
+      sources: ["src/prune/*.ts"],
+      tests: ["test/prune/*.test.ts", "test/log/in-steps.test.ts"],
+    },
+  ],
+  quotas: [
+    {
+      folder: "packages/keeper",
+      sources: ["src/{grant,keep-request,registry}.ts", "src/team/{quota,deposits,shelf}.ts"],
+      tests: ["test/rules/*.test.ts"],
+    },
+  ],
+  rows: [
+    {
+      folder: "packages/types/rows",
+      sources: ["src/{state,write,select,follow}/*.ts"],
+      tests: ["test/**/!(contract).test.ts"],
+    },
+  ],
+  hooks: [{ folder: "packages/react", sources: ["src/*.ts"], tests: ["test/*.test.ts"] }],
+};
