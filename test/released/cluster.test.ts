@@ -63,11 +63,15 @@ async function appliedIndex(address: string): Promise<bigint> {
   return (await client.call(calls.status, {})).raftAppliedIndex;
 }
 
-/** More than the log keeps for slow members. */
+/** More than the log keeps for slow members. Little of it reaches the state, which the tests hash many times. */
 async function writeMuch({ address }: MemberProcess): Promise<void> {
   using client = new EtcdClient(address);
   const value = Buffer.alloc(1_000_000, "x");
-  for (let at = 0; at < 20; at++) await client.call(calls.put, { key: Buffer.from(`much${at}`), value });
+  const requestPut = etcdserverpb.PutRequest.create({ key: Buffer.from("much"), value });
+  await client.call(calls.put, requestPut);
+  // Without a comparison, a transaction never takes this branch.
+  const failure = [{ request: { oneofKind: "requestPut" as const, requestPut } }];
+  for (let at = 0; at < 15; at++) await client.call(calls.txn, { failure });
 }
 
 async function stateHash(address: string): Promise<string> {
