@@ -507,6 +507,16 @@ describe("a tip-signed batch", () => {
     expect(made.ingest([links[0], tip]).report.witnessed).toHaveLength(1);
   });
 
+  it("is witnessed with another voucher if the first one turns out to be invalid", () => {
+    const made = replica();
+    const invalid = world.forge(alice, links[1].intention, { seq: 9 });
+    made.ingest([unsigned(links[1]), invalid]);
+    made.ingest([links[2]]);
+    made.ingest([links[0], unsigned(links[1]), links[2]]);
+    expect(made.log.has(links[2].intention.id)).toBe(true);
+    expect(made.floating.count).toBe(0);
+  });
+
   it("is witnessed even if many other tips in the batch are held", () => {
     const authors = [...Array(30).keys()].map((n) => signerNamed(`deep ${n}`));
     const made = world.replica();

@@ -76,7 +76,7 @@ export function authenticate(
       continue;
     }
     groups.add(item, voucher);
-    if (isHeld || isKnownFloat(writer, context, intention, signature)) {
+    if (isHeld || isKnownFloat(writer, context, item, voucher)) {
       report.duplicateCount += 1;
       continue;
     }
@@ -142,17 +142,24 @@ function dedupe(candidates: Candidate[]): Candidate[] {
   return candidates.filter(({ key }, at) => at === 0 || key !== candidates[at - 1]!.key);
 }
 
-/** Whether the intention already floats and this copy adds no signature that was missing. */
+/**
+ * Whether the intention already floats, and this copy adds neither a signature that was missing nor another voucher. The first
+ * voucher may be invalid, and this node would then never accept what others have.
+ */
 function isKnownFloat(
   writer: LogWriter,
   { floating }: IngestContext,
-  intention: Intention,
-  signature: Uint8Array | undefined,
+  { intention, signature }: InBatch,
+  voucher: IntentionId | undefined,
 ): boolean {
   if (floating.count === 0) return false;
   const known = floating.get((name) => writer.table(name), intention.id);
   if (known === undefined) return false;
-  return known.authentication.kind === "signature" || signature === undefined;
+  const { authentication } = known;
+  return (
+    authentication.kind === "signature" ||
+    (signature === undefined && equalBytes(authentication.id, voucher!))
+  );
 }
 
 const identityKeys = new Set<string>();
