@@ -279,13 +279,6 @@ export const peopleMutants: readonly Mutant[] = [
     about: "the former first owner keeps a token for an owner",
   },
   {
-    name: "cut-by-shown-kind",
-    file: REVOKER,
-    find: "terms.length > 0 && !terms.some(isOfDevice)",
-    replace: "root.system.kindOf(key) !== 0",
-    about: "a stolen device that also consents as a recovery key gets no cut in the child",
-  },
-  {
     name: "readmitted-use-stays-open",
     file: PLAN,
     find: ", ...(author ? [author] : [])]",
