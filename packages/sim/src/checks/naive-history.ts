@@ -5,7 +5,10 @@ import type { weaver } from "@lattice/proto";
 
 type AnyOp = weaver.SystemOp["op"];
 
-export type Written<Kind extends AnyOp["oneofKind"]> = Extract<AnyOp, { oneofKind: Kind }> & {
+export type Written<Kind extends AnyOp["oneofKind"] = AnyOp["oneofKind"]> = Extract<
+  AnyOp,
+  { oneofKind: Kind }
+> & {
   readonly at: Intention;
 };
 
@@ -14,14 +17,15 @@ const TIPS_MAX = 32;
 export class NaiveHistory {
   readonly genesis: Intention;
   readonly #byId = new Map<string, Intention>();
-  readonly #systemOps: (AnyOp & { readonly at: Intention })[];
+  /** In the order of their ids. */
+  readonly systemOps: readonly Written[];
 
   /** With several copies of the store, it has the union of their logs. */
   constructor(copies: readonly Store[]) {
     this.genesis = copies[0]!.log.at(1).intention;
     for (const { log } of copies)
       for (const { intention } of log.records({ from: 1 })) this.#byId.set(bytesKey(intention.id), intention);
-    this.#systemOps = this.all()
+    this.systemOps = this.all()
       .toSorted((a, b) => compareBytes(a.id, b.id))
       .flatMap((at) => {
         const op = decodeOps(at)?.op;
@@ -33,9 +37,8 @@ export class NaiveHistory {
     return [...this.#byId.values()];
   }
 
-  /** In the order of their ids. */
   ops<Kind extends AnyOp["oneofKind"]>(kind: Kind): Written<Kind>[] {
-    return this.#systemOps.filter((op): op is Written<Kind> => op.oneofKind === kind);
+    return this.systemOps.filter((op): op is Written<Kind> => op.oneofKind === kind);
   }
 
   /** A cut may name only parents of its own intention. */

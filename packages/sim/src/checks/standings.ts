@@ -7,27 +7,26 @@
  *  4. A store refuses calls exactly if it or a store above it is archived, or was added beyond a cut.
  *  5. The node has no session with a former member.
  */
-import { bytesKey, equalBytes, toHex, type Intention, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, isIdentityKey, toHex, type Intention, type PubKey } from "@lattice/model";
 import { decodeOps, type Store } from "@lattice/kernel";
 import { weaver } from "@lattice/proto";
 import { isLevel, Role } from "@lattice/systemstore";
 import type { Machine } from "../machine.ts";
 import { Violation } from "../violation.ts";
-import { naiveCuts } from "./naive-cuts.ts";
 import { NaiveHistory } from "./naive-history.ts";
-import { NaiveMembers, type Cuts } from "./naive-members.ts";
+import { NaiveRoles, type Cuts } from "./naive-roles.ts";
 
 export class Standings {
   readonly #machine: Machine;
   readonly #root: Store;
-  readonly #members: NaiveMembers;
+  readonly #roles: NaiveRoles;
   readonly #cuts = new Map<Store, Cuts>();
 
   constructor(machine: Machine, root: Store) {
     this.#machine = machine;
     this.#root = root;
-    this.#members = new NaiveMembers(new NaiveHistory([root]));
-    this.#cuts.set(root, this.#members.rootCuts);
+    this.#roles = new NaiveRoles(new NaiveHistory([root]));
+    this.#cuts.set(root, this.#roles.rootCuts);
   }
 
   /** The intentions of a store whose authors could write them, in the order of the log. */
@@ -39,8 +38,8 @@ export class Standings {
   /** Whether the author's admission may have been cut at some time. `isDemoted` names the targets of revocations. */
   mayHaveLostGrant(author: Uint8Array, isDemoted: (key: Uint8Array) => boolean): boolean {
     const doubtful = new Set<string>();
-    for (const { at, member } of this.#members.grants.slice(1))
-      if (isDemoted(at.author) || doubtful.has(bytesKey(at.author))) doubtful.add(bytesKey(member));
+    for (const { at, member } of this.#roles.admissions)
+      if (isDemoted(at.author) || doubtful.has(bytesKey(at.author))) doubtful.add(member);
     return doubtful.has(bytesKey(author));
   }
 
@@ -56,11 +55,18 @@ export class Standings {
   #wrongRole(): string {
     const { system } = this.#root;
     if (!system.members().some(({ role }) => role === Role.OWNER)) return "there is no owner";
-    for (const key of [
+    const { history } = this.#roles.rootCuts;
+    const admitted = [
+      ...history.ops("admit").map(({ admit }) => admit),
+      ...history.ops("redeem").map(({ redeem }) => redeem),
+    ];
+    const keys = [
+      history.genesis.author,
       ...system.memberKeys(),
-      ...this.#members.grants.map(({ member }) => member as PubKey),
-    ]) {
-      const [found, wanted] = [system.roleNow(key), this.#members.roleNow(key)];
+      ...admitted.map(({ member }) => member as PubKey),
+    ];
+    for (const key of keys.filter(isIdentityKey)) {
+      const [found, wanted] = [system.roleNow(key), this.#roles.roleOf(bytesKey(key))];
       if (found !== wanted) return `${short(key)} has the role ${Role[found]} instead of ${Role[wanted]}`;
     }
     return "";
@@ -107,18 +113,18 @@ export class Standings {
 
   /** The admission of an author can be lost with a disk. Its writes in child stores then keep their effect. */
   #counts(at: Intention, cuts: Cuts): boolean {
-    const wasAdmitted = this.#members.grants.some(({ member }) => equalBytes(member, at.author));
-    return !wasAdmitted || this.#members.mayWrite(at, cuts);
+    const wasAdmitted =
+      equalBytes(at.author, this.#root.history.genesis.intention.author) ||
+      this.#roles.admissions.some(({ member }) => member === bytesKey(at.author));
+    return !wasAdmitted || this.#roles.counts(at, cuts);
   }
 
   #isArchived({ genesisHash }: Store): boolean {
-    const { rootCuts } = this.#members;
+    const { rootCuts } = this.#roles;
     const last = rootCuts.history
       .ops("setStatus")
       .findLast(
-        ({ at, setStatus }) =>
-          equalBytes(setStatus.genesisHash, genesisHash) &&
-          this.#members.adminOffice(at, rootCuts) !== undefined,
+        ({ at, setStatus }) => equalBytes(setStatus.genesisHash, genesisHash) && this.#roles.isByAdmin(at),
       );
     return last?.setStatus.status === weaver.Status.ARCHIVED;
   }
@@ -131,7 +137,7 @@ export class Standings {
     const additions = cuts.history
       .ops("childAdd")
       .filter(({ childAdd }) => equalBytes(childAdd.genesisBody, child.log.at(1).intention.body));
-    if (additions.some(({ at }) => this.#members.adminOffice(at, cuts) !== undefined)) return "counts";
+    if (additions.some(({ at }) => this.#roles.isByAdmin(at, cuts))) return "counts";
     return additions.some(({ at }) => this.#root.system.roleAt(at.author, at.id) >= Role.ADMIN)
       ? "cut"
       : "lost";
@@ -142,7 +148,7 @@ export class Standings {
   }
 
   #cutsOf(store: Store): Cuts {
-    if (!this.#cuts.has(store)) this.#cuts.set(store, naiveCuts(this.#members, new NaiveHistory([store])));
+    if (!this.#cuts.has(store)) this.#cuts.set(store, this.#roles.cutsIn(new NaiveHistory([store])));
     return this.#cuts.get(store)!;
   }
 }

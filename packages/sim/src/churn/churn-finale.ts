@@ -1,8 +1,8 @@
 /** The parts of the finale that only plans with churn need. */
-import { equalBytes } from "@lattice/model";
+import { bytesKey, equalBytes } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { NaiveHistory } from "../checks/naive-history.ts";
-import { NaiveMembers } from "../checks/naive-members.ts";
+import { NaiveRoles } from "../checks/naive-roles.ts";
 import { Standings } from "../checks/standings.ts";
 import { circlesOf, copiesOf, type Circle } from "../circles.ts";
 import { attempt } from "../plan/attempt.ts";
@@ -33,11 +33,11 @@ export function whoIsSplit(world: World): string {
   const roots = circlesOf(world).filter(({ known, root }) => known === root);
   for (const [number, circles] of Map.groupBy(roots, (circle) => circle.number)) {
     if (circles.length < 2) continue;
-    const members = new NaiveMembers(
+    const members = new NaiveRoles(
       new NaiveHistory(circles.flatMap(({ copies }) => copies.map(({ store }) => store))),
     );
     const [a, b] = circles.flatMap(
-      ({ machines }) => machines.find(({ key }) => members.roleNow(key) !== Role.UNSPECIFIED) ?? [],
+      ({ machines }) => machines.find(({ key }) => members.roleOf(bytesKey(key)) !== Role.UNSPECIFIED) ?? [],
     );
     if (a !== undefined && b !== undefined)
       return `${a.name} and ${b.name} are members of store ${number} but stay apart`;
@@ -90,7 +90,7 @@ export function whichCutIsMissing(world: World): string {
 export function countAllScenes(world: World): void {
   for (const known of world.stores.values()) {
     const copies = known.parent === undefined ? copiesOf(world.honest, known).map(({ store }) => store) : [];
-    if (copies.length > 0) countScenes(world.trace, new NaiveMembers(new NaiveHistory(copies)), copies);
+    if (copies.length > 0) countScenes(world.trace, new NaiveRoles(new NaiveHistory(copies)), copies);
   }
 }
 

@@ -1,13 +1,13 @@
 /** Counts the scenes that have left their traces in the logs. A scene in a plan may fail to happen, because of other faults. */
 import { bytesKey, equalBytes, hlcToMs } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { NaiveMembers } from "../checks/naive-members.ts";
+import type { NaiveRoles } from "../checks/naive-roles.ts";
 import type { Trace } from "../trace.ts";
 
 const MONTH_MS = 30 * 24 * 3_600_000;
 
 /** `members` must come from the union of the `copies` of a root store. */
-export function countScenes(trace: Trace, members: NaiveMembers, copies: readonly Store[]): void {
+export function countScenes(trace: Trace, members: NaiveRoles, copies: readonly Store[]): void {
   const { history } = members.rootCuts;
   const revocations = history.ops("revoke");
   const redeemed = history.ops("admit").filter(({ admit }) => admit.secretHash.length > 0);
@@ -19,8 +19,7 @@ export function countScenes(trace: Trace, members: NaiveMembers, copies: readonl
     ),
     "removal while inviting": redeemed.some(
       ({ at }) =>
-        revocations.some(({ revoke }) => equalBytes(revoke.member, at.author)) &&
-        members.adminOffice(at, members.rootCuts) === undefined,
+        revocations.some(({ revoke }) => equalBytes(revoke.member, at.author)) && !members.isByAdmin(at),
     ),
     "shared token": Map.groupBy(redeemed, ({ admit }) => bytesKey(admit.secretHash))
       .values()

@@ -3,6 +3,8 @@ import type { Offered } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import { bytesKey, utf8 } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
+import { NaiveHistory } from "../checks/naive-history.ts";
+import { NaiveRoles } from "../checks/naive-roles.ts";
 import type { Prng } from "../prng.ts";
 import { EventQueue, settled } from "../scheduler.ts";
 import { ClockError, SimClock } from "../sim-clock.ts";
@@ -13,7 +15,6 @@ import type { Deed, KernelPlan } from "./kernel-plan.ts";
 import { isDevice, newKey, signerOf, type Key } from "./key.ts";
 import { Keyrings } from "./keyrings.ts";
 import { Landlord } from "./landlord.ts";
-import { NaiveRoles } from "./naive-roles.ts";
 import { Site, type Stage } from "./site.ts";
 import { tally } from "./tally.ts";
 
@@ -103,10 +104,7 @@ export class Cast implements Stage {
   /** What the site's log of the root should mean. */
   rolesAt({ root }: Site): NaiveRoles {
     if (!this.#models.has(root.log.head))
-      this.#models.set(
-        root.log.head,
-        new NaiveRoles(root.history.genesis.intention, this.chronicle.heldBy(root)),
-      );
+      this.#models.set(root.log.head, new NaiveRoles(new NaiveHistory([root])));
     return this.#models.get(root.log.head)!;
   }
 

@@ -126,11 +126,14 @@ async function attackAgain(turn: Turn): Promise<void> {
   const { system } = site.root;
   const verdictsNow = () =>
     new Map([site.root, site.child].flatMap((store) => [...cast.chronicle.verdictsIn(store)]));
-  const settleKeys = (): unknown => cast.plan.isEncrypted && checked(turn, KEY_DEEDS.settleKeys);
-  await settleKeys();
+  if (cast.plan.isEncrypted) await checked(turn, KEY_DEEDS.settleKeys);
   const roles = new Map(cast.keys.map((key) => [key, system.roleNow(key.publicKey)]));
   const verdicts = verdictsNow();
-  for (const attacks of [LAST_ATTACKS, LAST_ATTACKS, ...(cast.plan.isEncrypted ? [LAST_KEY_ATTACKS] : [])]) {
+  const rounds = [LAST_ATTACKS, LAST_ATTACKS];
+  // A raise that is dated back can give an effect to old ops.
+  if (!system.hasPeople()) rounds.push([raiseEarly]);
+  if (cast.plan.isEncrypted) rounds.push(LAST_KEY_ATTACKS);
+  for (const attacks of rounds) {
     await cast.pause(1_000);
     await checked(turn, random.pick(attacks));
   }
@@ -176,6 +179,7 @@ async function compareWithNewSite(turn: Turn): Promise<void> {
   checkSameRoot(site, late);
   if (partCount > 1) cast.count("replays in another order");
   if (covered === undefined) return await checkSame(cast, site, late);
+  await checkVerdicts(cast, late);
   const full = chronicle.verdictsIn(late.child);
   const differing = [...verdicts.keys()].filter((each) => full.get(each) !== verdicts.get(each));
   // The verdict on a covered cut is final, and so it can judge later writes differently.

@@ -42,6 +42,7 @@ const THEMES: readonly Weights[] = [
   { revoke: 7, duties: 3, cutAgain: 2, usurp: 1, erase: 4 },
   { prune: 14, erase: 4, goBack: 4, expire: 4, overflow: 2 },
   { lie: 25, erase: 8, replay: 2 },
+  { lie: 40, prune: 10, erase: 12, sync: 14 },
   { forgeSnapshot: 6, scribble: 4 },
   { addKey: 10, strike: 6, reconsent: 5, removeDevice: 10, promoteBesideRemoval: 4 },
   { invite: 8, enrol: 9, reuse: 6, closeInvites: 5, addPuppet: 5, removePerson: 5, rejoin: 5, plant: 2 },

@@ -3,7 +3,6 @@ import { KeyKind, Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import type { Cast, Turn } from "./cast.ts";
 import { checked } from "./checked.ts";
-import { isModelled } from "./checks/members.ts";
 import { recoveryKeyOf, removeDevice, removePerson } from "./deeds/changes.ts";
 import { closeDue, recoverWith } from "./deeds/joining.ts";
 import { duties } from "./deeds/writing.ts";
@@ -25,7 +24,7 @@ export async function purge(turn: Turn): Promise<boolean> {
     if (!hasActed) break;
   }
   await checked(turn, duties);
-  const isOut = left().length === 0 && isModelled(cast, site);
+  const isOut = left().length === 0;
   const roles = cast.rolesAt(site);
   if (!isOut && roles.leftOf(roles.grantsOf(first.id)[0]!) === Role.OWNER)
     throw new Violation("purge", `the first owner cannot remove ${namesOf(left())}`);

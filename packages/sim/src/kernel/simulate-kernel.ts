@@ -22,7 +22,12 @@ import { copyTeam, teamOf } from "./founding.ts";
 import type { Deed, DeedKind, KernelPlan } from "./kernel-plan.ts";
 
 const DEEDS: Readonly<Record<DeedKind, (turn: Turn) => unknown>> = {
-  ...{ write, writeRoot, duties, cutAgain, sync, replay },
+  write,
+  writeRoot,
+  duties,
+  cutAgain,
+  sync,
+  replay,
   trickle: (turn) => trickle(turn, "child"),
   trickleRoot: (turn) => trickle(turn, "root"),
   ...JOINING,
@@ -39,17 +44,28 @@ const BY_ADMINS: ReadonlySet<DeedKind> = new Set(["prune", "erase", "forgeSnapsh
 
 export const KERNEL_EVENTS: Events = {
   names: [
-    ...["raises to level 3", "enrolments", "recoveries", "promotions", "devices removed", "people removed"],
-    ...[
-      "readmissions",
-      "devices stolen",
-      "unused invites leaked",
-      "writes cut",
-      "disks replaced",
-      "writes redated",
-    ],
-    ...["checkpoints", "erasures", "switches upset", "returns to an archive", "checkpoints of attackers"],
-    ...["lies taken", "forged snapshots", "key rotations", "attacks with keys", "full quotas"],
+    "raises to level 3",
+    "enrolments",
+    "recoveries",
+    "promotions",
+    "devices removed",
+    "people removed",
+    "readmissions",
+    "devices stolen",
+    "unused invites leaked",
+    "writes cut",
+    "disks replaced",
+    "writes redated",
+    "checkpoints",
+    "erasures",
+    "switches upset",
+    "returns to an archive",
+    "checkpoints of attackers",
+    "lies taken",
+    "forged snapshots",
+    "key rotations",
+    "attacks with keys",
+    "full quotas",
   ],
   // An encrypted root starts at level 3.
   exclusive: ["key rotations", "attacks with keys", "full quotas"].map((name) => ["raises to level 3", name]),

@@ -29,7 +29,10 @@ const KINDS = [
 ];
 
 export const MEMBER_ATTACKS = {
-  ...{ steal, defect, leak, plant },
+  steal,
+  defect,
+  leak,
+  plant,
   scribble: attack(scribble),
   addKey: attack(addKey),
   addPuppet: attack(addPuppet),

@@ -58,7 +58,7 @@ export function checkOrder(
   { other, isWanted }: { other: KnownCheckpoint; isWanted: boolean },
 ): void {
   const { chronicle } = cast;
-  const counts = ({ write }: KnownCheckpoint): boolean => cast.rolesAt(site).isByAdmin(write);
+  const counts = ({ write }: KnownCheckpoint): boolean => cast.rolesAt(site).isByAdmin(write.intention);
   const known = checkpointsAt(site);
   for (const each of chronicle.checkpoints.values())
     if (

@@ -1,6 +1,7 @@
 /** Checks the members of a site, and the verdicts on their writes, against the second implementation. */
 import { bytesKey } from "@lattice/model";
 import { DEVICES_MAX, KeyKind, Role } from "@lattice/systemstore";
+import { NaiveHistory } from "../../checks/naive-history.ts";
 import { Violation } from "../../violation.ts";
 import type { Cast } from "../cast.ts";
 import { isDevice, type Key } from "../key.ts";
@@ -16,7 +17,6 @@ export function checkMembers(cast: Cast, site: Site): void {
   const people = Map.groupBy(system.memberKeys(), (key) => bytesKey(system.personOf(key)));
   if (people.values().some(({ length }) => length > DEVICES_MAX))
     throw new Violation("devices", `${site.name} lists too many devices of one person`);
-  if (!isModelled(cast, site)) return;
   const roles = cast.rolesAt(site);
   for (const { id, name, publicKey } of cast.keys) {
     const [found, wanted] = [system.roleNow(publicKey), roles.roleOf(id)];
@@ -25,32 +25,31 @@ export function checkMembers(cast: Cast, site: Site): void {
   }
 }
 
-/** The model does not know that the last owner cannot step down. */
-export function isModelled(cast: Cast, site: Site): boolean {
-  const roles = cast.rolesAt(site);
-  return cast.keys.some(({ id }) => roles.roleOf(id) === Role.OWNER);
-}
-
 /** Rule 8, for the writes that no checkpoint has made final. */
 export async function checkVerdicts(cast: Cast, site: Site): Promise<void> {
+  const { chronicle } = cast;
+  const { root, child } = site;
   await site.settle();
-  if (!isModelled(cast, site)) return;
   const roles = cast.rolesAt(site);
   // A write that meets a forged row is rejected.
-  for (const store of cast.chronicle.hasForgery ? [site.root] : [site.root, site.child])
-    for (const [write, verdict] of cast.chronicle.verdictsIn(store)) {
-      if (write.payload === undefined || verdict === "unread" || !store.log.has(write.intention.id)) continue;
-      const grants = roles.grantsOf(write.author, Role.WRITER).filter(isDevice);
-      const isUntouched = grants.some((grant) => grant.id < write.id && roles.leftOf(grant) >= Role.WRITER);
-      // The model does not read the cuts of the child.
-      const inChild = isUntouched || (grants.length > 0 && verdict === "counts");
-      if ((verdict === "counts") !== (store === site.root ? roles.counts(write) : inChild))
+  for (const store of chronicle.hasForgery ? [root] : [root, child]) {
+    const cuts = store === root ? roles.rootCuts : roles.cutsIn(new NaiveHistory([child]));
+    for (const [{ name, author, intention, payload }, verdict] of chronicle.verdictsIn(store)) {
+      if (payload === undefined || verdict === "unread" || !store.log.has(intention.id)) continue;
+      const grants = roles.grantsOf(author, Role.WRITER).filter(isDevice);
+      const isUntouched = grants.some(
+        (grant) => grant.id < bytesKey(intention.id) && roles.leftOf(grant) >= Role.WRITER,
+      );
+      // The model reads no cuts in a snapshot. Rule 14 compares such a log with a whole one, which is checked here too.
+      if (store.history.snapshot !== undefined && grants.length > 0 && !isUntouched) continue;
+      if ((verdict === "counts") !== roles.counts(intention, cuts))
         throw new Violation(
           "verdict",
-          `${site.name} is wrong about ${write.name || "a write"} of ${cast.key(write.author).name}`,
+          `${site.name} is wrong about ${name || "a write"} of ${cast.key(author).name}`,
         );
       if (verdict === "cut") cast.count("writes cut");
     }
+  }
 }
 
 function checkPerson(cast: Cast, { name, root: { system } }: Site, key: Key): void {

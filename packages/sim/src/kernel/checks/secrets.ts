@@ -50,24 +50,25 @@ export function checkSnapshotSecret(cast: Cast, site: Site): void {
   if (secret !== undefined) checkSecret(cast, site, secret.bytes);
 }
 
-/** Rule 19. Nobody else needs to be online. */
-export function checkNewcomer(cast: Cast, device: Key): void {
-  const [{ root }, by] = [cast.siteOf(device), cast.key(device.by)];
+/** Rule 19, for the device's own identity, or the invite or recovery key of a newcomer. Nobody else needs to be online. */
+export function checkKeysFor(cast: Cast, device: Key, identity: Key): void {
+  const { root } = cast.siteOf(device);
   const due = cast.keyrings.made.filter(
-    ({ write, present }) => root.log.has(write.intention.id) && present.includes(by),
+    ({ write, present }) => root.log.has(write.intention.id) && present.includes(identity),
   );
   // Attackers can give an invite that they hold another kind or person.
-  if (by.isHostile || due.length === 0) return;
+  if (identity.isHostile || due.length === 0) return;
   const { keyring } = cast.keyrings.of(device);
   if (due.some(({ held }) => held.some(({ id }) => keyring.get(id) === undefined)))
-    throw new Violation("newcomer", `${device.name} lacks a key that was passed on to ${by.name}`);
-  cast.count("newcomers that read with only the keeper");
+    throw new Violation("missing key", `${device.name} lacks a key that was passed on to ${identity.name}`);
+  if (identity !== device) cast.count("newcomers that read with only the keeper");
 }
 
-/** Rules 20 and 22, when all devices are at one site and no key is due. */
+/** Rules 19, 20 and 22, when all devices are at one site and no key is due. */
 export function checkKeysInTheEnd(cast: Cast, { root }: Site): void {
   const { keyrings, chronicle } = cast;
   const [first, ...others] = cast.users();
+  for (const user of cast.users()) checkKeysFor(cast, user, user);
   const apart = others.find((other) => !haveSameKeys(cast, first!, other));
   if (apart !== undefined)
     throw new Violation("keys", `${first!.name} and ${apart.name} hold different keys`);

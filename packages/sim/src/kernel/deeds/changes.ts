@@ -2,12 +2,11 @@
 import { bytesKey } from "@lattice/model";
 import type { RoleRequest } from "@lattice/node/internal/people";
 import { KeyKind, Role, roleName } from "@lattice/systemstore";
+import type { NaiveRoles } from "../../checks/naive-roles.ts";
 import { Violation } from "../../violation.ts";
 import { anyOf, type Cast, type Turn } from "../cast.ts";
-import { isModelled } from "../checks/members.ts";
 import { WINDOW_MS } from "../kernel-plan.ts";
 import { isDevice, namesOf, type Key } from "../key.ts";
-import type { NaiveRoles } from "../naive-roles.ts";
 import { refusal } from "../refusal.ts";
 import { withServices, type Services } from "../services.ts";
 import type { Site } from "../site.ts";
@@ -329,7 +328,6 @@ async function run(
   const { user, target, recovery, sinceMs } = command;
   const site = cast.siteOf(user);
   const before = cast.rolesAt(site);
-  const wasModelled = isModelled(cast, site);
   const personOf = ({ publicKey }: Key): string => bytesKey(site.root.system.personOf(publicKey));
   // A person takes a device only out of itself. A role that an attacker has given the device elsewhere stays, and is listed.
   const outranks = before
@@ -346,7 +344,7 @@ async function run(
     `at ${site.name}, ${what}: ${target.name}${recovery ? ", with the phrase" : ""}${since}${refused ? `; ${refused.message}` : ""}`,
   );
   cast.count(refused ? "commands refused" : what);
-  if (refused !== undefined || !wasModelled || !isModelled(cast, site)) return undefined;
+  if (refused !== undefined) return undefined;
   if (recovery !== undefined) cast.count("commands with a phrase");
   if (sinceMs !== undefined) cast.count("commands with a time");
   const promise = (text: string, broken: readonly Key[]): void => {

@@ -27,7 +27,9 @@ type Content = Pick<KnownCheckpoint, "basis" | "covered" | "erased">;
 type Put = Parameters<SnapshotSource>[0];
 
 export const CHECKPOINTING = {
-  ...{ goBack, usurp, expire },
+  goBack,
+  usurp,
+  expire,
   prune: (turn: Turn) => prune(turn, "prune"),
   erase: (turn: Turn) => prune(turn, "erase"),
   forgeSnapshot: (turn: Turn) => prune(turn, "forge"),
@@ -95,7 +97,7 @@ async function usurp(turn: Turn): Promise<void> {
 /** It does not wait for other sites, so that some rivals cannot be followed. */
 async function expire({ cast, site }: Turn): Promise<void> {
   const own = cast.chronicle.checkpointOf(site.child);
-  if (own === undefined || !cast.rolesAt(site).isByAdmin(own.write)) return;
+  if (own === undefined || !cast.rolesAt(site).isByAdmin(own.write.intention)) return;
   for (const { name, lacked, hasUnproven } of await archivesAt(site)) {
     if (lacked.length > 0 || hasUnproven) return;
     cast.tell(site, "deletes its oldest archive");

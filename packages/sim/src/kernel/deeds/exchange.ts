@@ -24,6 +24,7 @@ export async function sync(turn: Turn): Promise<void> {
   const { cast, site, other } = turn;
   cast.tell(site, `syncs with ${other.name}`);
   await syncRoots(site, other);
+  checkSameRoot(site, other);
   await follow(turn);
   await follow({ ...turn, site: other, other: site });
   if (!areTogether(cast, site, other)) return;
@@ -41,7 +42,6 @@ export async function syncRoots(a: Site, b: Site): Promise<void> {
   if (!equalBytes(a.root.history.fingerprint(), b.root.history.fingerprint()))
     await syncStores(a.root, b.root);
   for (const site of [a, b]) await site.settle();
-  checkSameRoot(a, b);
 }
 
 /** Switches the site to the other one's checkpoint if that is better. */
@@ -51,9 +51,7 @@ export async function follow(turn: Turn): Promise<void> {
   const { snapshot } = peer.history;
   if (snapshot === undefined || areTogether(cast, site, other)) return;
   const known = checkpointsAt(site);
-  const theirs = known.get(snapshot.ref.name);
-  // A side write may have brought a checkpoint since the roots were synced.
-  if (theirs === undefined) return;
+  const theirs = known.get(snapshot.ref.name)!;
   const isWanted = isBetter(theirs, known.get(site.child.history.snapshot?.ref.name));
   checkOrder(cast, site, { other: cast.chronicle.checkpointOf(peer)!, isWanted });
   if (!isWanted) return;

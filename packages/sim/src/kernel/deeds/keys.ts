@@ -1,7 +1,7 @@
 /** What honest devices do with keys, and what the keeper does with their writes. */
 import { Violation } from "../../violation.ts";
 import { anyOf, type Turn } from "../cast.ts";
-import { checkNewcomer } from "../checks/secrets.ts";
+import { checkKeysFor } from "../checks/secrets.ts";
 import type { Write } from "../chronicle.ts";
 import { isDevice, type Key } from "../key.ts";
 import { recipientFor } from "../keyrings.ts";
@@ -63,7 +63,7 @@ export async function followChange(
     if (keys.includes(user) && !isDevice(cast.key(user.by))) {
       keyring.openWith(recipientFor(cast.key(user.by)));
       keyrings.borrowed.set(user, keyring.all());
-      checkNewcomer(cast, user);
+      checkKeysFor(cast, user, cast.key(user.by));
     }
     await keyrings.of(user).passKeysOn();
   }

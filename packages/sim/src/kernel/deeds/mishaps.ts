@@ -13,7 +13,12 @@ import { putSome, seatOneOf, writersAt } from "./writing.ts";
 const AHEAD_MS = 3_600_000;
 
 export const MISHAPS = {
-  ...{ restart, backUp, fork, overflow, rebuild, redate },
+  restart,
+  backUp,
+  fork,
+  overflow,
+  rebuild,
+  redate,
   restore: (turn: Turn) => turn.site.backup && replaceDisk(turn, turn.site.backup),
   loseDisk: (turn: Turn) => replaceDisk(turn, { image: new Map(), had: new Map(), device: turn.site.device }),
 };

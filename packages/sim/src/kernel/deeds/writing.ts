@@ -18,8 +18,8 @@ export const KEYS = ["a", "b", "c"].map((name) => utf8(`<name ${name}>`));
 
 /** Writes that start together share a signature. */
 export async function write(turn: Turn): Promise<void> {
-  const { cast, site, random } = turn;
-  if (await seatOneOf(turn, writersAt(cast, site))) await putSome({ cast, site, random, other: site });
+  const { cast, site } = turn;
+  if (await seatOneOf(turn, writersAt(cast, site))) await putSome(turn);
 }
 
 export async function putSome(turn: Turn): Promise<void> {
