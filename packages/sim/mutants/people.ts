@@ -190,14 +190,14 @@ export const peopleMutants: readonly Mutant[] = [
   {
     name: "promotion-youngest-first",
     file: CHANGES,
-    find: "keys.map((key) => grantStep(system, key, { role }))",
-    replace: "keys.toReversed().map((key) => grantStep(system, key, { role }))",
+    find: "keys.map((key) => grantStep(system, key, { role, consent }))",
+    replace: "keys.toReversed().map((key) => grantStep(system, key, { role, consent }))",
     about: "a promotion reverses the ranks within a person",
   },
   {
     name: "grant-without-consent",
     file: GRANTS,
-    find: "isAlone === true ? undefined : consentOf(system, member)",
+    find: "isAlone === true ? undefined : (given ?? consentOf(system, member))",
     replace: "undefined",
     about: "a promotion takes keys out of their person",
   },
