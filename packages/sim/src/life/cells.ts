@@ -16,7 +16,7 @@ import { isLevel } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { labelOf, type Item, type KnownStore } from "./ledger.ts";
 import type { Person } from "./person.ts";
-import { about, allOf } from "./step.ts";
+import { about, allOf, storeOn } from "./step.ts";
 
 export const TABLE = "issues";
 /** The keys of a row that begin with this are elements of its set, and the others are fields. */
@@ -71,13 +71,10 @@ export async function writeWith({ client }: Person, store: KnownStore, hash: Uin
 }
 
 /** A reply of a table names no intention. The node may have written something of its own since. */
-export function lastWrite({ machine }: Person, { id }: KnownStore): Write {
-  const records = machine
-    .stores()
-    .find((each) => equalBytes(each.id, id))
-    ?.log.records({ from: 1 });
+export function lastWrite(person: Person, store: KnownStore): Write {
+  const records = storeOn(person, store)?.log.records({ from: 1 });
   const found = [...(records ?? [])].findLast(({ intention }) => {
-    const op = equalBytes(intention.author, machine.key) ? decodeOps(intention)?.op : undefined;
+    const op = equalBytes(intention.author, person.machine.key) ? decodeOps(intention)?.op : undefined;
     return op?.oneofKind === "app" && !isLevel(op.app.schema);
   });
   if (found === undefined) throw new LatticeError("not-found", "a checkpoint has replaced the log");

@@ -5,8 +5,8 @@
 import type { Store } from "@lattice/kernel";
 import { equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";
 import { Violation } from "../violation.ts";
-import { withOffspring } from "./device-commands.ts";
-import { cutBy } from "./removals.ts";
+import { withOffspring } from "./commands/devices.ts";
+import { cutBy } from "./commands/removals.ts";
 import { rootOn } from "./step.ts";
 import type { Team } from "./team.ts";
 

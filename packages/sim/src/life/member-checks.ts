@@ -1,15 +1,14 @@
 /** Rule 5: in the end the members agree on who they are and on the data, removed devices are out, and nothing that a thief has written counts. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, toHex } from "@lattice/model";
+import { equalBytes, say, toHex } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
-import { isClosedStore } from "./backups.ts";
-import { isReadable, versionsOf } from "./cells.ts";
-import { labelOf, type KnownStore } from "./ledger.ts";
+import type { KnownStore } from "./ledger.ts";
 import type { Person } from "./person.ts";
-import { rootOn } from "./step.ts";
+import { rootOn, storeOn } from "./step.ts";
 import type { Team } from "./team.ts";
-import type { Loot, Removal } from "./member-change.ts";
+import type { Removal } from "./member-change.ts";
+import { assertVoid } from "./theft-checks.ts";
 
 const AGREEMENT_STEP_MS = 5_000;
 const AGREEMENT_MS_MAX = 120_000;
@@ -37,18 +36,27 @@ export async function assertMembersAgree(team: Team): Promise<void> {
     for (const fellow of fellows) await assertSameData(team, view.person, fellow.person);
     for (const removal of team.removals.filter(({ id }) => view.root.log.has(id))) {
       assertOut(view, removal);
-      for (const loot of removal.loot ?? []) await assertVoid(team, loot, { view, fellows });
+      for (const loot of removal.loot ?? [])
+        if (fellows.some((each) => mayCut(each, loot.write.store)))
+          await assertVoid(team, view.person, { loot, removal });
     }
   }
 }
 
 /** A checkpoint may be on its way, so two members get some time to agree. */
 async function assertSameData(team: Team, one: Person, other: Person): Promise<void> {
-  const differenceIn = ({ id, path }: KnownStore): string[] => {
-    const [own, theirs] = [one, other].map(({ machine }) =>
-      machine.stores().find((each) => equalBytes(each.id, id)),
+  // Members on different checkpoints do not sync a store until an admin has decided. They must say so.
+  const hasWarned = (): boolean =>
+    [one, other].some(({ machine }) =>
+      machine.node!.warnings().some((each) => say(each).includes("checkpoint")),
     );
+  const differenceIn = (store: KnownStore): string[] => {
+    const [own, theirs, { path }] = [storeOn(one, store), storeOn(other, store), store];
     if (own === undefined || theirs === undefined) return [];
+    const [ownName, theirName] = [own, theirs].map(({ history }) =>
+      toHex(history.snapshot?.ref.name ?? new Uint8Array(0)),
+    );
+    if (ownName !== theirName) return hasWarned() ? [] : [`checkpoints of ${path}`];
     if (!own.log.head.setSum.equals(theirs.log.head.setSum)) return [`writes in ${path}`];
     return equalBytes(own.state!.digest(), theirs.state!.digest()) ? [] : [`states of ${path}`];
   };
@@ -67,46 +75,12 @@ function assertOut({ person, root }: View, { user, devices }: Removal): void {
     throw new Violation("removal", `${person.name} still lists the removed ${left.name}`);
 }
 
-async function assertVoid(
-  team: Team,
-  loot: Loot,
-  { view: { person }, fellows }: { view: View; fellows: readonly View[] },
-): Promise<void> {
-  const { store } = loot.write;
-  const canCut = ({ person: { machine }, root }: View): boolean =>
-    root.system.roleNow(machine.key) >= Role.ADMIN &&
-    machine.stores().some(({ id }) => equalBytes(id, store.id));
-  if (team.destroyed.has(store)) return;
-  // Only an admin that holds a child can cut there.
-  if (!person.hasWrite(loot.write) || (store.parent !== undefined && !fellows.some(canCut))) return;
-  const problem = await traceOfTheft(team, loot, person).catch((error: unknown) => {
-    if (!isClosedStore(error)) throw error;
-  });
-  if (problem === undefined) return;
-  const isCovered = person.machine
-    .stores()
-    .some(({ id, log }) => equalBytes(id, store.id) && !log.has(loot.write.id));
-  if (!isCovered || !team.trace.counts.has("dishonest keepers")) throw new Violation("theft", problem);
-  team.knownFault ??= new Violation("theft made final", problem);
-}
-
-async function traceOfTheft(
-  team: Team,
-  { write, overwritten }: Loot,
-  person: Person,
-): Promise<string | undefined> {
-  if (
-    (await versionsOf(person, write)).some(
-      ({ value }) => value !== undefined && equalBytes(value, write.content),
-    )
-  )
-    return `${person.name} still shows ${labelOf(write)}`;
-  const isGivenUp =
-    team.replaced.some(({ key }) => key === write.key) || team.deletedRows.has(write.row ?? "");
-  if (overwritten === undefined || isGivenUp || team.suspects.has(overwritten.author)) return undefined;
-  return (await isReadable(person, overwritten))
-    ? undefined
-    : `${person.name} has not got back ${labelOf(overwritten)}`;
+/** Only an admin that holds a child can cut there. */
+function mayCut({ person, root }: View, store: KnownStore): boolean {
+  return (
+    store.parent === undefined ||
+    (root.system.roleNow(person.machine.key) >= Role.ADMIN && storeOn(person, store) !== undefined)
+  );
 }
 
 function accepts({ root }: View, { person }: View): boolean {

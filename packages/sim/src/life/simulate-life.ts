@@ -3,30 +3,30 @@
  *
  * Rules
  *  1. No acknowledged value or file becomes unreadable everywhere, unless a disk was lost, or somebody gave `--force`
- *     after a warning that named it (ledger.ts, parting-commands.ts, removals.ts).
- *  2. What `wait`, `status`, `receipts` and `verify` say is true (claims.ts).
- *  3. An export restores everything that it claims, on any node (backups.ts).
- *  4. An erased value leaves the disk of each member, or its node warns (pruning-commands.ts).
+ *     after a warning that named it (ledger.ts, commands/parting.ts, commands/removals.ts).
+ *  2. What `wait`, `status`, `receipts` and `verify` say is true (commands/claims.ts).
+ *  3. An export restores everything that it claims, on any node (commands/backups.ts).
+ *  4. An erased value leaves the disk of each member, or its node warns (commands/pruning.ts).
  *  5. The members agree on who they are and on the data, removed devices are out, and no write of a thief counts (member-checks.ts).
- *  6. A keeper gets nothing that it can read (keeper/keeper-commands.ts).
- *  7. What a liar may not write has no effect (lies.ts).
+ *  6. A keeper gets nothing that it can read (commands/keeper.ts).
+ *  7. What a liar may not write has no effect (commands/lies.ts).
  */
 import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
 import { settled } from "../scheduler.ts";
 import type { TimelineEntry } from "../trace.ts";
 import { Violation } from "../violation.ts";
-import { isClosedStore } from "./backups.ts";
+import { isClosedStore } from "./commands/backups.ts";
 import { isReadable } from "./cells.ts";
 import { countEvents } from "./events.ts";
-import { assertNothingLeaked, mendKeeper } from "./keeper/keeper-commands.ts";
-import { labelOf, serves } from "./ledger.ts";
-import { assertLiesAreVoid } from "./lies.ts";
+import { assertNothingLeaked, mendKeeper } from "./commands/keeper.ts";
+import { labelOf, serves, type Item } from "./ledger.ts";
+import { assertLiesAreVoid } from "./commands/lies.ts";
 import type { LifePlan } from "./life-plan.ts";
 import { assertMembersAgree } from "./member-checks.ts";
-import { calm } from "./mishaps.ts";
-import { perform } from "./perform.ts";
+import { calm } from "./commands/mishaps.ts";
+import { perform } from "./commands/perform.ts";
 import type { Person } from "./person.ts";
-import { assertErased } from "./pruning-commands.ts";
+import { assertErased } from "./commands/pruning.ts";
 import { about, allOf } from "./step.ts";
 import { Team } from "./team.ts";
 
@@ -117,8 +117,11 @@ export async function found(team: Team, { roles, people }: LifePlan): Promise<vo
 async function readEverything(team: Team): Promise<void> {
   await calm(team);
   team.ledger.assertNothingLost();
+  // A removed member may get a later write from a liar, but not its key.
+  const mayRead = (person: Person, item: Item): boolean =>
+    serves(person, item) && !(team.outsiders.has(person) && person.isLockedOut(item));
   for (const item of team.ledger.items())
-    for (const person of team.people.filter((each) => serves(each, item)))
+    for (const person of team.people.filter((each) => mayRead(each, item)))
       if (!(await isReadable(person, item).catch(isClosedStore)))
         throw new Violation("unreadable", `${person.name} has ${labelOf(item)}, but cannot read it`);
 }

@@ -26,9 +26,13 @@ export function rootOf({ ledger }: Team): KnownStore {
   return ledger.stores[0]!;
 }
 
-/** Undefined while the node is down, or if it lacks the root. */
-export function rootOn(team: Team, { machine }: Person): Store | undefined {
-  return machine.stores().find(({ id }) => equalBytes(id, rootOf(team).id));
+export function rootOn(team: Team, person: Person): Store | undefined {
+  return storeOn(person, rootOf(team));
+}
+
+/** Undefined while the node is down, or if it lacks the store. */
+export function storeOn({ machine }: Person, { id }: KnownStore): Store | undefined {
+  return machine.stores().find((each) => equalBytes(each.id, id));
 }
 
 export async function allOf<T>(items: AsyncIterable<T>): Promise<T[]> {

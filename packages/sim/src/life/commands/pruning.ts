@@ -1,11 +1,11 @@
 /** The commands for stores with a window. Rule 4: an erased value leaves the disk of each member, or its node warns. */
 import { formatStoreId, utf8 } from "@lattice/model";
-import { Violation } from "../violation.ts";
-import { cellText, deleteCell, type Cell } from "./cells.ts";
-import { anyItem, giveUpRow } from "./data-commands.ts";
-import { labelOf, type KnownStore } from "./ledger.ts";
-import { about, picked, rootOn, type Step } from "./step.ts";
-import { isDone, type Team } from "./team.ts";
+import { Violation } from "../../violation.ts";
+import { cellText, deleteCell, type Cell } from "../cells.ts";
+import { anyItem, giveUpRow } from "./data.ts";
+import { labelOf, type KnownStore } from "../ledger.ts";
+import { about, picked, rootOn, type Step } from "../step.ts";
+import { isDone, type Team } from "../team.ts";
 
 export async function prune(step: Step): Promise<void> {
   const { team, pick, insists: force } = step;

@@ -2,13 +2,13 @@
 import { importExport, verifyExport } from "@lattice/api/backup";
 import { advises, equalBytes, LatticeError, sha256, storeIdOf, type StoreId } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import { Violation } from "../violation.ts";
-import { isReadable } from "./cells.ts";
-import { holds, isNamed, isWithin, labelOf, type Item, type KnownStore } from "./ledger.ts";
-import { DEATH_MS_MAX } from "./life-plan.ts";
-import type { Person } from "./person.ts";
-import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
-import { isDone, type Backup, type Team } from "./team.ts";
+import { Violation } from "../../violation.ts";
+import { isReadable } from "../cells.ts";
+import { holds, isNamed, isWithin, labelOf, type Item, type KnownStore } from "../ledger.ts";
+import { DEATH_MS_MAX } from "../life-plan.ts";
+import type { Person } from "../person.ts";
+import { about, allOf, picked, rootOf, rootOn, type Step } from "../step.ts";
+import { isDone, type Backup, type Team } from "../team.ts";
 
 export async function exportRoot({ team, person, pick }: Step): Promise<void> {
   const root = rootOf(team);
@@ -36,12 +36,14 @@ export async function exportRoot({ team, person, pick }: Step): Promise<void> {
   const isWhole = await restore(team, guest, backup);
   if (guest.machine.stores().some(({ ownChain }) => ownChain.hasWritten))
     throw new Violation("fork", `${person.name} has written by itself during a restore`);
-  if (!isWhole && !team.outsiders.has(person))
+  // The earlier file may not have the admission of this device, and then its snapshots stay locked.
+  const isStuck = !isWhole && earlier !== undefined;
+  if (isStuck && !team.outsiders.has(person))
     team.knownFault ??= new Violation(
       "import needs a recovery",
       `the identity of ${person.name} does not restore its own export`,
     );
-  for (const item of backup.items.filter((each) => isWhole && team.ledger.items().includes(each)))
+  for (const item of backup.items.filter((each) => !isStuck && team.ledger.items().includes(each)))
     if (!(await isReadable(guest, item).catch(isClosedStore)))
       throw new Violation("export", `the restored export lacks ${labelOf(item)}`);
   await guest.stop();

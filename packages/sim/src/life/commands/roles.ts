@@ -1,13 +1,13 @@
 /** The commands that change the role of a person, with all its devices. */
 import { equalBytes, toHex } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
-import { Violation } from "../violation.ts";
-import { withPhrase } from "./device-commands.ts";
-import type { Theft } from "./member-change.ts";
-import type { Person } from "./person.ts";
+import { Violation } from "../../violation.ts";
+import { withPhrase } from "./devices.ts";
+import type { Theft } from "../member-change.ts";
+import type { Person } from "../person.ts";
 import { changeBy, cutBy, remove } from "./removals.ts";
-import { about, picked, rootOf, rootOn, type Step } from "./step.ts";
-import { isDone, isRefusal, type Team } from "./team.ts";
+import { about, picked, rootOf, rootOn, type Step } from "../step.ts";
+import { isDone, isRefusal, type Team } from "../team.ts";
 
 export async function revoke(step: Step): Promise<void> {
   const member = otherThanOwner(step);

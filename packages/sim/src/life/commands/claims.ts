@@ -6,12 +6,12 @@
  */
 import { equalBytes } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import { Violation } from "../violation.ts";
-import { holds, isWithin, labelOf, serves, type Item } from "./ledger.ts";
-import type { Holder } from "./holder.ts";
-import type { Person } from "./person.ts";
-import { about, picked, rootOn, type Step } from "./step.ts";
-import { isDone, type Team } from "./team.ts";
+import { Violation } from "../../violation.ts";
+import { holds, isWithin, labelOf, serves, type Item } from "../ledger.ts";
+import type { Holder } from "../holder.ts";
+import type { Person } from "../person.ts";
+import { about, picked, rootOn, type Step } from "../step.ts";
+import { isDone, type Team } from "../team.ts";
 
 const WAIT_MS = 4_000n;
 

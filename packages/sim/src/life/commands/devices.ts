@@ -1,12 +1,12 @@
 /** The commands with which a user adds, loses, removes and replaces devices. */
 import { advises, toHex } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import { put } from "./data-commands.ts";
-import type { Person } from "./person.ts";
+import { put } from "./data.ts";
+import type { Person } from "../person.ts";
 import { changeBy, remove } from "./removals.ts";
-import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
-import { isDone } from "./team.ts";
-import type { Theft } from "./member-change.ts";
+import { about, allOf, picked, rootOf, rootOn, type Step } from "../step.ts";
+import { isDone } from "../team.ts";
+import type { Theft } from "../member-change.ts";
 
 export const MACHINES_MAX = 7;
 const HOUR_MS = 3_600_000;

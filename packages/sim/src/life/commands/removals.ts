@@ -1,13 +1,13 @@
 /** What the model expects of a revocation, whether it concerns a person or a device. */
 import type { LatticeClient } from "@lattice/api";
-import { advises, equalBytes, hlcToMs, idTimestamp, LatticeError } from "@lattice/model";
+import { advises, hlcToMs, idTimestamp, LatticeError } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
-import { Violation } from "../violation.ts";
-import { holds, isNamed, labelOf, type Item } from "./ledger.ts";
-import type { Person } from "./person.ts";
-import { rootOn, type Step } from "./step.ts";
-import { isDone, isRefusal, type Team } from "./team.ts";
-import type { MemberChange } from "./member-change.ts";
+import { Violation } from "../../violation.ts";
+import { holds, isNamed, labelOf, type Item } from "../ledger.ts";
+import type { Person } from "../person.ts";
+import { rootOn, storeOn, type Step } from "../step.ts";
+import { isDone, isRefusal, type Team } from "../team.ts";
+import type { MemberChange } from "../member-change.ts";
 
 interface Removing {
   readonly what: string;
@@ -27,7 +27,7 @@ export async function remove(step: Step, { what, devices, sinceMs, call }: Remov
   const isElsewhere = (item: Item): boolean =>
     [...staying, ...(team.keeper ? [team.keeper] : [])].some((holder) => holds(holder, item));
   const isAtStake = (item: Item): boolean =>
-    (known.has(item) || !keeps(remover, item)) &&
+    (known.has(item) || storeOn(remover, item.store) === undefined) &&
     devices.some((device) => holds(device, item) && !team.outsiders.has(device));
   // A revocation reads no files, so it cannot know of damage.
   const isSound = (item: Item): boolean => ![...team.damaged.values()].some((items) => items.has(item));
@@ -42,9 +42,15 @@ export async function remove(step: Step, { what, devices, sinceMs, call }: Remov
     });
     return (state.isRevoked = true);
   });
-  const lost = atStake.find((item) => !isElsewhere(item) && !isNamed(item, warning ?? ""));
-  if (state.isRevoked && lost !== undefined)
-    throw new Violation("revocation", `only the removed ${namesOf(devices)} has ${labelOf(lost)}`);
+  for (const item of state.isRevoked ? atStake : []) {
+    if (isElsewhere(item) || isNamed(item, warning ?? "")) continue;
+    const problem = `only the removed ${namesOf(devices)} has ${labelOf(item)}`;
+    // The remover has just fetched the store from a member that lacks the write, and cuts that without a word.
+    const isUnseen =
+      devices.includes(item.author) && storeOn(remover, item.store) !== undefined && !remover.hasWrite(item);
+    if (!isUnseen) throw new Violation("revocation", problem);
+    team.knownFault ??= new Violation("unseen write cut", problem);
+  }
   if (state.mayBeRevoked) exclude();
   return state.isRevoked;
 }
@@ -102,10 +108,6 @@ export async function insisting(
 function isMember(team: Team, person: Person, remover: Person): boolean {
   if (!team.outsiders.has(person)) return true;
   return (rootOn(team, remover)?.system.roleNow(person.machine.key) ?? Role.UNSPECIFIED) !== Role.UNSPECIFIED;
-}
-
-function keeps({ machine }: Person, { store }: Item): boolean {
-  return machine.stores().some(({ id }) => equalBytes(id, store.id));
 }
 
 function namesOf(devices: readonly Person[]): string {

@@ -1,21 +1,14 @@
 /** A device or an invite is stolen. The thief writes with it, and is removed from the time of the theft on. */
-import { equalBytes, toHex, utf8 } from "@lattice/model";
-import { cellText, deleteCell, ELEMENT, writeCell } from "./cells.ts";
-import { newCell } from "./data-commands.ts";
-import {
-  addDevice,
-  afterLastWrite,
-  MACHINES_MAX,
-  recovered,
-  removeOf,
-  withOffspring,
-} from "./device-commands.ts";
-import type { Loot } from "./member-change.ts";
-import type { Person } from "./person.ts";
+import { toHex, utf8 } from "@lattice/model";
+import { cellText, deleteCell, ELEMENT, writeCell } from "../cells.ts";
+import { newCell } from "./data.ts";
+import { addDevice, afterLastWrite, MACHINES_MAX, recovered, removeOf, withOffspring } from "./devices.ts";
+import type { Loot } from "../member-change.ts";
+import type { Person } from "../person.ts";
 import { cutBy } from "./removals.ts";
-import { removePerson } from "./role-commands.ts";
-import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
-import { isDone } from "./team.ts";
+import { removePerson } from "./roles.ts";
+import { about, allOf, picked, rootOf, rootOn, storeOn, type Step } from "../step.ts";
+import { isDone } from "../team.ts";
 
 /** One in this many thieves deletes a value. */
 const DELETE_EVERY = 4;
@@ -23,7 +16,7 @@ const DELETE_EVERY = 4;
 export function steal(step: Step): Promise<void> {
   const { team, store } = step;
   const isWorthIt = (each: Person): boolean =>
-    !team.outsiders.has(each) && each.machine.stores().some(({ id }) => equalBytes(id, store.id));
+    !team.outsiders.has(each) && storeOn(each, store) !== undefined;
   const theft = {
     ...step,
     person: [step.person, ...team.people.toReversed()].find(isWorthIt) ?? step.person,

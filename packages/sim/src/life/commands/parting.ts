@@ -1,10 +1,10 @@
 /** The commands that can take a copy away: from a node, or from the team. */
 import { equalBytes, LatticeError, toHex } from "@lattice/model";
-import { Violation } from "../violation.ts";
-import { isNamed, isWithin, labelOf, type Item } from "./ledger.ts";
+import { Violation } from "../../violation.ts";
+import { isNamed, isWithin, labelOf, type Item } from "../ledger.ts";
 import { insisting } from "./removals.ts";
-import { about, rootOf, type Step } from "./step.ts";
-import type { Team } from "./team.ts";
+import { about, rootOf, type Step } from "../step.ts";
+import type { Team } from "../team.ts";
 
 export async function deleteCopy(step: Step): Promise<void> {
   const { team, person, store } = step;

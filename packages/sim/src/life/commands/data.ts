@@ -1,6 +1,6 @@
 /** The commands that write and read values and files, and create stores. In tables, people edit the same few rows. */
 import { CHUNK_BYTES, concatBytes, idHash, LatticeError, toHex, utf8, type StoreId } from "@lattice/model";
-import { Violation } from "../violation.ts";
+import { Violation } from "../../violation.ts";
 import {
   cellText,
   deleteCell,
@@ -11,11 +11,11 @@ import {
   writeCell,
   writeWith,
   type Cell,
-} from "./cells.ts";
-import { isWithin, labelOf, type Item, type KnownStore } from "./ledger.ts";
-import type { Person } from "./person.ts";
-import { about, picked, type Step } from "./step.ts";
-import { isDone, type Team } from "./team.ts";
+} from "../cells.ts";
+import { isWithin, labelOf, type Item, type KnownStore } from "../ledger.ts";
+import type { Person } from "../person.ts";
+import { about, picked, type Step } from "../step.ts";
+import { isDone, type Team } from "../team.ts";
 
 /** One in this many writes replaces a value, inserts a row or adds to a set, and one in this many files has two chunks. */
 const REPLACE_EVERY = 5;

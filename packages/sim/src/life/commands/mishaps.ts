@@ -1,13 +1,13 @@
 /** What happens to machines, disks and the network, and the time that passes. */
 import { toHex } from "@lattice/model";
 import { restore } from "./backups.ts";
-import { noteClosedInvites } from "./closed-invites.ts";
-import type { Holder } from "./holder.ts";
-import { mendKeeper } from "./keeper/keeper-commands.ts";
-import { chunkNamesIn, holds, serves, type Item } from "./ledger.ts";
-import { noteReadmissions } from "./parting-commands.ts";
-import { about, allOf, picked, rootOf, rootOn, type Step } from "./step.ts";
-import { isDone, type Team } from "./team.ts";
+import { noteClosedInvites } from "../closed-invites.ts";
+import type { Holder } from "../holder.ts";
+import { mendKeeper } from "./keeper.ts";
+import { chunkNamesIn, holds, serves, type Item } from "../ledger.ts";
+import { noteReadmissions } from "./parting.ts";
+import { about, allOf, picked, rootOf, rootOn, type Step } from "../step.ts";
+import { isDone, type Team } from "../team.ts";
 
 const DAY_MS = 24 * 3_600_000;
 /** Longer than the longest pause between two dials. */

@@ -1,17 +1,16 @@
 /** One member attacks the others and the keeper, while their commands go on. Rule 7: what it may not write has no effect. */
-import { equalBytes } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
-import { ATTACKS, ATTACKS_AFTER_REMOVAL, runAttack } from "../byzantine/attack.ts";
-import { forbiddenIds } from "../byzantine/forbidden.ts";
-import { POISON, UNAUTHORISED } from "../byzantine/marks.ts";
-import { assertUnmarked } from "../checks/unauthorised.ts";
-import { Violation } from "../violation.ts";
-import { picked, rootOf, type Step } from "./step.ts";
-import type { Team } from "./team.ts";
+import { ATTACKS, ATTACKS_AFTER_REMOVAL, runAttack } from "../../byzantine/attack.ts";
+import { forbiddenIds } from "../../byzantine/forbidden.ts";
+import { POISON, UNAUTHORISED } from "../../byzantine/marks.ts";
+import { assertUnmarked } from "../../checks/unauthorised.ts";
+import { Violation } from "../../violation.ts";
+import { picked, rootOn, storeOn, type Step } from "../step.ts";
+import type { Team } from "../team.ts";
 
 export function lie({ team, store: known, pick }: Step): void {
   const { machine, user } = team.liar!;
-  const store = machine.stores().find(({ id }) => equalBytes(id, known.id));
+  const store = storeOn(team.liar!, known);
   const victim = picked(team.honest, pick);
   if (store === undefined || victim === undefined) return;
   const random = team.random.fork(`lie ${team.queue.stepCount}`);
@@ -36,11 +35,10 @@ export function lie({ team, store: known, pick }: Step): void {
 export function assertLiesAreVoid(team: Team): void {
   const { machine: liar } = team.liar!;
   const forbidden = forbiddenIds(team);
-  for (const { name, machine } of team.people.filter(({ user }) => user !== team.liar!.user)) {
-    const stores = machine.stores();
-    const root = stores.find(({ id }) => equalBytes(id, rootOf(team).id));
-    const role = root?.replica.roles.highestRole!(liar.key) ?? Role.OWNER;
-    for (const store of stores) {
+  for (const person of team.people.filter(({ user }) => user !== team.liar!.user)) {
+    const { name, machine } = person;
+    const role = rootOn(team, person)?.replica.roles.highestRole!(liar.key) ?? Role.OWNER;
+    for (const store of machine.stores()) {
       if (forbidden.some((id) => store.log.has(id)))
         throw new Violation("forbidden", `${name} has accepted a forbidden intention`);
       const isAllowed = (table: string): boolean => role >= (table === "system" ? Role.ADMIN : Role.WRITER);

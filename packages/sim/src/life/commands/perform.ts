@@ -1,19 +1,12 @@
 /** Runs one command of a plan. */
 import { copy, exportRoot, importBackup } from "./backups.ts";
 import { status, verify, wait, waitForPerson } from "./claims.ts";
-import { noteClosedInvites } from "./closed-invites.ts";
-import { createChild, deleteAny, put, read, restore } from "./data-commands.ts";
-import { addDevice, recover, removeDevice } from "./device-commands.ts";
-import {
-  changeToken,
-  corruptKeeper,
-  fillQuota,
-  restartKeeper,
-  rollBackKeeper,
-  separate,
-} from "./keeper/keeper-commands.ts";
+import { noteClosedInvites } from "../closed-invites.ts";
+import { createChild, deleteAny, put, read, restore } from "./data.ts";
+import { addDevice, recover, removeDevice } from "./devices.ts";
+import { changeToken, corruptKeeper, fillQuota, restartKeeper, rollBackKeeper, separate } from "./keeper.ts";
 import { lie } from "./lies.ts";
-import type { Command, CommandKind } from "./life-plan.ts";
+import type { Command, CommandKind } from "../life-plan.ts";
 import {
   calm,
   disconnect,
@@ -24,11 +17,11 @@ import {
   rot,
   setClock,
 } from "./mishaps.ts";
-import { deleteCopy, destroy, dropFiles, leave } from "./parting-commands.ts";
-import { archiveFor, erase, prune } from "./pruning-commands.ts";
-import { handOver, readmit, revoke, setRole } from "./role-commands.ts";
-import { about, picked, rootOf, type Step } from "./step.ts";
-import type { Team } from "./team.ts";
+import { deleteCopy, destroy, dropFiles, leave } from "./parting.ts";
+import { archiveFor, erase, prune } from "./pruning.ts";
+import { handOver, readmit, revoke, setRole } from "./roles.ts";
+import { about, picked, rootOf, type Step } from "../step.ts";
+import type { Team } from "../team.ts";
 import { leakInvite, steal } from "./theft.ts";
 
 const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
