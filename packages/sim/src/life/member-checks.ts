@@ -1,6 +1,6 @@
 /** Rule 5: in the end the members agree on who they are and on the data, removed devices are out, and nothing that a thief has written counts. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, say, toHex } from "@lattice/model";
+import { equalBytes, toHex } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import type { KnownStore } from "./ledger.ts";
@@ -46,10 +46,7 @@ export async function assertMembersAgree(team: Team): Promise<void> {
 /** A checkpoint may be on its way, so two members get some time to agree. */
 async function assertSameData(team: Team, one: Person, other: Person): Promise<void> {
   // Members on different checkpoints do not sync a store until an admin has decided. They must say so.
-  const hasWarned = (): boolean =>
-    [one, other].some(({ machine }) =>
-      machine.node!.warnings().some((each) => say(each).includes("checkpoint")),
-    );
+  const hasWarned = (): boolean => [one, other].some((person) => person.warnsOf("checkpoint"));
   const differenceIn = (store: KnownStore): string[] => {
     const [own, theirs, { path }] = [storeOn(one, store), storeOn(other, store), store];
     if (own === undefined || theirs === undefined) return [];

@@ -3,7 +3,7 @@ import { inProcessClient, methodsOfStore, nodeHandlers, type LatticeClient } fro
 import { NodeFiles } from "@lattice/files";
 import { PoisonReason } from "@lattice/kernel";
 import { kvstore, KvStoreClient } from "@lattice/kvstore";
-import { equalBytes, formatStoreId, type StoreId } from "@lattice/model";
+import { equalBytes, formatStoreId, say, type StoreId } from "@lattice/model";
 import type { StoreRow } from "@lattice/node";
 import { rows, RowsClient } from "@lattice/rows";
 import type { Methods } from "@lattice/store";
@@ -104,6 +104,10 @@ export class Person implements Holder {
   isLockedOut({ store, id }: Written): boolean {
     const opened = this.machine.stores().find((each) => equalBytes(each.id, store.id));
     return opened?.isOpen === true && opened.state?.poisonReason(id) === PoisonReason.locked;
+  }
+
+  warnsOf(text: string): boolean {
+    return this.machine.node!.warnings().some((warning) => say(warning).includes(text));
   }
 
   get isLeaving(): boolean {

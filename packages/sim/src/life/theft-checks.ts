@@ -11,23 +11,31 @@ import type { Person } from "./person.ts";
 import { rootOn, storeOn } from "./step.ts";
 import type { Team } from "./team.ts";
 
-export async function assertVoid(
-  team: Team,
-  person: Person,
-  theft: { loot: Loot; removal: Removal },
-): Promise<void> {
+interface Theft {
+  readonly loot: Loot;
+  readonly removal: Removal;
+}
+
+export async function assertVoid(team: Team, person: Person, theft: Theft): Promise<void> {
   const { write } = theft.loot;
   if (!person.hasWrite(write) || team.destroyed.has(write.store)) return;
   const problem = await traceOf(team, person, theft.loot).catch((error: unknown) => {
     if (!isClosedStore(error)) throw error;
   });
   if (problem === undefined) return;
-  const store = storeOn(person, write.store)!;
-  const late = checkpointsOf(rootOn(team, person)!, store).filter((id) => compareBytes(id, write.id) > 0);
-  const isUnaware = late.some((id) => !buildsOn(rootOn(team, person)!, id, theft.removal.id));
-  if (store.log.has(write.id) || !isUnaware) throw new Violation("theft", problem);
+  const known = knownFaultOf(team, person, theft);
+  if (known === undefined) throw new Violation("theft", problem);
+  team.knownFault ??= new Violation(known, problem);
+}
+
+function knownFaultOf(team: Team, person: Person, { loot: { write }, removal }: Theft): string | undefined {
+  const [root, store] = [rootOn(team, person)!, storeOn(person, write.store)!];
+  // The remover has written its cut on another checkpoint, so it does not arrive.
+  if (store.log.has(write.id))
+    return person.warnsOf("has cut the checkpoint") ? "theft on a cut checkpoint" : undefined;
   // A checkpoint has covered the write before its author had heard of the removal.
-  team.knownFault ??= new Violation("theft made final", problem);
+  const later = checkpointsOf(root, store).filter((id) => compareBytes(id, write.id) > 0);
+  return later.some((id) => !buildsOn(root, id, removal.id)) ? "theft made final" : undefined;
 }
 
 async function traceOf(

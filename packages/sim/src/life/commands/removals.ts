@@ -32,6 +32,7 @@ export async function remove(step: Step, { what, devices, sinceMs, call }: Remov
   // A revocation reads no files, so it cannot know of damage.
   const isSound = (item: Item): boolean => ![...team.damaged.values()].some((items) => items.has(item));
   const atStake = team.ledger.items().filter((item) => isAtStake(item) && isSound(item));
+  const areOut = devices.every(({ machine }) => rootOn(team, remover)?.system.isFormerMember(machine.key));
   const exclude = cutBy(team, remover, { devices, sinceMs });
   const state = { mayBeRevoked: false, isRevoked: false };
   const warning = await insisting(step, what, async (client, force) => {
@@ -45,9 +46,9 @@ export async function remove(step: Step, { what, devices, sinceMs, call }: Remov
   for (const item of state.isRevoked ? atStake : []) {
     if (isElsewhere(item) || isNamed(item, warning ?? "")) continue;
     const problem = `only the removed ${namesOf(devices)} has ${labelOf(item)}`;
-    // The remover has just fetched the store from a member that lacks the write, and cuts that without a word.
-    const isUnseen =
-      devices.includes(item.author) && storeOn(remover, item.store) !== undefined && !remover.hasWrite(item);
+    // The remover has its view from a member that lacks the write, or that takes the devices for removed already.
+    const isMisled = storeOn(remover, item.store) !== undefined || areOut;
+    const isUnseen = isMisled && devices.includes(item.author) && !remover.hasWrite(item);
     if (!isUnseen) throw new Violation("revocation", problem);
     team.knownFault ??= new Violation("unseen write cut", problem);
   }
