@@ -18,7 +18,17 @@ export const TEST_GROUPS: readonly TestGroup[] = [
   { name: "patroni", tier: "soak", files: ["test/cluster/http/{patroni,tooz}.test.ts"] },
   { name: "chaos", tier: "soak", files: testsIn("test/cluster/chaos") },
   { name: "image", tier: "soak", files: testsIn("test/packaging/image") },
-  { name: "reach", tier: "soak", files: ["test/reach/!(guide).test.ts"] },
+  { name: "reach", tier: "soak", files: ["test/reach/!(second-machine).test.ts"] },
+  {
+    // CI has a journey through each kind of page and each browser. These go through the other screens and features.
+    name: "screens",
+    tier: "soak",
+    files: [
+      "test/web/page/!(home|shell|late-content|keys|value|members|people).test.ts",
+      "test/web/member/!(vectors|sign-out|pruning|worker|keeper).test.ts",
+      "test/web/served-page.test.ts",
+    ],
+  },
   {
     // They replace a module, use the process's only tracer, or search the whole heap, which is large in a shared worker.
     name: "alone",
@@ -45,9 +55,14 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     name: "system",
     tier: "ci",
     files: [
-      ...testsIn("packages/{net,storage,files,http,runtime,vite,sim}/test"),
-      ...testsIn("packages/consensus/{raft-log,raft-net,grpc-front,cluster}/test"),
-      "packages/{testkit/test/{libp2p,lmdb-storage},rpc/test/{grpc-server,client},app/test/keeper}.test.ts",
+      ...testsIn("packages/{net,storage,files,keeper,http,runtime,vite,sim}/test"),
+      ...testsIn("packages/consensus/{raft-log,raft-net,grpc-front}/test"),
+      ...testsIn(
+        "packages/consensus/cluster/test/{client,etcd,http,import,member,restore,server,warnings,watch}",
+      ),
+      "packages/consensus/cluster/test/readme.test.ts",
+      "packages/{testkit/test/{libp2p,lmdb-storage},rpc/test/{grpc-server,client},app/test/{keeper,team}}.test.ts",
+      "packages/{testkit/test/grpc-channel,consensus/raft-node/test/tcp}.test.ts",
       ...testsIn("apps/{cli,create}/test", "examples/*/test"),
       ...testsIn("test/{cluster,crash,docs,e2e,fuzz,keeper,packaging,reach,released,web}"),
     ],
