@@ -240,6 +240,25 @@ describe("the audit", () => {
     );
   });
 
+  it("has no verdict if this node lacks the schema of a covered write", async () => {
+    const ann = await Copy.create("a");
+    const old = await ann.copyFor("ben", { ...kvstore, schema: 1 });
+    await ann.store.raise({ schema: 2 });
+    await ann.store.methods.put({ key: utf8("f"), file: { hash: sha256(utf8("file")), size: 1n } });
+    const parts = forged(await ann.snapshot(), { schema: 1 });
+    expect(await audit(await (await old.pull(ann)).switchTo(parts))).toBe("unknown");
+  });
+
+  it("replays what a cut write leaves in the rows", async () => {
+    const ann = await Copy.create("a", { type: { ...kvstore, isObsolete: undefined } });
+    const ben = await (await ann.copyFor("ben")).put("b");
+    await (await ann.pull(ben)).cut(ben);
+    expect(await audit(await ann.prune())).toBe("same");
+    expect(await audit(await ann.switchTo(forged(await ann.snapshot(), { keys: [], values: [] })))).toBe(
+      "different",
+    );
+  });
+
   it("has no verdict if the archive has a fork in place of a covered write", async () => {
     const ann = await Copy.create("a");
     const backup = await (await ann.copyFor("ann")).put("x");

@@ -162,11 +162,12 @@ describe("Ann's disk and its backup have both written after her first write, and
   it("proven through several switches, if need be by an archive", async () => {
     const [ann, backup] = await twins();
     await ann.put("bc");
+    const continued = await (await ann.copyFor("ann")).put("d");
     ann.device.clock.advance(60_000);
     await ann.pull(await backup.put("x"));
     const first = await ann.snapshot({ spansMax: 2 });
     expect(await isProven(await ann.switchTo(first))).toBe(true);
-    expect(await isProven(await (await ann.put("d")).prune({ spansMax: 2 }))).toBe(true);
+    expect(await isProven(await (await ann.pull(continued)).prune({ spansMax: 2 }))).toBe(true);
     expect([await isProven(await ann.switchTo(first)), await ann.keys()]).toEqual([true, "abcdx"]);
   });
 
