@@ -26,7 +26,7 @@ const GROUPS = [
     weights: { lift: 1, reuse: 1, rejoin: 0, leak: 1, plant: 0, floodDevices: 0 },
   },
   { needs: ["window"], weights: { prune: 8, erase: 2, goBack: 1, expire: 1, usurp: 0 } },
-  { needs: ["window", "attackers"], weights: { lie: 0, floodHeads: 0, forgeSnapshot: 0 } },
+  { needs: ["window", "attackers"], weights: { lie: 1, floodHeads: 0, forgeSnapshot: 0 } },
   { needs: ["keys"], weights: { deliver: 4, passOn: 3, settleKeys: 1, fillQuota: 1, raiseQuota: 1 } },
   { needs: ["keys", "attackers"], weights: { exactKey: 1, wrongKey: 2, privateKey: 2, twoKeys: 1 } },
   { needs: ["keys", "attackers"], weights: { forgedWrite: 2, withholdKey: 1, badToken: 1, floodKeeper: 1 } },
@@ -61,6 +61,9 @@ const SCENES: readonly (readonly DeedKind[])[] = [
   ["steal", "addKey", "stepDown", "removeDevice"],
   ["steal", "strike", "sync", "removeDevice"],
   ["addDevice", "sync", "promoteBesideRemoval"],
+  ["raise", "sync", "addPerson", "addPerson", "recover"],
+  ["invite", "leak", "write", "erase", "sync", "goBack", "reuse"],
+  ["defect", "removePerson", "write", "sync", "readmit", "scribble"],
   // A thief erases, and the team goes back.
   ["write", "steal", "scribble", "erase", "sync", "removeDevice", "sync", "goBack"],
   // A checkpoint meets a write whose key only some have.
