@@ -29,14 +29,36 @@ it("gives no verdict on a snapshot until the key of each covered write has come"
   await syncStores(notes, before);
   await switchToSnapshot(cara, { from: notes, store: before });
   const after = await cara.openChild(kvstore, genesis);
-  const archives = archivesOf(after.place!);
-  const audit = () => withArchive(archives, archives.list()[0]!, (archive) => auditSnapshot(after, archive));
 
-  expect(await audit()).toBe("unknown");
+  expect(await audit(after)).toBe("unknown");
   await ann.cipher.passKeysOn();
   await cara.pull(ann);
-  expect(await audit()).toBe("same");
+  expect(await audit(after)).toBe("same");
 });
+
+it("gives no verdict on a snapshot whose author had not heard that a writer's admission is cut", async () => {
+  const ann = await Device.found("ann", { isEncrypted: true });
+  const ben = await ann.admit("ben", Role.ADMIN);
+  const cara = await ben.admit("cara");
+  const notes = await ben.createChild(kvstore, { windowMs: 1_000 });
+  const genesis = logOf(notes)[0]!;
+  const before = await cara.openChild(kvstore, genesis);
+  await before.methods.put({ key: utf8("k"), value: utf8("v") });
+  await ben.pull(cara);
+  await syncStores(notes, before);
+  await switchToSnapshot(cara, { from: notes, store: before });
+  const after = await cara.openChild(kvstore, genesis);
+
+  expect(await audit(after)).toBe("same");
+  await ann.remove(ben);
+  await cara.pull(ann);
+  expect(await audit(after)).toBe("unknown");
+});
+
+function audit(store: Store): Promise<string> {
+  const archives = archivesOf(store.place!);
+  return withArchive(archives, archives.list()[0]!, (archive) => auditSnapshot(store, archive));
+}
 
 async function switchToSnapshot(
   { random, clock }: Device,

@@ -291,7 +291,7 @@ export const pruneMutants: readonly Mutant[] = [
   {
     name: "audit-across-cuts",
     file: AUDIT,
-    find: 'hasNewCut(store, log.snapshot) ? "unknown" : "different"',
+    find: 'hasDoubts || hasNewCut(store, log.snapshot) ? "unknown" : "different"',
     replace: '"different"',
     about: "an audit accuses a snapshot whose author had other cuts",
   },

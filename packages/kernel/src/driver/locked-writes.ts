@@ -8,11 +8,7 @@ import type { Store } from "./store.ts";
 
 const DECODER = new TextDecoder();
 
-export function* lockedWrites({
-  replica: { projection, log },
-}: {
-  readonly replica: Pick<Store["replica"], "projection" | "log">;
-}): Iterable<Intention> {
+export function* lockedWrites({ replica: { projection, log } }: Store): Iterable<Intention> {
   if (projection.poisonCount() === projection.cutCount()) return;
   for (const [id, reason] of projection.rows(POISON_TABLE, undefined, Infinity)) {
     const record = DECODER.decode(reason) === PoisonReason.locked ? log.get(id as IntentionId) : undefined;

@@ -10,11 +10,11 @@ import type { StateReader, StoreType } from "@lattice/store";
 import type { Pacer } from "../base/pacer.ts";
 import { StepBudget } from "../base/step-budget.ts";
 import { appTable, stateTables } from "../base/tables.ts";
-import { lockedWrites } from "../driver/locked-writes.ts";
 import type { Store } from "../driver/store.ts";
 import { WitnessLog } from "../log/log.ts";
 import type { Snapshot } from "../log/snapshot.ts";
 import { MissingType } from "../state/missing-type.ts";
+import { PoisonReason } from "../state/poison-reasons.ts";
 import { Projection } from "../state/projection.ts";
 import { partOpener } from "../state/snapshot-loader.ts";
 import { inSteps } from "./in-steps.ts";
@@ -43,10 +43,10 @@ export async function auditSnapshot(
     }
     if (projection.missingSchema !== undefined) return "unknown";
     if (await hasRows(snapshot, { read: projection.app, store, pacer })) return "same";
-    // The snapshot's author may have had a key that has not reached this node yet.
-    if (Iterator.from(lockedWrites({ replica: { projection, log } })).some(({ id }) => isCovered(id)))
-      return "unknown";
-    return hasNewCut(store, log.snapshot) ? "unknown" : "different";
+    const hasDoubts = Iterator.from(log.ids()).some(
+      (id) => isInDoubt(projection.poisonReason(id)) && isCovered(id),
+    );
+    return hasDoubts || hasNewCut(store, log.snapshot) ? "unknown" : "different";
   } finally {
     await draft?.discard();
   }
@@ -96,6 +96,11 @@ async function hasRows(
     if (next.done !== true) return false;
   }
   return true;
+}
+
+/** The snapshot's author may have had a key that this node lacks, or may not have heard that a role has ended. That needs no cut. */
+function isInDoubt(reason: string | undefined): boolean {
+  return reason === PoisonReason.locked || reason === PoisonReason.cut;
 }
 
 /** A snapshot does not say which of the cuts since its basis its author had. */
