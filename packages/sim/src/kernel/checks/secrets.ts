@@ -73,11 +73,8 @@ export function checkKeysInTheEnd(cast: Cast, { root }: Site): void {
   if (apart !== undefined)
     throw new Violation("keys", `${first!.name} and ${apart.name} hold different keys`);
   // The only copy of a key's op may have been on a disk that was lost. Nodes report such a write as locked.
-  const isLost = (sealed: Uint8Array): boolean =>
-    keyrings.made.some(
-      ({ write, held }) =>
-        !root.log.has(write.intention.id) && held.some(({ id }) => equalBytes(id, keyIdIn(sealed)!)),
-    );
+  const ops = Buffer.concat(chronicle.heldBy(root).map(({ signed }) => signed.body));
+  const isLost = (sealed: Uint8Array): boolean => !ops.includes(Buffer.from(keyIdIn(sealed)!));
   const authors = new Set(cast.users().map(({ id }) => id));
   for (const { name, author, payload, intention } of chronicle.inChild)
     if (payload && authors.has(author) && !keyrings.of(first!).open(payload, intention) && !isLost(payload))
