@@ -1589,9 +1589,6 @@ importers:
         specifier: workspace:*
         version: link:../proto
     devDependencies:
-      '@lattice/kvstore':
-        specifier: workspace:*
-        version: link:../kvstore
       '@lattice/storage':
         specifier: workspace:*
         version: link:../storage

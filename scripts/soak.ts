@@ -26,7 +26,7 @@ const PARTS: Readonly<Record<string, Step["run"]>> = {
   ...Object.fromEntries(
     Object.entries(SEED_COUNTS).map(([world, { soak: seeds }]) => [
       world,
-      () => searchOf(world, { seeds, start: seed }).run(),
+      () => searchOf(world, { seeds, start: seed, needsAllPairs: true }).run(),
     ]),
   ),
   explore: script("explore", "raft"),

@@ -21,7 +21,7 @@ const quick: Stage = [
 const { life, ...others } = SEED_COUNTS;
 const ofCi: readonly Stage[] = [
   [{ name: "tests of systems", run: () => runTests(groupsOf("ci")) }],
-  [searchOf("life", { seeds: life!.ci, start: 1 })],
+  [searchOf("life", { seeds: life!.ci, start: 1, needsAllPairs: true })],
   Object.entries(others).flatMap(([world, { ci: seeds }]) =>
     seeds === 0 ? [] : searchOf(world, { seeds, start: 1, jobs: 1 }),
   ),

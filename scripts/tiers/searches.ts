@@ -19,23 +19,23 @@ export interface Search {
   readonly start: number;
   /** Default: one for each core. */
   readonly jobs?: number;
+  /** Whether it fails if two events have never met. That takes enough seeds. */
+  readonly needsAllPairs?: boolean;
 }
 
-export function searchOf(world: string, { seeds, start, jobs }: Search): Step {
-  const options = [`--seeds=${seeds}`, `--start=${start}`, ...(jobs === undefined ? [] : [`--jobs=${jobs}`])];
+export function searchOf(world: string, { seeds, start, jobs, needsAllPairs = false }: Search): Step {
+  const options = [
+    `--seeds=${seeds}`,
+    `--start=${start}`,
+    ...(jobs === undefined ? [] : [`--jobs=${jobs}`]),
+    ...(needsAllPairs ? ["--pairs"] : []),
+  ];
   return {
     name: `simulation: ${world}`,
     run: async () => {
-      const outcome = await run([
-        "node",
-        "packages/sim/dist/cli/main.js",
-        world,
-        ...options,
-        "--keep",
-        "--pairs",
-      ]);
+      const outcome = await run(["node", "packages/sim/dist/cli/main.js", world, ...options, "--keep"]);
       const lines = outcome.output.split("\n");
-      const summary = [/ seeds in /, / pairs of events /].flatMap(
+      const summary = [/ seeds in /, / pairs of events /, /^known faults/].flatMap(
         (pattern) => lines.findLast((line) => pattern.test(line)) ?? [],
       );
       return { ...outcome, summary };

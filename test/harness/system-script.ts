@@ -46,7 +46,7 @@ const signers = new Map<string, Signer>();
 
 export const seedOf = (name: string): Uint8Array => sha256(utf8(name));
 export const keyOf = (name: string): PubKey => signerOf(name).publicKey;
-export const roleOf = (name = ""): systemstore.Role => systemstore.roleFromName(name) ?? Role.UNSPECIFIED;
+const roleOf = (name = ""): systemstore.Role => systemstore.roleFromName(name) ?? Role.UNSPECIFIED;
 
 export function signerOf(name: string): Signer {
   if (!signers.has(name)) signers.set(name, signerFromSeed(seedOf(name)));

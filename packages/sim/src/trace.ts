@@ -7,6 +7,9 @@ export interface TimelineEntry {
   readonly text: string;
 }
 
+/** Begins the name of the count of a known fault. */
+export const KNOWN_FAULT = "known fault: ";
+
 const TIMELINE_COUNT_MAX = 20_000;
 const UNHASHED_BYTES_MAX = 32 << 10;
 
@@ -50,6 +53,14 @@ export class Trace {
   /** Counts faults, messages and other events for the report. */
   count(what: string, by = 1): void {
     this.#counts.set(what, (this.#counts.get(what) ?? 0) + by);
+  }
+
+  /** Notes a fault that the product is known to have. The run goes on, so that it can still find others. */
+  meetKnownFault(check: string, message: string): void {
+    this.count(KNOWN_FAULT + check);
+    const atMs = this.#timeline.at(-1)?.atMs ?? 0;
+    if (this.keepsTimeline)
+      this.#timeline.push({ atMs, who: "all", text: `${KNOWN_FAULT}${check}: ${message}` });
   }
 
   get counts(): ReadonlyMap<string, number> {

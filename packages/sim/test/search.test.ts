@@ -41,7 +41,6 @@ async function outcomesOf(
   const outcomes: string[] = [];
   await search({
     ...options,
-    stopsAt: (result) => options.stopsAtFailure && (result === undefined || result.check !== undefined),
     worker: { module: new URL(`data:text/javascript,${encodeURIComponent(WORKER)}`) },
     plans,
     jobs: 1,

@@ -11,18 +11,16 @@ import type { SeedLine } from "./seed-lines.ts";
 const [name = "", count] = process.argv.slice(2);
 const simulation = SIMULATIONS[name]!;
 const saved = (await json(process.stdin)) as Regression[];
-const openChecks = saved.filter(({ isOpen }) => isOpen).map(({ check }) => check);
 const drawn = Array.from(seedsFrom(seedOf(1n), Number(count)), (seed) => simulation.planOf(seed, {}));
 
 for (const plan of [...saved.map((each) => each.plan), ...drawn]) {
   const { violation } = await simulation.simulate(plan, { keepsTimeline: false });
-  const isFound = violation !== undefined && !openChecks.includes(violation.check);
   const line: SeedLine = {
     seed: plan.seed,
-    ...(isFound && { check: violation.check, message: violation.message }),
+    ...(violation && { check: violation.check, message: violation.message }),
   };
   process.stdout.write(`${JSON.stringify(line)}\n`);
-  if (isFound) break;
+  if (violation !== undefined) break;
 }
 // Pending work of a simulation must not keep the process alive.
 process.exit();

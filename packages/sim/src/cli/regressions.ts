@@ -5,10 +5,7 @@ import type { SeededPlan } from "./simulation.ts";
 export interface Regression {
   readonly check: string;
   readonly about: string;
-  /**
-   * Set while the fault is not fixed. The plan must then still break its rule, and searches only count other seeds that
-   * break it. So the rule must have a name that no other fault has.
-   */
+  /** Set while the fault is not fixed. The plan must then meet the known fault named `check`. */
   readonly isOpen?: boolean;
   readonly plan: SeededPlan;
 }
@@ -25,11 +22,6 @@ export class Regressions {
 
   all(): Regression[] {
     return existsSync(this.#file) ? (JSON.parse(readFileSync(this.#file, "utf8")) as Regression[]) : [];
-  }
-
-  /** The rules that known faults break. */
-  openChecks(): string[] {
-    return this.all().flatMap(({ check, isOpen }) => (isOpen === true ? check : []));
   }
 
   add(regression: Regression): void {

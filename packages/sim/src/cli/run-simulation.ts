@@ -3,6 +3,7 @@ import { storyLines, timelineLines } from "../find-violation.ts";
 import { Pairs } from "../pairs.ts";
 import { seedsFrom } from "../seed.ts";
 import { shrink } from "../shrink.ts";
+import { KNOWN_FAULT } from "../trace.ts";
 import type { Arguments } from "./arguments.ts";
 import { Regressions } from "./regressions.ts";
 import { search, type SeedAnswer } from "./search.ts";
@@ -53,8 +54,6 @@ async function searchSeeds(run: Run): Promise<boolean> {
   const { name, simulation, given } = run;
   const [totals, pairs] = [new Totals(), new Pairs(simulation.events ?? { names: [] })];
   const failed: Verdict[] = [];
-  const openChecks = new Regressions(name).openChecks();
-  const isNew = ({ check }: SeedAnswer): boolean => check !== undefined && !openChecks.includes(check);
   const beganAt = performance.now();
   const progress = (): string =>
     `${totals.seeds.length} seeds in ${Math.round((performance.now() - beganAt) / 1000)} s, ${failed.length} failed`;
@@ -65,13 +64,13 @@ async function searchSeeds(run: Run): Promise<boolean> {
     plans: Iterator.from(seedsFrom(given.start, given.seeds)).map((seed) =>
       simulation.planOf(seed, given.own),
     ),
-    stopsAt: (answer) => !given.keep && (answer === undefined || isNew(answer)),
+    stopsAtFailure: !given.keep,
     onResult: (answer) => {
       totals.add(answer);
       pairs.add(answer.counts);
-      if (isNew(answer)) failed.push(answer);
-      if (answer.check !== undefined)
-        print([`seed ${answer.seed}  ${isNew(answer) ? answer.message : `known fault: ${answer.check}`}`]);
+      if (answer.check === undefined) return;
+      failed.push(answer);
+      print([`seed ${answer.seed}  ${answer.message}`]);
     },
     onCrash: ({ seed }, message) => {
       failed.push({ seed, check: undefined, message });
@@ -91,7 +90,12 @@ async function searchSeeds(run: Run): Promise<boolean> {
 }
 
 function reportOf({ simulation }: Run, totals: Totals): string[] {
-  return simulation.report?.(totals) ?? [countsText(totals.named(""))];
+  const known = totals.named(KNOWN_FAULT);
+  const counts = totals.named("").filter(([name]) => !name.startsWith(KNOWN_FAULT));
+  return [
+    ...(simulation.report?.(totals) ?? [countsText(counts)]),
+    ...(known.length > 0 ? [`known faults: ${countsText(known)}`] : []),
+  ];
 }
 
 function failureLines(run: Run, failed: readonly Verdict[]): string[] {

@@ -15,8 +15,8 @@ export interface SearchOptions<P, R extends SeedAnswer> {
   /** No plan starts after this time. */
   readonly seconds?: number;
   readonly jobs?: number | undefined;
-  /** Whether to stop after this result. A plan that crashes its worker has none. */
-  readonly stopsAt: (result: R | undefined) => boolean;
+  /** Whether to stop when a plan breaks a rule. */
+  readonly stopsAtFailure: boolean;
   /** A plan that takes longer in real time counts as stuck. Default: 15 minutes. */
   readonly planTimeoutMs?: number;
   readonly onResult: (result: R) => void;
@@ -47,7 +47,7 @@ export async function search<P, R extends SeedAnswer>(options: SearchOptions<P, 
       });
       const answer = await ask<R>(worker, plan, planTimeoutMs);
       const hasCrashed = typeof answer === "string";
-      isOver ||= options.stopsAt(hasCrashed ? undefined : answer);
+      if (options.stopsAtFailure && (hasCrashed || answer.check !== undefined)) isOver = true;
       if (hasCrashed) {
         options.onCrash(plan, answer);
         await worker.terminate();

@@ -121,12 +121,6 @@ export class Cast implements Stage {
     if (by > 0) this.trace.count(what, by);
   }
 
-  /** Only a strict plan ends at a fault that the product is known to have. Others go on, so that the search finds new ones. */
-  meetKnownFault(check: string, message: string): void {
-    if (this.plan.isStrict) throw new Violation(check, message);
-    this.count(`known fault: ${check}`);
-  }
-
   /** Returns a function that cancels it. */
   afterSteps(count: number, run: () => void): () => void {
     const at = this.queue.stepCount + count + 1;

@@ -145,7 +145,7 @@ async function attackAgain(turn: Turn): Promise<void> {
   for (const [each, verdict] of verdictsNow()) {
     if (each.payload === undefined || (verdict === "counts") === (verdicts.get(each) === "counts")) continue;
     if (verdicts.get(each) === "unread")
-      cast.meetKnownFault(
+      cast.trace.meetKnownFault(
         "late key",
         `a removed member has published the key of ${each.name}, which changes a value`,
       );

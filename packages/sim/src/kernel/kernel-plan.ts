@@ -139,8 +139,6 @@ export interface KernelPlan {
   readonly isEncrypted: boolean;
   readonly hasWindow: boolean;
   readonly spansMax: number;
-  /** Whether the known faults of the product break a rule too. */
-  readonly isStrict?: boolean;
   readonly actions: readonly Deed[];
   readonly untilMs: number;
 }

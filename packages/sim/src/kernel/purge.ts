@@ -29,7 +29,7 @@ export async function purge(turn: Turn): Promise<boolean> {
   if (!isOut && roles.leftOf(roles.grantsOf(first.id)[0]!) === Role.OWNER) {
     const message = `the first owner cannot remove ${namesOf(left())}`;
     if (!left().some((key) => hasLostItsDevices(turn, key))) throw new Violation("purge", message);
-    cast.meetKnownFault("unlisted recovery key", message);
+    cast.trace.meetKnownFault("unlisted recovery key", message);
     return false;
   }
   cast.count(isOut ? "plans that end without attackers" : "plans in which the first owner has given way");

@@ -4,7 +4,6 @@
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";
-import { Violation } from "../violation.ts";
 import { withOffspring } from "./commands/devices.ts";
 import { cutBy } from "./commands/removals.ts";
 import { rootOn } from "./step.ts";
@@ -15,7 +14,7 @@ export function noteClosedInvites(team: Team): void {
   for (const device of team.people.filter((each) => !team.suspects.has(each))) {
     if (!roots.some((root) => hasLostInvite(root, device.machine.key))) continue;
     if (!team.outsiders.has(device))
-      team.knownFault ??= new Violation(
+      team.trace.meetKnownFault(
         "used invite closed",
         `${device.name} is out, although nobody has removed it`,
       );

@@ -65,7 +65,7 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
     forgetVerdicts();
     process.off("unhandledRejection", fail);
   }
-  const violation = team.violation ?? team.knownFault;
+  const { violation } = team;
   if (violation !== undefined) team.tell(undefined, `VIOLATION ${violation.message}`);
   const { trace, queue } = team;
   const { counts, timeline } = trace;
@@ -88,7 +88,7 @@ async function loadEncryption(team: Team): Promise<void> {
 }
 
 /** The first person creates the store, and the others join it. */
-export async function found(team: Team, { roles, people }: LifePlan): Promise<void> {
+async function found(team: Team, { roles, people }: LifePlan): Promise<void> {
   const [owner, ...others] = team.people as [Person, ...Person[]];
   for (const person of team.people) {
     await person.start();

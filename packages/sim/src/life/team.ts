@@ -75,8 +75,6 @@ export class Team implements Arena {
   isCalm = false;
   /** The first rule that was broken. */
   violation: Violation | undefined;
-  /** A fault that has a saved plan. The run goes on, so that it can still find others. */
-  knownFault: Violation | undefined;
   #skippedMs = 0;
   #strangerCount = 0;
 

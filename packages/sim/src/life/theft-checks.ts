@@ -25,7 +25,7 @@ export async function assertVoid(team: Team, person: Person, theft: Theft): Prom
   if (problem === undefined) return;
   const known = knownFaultOf(team, person, theft);
   if (known === undefined) throw new Violation("theft", problem);
-  team.knownFault ??= new Violation(known, problem);
+  team.trace.meetKnownFault(known, problem);
 }
 
 function knownFaultOf(team: Team, person: Person, { loot: { write }, removal }: Theft): string | undefined {

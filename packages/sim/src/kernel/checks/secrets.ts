@@ -33,7 +33,7 @@ export function checkSecret(cast: Cast, site: Site, sealed: Uint8Array): void {
   if (keysOfAttackers(cast, site).get(id) === undefined)
     return cast.count("writes that attackers cannot open");
   if (inside.length > 0)
-    cast.meetKnownFault("expired invite", `${inside[0]!.name} has expired, and opens a later write`);
+    cast.trace.meetKnownFault("expired invite", `${inside[0]!.name} has expired, and opens a later write`);
   else
     throw new Violation(
       "secret",

@@ -285,7 +285,7 @@ async function join(turn: Turn, invite: Key, { hasPhrase = false, closes }: Want
     cast.key(planted).by === invite.id &&
     !cast.key(planted).phrase
   )
-    cast.meetKnownFault(
+    cast.trace.meetKnownFault(
       "planted key",
       `${named.name} joins, and attackers hold its recovery key ${cast.key(planted).name}`,
     );

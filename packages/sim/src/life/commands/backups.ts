@@ -39,7 +39,7 @@ export async function exportRoot({ team, person, pick }: Step): Promise<void> {
   // The earlier file may not have the admission of this device, and then its snapshots stay locked.
   const isStuck = !isWhole && earlier !== undefined;
   if (isStuck && !team.outsiders.has(person))
-    team.knownFault ??= new Violation(
+    team.trace.meetKnownFault(
       "import needs a recovery",
       `the identity of ${person.name} does not restore its own export`,
     );

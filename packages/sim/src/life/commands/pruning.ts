@@ -14,7 +14,7 @@ export async function prune(step: Step): Promise<void> {
 }
 
 export async function erase(step: Step): Promise<void> {
-  const { team, pick, insists: force } = step;
+  const { team, insists: force } = step;
   const [owner, store] = [team.owner, windowed(step)];
   const item = anyItem({ ...step, store });
   if (item === undefined) return;

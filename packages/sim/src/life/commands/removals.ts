@@ -50,7 +50,7 @@ export async function remove(step: Step, { what, devices, sinceMs, call }: Remov
     const isMisled = storeOn(remover, item.store) !== undefined || areOut;
     const isUnseen = isMisled && devices.includes(item.author) && !remover.hasWrite(item);
     if (!isUnseen) throw new Violation("revocation", problem);
-    team.knownFault ??= new Violation("unseen write cut", problem);
+    team.trace.meetKnownFault("unseen write cut", problem);
   }
   if (state.mayBeRevoked) exclude();
   return state.isRevoked;
