@@ -213,7 +213,7 @@ export function readPlaces(): Map<string, Place> {
 }
 
 /** Permissions that no source uses. */
-export function findUnusedPermissions(root: string): string[] {
+function findUnusedPermissions(root: string): string[] {
   return [...readPlaces().values()].flatMap((place) => {
     if (place.isFree) return [];
     const imports = sourceFiles(root, place)

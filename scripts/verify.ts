@@ -20,7 +20,7 @@ const quick: Stage = [
 
 const { life, ...others } = SEED_COUNTS;
 const ofCi: readonly Stage[] = [
-  [{ name: "tests of systems", run: () => runTests(groupsOf("ci")) }],
+  [{ name: "tests", run: () => runTests([...groupsOf("verify"), ...groupsOf("ci")]) }],
   [searchOf("life", { seeds: life!.ci, start: 1, needsAllPairs: true })],
   Object.entries(others).flatMap(([world, { ci: seeds }]) =>
     seeds === 0 ? [] : searchOf(world, { seeds, start: 1, jobs: 1 }),
@@ -30,4 +30,4 @@ const ofCi: readonly Stage[] = [
 ];
 
 if (!values.all) console.log("`pnpm verify --all` adds what CI runs, and `pnpm soak` the long searches.\n");
-if (!(await runStages([...STATIC_CHECKS, quick, ...(values.all ? ofCi : [])]))) process.exitCode = 1;
+if (!(await runStages([...STATIC_CHECKS, ...(values.all ? ofCi : [quick])]))) process.exitCode = 1;

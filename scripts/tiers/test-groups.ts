@@ -20,13 +20,17 @@ export const TEST_GROUPS: readonly TestGroup[] = [
   { name: "image", tier: "soak", files: testsIn("test/packaging/image") },
   { name: "reach", tier: "soak", files: ["test/reach/!(second-machine).test.ts"] },
   {
-    // CI has a journey through each kind of page and each browser. These go through the other screens and features.
-    name: "screens",
+    // CI has one journey for each browser, screen size, release and feature. These are the others.
+    name: "journeys",
     tier: "soak",
     files: [
-      "test/web/page/!(home|shell|late-content|keys|value|members|people).test.ts",
-      "test/web/member/!(vectors|sign-out|pruning|worker|keeper).test.ts",
-      "test/web/served-page.test.ts",
+      "test/web/{served-page,every-browser}.test.ts",
+      "test/web/page/{activity,backup,cluster,conflict,devices,drafts,keepers,members,past,roles,settings,shell,types,value,value-safety}.test.ts",
+      "test/web/member/!(vectors|keeper).test.ts",
+      "test/released/{custody,fingerprint-tree,force-new-cluster,one-directory,people,pruning}.test.ts",
+      "test/e2e/{cluster-example,completion,large-files,three-nodes,types/{store-types,types},faults/{many-starts,wrong-clock}}.test.ts",
+      "test/cluster/{etcd-flags,slow-disk}.test.ts",
+      "packages/sim/test/{explore,seen}.test.ts",
     ],
   },
   {
@@ -63,8 +67,10 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       "packages/consensus/cluster/test/readme.test.ts",
       "packages/{testkit/test/{libp2p,lmdb-storage},rpc/test/{grpc-server,client},app/test/{keeper,team}}.test.ts",
       "packages/{testkit/test/grpc-channel,consensus/raft-node/test/tcp}.test.ts",
+      "test/repo/node-version.test.ts",
       ...testsIn("apps/{cli,create}/test", "examples/*/test"),
-      ...testsIn("test/{cluster,crash,docs,e2e,fuzz,keeper,packaging,reach,released,web}"),
+      ...testsIn("test/{cluster,crash,e2e,fuzz,keeper,packaging,reach,released,web}"),
+      "test/docs/{clients,http,man-page,readme-terminal,site,tables,*-document}.test.ts",
     ],
   },
   {

@@ -207,6 +207,10 @@ describe.skipIf(isReleasedMissing)("a cluster", () => {
     },
   );
 
+  if (isSoak) describeRepairsAndDowngrades();
+});
+
+function describeRepairsAndDowngrades(): void {
   it("of release 0.3 exchanges its state with a current member, repairs it, and lets it be downgraded", async () => {
     const { cluster, released, first } = await expectStatesExchanged("0.3");
     await loseState(cluster, first);
@@ -215,10 +219,6 @@ describe.skipIf(isReleasedMissing)("a cluster", () => {
     await expectSameState(cluster);
   });
 
-  if (isSoak) describeOlderReleases();
-});
-
-function describeOlderReleases(): void {
   it("of release 0.1 exchanges its state with a current member", async () => {
     await expectStatesExchanged("0.1");
   });

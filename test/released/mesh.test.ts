@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { isForBrowsers, parseBrowserEndpoint } from "../../packages/net/src/index.ts";
 import { VERSION } from "../../packages/runtime/src/version.ts";
+import { isSoak } from "../harness/effort.ts";
 import { until } from "../harness/until.ts";
 import { makeContribution } from "../e2e/types/contributed-type.ts";
 import {
@@ -16,10 +17,6 @@ import {
   startNode,
   withIdentityOf,
 } from "../harness/daemons/index.ts";
-
-const workshop = mkdtempSync(join(tmpdir(), "lattice-released-"));
-const counter = join(workshop, "counter");
-const counter2 = join(workshop, "counter2");
 
 /** A later version of the counter in docs/store-types.md, which can be reset to 0. */
 function withReset(text: string): string {
@@ -40,12 +37,6 @@ function withReset(text: string): string {
 }
 
 describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
-  beforeAll(() => {
-    makeContribution({ directory: counter });
-    makeContribution({ directory: counter2, edit: withReset });
-  });
-  afterAll(() => rmSync(workshop, { recursive: true, force: true }));
-
   it("use each other's invites, and share writes with a spanning tree between them", async () => {
     const [eve, fay] = [newNode({ release: "0.1" }), newNode({ release: "0.1" })];
     const of02 = newNode({ release: "0.2" });
@@ -76,48 +67,6 @@ describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
     expect((await versionsAt(ann)).toSorted()).toEqual(["0.1 outdated", "0.2", "0.3.0", VERSION]);
     for (const older of [of02, of03]) expect(await versionsAt(older)).toContain(VERSION);
   });
-
-  it.each(["0.1", "0.3"] as const)(
-    "meet by an invite with addresses for pages, on release %s",
-    async (release) => {
-      const [node, old] = [newNode(), newNode({ release })];
-      await Promise.all([node.start("--browsers", "--announce", "wss://localhost:1/sync"), old.start()]);
-      const { addresses } = await node.json<{ addresses: string[] }>("node", "status");
-      expect(
-        addresses.filter(isForBrowsers).map((address) => parseBrowserEndpoint(address)!.isTls),
-      ).toContain(true);
-      await node.answer("store", "create", "--root");
-      await node.admit(old);
-      await old.answer("put", "a", "1");
-      await old.stop();
-      await old.start();
-      await expectSame(old, node);
-    },
-  );
-
-  it.each([
-    { way: "link", release: "0.1", shown: "0.1" },
-    { way: "invite", release: "0.1", shown: "0.1" },
-    { way: "link", release: "0.3", shown: "0.3.0" },
-    { way: "invite", release: "0.3", shown: "0.3.0" },
-  ] as const)(
-    "bring the creator back after a lost disk, by $way from $release",
-    async ({ way, release, shown }) => {
-      const [ann, eve] = [newNode(IN_PROCESS), newNode({ release })];
-      await Promise.all([ann.start(), eve.start()]);
-      await ann.answer("store", "create", "--root");
-      await ann.answer("put", "a", "1");
-      await ann.admit(eve, "--role", "admin");
-      const token = await (way === "link" ? ann : eve).answer("peer", way);
-      await ann.kill();
-      const back = await withIdentityOf(ann);
-      await back.answer("join", token);
-      await back.answer("put", "a", `${await back.answer("get", "a")}2`);
-      await back.answer("store", "sync");
-      expect(await eve.answer("get", "a")).toBe("12");
-      expect((await back.answer("peer", "list")).split(/\s+/)).toContain(shown);
-    },
-  );
 
   it("show the same data until an upgrade, after which release 0.1 waits for its update", async () => {
     const ann = newNode(IN_PROCESS);
@@ -178,6 +127,80 @@ describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
     await expectSame(ann, eve);
   });
 
+  it("show the same state if they use a data directory in turn", async () => {
+    const first = newNode({ release: "0.1" });
+    await first.start();
+    await first.answer("store", "create", "notes", "--root");
+    await first.run([], "put a 1\nput b 2\ndelete a\n");
+    const digests: string[] = [];
+    for (const release of [undefined, "0.1", "0.2", "0.3", undefined] as const) {
+      await first.stop();
+      const node = newNode({ directory: first.dataDirectory, release });
+      await node.start();
+      digests.push(await node.digest());
+      expect(await node.answer("store", "verify")).toContain(digests.at(-1)!.slice(0, 8));
+      expect(await node.answer("list")).toBe("KEY  VALUE\nb    2");
+      await node.stop();
+    }
+    expect(new Set(digests).size).toBe(1);
+  });
+
+  if (isSoak) describeMishaps();
+});
+
+function describeMishaps(): void {
+  const workshop = mkdtempSync(join(tmpdir(), "lattice-released-"));
+  const counter = join(workshop, "counter");
+  const counter2 = join(workshop, "counter2");
+
+  beforeAll(() => {
+    makeContribution({ directory: counter });
+    makeContribution({ directory: counter2, edit: withReset });
+  });
+  afterAll(() => rmSync(workshop, { recursive: true, force: true }));
+
+  it.each(["0.1", "0.3"] as const)(
+    "meet by an invite with addresses for pages, on release %s",
+    async (release) => {
+      const [node, old] = [newNode(), newNode({ release })];
+      await Promise.all([node.start("--browsers", "--announce", "wss://localhost:1/sync"), old.start()]);
+      const { addresses } = await node.json<{ addresses: string[] }>("node", "status");
+      expect(
+        addresses.filter(isForBrowsers).map((address) => parseBrowserEndpoint(address)!.isTls),
+      ).toContain(true);
+      await node.answer("store", "create", "--root");
+      await node.admit(old);
+      await old.answer("put", "a", "1");
+      await old.stop();
+      await old.start();
+      await expectSame(old, node);
+    },
+  );
+
+  it.each([
+    { way: "link", release: "0.1", shown: "0.1" },
+    { way: "invite", release: "0.1", shown: "0.1" },
+    { way: "link", release: "0.3", shown: "0.3.0" },
+    { way: "invite", release: "0.3", shown: "0.3.0" },
+  ] as const)(
+    "bring the creator back after a lost disk, by $way from $release",
+    async ({ way, release, shown }) => {
+      const [ann, eve] = [newNode(IN_PROCESS), newNode({ release })];
+      await Promise.all([ann.start(), eve.start()]);
+      await ann.answer("store", "create", "--root");
+      await ann.answer("put", "a", "1");
+      await ann.admit(eve, "--role", "admin");
+      const token = await (way === "link" ? ann : eve).answer("peer", way);
+      await ann.kill();
+      const back = await withIdentityOf(ann);
+      await back.answer("join", token);
+      await back.answer("put", "a", `${await back.answer("get", "a")}2`);
+      await back.answer("store", "sync");
+      expect(await eve.answer("get", "a")).toBe("12");
+      expect((await back.answer("peer", "list")).split(/\s+/)).toContain(shown);
+    },
+  );
+
   it("never show a file as a value on release 0.1, which waits for its update", async () => {
     const [ann, eve] = [newNode(IN_PROCESS), newNode({ release: "0.1" })];
     await Promise.all([ann.start(), eve.start()]);
@@ -234,24 +257,6 @@ describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
     expect(await updated.digest()).toBe(await ben.digest());
   });
 
-  it("show the same state if they use a data directory in turn", async () => {
-    const first = newNode({ release: "0.1" });
-    await first.start();
-    await first.answer("store", "create", "notes", "--root");
-    await first.run([], "put a 1\nput b 2\ndelete a\n");
-    const digests: string[] = [];
-    for (const release of [undefined, "0.1", "0.2", "0.3", undefined] as const) {
-      await first.stop();
-      const node = newNode({ directory: first.dataDirectory, release });
-      await node.start();
-      digests.push(await node.digest());
-      expect(await node.answer("store", "verify")).toContain(digests.at(-1)!.slice(0, 8));
-      expect(await node.answer("list")).toBe("KEY  VALUE\nb    2");
-      await node.stop();
-    }
-    expect(new Set(digests).size).toBe(1);
-  });
-
   it.each(["0.1", "0.3"] as const)(
     "use the new operations of a store type only after an upgrade, beside %s",
     async (release) => {
@@ -291,4 +296,4 @@ describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
       expect(await updated.answer("get")).toBe("0");
     },
   );
-});
+}

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import { checkLayers, drawLayers, findUnusedPermissions, layers, readPlaces } from "../../scripts/layers.ts";
+import { checkLayers, drawLayers, layers, readPlaces } from "../../scripts/layers.ts";
 import { readSource } from "../../scripts/structure/read-source.ts";
 import { temporaryDirectory } from "../harness/temporary-directory.ts";
 
@@ -26,14 +26,6 @@ describe("the table of layers", () => {
   it("matches the table in ARCHITECTURE.md", () => {
     const text = readFileSync(join(repository, "ARCHITECTURE.md"), "utf8");
     expect(text).toContain(`\n${drawLayers()}\n\n`);
-  });
-
-  it("is followed by this workspace", () => {
-    expect(checkLayers(repository)).toEqual([]);
-  });
-
-  it("allows only imports that are used", () => {
-    expect(findUnusedPermissions(repository)).toEqual([]);
   });
 });
 

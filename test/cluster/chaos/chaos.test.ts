@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { CURRENT } from "../../harness/clusters/programs.ts";
-import { effort, SEED } from "../../harness/effort.ts";
+import { SEED } from "../../harness/effort.ts";
 import { allFaults } from "./faults/all.ts";
 import { runChaos } from "./run-chaos.ts";
 
-const SECONDS = effort(5, 30);
+const SECONDS = 30;
 
 it("a cluster under load that is killed, stopped and cut off keeps its promises", async () => {
   const directory = mkdtempSync(join(tmpdir(), "lattice-chaos-"));
