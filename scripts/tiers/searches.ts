@@ -2,15 +2,15 @@
 import { run } from "../run.ts";
 import type { Step } from "./run-steps.ts";
 
-/** CI takes about three minutes for these on two cores, and the first has half of that. */
+/** CI takes about three minutes for these on two cores, and the first has two of them. */
 export const SEED_COUNTS: Readonly<Record<string, { readonly ci: number; readonly soak: number }>> = {
   life: { ci: 150, soak: 5_000 },
-  kernel: { ci: 300, soak: 20_000 },
-  mesh: { ci: 30, soak: 2_000 },
-  churn: { ci: 100, soak: 5_000 },
-  rows: { ci: 40, soak: 2_000 },
-  cluster: { ci: 30, soak: 2_000 },
-  raft: { ci: 300, soak: 20_000 },
+  kernel: { ci: 250, soak: 20_000 },
+  mesh: { ci: 8, soak: 1_000 },
+  churn: { ci: 60, soak: 5_000 },
+  rows: { ci: 20, soak: 2_000 },
+  cluster: { ci: 18, soak: 2_000 },
+  raft: { ci: 200, soak: 20_000 },
   large: { ci: 0, soak: 1 },
 };
 

@@ -45,6 +45,7 @@ export class Pairs {
 
   /** A row and a column for each event. A dash marks two that exclude each other. */
   table(): string[] {
+    if (this.#names.length === 0) return [];
     const cellWidth = 1 + String(Math.max(this.#names.length, ...this.#seedCounts.values())).length;
     const nameWidth = Math.max(...this.#names.map(({ length }) => length));
     const cells = (values: readonly (number | string)[]): string =>

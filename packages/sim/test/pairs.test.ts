@@ -11,4 +11,5 @@ it("pairs are counted once a seed, and those that can meet must", () => {
     "1 of 2 pairs of events have met; rarest: keys + theft in 0 seeds, rows + theft in 2 seeds",
   ]);
   expect(pairs.table()).toEqual([" 1 keys ", " 2 rows  -", " 3 theft 0 2", "         1 2"]);
+  expect(new Pairs({ names: [] }).table()).toEqual([]);
 });
