@@ -28,7 +28,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       "test/web/page/{activity,backup,cluster,conflict,devices,drafts,keepers,members,past,roles,settings,shell,types,value,value-safety}.test.ts",
       "test/web/member/!(vectors|keeper).test.ts",
       "test/released/{custody,fingerprint-tree,force-new-cluster,one-directory,people,pruning}.test.ts",
-      "test/e2e/{cluster-example,completion,large-files,three-nodes,types/{store-types,types},faults/{many-starts,wrong-clock}}.test.ts",
+      "test/e2e/{cluster-example,completion,large-files,three-nodes,types/{store-types,types},faults/{kill,many-starts,wrong-clock}}.test.ts",
       "test/cluster/{etcd-flags,slow-disk}.test.ts",
       "packages/sim/test/{explore,seen}.test.ts",
     ],
