@@ -11,7 +11,8 @@ import type { Removal } from "./member-change.ts";
 import { assertVoid } from "./theft-checks.ts";
 
 const AGREEMENT_STEP_MS = 5_000;
-const AGREEMENT_MS_MAX = 120_000;
+/** If a child has a cut whose revocation was lost or is void, that member gets nothing there for five minutes. */
+const AGREEMENT_MS_MAX = 6 * 60_000;
 
 /** A device that has the root, and is a member in its own view. */
 interface View {
@@ -23,7 +24,8 @@ interface View {
 export async function assertMembersAgree(team: Team): Promise<void> {
   const views = team.people.flatMap((person) => {
     const root = rootOn(team, person);
-    return root?.system.isMember(person.machine.key) === true && !person.isLeaving ? { person, root } : [];
+    const isIn = root?.system.isMember(person.machine.key) === true && !person.isLeaving;
+    return isIn ? { person, root } : [];
   });
   for (const view of views) {
     const fellows = views.filter((other) => accepts(view, other) && accepts(other, view));
@@ -33,7 +35,8 @@ export async function assertMembersAgree(team: Team): Promise<void> {
         "members",
         `${view.person.name} lists ${listOf(view.root)}, but ${other.person.name} lists ${listOf(other.root)}`,
       );
-    for (const fellow of fellows) await assertSameData(team, view.person, fellow.person);
+    for (const fellow of fellows)
+      if (![view, fellow].some(isToldOut)) await assertSameData(team, view.person, fellow.person);
     for (const removal of team.removals.filter(({ id }) => view.root.log.has(id))) {
       assertOut(view, removal);
       for (const loot of removal.loot ?? [])
@@ -64,6 +67,11 @@ async function assertSameData(team: Team, one: Person, other: Person): Promise<v
       throw new Violation("agreement", `${one.name} and ${other.name} have different ${difference}`);
     await team.pause(AGREEMENT_STEP_MS);
   }
+}
+
+/** Its log may lack the removal, but it has heard of it, and says so. */
+function isToldOut({ person }: View): boolean {
+  return person.warnsOf("its new writes do not count");
 }
 
 function assertOut({ person, root }: View, { user, devices }: Removal): void {

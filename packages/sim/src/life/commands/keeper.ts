@@ -8,7 +8,7 @@ import { isDone, type Team } from "../team.ts";
 
 const LARGE_QUOTA_BYTES = 2 ** 40;
 const SMALL_QUOTA_BYTES = 1;
-/** Shorter content could occur by chance. */
+/** Shorter content could occur by chance, and so could the zeros with which a large file begins. */
 const TELLING_BYTES = 8;
 
 /** Adds the keeper, or gives it a new token. */
@@ -78,8 +78,7 @@ export function assertNothingLeaked(team: Team): void {
   const { wiretap, disk, warnings } = team.keeper!;
   const received = Buffer.concat(wiretap.received);
   const leaked = team.ledger.everWritten.find(
-    ({ content }) =>
-      content.length >= TELLING_BYTES && received.includes(Buffer.from(content.subarray(0, 64))),
+    ({ content }) => content.length >= TELLING_BYTES && received.includes(Buffer.from(content.subarray(-64))),
   );
   if (leaked !== undefined) throw new Violation("leak", `the keeper has received ${labelOf(leaked)}`);
   const name = disk.peek(`${formatStoreId(rootOf(team).id)}/log`, (log) =>
