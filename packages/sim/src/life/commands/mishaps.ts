@@ -35,6 +35,7 @@ export async function loseDisk({ team, person, pick }: Step): Promise<void> {
   team.tell(person, "loses the disk");
   team.trace.count("lost disks");
   person.loseDisk();
+  team.damaged.delete(person);
   team.excuseLoss();
   await person.start();
   const backup = pick % 2 === 0 ? picked(team.backups, pick) : undefined;
