@@ -53,6 +53,8 @@ export interface ComparisonOptions {
   readonly send: (frame: Frame) => void;
   /** Whether this session is outside the spanning tree, so that new intentions arrive through others. */
   readonly isLazy: () => boolean;
+  /** Whether this side sends no intentions for now. */
+  readonly isWithholding: () => boolean;
   /** Both sides hold the same set, or they differ although each has sent all that the other lacked. */
   readonly onResult: (isSame: boolean) => void;
 }
@@ -160,8 +162,9 @@ export class Comparison {
     this.#state = { kind: "comparing", hasDiffered: !hasDiffered };
     if (!hasDiffered) return this.ask();
     // Everything found has been exchanged. The rest is withheld by one side, or is being written.
-    if (this.#passesLeft === 0) this.#known.note(own, peer);
-    else if (this.#known.isDue(own, peer)) return void (await this.#reconcile());
+    const difference = { own, peer, isWithholding: this.#options.isWithholding() };
+    if (this.#passesLeft === 0) this.#known.note(difference);
+    else if (this.#known.isDue(difference)) return void (await this.#reconcile());
     this.#report(false);
   }
 

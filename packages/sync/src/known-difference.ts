@@ -8,33 +8,40 @@ import { equalBytes } from "@lattice/model";
 /** The longest pause before a known difference is examined again, as a number of comparisons. */
 const PAUSE_MAX = 8;
 
+interface Difference {
+  /** The fingerprints of both sides. */
+  readonly own: Uint8Array;
+  readonly peer: Uint8Array;
+  /** Whether this side sends no intentions. When that ends, the same sets must be examined again. */
+  readonly isWithholding: boolean;
+}
+
 export class KnownDifference {
-  #fingerprints: readonly [own: Uint8Array, peer: Uint8Array] | undefined;
+  #known: Difference | undefined;
   #pause = 0;
   #comparisonsLeft = 0;
 
   /** To be called when a comparison finds a difference. Returns whether to examine it. */
-  isDue(own: Uint8Array, peer: Uint8Array): boolean {
-    return !this.#isKnown(own, peer) || --this.#comparisonsLeft < 0;
+  isDue(difference: Difference): boolean {
+    return !this.#isKnown(difference) || --this.#comparisonsLeft < 0;
   }
 
   /** To be called when both sides have sent everything they found, and still differ. */
-  note(own: Uint8Array, peer: Uint8Array): void {
-    this.#pause = this.#isKnown(own, peer) ? Math.min(2 * this.#pause, PAUSE_MAX) : 1;
+  note(difference: Difference): void {
+    this.#pause = this.#isKnown(difference) ? Math.min(2 * this.#pause, PAUSE_MAX) : 1;
     this.#comparisonsLeft = this.#pause;
-    this.#fingerprints = [own, peer];
+    this.#known = difference;
   }
 
   /** Makes the next difference due. */
   forget(): void {
-    this.#fingerprints = undefined;
+    this.#known = undefined;
   }
 
-  #isKnown(own: Uint8Array, peer: Uint8Array): boolean {
+  #isKnown({ own, peer, isWithholding }: Difference): boolean {
+    const known = this.#known;
     return (
-      this.#fingerprints !== undefined &&
-      equalBytes(this.#fingerprints[0], own) &&
-      equalBytes(this.#fingerprints[1], peer)
+      known?.isWithholding === isWithholding && equalBytes(known.own, own) && equalBytes(known.peer, peer)
     );
   }
 }

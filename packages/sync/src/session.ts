@@ -105,6 +105,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
       ...parts,
       history: store.history,
       isLazy: () => this.isLazy,
+      isWithholding: () => !this.#maySendBatch(),
       onResult: (isSame) => this.#onCompared(isSame),
     });
     this.#opening = new Opening({

@@ -236,6 +236,25 @@ describe("an intention that one side holds back because its timestamp is ahead",
   });
 });
 
+it("sends what it has withheld for long with the first comparison after that ends", async () => {
+  const team = new Team(2);
+  const [a, b] = [await team.member(0), await team.member(1)];
+  let mayRead = false;
+  const { wire, end } = connect(a, b, team.clock, [{ mayRead: () => mayRead }, {}]);
+  await atRest(wire);
+  await put(a, "k", "v");
+  const compare = async () => {
+    team.clock.advance(30_000);
+    await atRest(wire);
+  };
+  for (let count = 0; count < 12; count++) await compare();
+  expect(setOf(b)).not.toBe(setOf(a));
+  mayRead = true;
+  await compare();
+  expect(setOf(b)).toBe(setOf(a));
+  await end();
+});
+
 /** Returns a history of four authors that synced from time to time. One of them forked. */
 async function partedHistory(team: Team): Promise<Store> {
   const stores = await Promise.all(team.signers.map((_, index) => team.member(index)));
