@@ -104,6 +104,8 @@ describe("with people", () => {
     ["a step down lowers the rank of another person", "ann admit cy admin; ann admit dan admin; cy step-down writer", "dan", "cy", true],
     ["but not that of an invite", "ann admit token admin person=token kind=invite; ann admit dan admin; token step-down none", "dan", "token", false],
     ["or of a key of the same person", "ann admit cy admin; cy admit pad admin person=cy; cy step-down none", "pad", "cy", false],
+    ["a removed device keeps its rank in its person, because the removal may be undone", "ann admit cy admin; cy admit pad admin person=cy; cy admit pc admin person=cy; cy revoke pad none", "pc", "pad", false],
+    ["an older device removes it again", "ann admit cy admin; cy admit pad admin person=cy; cy admit pc admin person=cy; cy revoke pc none", "pad", "pc", true],
     ["a revocation lowers the rank of any key", "ann admit cy admin; cy admit pad admin person=cy; ann revoke cy writer", "pad", "cy", true],
   ])("%s", (_, steps, member, other, may) => {
     expect(rosterOf(BEN + steps).mayRevoke(keyOf(member), keyOf(other))).toBe(may);

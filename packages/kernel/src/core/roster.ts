@@ -101,13 +101,17 @@ export class Roster {
     const table = this.#table;
     const { terms = [] } = table.standingOf(other) ?? {};
     // A step down does not bind an invite or a thief, so their grants keep their rank.
-    const isDistrusted =
-      table.kindOf(other) === KeyKind.INVITE || equalBytes(table.personOf(other), table.personOf(member));
+    const isInvite = table.kindOf(other) === KeyKind.INVITE;
+    const isDistrusted = isInvite || equalBytes(table.personOf(other), table.personOf(member));
     const revoked = terms.map((term) => ({
       ...term,
       revocations: term.revocations.filter(({ cut }) => cut),
     }));
-    const theirs = rankOf({ terms: isDistrusted ? revoked : terms, revocations: [] });
+    const left = rankOf({ terms: isDistrusted ? revoked : terms, revocations: [] });
+    // A thief may have removed the device. Revoking it again must still count once that is undone.
+    const isOut = isDistrusted && !isInvite && left.role === Role.UNSPECIFIED;
+    const whole = terms.map((term) => ({ ...term, revocations: [] }));
+    const theirs = isOut ? rankOf({ terms: whole, revocations: [] }) : left;
     const standing = table.standingOf(member) ?? { terms: [], revocations: [] };
     if (this.can(member, "admin") && compareRanks(rankOf(standing), theirs) > 0) return true;
     const own = table.hasPeople() ? standing.terms : [];
