@@ -25,6 +25,7 @@ export interface SnapshotImportsOptions {
 interface Running {
   readonly checkpoint: Uint8Array;
   readonly queue: PartQueue;
+  readonly hadNoKeys: boolean;
   /** Resolves when the switch has ended, with its error if the import must stop. */
   readonly ended: Promise<LatticeError | undefined>;
 }
@@ -58,6 +59,8 @@ export class SnapshotImports {
     if (window === undefined || holdsAll(store, window.covered)) return undefined;
     if (hasNoKeys(store))
       return reason`its snapshot is encrypted, and this node is not a member: ${advice("recover", "recover with a member's phrase")}, then import the file again`;
+    if (this.#running.get(bytesKey(store.id))?.hadNoKeys === true)
+      return "its snapshot is encrypted, and this node became a member during the import: import the file again";
     const checkpoint = this.#options.pruning.checkpoint(store, window.checkpoint);
     if (checkpoint === undefined)
       return "the root store does not know its checkpoint: sync the root store, or import a later export of it";
@@ -72,21 +75,21 @@ export class SnapshotImports {
     await catalog.openRootOf(store).state?.rebuilt();
     // An earlier import may have died, and its switch would keep this one waiting.
     this.#running.get(bytesKey(store.id))?.queue.close();
-    const queue = new PartQueue(clock);
+    const [queue, hadNoKeys] = [new PartQueue(clock), hasNoKeys(store)];
     const ended = pruning
       .switchTo(store.id, {
-        choose: (now) => this.#choose(now, window),
+        choose: (now) => (hadNoKeys ? undefined : this.#choose(now, window)),
         get: (index, signal) => queue.get(index, signal),
       })
       .then(() => undefined, stoppingError)
       .finally(() => queue.close());
-    this.#running.set(bytesKey(store.id), { checkpoint: window.checkpoint, queue, ended });
+    this.#running.set(bytesKey(store.id), { checkpoint: window.checkpoint, queue, hadNoKeys, ended });
   }
 
   #choose(store: Store, window: daemon.ExportedWindow): Checkpoint | undefined {
     const { pruning, restores } = this.#options;
     const checkpoint = pruning.checkpoint(store, window.checkpoint);
-    if (checkpoint === undefined || hasNoKeys(store)) return undefined;
+    if (checkpoint === undefined) return undefined;
     // The file may be all that is left. The store then warns of the cut, as it did on the exporting node.
     const isOnlySource = restores.isUnconfirmedRestore(store) && !holdsAll(store, window.covered);
     const judged = { ...checkpoint, counts: checkpoint.counts || isOnlySource };
