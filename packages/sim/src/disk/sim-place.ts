@@ -13,7 +13,7 @@ export interface SimPlaceOptions {
 export function simPlace({ disk: whole, isAlive, onDeleted }: SimPlaceOptions, id: StoreId): StorePlace {
   const name = formatStoreId(id);
   const [log, fresh, state] = [`${name}/log`, `${name}/log.new`, `${name}/state`];
-  const archive = `${name}/archive-`;
+  const [archive, drafts] = [`${name}/archive-`, `${name}/draft`];
   const disk = (): SimDisk => {
     if (!isAlive()) throw new LatticeError("closed", "the process is dead");
     return whole;
@@ -41,6 +41,10 @@ export function simPlace({ disk: whole, isAlive, onDeleted }: SimPlaceOptions, i
       return disk().open(fresh, LOG_TABLES);
     },
     removeNewLog: () => disk().remove(fresh),
+    removeLeftovers: () => {
+      disk().remove(fresh);
+      for (const suffix of disk().list(drafts)) disk().remove(drafts + suffix);
+    },
     replaceLog: ({ keepOld }) => {
       if (keepOld) disk().rename(log, `${log}.damaged`);
       disk().rename(fresh, log);
@@ -61,7 +65,7 @@ export function simPlace({ disk: whole, isAlive, onDeleted }: SimPlaceOptions, i
     },
     bytes: () => disk().bytes(log) + disk().bytes(state),
     openDraftState: (tables) => {
-      let draft = `${name}/draft`;
+      let draft = drafts;
       while (disk().has(draft)) draft += "+";
       const storage = disk().open(draft, tables);
       return {
