@@ -48,6 +48,8 @@ async function traceOf(
     return `${person.name} still shows ${labelOf(write)}`;
   const isGivenUp =
     team.replaced.some(({ key }) => key === write.key) || team.deletedRows.has(write.row ?? "");
+  // A removed device that has not got its removal still counts its own writes, which may be another thief's.
+  if (team.outsiders.has(person)) return undefined;
   if (overwritten === undefined || isGivenUp || team.suspects.has(overwritten.author)) return undefined;
   return (await isReadable(person, overwritten))
     ? undefined

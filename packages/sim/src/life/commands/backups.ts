@@ -33,7 +33,9 @@ export async function exportRoot({ team, person, pick }: Step): Promise<void> {
   const backup = { files: [...(earlier?.files ?? []), file], items: claimed };
   team.backups.push(backup);
   const guest = await (pick % 4 === 0 && team.keeper === undefined ? team.stranger() : team.double(person));
+  if (team.outsiders.has(person)) team.outsiders.add(guest);
   const isWhole = await restore(team, guest, backup);
+  team.outsiders.delete(guest);
   if (guest.machine.stores().some(({ ownChain }) => ownChain.hasWritten))
     throw new Violation("fork", `${person.name} has written by itself during a restore`);
   // The earlier file may not have the admission of this device, and then its snapshots stay locked.
@@ -60,6 +62,10 @@ export async function restore(team: Team, person: Person, { files, items }: Back
     const reply = await team.ask(person, "import", (client) => importExport(client, streamOf(file)));
     const hasNoKeys = rootOn(team, person)?.gate.find("locked")?.authors.length === 0;
     if (hasNoKeys && advises(reply, "recover")) return false;
+    if (reply instanceof LatticeError && reply.message.includes("became a member during the import")) {
+      team.trace.meetKnownFault("import needs a recovery", `${person.name} must import the file twice`);
+      return false;
+    }
     // A removed member must not get the keys of later snapshots.
     const isLocked = reply instanceof LatticeError && reply.message.includes("lacks the key of the snapshot");
     if (isLocked && team.outsiders.has(person)) return false;
