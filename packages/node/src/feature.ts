@@ -61,6 +61,8 @@ interface Handlers {
   onInvited(root: Store): Work;
   /** This node has admitted a newcomer, which gets its answer after the handlers. */
   onAdmitted(root: Store, newcomer: { peer: PubKey; level: number }): Work;
+  /** All writes of an export are in the store. The import ends after the handlers. */
+  onImported(store: Store): Work;
   /** A member turns out not to have a store. */
   onAbsent(store: Store, member: PubKey): Work;
 

@@ -36,7 +36,7 @@ import { IMPORT_STEP_BYTES, IMPORT_STEP_COUNT } from "../../limits.ts";
 import { riskText } from "../custody/risk.ts";
 import { holdsAll, holdsBase } from "./exported-tips.ts";
 import { SnapshotImports, type SnapshotImportsOptions } from "./snapshot-imports.ts";
-import type { NodeFeature } from "../../feature.ts";
+import type { Features, NodeFeature } from "../../feature.ts";
 import type { Repairs } from "../../stores/repairs.ts";
 import { filePrefix, filePrefixes } from "./file-prefixes.ts";
 import { cutCreation } from "../members/cut-creation.ts";
@@ -49,6 +49,7 @@ import type { Adoption } from "../../stores/adoption.ts";
 import type { Stores } from "../../stores/stores.ts";
 
 interface ImporterOptions extends SnapshotImportsOptions {
+  readonly features: Features;
   readonly repairs: Repairs;
   readonly stores: Stores;
   readonly adoption: Adoption;
@@ -210,9 +211,10 @@ export class Importer implements NodeFeature {
   }
 
   async #finishStore(store: Store, target: daemon.ExportedStore): Promise<Reason[]> {
-    const { connector, returns, pruning } = this.#options;
+    const { connector, features, returns, pruning } = this.#options;
     if (!holdsAll(store, target.tips)) throw invalid(`some writes of ${labelOf(target)} are missing`);
     await returns.noteRestored(store);
+    await features.emit("onImported", store);
     connector.retryNow(store);
     return [
       ...(await this.#filesLeftOut(store, target)),

@@ -74,6 +74,10 @@ export class Locks implements NodeFeature {
     else run();
   }
 
+  onImported(store: Store): Promise<void> {
+    return this.unlock(store);
+  }
+
   warnings({ gate }: Store): Reason[] {
     const block = gate.find("locked");
     return block === undefined ? [] : [blockReason(block)];
