@@ -159,6 +159,17 @@ describe("Ann's disk and its backup have both written after her first write, and
     ]);
   });
 
+  it("not proven if a span hides one that only an archive has", async () => {
+    const [ann, backup] = await twins();
+    const rival = await ann.snapshot();
+    const ben = await (await ann.copyFor("ben")).put("b");
+    await (await ann.switchTo(await ben.snapshot())).put("x");
+    // It builds on Ben's write, which none of her logs has.
+    expect([await (await ann.switchTo(rival)).keys(), await isProven(ann)]).toEqual(["a", true]);
+    await ann.switchTo(await (await backup.put("cd")).snapshot({ spansMax: 1 }));
+    expect([await ann.keys(), await isProven(ann)]).toEqual(["acd", false]);
+  });
+
   it("proven through several switches, if need be by an archive", async () => {
     const [ann, backup] = await twins();
     await ann.put("bc");
