@@ -1,9 +1,10 @@
 /** Runs the same program with a node and with a cluster. */
+import { codeOf } from "../harness/code-of.ts";
 import { LocalCluster } from "../harness/clusters/local-cluster.ts";
 import { temporaryDirectory } from "../harness/temporary-directory.ts";
 import type { LatticeClient } from "../../packages/api/src/index.ts";
 import { openClusterClient, openLatticeClient } from "../../packages/consensus/cluster/src/client/index.ts";
-import { LatticeError, utf8 } from "../../packages/model/src/index.ts";
+import { utf8 } from "../../packages/model/src/index.ts";
 import { openRuntime, shippedStoreTypes } from "../../packages/runtime/src/index.ts";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { counter } from "../../examples/counter-store/src/index.ts";
@@ -91,13 +92,6 @@ class Called {
 
 /** A kind of watch event. */
 const READY = 3;
-
-function codeOf(call: Promise<unknown>): Promise<string> {
-  return call.then(
-    () => "none",
-    (error: unknown) => LatticeError.from(error).code,
-  );
-}
 
 const text = (bytes: Uint8Array | bigint): string => Buffer.from(bytes as Uint8Array).toString();
 

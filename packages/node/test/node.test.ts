@@ -3,8 +3,8 @@ import { HybridClock, sha256, toHex, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { Role } from "@lattice/systemstore";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { codeOf } from "../../../test/harness/code-of.ts";
 import {
-  codeOf,
   createChild,
   createRoot,
   get,

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { inProcessClient, nodeHandlers } from "@lattice/api";
 import { httpClient } from "@lattice/http-client";
 import { kvstoreV1 } from "@lattice/kvstore";
-import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
+import { failureOf } from "../../../test/harness/failure-of.ts";
 import { openRuntime, type DataPaths, type Runtime, type RuntimeOptions } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
 
@@ -36,15 +36,6 @@ function clientOf(runtime: Runtime) {
 async function scrape(runtime: Runtime): Promise<string> {
   const headers = { authorization: `Bearer ${tokenOf(runtime)}` };
   return await (await fetch(`${runtime.web!.url}/metrics`, { headers })).text();
-}
-
-async function failureOf(work: Promise<unknown>): Promise<LatticeError> {
-  return LatticeError.from(
-    await work.then(
-      () => new Error("did not fail"),
-      (error: unknown) => error,
-    ),
-  );
 }
 
 const bytes = (text: string) => new TextEncoder().encode(text);

@@ -3,7 +3,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { join } from "node:path";
 import { LATTICE, NodeProcess, type Answer } from "../../../apps/cli/demo/node-process.ts";
 import { connect, type LatticeClient } from "../../../packages/api/src/index.ts";
-import { freePorts } from "../../../packages/testkit/src/clusters/free-ports.ts";
+import { freePort } from "../free-port.ts";
 import { InProcessCommand } from "./in-process-command.ts";
 
 export { LATTICE };
@@ -88,9 +88,4 @@ export class Daemon extends NodeProcess {
   async admit(guest: Daemon, ...flags: string[]): Promise<void> {
     await guest.answer("join", await this.answer("peer", "invite", ...flags));
   }
-}
-
-/** No other test gets this port, and the system never assigns it to a socket by itself. */
-export async function freePort(): Promise<number> {
-  return (await freePorts(1))[0]!;
 }

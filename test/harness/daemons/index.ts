@@ -13,7 +13,8 @@
  */
 export type { Answer } from "../../../apps/cli/demo/node-process.ts";
 export { temporaryDirectory } from "../temporary-directory.ts";
-export { Daemon, freePort, LATTICE } from "./daemon.ts";
+export { freePort } from "../free-port.ts";
+export { Daemon, LATTICE } from "./daemon.ts";
 export { expectRefusal, expectSame, expectVerified } from "./expectations.ts";
 export { KeyValues } from "./key-values.ts";
 export {

@@ -1,4 +1,5 @@
-import { Daemon, freePort, type DaemonOptions } from "./daemon.ts";
+import { freePort } from "../free-port.ts";
+import { Daemon, type DaemonOptions } from "./daemon.ts";
 
 export interface KeeperOptions {
   readonly port?: number | undefined;

@@ -1,12 +1,6 @@
 /** What tests often do with a node and its stores of keys. */
 import type { Store } from "../../../packages/kernel/src/index.ts";
-import {
-  CHUNK_BYTES,
-  concatBytes,
-  LatticeError,
-  utf8,
-  type FileRef,
-} from "../../../packages/model/src/index.ts";
+import { CHUNK_BYTES, concatBytes, utf8, type FileRef } from "../../../packages/model/src/index.ts";
 import type { Node } from "../../../packages/node/src/index.ts";
 import { Role } from "../../../packages/systemstore/src/index.ts";
 
@@ -73,16 +67,6 @@ export async function getFile(node: Node, store: Store, key: string): Promise<Ui
   const { file } = (await store.call("get", { key: utf8(key) })) as { file: FileRef };
   const { fetcher } = await node.files!.of(store);
   return concatBytes(...(await allOf(fetcher.read(file, { signal: new AbortController().signal }))));
-}
-
-/** The code of the error, or "none". */
-export async function codeOf(work: Promise<unknown>): Promise<string> {
-  try {
-    await work;
-  } catch (error) {
-    return LatticeError.from(error).code;
-  }
-  return "none";
 }
 
 export async function allOf<Item>(items: AsyncIterable<Item>): Promise<Item[]> {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { freePort } from "../../../../test/harness/clusters/free-seat.ts";
+import { freePort } from "../../../../test/harness/free-port.ts";
 import { SteppedClock } from "../../../../test/harness/clusters/stepped-clock.ts";
 
 it("the README's example starts a cluster and reads what it wrote", async () => {

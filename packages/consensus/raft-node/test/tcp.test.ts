@@ -6,7 +6,7 @@ import { openRaftLog } from "@lattice/raft-log";
 import { listenTcpPeers, type PeerAddress } from "@lattice/raft-net";
 import { expect, it } from "vitest";
 import { damageLog } from "../../../../test/harness/clusters/damage-log.ts";
-import { freePort } from "../../../../test/harness/clusters/free-seat.ts";
+import { freePort } from "../../../../test/harness/free-port.ts";
 import { RaftCluster, type RaftMember } from "../../../../test/harness/clusters/raft-cluster.ts";
 import { SteppedClock, WITH_SOCKETS } from "../../../../test/harness/clusters/stepped-clock.ts";
 import { until } from "../../../../test/harness/until.ts";

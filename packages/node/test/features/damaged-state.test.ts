@@ -5,7 +5,8 @@ import { weaver } from "@lattice/proto";
 import { openLmdbStorage } from "@lattice/storage";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { codeOf, createRoot, get, put } from "../../../../test/harness/nodes/steps.ts";
+import { codeOf } from "../../../../test/harness/code-of.ts";
+import { createRoot, get, put } from "../../../../test/harness/nodes/steps.ts";
 import { Inventory, INVENTORY_TABLES } from "../../src/stores/inventory.ts";
 
 const NAME = "a very particular name";

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { codeOf, createChild, createRoot, get, put, share } from "../../../../test/harness/nodes/steps.ts";
+import { codeOf } from "../../../../test/harness/code-of.ts";
+import { createChild, createRoot, get, put, share } from "../../../../test/harness/nodes/steps.ts";
 import { exported, imported, type File } from "../backups.ts";
 
 const HOUR_MS = 3_600_000;

@@ -2,7 +2,8 @@ import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { codeOf, createRoot, put, share } from "../../../../test/harness/nodes/steps.ts";
+import { codeOf } from "../../../../test/harness/code-of.ts";
+import { createRoot, put, share } from "../../../../test/harness/nodes/steps.ts";
 import type { Node } from "../../src/index.ts";
 import { AWAY_MS } from "../../src/limits.ts";
 

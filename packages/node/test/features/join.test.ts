@@ -12,9 +12,9 @@ import { decodeInviteToken, encodeInviteToken, Role } from "@lattice/systemstore
 import { describe, expect, it } from "vitest";
 import { failureOf } from "../../../../test/harness/failure-of.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { codeOf } from "../../../../test/harness/code-of.ts";
 import {
   allOf,
-  codeOf,
   createChild,
   createRoot,
   get,

@@ -5,8 +5,8 @@ import { JOIN_PROTOCOL } from "@lattice/sync";
 import type { IngestReport, Store } from "@lattice/kernel";
 import { describe, expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { codeOf } from "../../../../test/harness/code-of.ts";
 import {
-  codeOf,
   createChild,
   createRoot,
   get,

@@ -5,15 +5,8 @@ import { adviceIn, advises, formatStoreId, LatticeError, say } from "@lattice/mo
 import { Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import {
-  codeOf,
-  createChild,
-  createRoot,
-  get,
-  put,
-  redeem,
-  share,
-} from "../../../../test/harness/nodes/steps.ts";
+import { codeOf } from "../../../../test/harness/code-of.ts";
+import { createChild, createRoot, get, put, redeem, share } from "../../../../test/harness/nodes/steps.ts";
 import type { Node } from "../../src/index.ts";
 import { exported, imported } from "../backups.ts";
 

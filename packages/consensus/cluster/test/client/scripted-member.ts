@@ -10,7 +10,7 @@ import {
   type UnaryHandler,
 } from "@lattice/grpc-front";
 import { onTestFinished } from "vitest";
-import { freePort } from "../../../../../test/harness/clusters/free-seat.ts";
+import { freePort } from "../../../../../test/harness/free-port.ts";
 
 const header = { clusterId: 1n, memberId: 1n, revision: 7n, raftTerm: 1n };
 

@@ -1,6 +1,6 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { expect, test } from "vitest";
-import { freePort } from "../../../../../test/harness/clusters/free-seat.ts";
+import { freePort } from "../../../../../test/harness/free-port.ts";
 import { LocalCluster, startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { put, statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
 import { until } from "../../../../../test/harness/until.ts";

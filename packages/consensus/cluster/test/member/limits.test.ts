@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import { expect, test } from "vitest";
-import { freePort } from "../../../../../test/harness/clusters/free-seat.ts";
+import { freePort } from "../../../../../test/harness/free-port.ts";
 import { startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import { LIMIT_LOG_MS } from "../../src/limits.ts";

@@ -2,7 +2,7 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
-import { freePort } from "../../../../../test/harness/clusters/free-seat.ts";
+import { freePort } from "../../../../../test/harness/free-port.ts";
 import { startOneMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { statusOfCall } from "../../../../../test/harness/clusters/requests.ts";
 import { until } from "../../../../../test/harness/until.ts";

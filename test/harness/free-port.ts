@@ -1,0 +1,6 @@
+import { freePorts } from "../../packages/testkit/src/clusters/free-ports.ts";
+
+/** No other test gets it, not even while nothing listens there. */
+export async function freePort(): Promise<number> {
+  return (await freePorts(1))[0]!;
+}
