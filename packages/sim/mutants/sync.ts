@@ -8,7 +8,7 @@ export const syncMutants: readonly Mutant[] = [
   {
     name: "reconciliation-skipped",
     file: COMPARISON,
-    find: "else if (this.#known.isDue(own, peer)) return void (await this.#reconcile());",
+    find: "else if (this.#known.isDue(difference)) return void (await this.#reconcile());",
     replace: "",
     about: "two nodes that differ do not reconcile",
   },
