@@ -101,9 +101,14 @@ export class Person implements Holder {
   }
 
   /** Whether the node has the write, but not its key. */
-  isLockedOut({ store, id }: Written): boolean {
+  isLockedOut(write: Written): boolean {
+    return this.poisonReasonOf(write) === PoisonReason.locked;
+  }
+
+  /** Why a write has no effect on this node. */
+  poisonReasonOf({ store, id }: Written): string | undefined {
     const opened = this.machine.stores().find((each) => equalBytes(each.id, store.id));
-    return opened?.isOpen === true && opened.state?.poisonReason(id) === PoisonReason.locked;
+    return opened?.isOpen === true ? opened.state?.poisonReason(id) : undefined;
   }
 
   warnsOf(text: string): boolean {

@@ -117,9 +117,9 @@ async function found(team: Team, { roles, people }: LifePlan): Promise<void> {
 async function readEverything(team: Team): Promise<void> {
   await calm(team);
   team.ledger.assertNothingLost();
-  // A removed member may get a later write from a liar, but not its key.
+  // A removed member may get a later write from a liar, but not its key. A thief does not hear that its own revocation is void.
   const mayRead = (person: Person, item: Item): boolean =>
-    serves(person, item) && !(team.outsiders.has(person) && person.isLockedOut(item));
+    serves(person, item) && !(team.outsiders.has(person) && person.poisonReasonOf(item) !== undefined);
   for (const item of team.ledger.items())
     for (const person of team.people.filter((each) => mayRead(each, item)))
       if (!(await isReadable(person, item).catch(isClosedStore)))
