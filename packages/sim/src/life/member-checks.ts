@@ -39,7 +39,8 @@ export async function assertMembersAgree(team: Team): Promise<void> {
       if (![view, fellow].some(isToldOut)) await assertSameData(team, view.person, fellow.person);
     for (const removal of team.removals.filter(({ id }) => view.root.log.has(id))) {
       assertOut(view, removal);
-      for (const loot of removal.loot ?? [])
+      // A node that is out gets no more cuts.
+      for (const loot of isToldOut(view) ? [] : (removal.loot ?? []))
         if (fellows.some((each) => mayCut(each, loot.write.store)))
           await assertVoid(team, view.person, { loot, removal });
     }

@@ -31,8 +31,10 @@ export async function assertVoid(team: Team, person: Person, theft: Theft): Prom
 function knownFaultOf(team: Team, person: Person, { loot: { write }, removal }: Theft): string | undefined {
   const [root, store] = [rootOn(team, person)!, storeOn(person, write.store)!];
   // The remover has written its cut on another checkpoint, so it does not arrive.
-  if (store.log.has(write.id))
-    return person.warnsOf("has cut the checkpoint") ? "theft on a cut checkpoint" : undefined;
+  const isApart = ["has cut the checkpoint", "checkpoint that a revocation has cut"].some((text) =>
+    person.warnsOf(text),
+  );
+  if (store.log.has(write.id)) return isApart ? "theft on a cut checkpoint" : undefined;
   // A checkpoint has covered the write before its author had heard of the removal.
   const later = checkpointsOf(root, store).filter((id) => compareBytes(id, write.id) > 0);
   return later.some((id) => !buildsOn(root, id, removal.id)) ? "theft made final" : undefined;
@@ -48,8 +50,6 @@ async function traceOf(
     return `${person.name} still shows ${labelOf(write)}`;
   const isGivenUp =
     team.replaced.some(({ key }) => key === write.key) || team.deletedRows.has(write.row ?? "");
-  // A removed device that has not got its removal still counts its own writes, which may be another thief's.
-  if (team.outsiders.has(person)) return undefined;
   if (overwritten === undefined || isGivenUp || team.suspects.has(overwritten.author)) return undefined;
   return (await isReadable(person, overwritten))
     ? undefined
