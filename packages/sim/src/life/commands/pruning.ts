@@ -18,7 +18,11 @@ export async function erase(step: Step): Promise<void> {
   const [owner, store] = [team.owner, windowed(step)];
   const item = anyItem({ ...step, store });
   if (item === undefined) return;
-  const isSeen = owner.hasWrite(item);
+  // An edit that the deletion has not seen keeps the row, and then the owner sees it in the table.
+  const edits = team.ledger
+    .items()
+    .filter((each) => each === item || (team.hasRows && each.row === item.row));
+  const isSeen = edits.every((each) => owner.hasWrite(each));
   if (team.hasRows) forgetDeletedRows(team, giveUpRow(team, item));
   else team.ledger.retire(({ key }) => key === item.key);
   const reply = await team.ask(owner, `erase ${cellText(item)}`, async (client) => {
