@@ -12,7 +12,7 @@ import type { Greeting, SharedStore } from "@lattice/kernel/internal";
 import type { sync } from "@lattice/proto";
 import type { Frame } from "./frames.ts";
 import { appendTips, toFrontierFrames } from "./frontier.ts";
-import { HELLO_WAIT_MS, OWN_CHAIN_WAIT_MS, PROTOCOL_VERSION } from "./limits.ts";
+import { APPEAL_OVERLAP_COUNT, HELLO_WAIT_MS, OWN_CHAIN_WAIT_MS, PROTOCOL_VERSION } from "./limits.ts";
 import type { Outbox } from "./outbox.ts";
 
 const NONE = new Uint8Array(0);
@@ -161,7 +161,11 @@ export class Opening {
   async #catchUp(tips: readonly Tip[] | undefined): Promise<void> {
     if (this.#isClosed) return;
     this.#enter({ kind: "catching-up", isOwnDone: false, isPeerDone: false });
-    await this.#options.outbox.feed.catchUp(tips);
+    const { outbox, features } = this.#options;
+    // A peer that hears an appeal does not reconcile, and a recovery key forks whenever it is used in two places.
+    await outbox.feed.catchUp(tips, {
+      overlapCount: features.appeal === undefined ? 0 : APPEAL_OVERLAP_COUNT,
+    });
   }
 
   /**

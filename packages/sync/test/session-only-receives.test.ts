@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { codeOf } from "../../../test/harness/code-of.ts";
 import { setOf } from "../../../test/harness/stores/picture.ts";
 import { connect } from "../../../test/harness/stores/sessions.ts";
-import { Team } from "../../../test/harness/stores/team.ts";
+import { logOf, put, Team } from "../../../test/harness/stores/team.ts";
+import { makeAppeal } from "../src/appeal.ts";
 import { peerDigest } from "../src/index.ts";
 
 it("a session that only receives takes the peer's writes, tells only its frontier, and ends", async () => {
@@ -25,3 +26,26 @@ it("a session that only receives takes the peer's writes, tells only its frontie
   ]);
   expect([a.log.head.wseq, setOf(b)]).toEqual([b.log.head.wseq + 1, before]);
 });
+
+it.each([
+  [1, 2],
+  [2, 2],
+  [3, 1],
+])(
+  "an appeal brings a branch to a node that has %i writes of another one, and it has %i",
+  async (theirCount, ownCount) => {
+    const team = new Team(3);
+    const [a, b, author] = [await team.member(0), await team.member(1), await team.member(2)];
+    await put(author, "k", "before the fork");
+    const twin = await team.copy(author, 2);
+    for (let at = 0; at < theirCount; at++) await put(author, "k", "one branch");
+    for (let at = 0; at < ownCount; at++) await put(twin, "k", "the other");
+    await a.ingest(logOf(author));
+    await b.ingest(logOf(twin));
+    const { wseq } = a.log.head;
+    const { sides, end } = connect(a, b, team.clock, [{ onlyReceives: true }, { appeal: makeAppeal(b) }]);
+    await sides[0].ended;
+    await end();
+    expect(a.log.head.wseq).toBe(wseq + ownCount);
+  },
+);

@@ -75,12 +75,12 @@ export class Feed {
     };
   }
 
-  /** Starts the feed with what a peer with these tips lacks. Without tips, the backlog is empty. */
-  async catchUp(tips?: readonly Tip[]): Promise<void> {
+  /** Starts the feed with what a peer with these tips lacks. Without tips, the backlog is empty. See `missingAt` for the option. */
+  async catchUp(tips?: readonly Tip[], { overlapCount = 0 } = {}): Promise<void> {
     await this.#start();
     const { replica, commits } = this.#ports;
     this.#liveWseq = commits.durableWseq;
-    this.#backlog = this.#batches(tips ? missingAt(tips, replica.offered) : [], this.#liveWseq);
+    this.#backlog = this.#batches(tips ? missingAt(tips, replica.offered, overlapCount) : [], this.#liveWseq);
     this.#wake();
   }
 

@@ -24,9 +24,13 @@ export type Batches = Generator<Batch, undefined>;
  * - This node has the peer's tips: what follows them.
  * - The peer has nothing: the whole chain.
  * - This node does not have one of the peer's tips: nothing. Either the peer is ahead, or the author forked, which the
- *   reconciliation will find.
+ *   reconciliation will find. If none follows, `overlapCount` is how far before the end of the shorter chain the writes begin.
  */
-export function missingAt(theirs: readonly Tip[], log: Pick<OfferedLog, "tips" | "holds">): Missing[] {
+export function missingAt(
+  theirs: readonly Tip[],
+  log: Pick<OfferedLog, "tips" | "holds">,
+  overlapCount = 0,
+): Missing[] {
   const theirsByAuthor = Map.groupBy(theirs, ({ author }) => bytesKey(author));
   const mineByAuthor = Map.groupBy(log.tips(), ({ author }) => bytesKey(author));
   const missing: Missing[] = [];
@@ -35,12 +39,17 @@ export function missingAt(theirs: readonly Tip[], log: Pick<OfferedLog, "tips" |
     const their = theirsByAuthor.get(key);
     // The genesis, of seq 0, is what both started from.
     if (their === undefined) missing.push({ author, fromSeq: 1 });
-    else if (!isSame(mine, their) && their.every((tip) => log.holds(tip))) {
-      // Not spread into the arguments of a call: a peer may repeat a tip as often as it likes.
-      missing.push({ author, fromSeq: their.reduce((least, { seq }) => Math.min(least, seq), Infinity) + 1 });
-    }
+    else if (isSame(mine, their)) continue;
+    else if (their.every((tip) => log.holds(tip))) missing.push({ author, fromSeq: leastSeqOf(their) + 1 });
+    else if (overlapCount > 0)
+      missing.push({ author, fromSeq: Math.max(1, leastSeqOf([...mine, ...their]) + 1 - overlapCount) });
   }
   return missing;
+}
+
+/** The tips are not spread into the arguments of a call, because a peer may repeat one as often as it likes. */
+function leastSeqOf(tips: readonly Tip[]): number {
+  return tips.reduce((least, { seq }) => Math.min(least, seq), Infinity);
 }
 
 /** Takes linear time, because an author that forks can have any number of tips. */
