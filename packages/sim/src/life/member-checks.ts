@@ -3,6 +3,7 @@ import type { Store } from "@lattice/kernel";
 import { equalBytes, toHex } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
+import { calm } from "./commands/mishaps.ts";
 import type { KnownStore } from "./ledger.ts";
 import type { Person } from "./person.ts";
 import { rootOn, storeOn } from "./step.ts";
@@ -22,6 +23,7 @@ interface View {
 
 /** Must be called after a calm time. */
 export async function assertMembersAgree(team: Team): Promise<void> {
+  await correctClocks(team);
   const views = team.people.flatMap((person) => {
     const root = rootOn(team, person);
     const isIn = root?.system.isMember(person.machine.key) === true && !person.isLeaving;
@@ -45,6 +47,20 @@ export async function assertMembersAgree(team: Team): Promise<void> {
           await assertVoid(team, view.person, { loot, removal });
     }
   }
+}
+
+/** A node withholds writes that are dated ahead until its clock is right, and asks its user to correct that. */
+async function correctClocks(team: Team): Promise<void> {
+  const isWithholding = ({ machine }: Person): boolean =>
+    machine.stores().some((store) => store.isOpen && !store.history.unsent.isEmpty);
+  const asked = team.people.filter(
+    (person) => person.warnsOf("this computer's clock") && isWithholding(person),
+  );
+  for (const person of asked) {
+    team.tell(person, "corrects the clock");
+    person.machine.clockError.correct();
+  }
+  if (asked.length > 0) await calm(team);
 }
 
 /** A checkpoint may be on its way, so two members get some time to agree. */
