@@ -34,8 +34,10 @@ export async function acceptSession(channel: SyncChannel, options: AcceptOptions
       throw new LatticeError("invalid-argument", "the peer did not start with a hello");
     const waiting = options.whenReady?.(first.hello);
     if (waiting !== undefined) await waiting;
-    if (!options.admit(first.hello, { frames, first }))
-      await refuse(channel, options.whyRemoved?.(first.hello) ?? "");
+    if (options.admit(first.hello, { frames, first })) return;
+    // While a channel has a reader, it keeps what the peer sends and waits for it to close.
+    await frames.return?.();
+    await refuse(channel, options.whyRemoved?.(first.hello) ?? "");
   } catch {
     // The peer is gone, or does not speak the protocol. It may be a stranger, so it learns nothing.
     cancel();

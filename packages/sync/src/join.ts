@@ -176,6 +176,8 @@ export async function serveJoin(
       await channel.send(sync.JoinReply.toBinary({ reply, timeMs: new PeerClock(options.clock).ownMs }));
       isOver = reply.oneofKind !== "accepted" || reply.accepted.enrol === undefined;
     }
+    // While a channel has a reader, it keeps what the peer sends and waits for it to close.
+    await frames.return?.();
     await channel.close();
   } catch {
     // The newcomer is gone, or does not speak the protocol. Its side reports the broken channel.

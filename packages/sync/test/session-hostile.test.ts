@@ -10,7 +10,7 @@ import {
 import { sync } from "@lattice/proto";
 import type { MemoryStorage } from "@lattice/storage";
 import fc from "fast-check";
-import { fuzzRuns, signerNamed } from "@lattice/testkit";
+import { fuzzRuns, MemoryNetwork, signerNamed } from "@lattice/testkit";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { codeOf } from "../../../test/harness/code-of.ts";
 import { setOf, stateOf } from "../../../test/harness/stores/picture.ts";
@@ -18,7 +18,14 @@ import { connect } from "../../../test/harness/stores/sessions.ts";
 import { put, signerOf, Team, type Crafted } from "../../../test/harness/stores/team.ts";
 import { atRest, Wire } from "../../../test/harness/stores/wire.ts";
 import { memoryLog } from "../../../test/harness/stores/world.ts";
-import { acceptSession, PresenceExtension, PushTree } from "../src/index.ts";
+import {
+  acceptSession,
+  JOIN_PROTOCOL,
+  PresenceExtension,
+  PushTree,
+  serveJoin,
+  SYNC_PROTOCOL,
+} from "../src/index.ts";
 import { decodeFrame, encodeFrame, toBatchFrame, type Frame } from "../src/frames.ts";
 import { CONTROL_COUNT_MAX, FRONTIER_COUNT_MAX, RECONCILE_ROUNDS_MAX } from "../src/limits.ts";
 import { Initiator } from "../src/negentropy/index.ts";
@@ -553,6 +560,33 @@ describe("a non-member", () => {
     }
     expect(answers[0]).toBe(answers[1]);
   });
+
+  it.each([SYNC_PROTOCOL, JOIN_PROTOCOL])(
+    "cannot make a node keep what it sends after a refusal on %s",
+    async (protocol) => {
+      const [network, { clock }] = [new MemoryNetwork(), team];
+      const [node, stranger] = [store.replica.self, signerNamed("stranger").publicKey].map((key) =>
+        network.transport(key),
+      );
+      const grant = () => Promise.reject(new LatticeError("invite-invalid", "no such invite"));
+      const served = Promise.withResolvers<AsyncIterable<Uint8Array>>();
+      node!.handle(protocol, (channel) => {
+        const serving =
+          protocol === SYNC_PROTOCOL
+            ? acceptSession(channel, { clock, admit: () => false })
+            : serveJoin(channel, { clock, grant });
+        void serving.then(() => served.resolve(channel.frames));
+      });
+      const channel = await stranger!.open(node!.self, protocol, { addresses: node!.addresses() });
+      const request = sync.JoinRequest.toBinary(sync.JoinRequest.create({ version: 1 }));
+      await channel.send(protocol === SYNC_PROTOCOL ? encodeFrame(helloOf(store)) : request);
+      await channel.send(new Uint8Array(1_000));
+      const answers: Uint8Array[] = [];
+      for await (const answer of channel.frames) answers.push(answer);
+      expect(answers).toHaveLength(1);
+      expect(await served.promise).toMatchObject({ reader: "left", unreadBytes: 0 });
+    },
+  );
 
   it("gets no answer if it does not start with a hello", async () => {
     const timers = team.clock.timerCount;

@@ -8,9 +8,6 @@ import { Violation } from "../../violation.ts";
 import { picked, rootOn, storeOn, type Step } from "../step.ts";
 import type { Team } from "../team.ts";
 
-/** Longer than any attack. One can wait without end for a victim that has stopped reading. */
-const ATTACK_MS_MAX = 200_000;
-
 export function lie({ team, store: known, pick }: Step): void {
   const { machine, user } = team.liar!;
   const store = storeOn(team.liar!, known);
@@ -32,9 +29,7 @@ export function lie({ team, store: known, pick }: Step): void {
     store,
     seed: random.uint32(),
   });
-  team.attacks.push(
-    Promise.race([attack.catch((error: unknown) => team.fail(error)), team.pause(ATTACK_MS_MAX)]),
-  );
+  team.attacks.push(attack.catch((error: unknown) => team.fail(error)));
 }
 
 export function assertLiesAreVoid(team: Team): void {
