@@ -107,9 +107,9 @@ export const CONFIRM_TRIES_MAX = 3;
 export const RECEIPT_POLL_MS = 5_000;
 /** The ops in an appeal, and their size with the intentions that vouch for them. */
 export const APPEAL_OPS_MAX = 16;
+export const APPEAL_BYTES_MAX = 512 << 10;
 /** How many writes of an author an appellant sends again if the peer's tip may be on another branch. */
 export const APPEAL_OVERLAP_COUNT = 64;
-export const APPEAL_BYTES_MAX = 512 << 10;
 /** The notes in one frame, and the size of each: a value with its author, key and serial. */
 export const PRESENCE_COUNT_MAX = 32;
 export const PRESENCE_NOTE_BYTES_MAX = 9 << 10;

@@ -24,7 +24,7 @@ export type Batches = Generator<Batch, undefined>;
  * - This node has the peer's tips: what follows them.
  * - The peer has nothing: the whole chain.
  * - This node does not have one of the peer's tips: nothing. Either the peer is ahead, or the author forked, which the
- *   reconciliation will find. If none follows, `overlapCount` is how far before the end of the shorter chain the writes begin.
+ *   reconciliation will find. Without a reconciliation, `overlapCount` starts that many writes before the shorter chain ends.
  */
 export function missingAt(
   theirs: readonly Tip[],
