@@ -37,7 +37,7 @@ export class Wiretap {
       if (frame.done !== true && isReadable) this.received.push(frame.value.slice());
       return frame;
     };
-    const tapped = continueChannel(channel, { next });
+    const tapped = continueChannel(channel, { ...frames, next });
     return channel.protocol === SYNC_PROTOCOL
       ? Object.assign(tapped, { send: this.#sender(channel) })
       : tapped;
