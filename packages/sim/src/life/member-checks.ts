@@ -39,10 +39,11 @@ export async function assertMembersAgree(team: Team): Promise<void> {
       );
     for (const fellow of fellows)
       if (![view, fellow].some(isToldOut)) await assertSameData(team, view.person, fellow.person);
+    // A node that is out hears of no more removals and cuts.
+    if (isToldOut(view)) continue;
     for (const removal of team.removals.filter(({ id }) => view.root.log.has(id))) {
       assertOut(view, removal);
-      // A node that is out gets no more cuts.
-      for (const loot of isToldOut(view) ? [] : (removal.loot ?? []))
+      for (const loot of removal.loot ?? [])
         if (fellows.some((each) => mayCut(each, loot.write.store)))
           await assertVoid(team, view.person, { loot, removal });
     }
