@@ -15,7 +15,6 @@ const MEMBER = inPackages("browser/src/tabs/lead-here.ts");
 const PARTS: Readonly<Record<string, readonly string[]>> = {
   "history-code": [
     "node/src/features/pruning/pruning.ts",
-    "node/src/features/members/role-changes.ts",
     "handle/src/host/past-calls.ts",
     "handle/src/host/member-calls.ts",
   ],

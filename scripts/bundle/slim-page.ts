@@ -1,8 +1,9 @@
 /**
- * Removes from the bundle of `@lattice/browser` what a page never runs, but no bundler can prove unused.
+ * Removes from the bundle of `@lattice/browser` the parts of libraries and of generated code that a page never runs, but no bundler
+ * can prove unused. Lattice's own code stays out by not being imported; see `NodeCore`.
  *
- * The tables name files, exports and methods. If one of them moves or goes, the build fails and names it. Before you add an
- * entry, make sure that no call of a page leads to it: only the tests in real browsers run this bundle.
+ * If one of these files or exports moves or goes, the build fails and names it. Before you add an entry, make sure that no call of
+ * a page leads to it: only the tests in real browsers run this bundle.
  */
 import { readFileSync } from "node:fs";
 import type { Plugin } from "esbuild";
@@ -21,57 +22,6 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   "protons-runtime/dist/src/utils/longbits.js": "LongBits",
   // A page gives libp2p no metrics.
   "@libp2p/noise/dist/src/metrics.js": "registerMetrics",
-  // The transport of a page can neither accept connections nor open holes.
-  "packages/node/src/reach/relay.ts": "Relay",
-  "packages/node/src/reach/hole-puncher.ts": "HolePuncher",
-  // Only programs that embed the kernel use these.
-  "packages/kernel/src/compat/(store|replica)-of-0-2.ts": "StoreOf02|ReplicaOf02",
-  // Only the command line and the API of a node lead here.
-  "packages/kernel/src/repair/verify.ts": "verifyStore",
-  "packages/kernel/src/ingest/hold-reasons.ts": "holdReason",
-  "packages/kvstore/src/explain.ts": "explain",
-  "packages/kvstore/src/recreate.ts": "recreate",
-  "packages/node/src/features/copy/copy-store.ts": "copyStore",
-  "packages/node/src/features/backup/exporter.ts": "Exporter",
-  "packages/node/src/features/diagnosis/figures.ts": "nodeFigures",
-  "packages/node/src/features/backup/importer.ts": "Importer",
-  "packages/node/src/features/recovery/restores.ts": "Restores",
-  "packages/node/src/stores/name-clashes.ts": "NameClashes",
-  "packages/node/src/features/diagnosis/diagnosis.ts": "Diagnosis",
-};
-
-/** The same for methods of classes that a page does use. They throw instead. */
-const METHODS_LEFT_OUT: Readonly<Record<string, string>> = {
-  "packages/kernel/src/history/local-history.ts":
-    "inPastOf|list|search|inIdOrder|export|stepBack|hasPosition",
-  "packages/kernel/src/driver/group-commit.ts": "gather",
-  "packages/kernel/src/state/projection.ts": "indexSums",
-  "packages/kernel/src/core/own-chain.ts": "giveUpParents",
-  "packages/kernel/src/core/roster.ts": "lastRoleOf",
-  "packages/kernel/src/log/log.ts": "findByPrefix|searchByPrefix",
-  "packages/kernel/src/driver/state.ts": "pipeline|explain|readComplete",
-  "packages/node/src/features/joining/admissions.ts": "findings",
-  "packages/node/src/features/pruning/lazy-pruning.ts":
-    "verify|whenIdle|switchTo|checkpoint|hasCheckpoint|isWanted",
-  "packages/node/src/features/custody/custody.ts": "refresh|reportPart",
-  "packages/node/src/features/lifecycle/lifecycle.ts": "setStatus|syncChildren|childrenOf|#addAgain",
-  "packages/node/src/features/people/people.ts": "findings",
-  "packages/node/src/features/members/cut-work.ts": "findings|#cutAdmissionsOf",
-  "packages/node/src/features/diagnosis/peer-states.ts": "findings|check",
-  "packages/node/src/node.ts":
-    "sync|verify|rebuild|figures|copyStore|connect|warnings|softwareOf|isOutdated|receiptOf|addressesOf|relayUsage|planUpgrade|diskBytes|clockAheadMs",
-  "packages/node/src/reach/reach.ts": "connect|#nearbySearch|#serve",
-  "packages/node/src/features/recovery/rebuilds.ts": "run|#restore",
-  "packages/node/src/features/recovery/restores.ts": "findings|noteBatch",
-  "packages/node/src/features/receipts/holdings.ts": "ahead",
-  "packages/node/src/features/recovery/returns.ts": "findings|resume|isWholeBy",
-  "packages/node/src/stores/upkeep.ts": "tasks",
-  "packages/node/src/stores/inventory.ts": "backupMs|putBackupMs",
-  "packages/node/src/stores/listings.ts": "isUnlisted",
-  "packages/node/src/reach/address-book.ts": "noteNearby|forgetNearby",
-  "packages/node/src/reach/direct-paths.ts": "obstacleTo",
-  "packages/node/src/features/clocks/clock-warnings.ts": "ofNode",
-  "packages/node/src/features/clocks/clock-check.ts": "aheadMsOf",
 };
 
 /** Lets the bundler drop the call that follows. */
@@ -118,8 +68,6 @@ export const slimPage: Plugin = {
       errors: [...unseen].map((file) => ({ text: `slim-page.ts: the bundle has no file ${file}` })),
     }));
     for (const [file, names] of Object.entries(LEFT_OUT)) change(file, (text) => withoutExports(text, names));
-    for (const [file, names] of Object.entries(METHODS_LEFT_OUT))
-      change(file, (text) => withoutMethods(text, names));
     change("multiformats/dist/src/bases/base256emoji.js", () => "export {};");
     change("multiformats/dist/src/basics.js", (text) =>
       text.replace(/^export const (hashes|codecs).*/gm, ""),
@@ -155,18 +103,6 @@ function withoutExports(text: string, names: string): string {
       : `function ${name}() { throw new Error("not in pages"); }`;
     return `export ${standIn} ${kind} ${name}Unused`;
   });
-}
-
-/** Relies on the formatter's indentation. Line numbers stay. */
-function withoutMethods(text: string, names: string): string {
-  return names.split("|").reduce((rest, name) => {
-    const method = new RegExp(`^  (?:async |\\*)?${name}[(<][^]*?^  \\}$`, "m");
-    if (!method.test(rest)) throw new Error(`slim-page.ts: there is no method ${name}`);
-    return rest.replace(
-      method,
-      (all) => `${name}() { throw new Error("not in pages"); }${lineBreaksOf(all)}`,
-    );
-  }, text);
 }
 
 function lineBreaksOf(text: string): string {

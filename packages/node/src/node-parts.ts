@@ -1,5 +1,5 @@
 /**
- * The parts of a node, and the list of its features. Service.
+ * The parts that every node has, and the list of their features. Service. `Node` and the loaders add further ones.
  *
  * Each part gets this object, and names in its own options which other parts it uses. A part that is declared later can be
  * used in methods, but not in a constructor.
@@ -11,7 +11,6 @@ import type { Transport } from "@lattice/net";
 import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { SYNC_PROTOCOL } from "@lattice/sync";
-import { Pruning } from "#pruning";
 import { sessionCode } from "#session-code";
 import { Admissions } from "./features/joining/admissions.ts";
 import { ClockRepair } from "./features/clocks/clock-repair.ts";
@@ -19,8 +18,6 @@ import { loggingClock } from "./logging-clock.ts";
 import { Connector } from "./sessions/connector.ts";
 import { Drafts } from "./stores/drafts.ts";
 import { Listings } from "./stores/listings.ts";
-import { Exporter } from "./features/backup/exporter.ts";
-import { Importer } from "./features/backup/importer.ts";
 import { Custody } from "./features/custody/custody.ts";
 import { Handover } from "./features/custody/handover.ts";
 import { HolderChanges } from "./features/custody/holder-changes.ts";
@@ -31,7 +28,6 @@ import { LastSeen } from "./sessions/last-seen.ts";
 import { Lifecycle } from "./features/lifecycle/lifecycle.ts";
 import { ChildCuts } from "./features/members/child-cuts.ts";
 import { Departures } from "./features/members/departures.ts";
-import { RoleChanges } from "#role-changes";
 import { People } from "./features/people/people.ts";
 import { Membership } from "./stores/membership.ts";
 import { compareWithPeer } from "./sessions/peer-sync.ts";
@@ -41,7 +37,6 @@ import type { Keeping } from "./keeping.ts";
 import { Reach } from "./reach/reach.ts";
 import { Holdings } from "./features/receipts/holdings.ts";
 import { Receipts } from "./features/receipts/receipts.ts";
-import { Restores } from "./features/recovery/restores.ts";
 import { Returns } from "./features/recovery/returns.ts";
 import { SessionTotals } from "./sessions/session-totals.ts";
 import { NodeName } from "./node-name.ts";
@@ -52,7 +47,6 @@ import { StoreFactory } from "./stores/store-factory.ts";
 import { Stores } from "./stores/stores.ts";
 import { Upgrades } from "./features/upgrade/upgrade.ts";
 import { Upkeep } from "./stores/upkeep.ts";
-import { Diagnosis } from "./features/diagnosis/diagnosis.ts";
 import { errorLog, type Logged } from "./error-log.ts";
 import { Features, type NodeFeature } from "./feature.ts";
 import { filesFeature } from "./features/files/files-feature.ts";
@@ -68,7 +62,7 @@ import { Rebuilds } from "./features/recovery/rebuilds.ts";
 import type { PruningLimits } from "./features/pruning/checkpointer.ts";
 import { Adoption } from "./stores/adoption.ts";
 import { Repairs } from "./stores/repairs.ts";
-import { NameClashes } from "./stores/name-clashes.ts";
+import { PruningLoader } from "./features/pruning/pruning-loader.ts";
 
 export interface NodeOptions {
   /** Returns the place of a store, which may not exist yet. */
@@ -114,6 +108,7 @@ class NodePorts {
   readonly receiptsSaveMs: number | undefined;
   readonly seed: Uint8Array | undefined;
   readonly keeping: Keeping | undefined;
+  readonly pruningLimits: PruningLimits | undefined;
   readonly logged: Logged;
 
   constructor(options: NodeOptions) {
@@ -129,6 +124,7 @@ class NodePorts {
     this.receiptsSaveMs = options.receiptsSaveMs;
     this.seed = options.seed;
     this.keeping = options.keeping;
+    this.pruningLimits = options.pruningLimits;
   }
 }
 
@@ -185,25 +181,19 @@ export class NodeParts extends NodePorts {
   readonly admissions: Admissions = new Admissions(this);
   readonly people: People = new People(this);
   readonly childCuts: ChildCuts = new ChildCuts(this);
-  readonly roles: RoleChanges = new RoleChanges(this);
   readonly departures: Departures = new Departures(this);
   readonly lifecycle: Lifecycle = new Lifecycle(this);
   readonly rebuilds: Rebuilds = new Rebuilds(this);
-  readonly pruning: Pruning = new Pruning({ ...(this as NodeParts), limits: this.options.pruningLimits });
+  readonly windows: PruningLoader = new PruningLoader(this);
   readonly rebuildHolds: RebuildHolds = new RebuildHolds(this);
   readonly returns: Returns = new Returns(this);
-  readonly restores: Restores = new Restores(this);
   readonly clockRepair: ClockRepair = new ClockRepair(this);
   readonly clockWarnings: ClockWarnings = new ClockWarnings(this);
-  readonly exporter: Exporter = new Exporter(this);
-  readonly importer: Importer = new Importer(this);
   readonly peerStates: PeerStates = new PeerStates({
     membership: this.membership,
     compare: (store, peer) => compareWithPeer(store, peer, this),
     isOutdated: (store, peer) => this.upgrades.isOutdated(store, peer),
   });
-  readonly nameClashes: NameClashes = new NameClashes(this);
-  readonly diagnosis: Diagnosis = new Diagnosis(this);
 
   constructor(options: NodeOptions) {
     super(options);
@@ -222,7 +212,6 @@ export class NodeParts extends NodePorts {
       this.admissions,
       this.people,
       this.returns,
-      this.restores,
       this.departures,
       new CutWork(this),
       this.clockWarnings,
@@ -232,12 +221,10 @@ export class NodeParts extends NodePorts {
       filesFeature(this),
       sessionEvents(this),
       this.rebuildHolds,
-      this.pruning,
-      this.importer,
+      this.windows,
       { onTick: () => this.stores.retryFailed() },
       this.adoption,
       this.listings,
-      ...[options.lastFeature?.(this) ?? []].flat(),
     );
   }
 

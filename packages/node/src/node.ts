@@ -1,5 +1,5 @@
-/** A node: many stores with one identity, kept in sync with their other members. Service. The runtime and the API use it. */
-import { bytesKey, equalBytes, LatticeError, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+/** A node outside a page. It adds backups, copies, repairs, diagnosis and relaying to the core. Service. The runtime and the API use it. */
+import { equalBytes, type PubKey, type Reason } from "@lattice/model";
 import {
   verifyStore,
   type RebuiltLog,
@@ -7,166 +7,61 @@ import {
   type UpkeepOptions,
   type Verification,
 } from "@lattice/kernel";
-import type { Files, StoreFiles } from "@lattice/files";
-import type { DialAttempt } from "@lattice/net";
-import type { StoreType } from "@lattice/store";
 import type { Receipt } from "@lattice/sync";
-import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
-import { loadSessionCode } from "#session-code";
 import { versionOf } from "./compat/old-releases.ts";
+import { Exporter } from "./features/backup/exporter.ts";
+import { Importer } from "./features/backup/importer.ts";
 import { copyStore, type Copy, type CopyRequest } from "./features/copy/copy-store.ts";
-import type { Exporter } from "./features/backup/exporter.ts";
-import type { Importer } from "./features/backup/importer.ts";
-import type { Custody } from "./features/custody/custody.ts";
-import { familyOf, type Family } from "./features/custody/family.ts";
-import type { Risk } from "./features/custody/risk.ts";
-import type { FetchModes } from "./features/files/fetch-modes.ts";
-import { filesToWrite } from "./features/files/files-feature.ts";
-import type { NodeEvents } from "./events.ts";
+import { Diagnosis } from "./features/diagnosis/diagnosis.ts";
 import { nodeFigures, type NodeFigures } from "./features/diagnosis/figures.ts";
-import { entryWarnings, nodeWarnings } from "./features/diagnosis/warnings.ts";
-import { redialByLink } from "./features/joining/follow-link.ts";
-import type { MadeInvite, NewInvite } from "./features/joining/invites.ts";
-import { joinStore, type JoinChoices, type JoinParts, type JoinStep } from "./features/joining/joining.ts";
-import type { Lifecycle } from "./features/lifecycle/lifecycle.ts";
-import type { Departures } from "./features/members/departures.ts";
-import type { RoleChanges } from "./features/members/role-changes.ts";
-import type { Keepers } from "./features/keepers/keepers.ts";
-import type { NewTeam } from "./features/keepers/team-founder.ts";
-import type { People } from "./features/people/people.ts";
-import type { NameClashes } from "./stores/name-clashes.ts";
-import { checkName } from "./node-name.ts";
-import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./sessions/peer-sync.ts";
-import type { Holdings } from "./features/receipts/holdings.ts";
-import type { Pruning } from "./features/pruning/pruning.ts";
+import { nodeWarnings } from "./features/diagnosis/warnings.ts";
+import { RoleChanges } from "./features/members/role-changes.ts";
+import { Pruning } from "./features/pruning/pruning.ts";
+import { Restores } from "./features/recovery/restores.ts";
 import type { Returns } from "./features/recovery/returns.ts";
-import type { Entry } from "./stores/store-catalog.ts";
-import type { NewStore } from "./stores/new-store.ts";
 import type { Upgrade, UpgradeLimit } from "./features/upgrade/upgrade.ts";
+import { NodeCore } from "./node-core.ts";
+import type { NodeOptions, NodeParts } from "./node-parts.ts";
+import { ReachServer } from "./reach/reach-server.ts";
+import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./sessions/peer-sync.ts";
+import { NameClashes } from "./stores/name-clashes.ts";
+import type { Entry } from "./stores/store-catalog.ts";
 import type { UpkeepTask } from "./stores/upkeep.ts";
-import type { Diagnosis } from "./features/diagnosis/diagnosis.ts";
-import { NodeParts, type NodeOptions } from "./node-parts.ts";
 
 /** Use `Node.start` to create one. */
-export class Node implements AsyncDisposable {
+export class Node extends NodeCore {
   readonly #parts: NodeParts;
-  #closed: Promise<void> | undefined;
-  readonly #isDestroyed = (entry: Entry): boolean => this.lifecycle.isDestroyed(entry);
-  readonly events: NodeEvents;
-  /** Tracks which members hold which writes. */
-  readonly holdings: Holdings;
-  /** Tracks who holds a store together with its children and its files. */
-  readonly custody: Custody;
-  /** Says when this node fetches files. */
-  readonly fetchModes: FetchModes;
+  readonly #server: ReachServer;
   /** Explains why sync with a member fails. */
   readonly diagnosis: Diagnosis;
   /** Pauses writes after a lost disk. */
   readonly returns: Returns;
   /** Changes and revokes roles. */
   readonly roles: RoleChanges;
-  /** The person that this node belongs to. */
-  readonly people: People;
-  /** Leaves stores. */
-  readonly departures: Departures;
-  /** Archives, destroys and deletes stores. */
-  readonly lifecycle: Lifecycle;
   /** Warns of names that are taken. */
   readonly nameClashes: NameClashes;
   /** Writes checkpoints and erasures. */
   readonly pruning: Pruning;
-  readonly startedMs: number;
   readonly exporter: Exporter;
   readonly importer: Importer;
-  /** Undefined if this node keeps no content of files. */
-  readonly files: Files | undefined;
 
-  private constructor(options: NodeOptions) {
-    this.startedMs = options.clock.now();
-    const parts = (this.#parts = new NodeParts(options));
-    this.events = parts.events;
-    this.holdings = parts.holdings;
-    this.custody = parts.custody;
-    this.fetchModes = parts.fetchModes;
-    this.diagnosis = parts.diagnosis;
+  private constructor(parts: NodeParts) {
+    super(parts);
+    this.#parts = parts;
+    this.#server = new ReachServer(parts);
+    this.pruning = parts.windows.install(Pruning);
+    const all = { ...parts, pruning: this.pruning, restores: new Restores(parts) };
+    this.diagnosis = new Diagnosis(parts);
     this.returns = parts.returns;
-    this.roles = parts.roles;
-    this.people = parts.people;
-    this.departures = parts.departures;
-    this.lifecycle = parts.lifecycle;
-    this.nameClashes = parts.nameClashes;
-    this.pruning = parts.pruning;
-    this.exporter = parts.exporter;
-    this.importer = parts.importer;
-    this.files = parts.files;
+    this.roles = this.service(RoleChanges);
+    this.nameClashes = new NameClashes(parts);
+    this.exporter = new Exporter(all);
+    this.importer = new Importer(all);
+    parts.features.add(this.#server, all.restores, this.importer);
   }
 
-  static async start(options: NodeOptions): Promise<Node> {
-    // A page accepts no connections, so it needs that code only with its first dial.
-    const loading = options.transport.isPage === true ? undefined : loadSessionCode();
-    if (loading !== undefined) await loading;
-    const node = new Node(options);
-    const leftovers = node.#parts.inventory.drafts();
-    if (leftovers.length > 0) await node.#parts.drafts.removeLeftovers(leftovers);
-    await node.#parts.startup.run({ opensChildrenLater: options.opensChildrenLater === true });
-    return node;
-  }
-
-  /** Whether some stores are still opening. */
-  get isStarting(): boolean {
-    return !this.#parts.startup.isDone;
-  }
-
-  /** Opens all stores now, and resolves when they are open. Undefined if they are. */
-  whenStarted(): Promise<void> | undefined {
-    return this.#parts.startup.whenDone();
-  }
-
-  /** See `Startup.whenOpen`. */
-  whenOpen(text: string): Promise<void> | undefined {
-    return this.#parts.startup.whenOpen(text);
-  }
-
-  get self(): PubKey {
-    return this.#parts.self;
-  }
-
-  /** The time of this node's clock. */
-  get nowMs(): number {
-    return this.#parts.clock.now();
-  }
-
-  get name(): string {
-    return this.#parts.name.value;
-  }
-
-  get types(): readonly StoreType[] {
-    return this.#parts.stores.types;
-  }
-
-  /** Adds a store type to a running node, and opens the stores that have waited for it. */
-  addType(type: StoreType): Promise<void> {
-    return this.#parts.stores.addType(type);
-  }
-
-  addresses(): readonly string[] {
-    return this.#parts.reach.own.list();
-  }
-
-  /** The peers that this node has a session with, for one store or for any. */
-  livePeers(store?: Store): PubKey[] {
-    const peers = new Map(this.#parts.connector.sessions(store).map(({ peer }) => [bytesKey(peer), peer]));
-    return [...peers.values()];
-  }
-
-  /** When this node last heard from a peer; 0 if never. */
-  seenMs(peer: PubKey): number {
-    return this.#parts.lastSeen.heardMs(peer);
-  }
-
-  /** Whether a peer is connected and had the same set in the last comparison. */
-  isInSync(store: Store, peer: PubKey): boolean {
-    return this.#parts.connector.session(store, peer)?.isSame ?? false;
+  static override start(options: NodeOptions): Promise<Node> {
+    return NodeCore.run(options, (parts) => new Node(parts));
   }
 
   /** The latest receipt of a member, which may be this node. */
@@ -191,170 +86,17 @@ export class Node implements AsyncDisposable {
 
   /** How much this node has relayed for a member today. */
   relayUsage(member: PubKey): { usedBytes: number; quotaBytes: number } {
-    return this.#parts.reach.relay.usage(member);
+    return this.#server.relay.usage(member);
   }
 
   /** Connects to the node at `HOST:PORT` or a multiaddr, and remembers the address. Returns its key. */
   connect(address: string, { signal }: { signal?: AbortSignal } = {}): Promise<PubKey> {
-    return this.#parts.reach.connect(address, signal);
-  }
-
-  /** All stores, parents before their children. */
-  entries(): Entry[] {
-    return this.#parts.catalog.entries();
-  }
-
-  /** Finds a store by its name, its path or the start of its id. Throws `not-found` or `ambiguous`. */
-  resolve(text: string): Entry {
-    return this.#parts.catalog.resolve(text, this.#isDestroyed);
-  }
-
-  /** Finds a store by its name, id or path below `top`. Undefined if there is none. Throws `ambiguous`. */
-  resolveBelow(top: Entry, text: string): Entry | undefined {
-    return this.#parts.catalog.resolveBelow(top, text, this.#isDestroyed);
-  }
-
-  /** Like `resolve`, but returns the open store. Throws `failed-precondition` if it is not open. */
-  open(text: string): Store {
-    const { store, problem } = this.resolve(text);
-    if (store === undefined)
-      throw new LatticeError("failed-precondition", reason`the store is not open: ${problem}`);
-    return store;
-  }
-
-  /** Throws `not-found` if the store was deleted. */
-  entryOf(store: Store): Entry {
-    return this.#parts.catalog.entryOf(store) ?? this.resolve(toHex(store.id));
-  }
-
-  /** The root above a store, or the store itself. Throws if it is not open. */
-  rootOf(store: Store): Store {
-    return this.#parts.catalog.openRootOf(store);
-  }
-
-  storeName(entry: Entry): string {
-    return this.#parts.catalog.nameOf(entry);
-  }
-
-  /** The members of a store's root. */
-  membersOf(store: Store): SystemState {
-    return this.#parts.membership.of(store);
-  }
-
-  async setName(name: string): Promise<void> {
-    await this.#parts.name.set(name);
-    for (const store of this.#parts.catalog.open()) await this.#parts.name.publish(store);
-  }
-
-  /** Creates a root store, or a child of `parent`. */
-  async createStore(options: NewStore): Promise<Entry> {
-    const entry = await this.#parts.factory.create(options);
-    if (entry.store !== undefined) await this.#parts.features.emit("onCreated", entry.store);
-    return entry;
-  }
-
-  /** Creates an encrypted root with one child and a keeper, or nothing at all. */
-  async createTeam(team: NewTeam): Promise<Entry> {
-    return await (await this.#parts.encryption.load()).founder.create(team);
-  }
-
-  /** Returns the child whose id follows from its name and type, and creates it if necessary. Admins who do that while apart get one store. */
-  async ensureChild(options: NewStore & { readonly parent: Store }): Promise<Entry> {
-    const entry = await this.#parts.factory.ensureChild(options);
-    if (entry.store !== undefined) await this.#parts.features.emit("onCreated", entry.store);
-    return entry;
-  }
-
-  /** Resolves when this node has the children that a store lists. It would create them in a moment anyway. */
-  adoptChildren(parent: Store): Promise<void> {
-    return this.#parts.adoption.adoptChildren(parent);
+    return this.#server.connect(address, signal);
   }
 
   /** Copies the present state of a store and of all stores below it into a new store. See `copyStore`. */
   copyStore(from: Store, request: CopyRequest): Promise<Copy> {
-    return copyStore(from, request, this.#parts);
-  }
-
-  /** Adds, lists and removes the keepers of encrypted stores. */
-  async keepers(): Promise<Keepers> {
-    return (await this.#parts.encryption.load()).keepers;
-  }
-
-  /** The keepers of a store's root. They have no role, but get sessions and count as holders. */
-  keepersOf(store: Store): readonly PubKey[] {
-    return this.#parts.membership.keepersOf(store);
-  }
-
-  /** The name of a member or a keeper, or the start of its key. */
-  labelOf(store: Store, peer: PubKey): string {
-    return this.#parts.membership.labelOf(store, peer);
-  }
-
-  invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
-    return this.#parts.admissions.invite(store, invite);
-  }
-
-  /** Returns a text with which members can `join` again after a lost disk. It grants nothing. */
-  link(store: Store): string {
-    return this.#parts.admissions.link(store);
-  }
-
-  /**
-   * Redeems an invite or follows a link, creates the store here and syncs it. Yields each stage when it begins.
-   * Can be repeated after an error.
-   */
-  join(tokenText: string, { signal, name, sparesInvite, phrase }: JoinChoices = {}): AsyncIterable<JoinStep> {
-    if (name !== undefined) checkName(name, "node");
-    const parts: JoinParts = this.#parts;
-    return joinStore(tokenText, { ...parts, nodeName: name ?? this.name, sparesInvite, phrase, signal });
-  }
-
-  /** Returns the store of an invite or a link if this node has it. Throws `invite-invalid` if the token is damaged. */
-  storeOfInvite(tokenText: string): Entry | undefined {
-    return this.#parts.catalog.byGenesis(
-      (decodeStoreLink(tokenText) ?? decodeInviteToken(tokenText)).genesisHash,
-    );
-  }
-
-  /** Looks for members at the addresses in a link, and dials those that answer. Ignores an invite. */
-  async findByLink(tokenText: string): Promise<void> {
-    const link = decodeStoreLink(tokenText);
-    if (link !== undefined) await redialByLink(link, this.#parts.reach.dialler, this.#parts.connector);
-  }
-
-  /** Why the last dial of a member has failed, for each route. Empty if it has not. */
-  failedDials(store: Store, peer: PubKey): readonly DialAttempt[] {
-    const { failure } = this.#parts.connector.peeringWith(store, peer);
-    return (failure?.kind === "dial" && failure.attempts) || [];
-  }
-
-  /** Dials all missing members now, also if earlier attempts have failed. */
-  redial(): void {
-    this.#parts.connector.redial(undefined, { hasNewRoute: true });
-    for (const store of this.#parts.catalog.open()) this.#parts.connector.retryNow(store);
-  }
-
-  /**
-   * Removes this node's copy of a root store and those below it. The node stays a member, so `join` brings the copy back.
-   * With `force: false`, it returns what no member confirms, and removes the copy only if that is nothing.
-   */
-  forget(root: Entry, { force = true } = {}): Promise<Risk[]> {
-    const { handover, stores, catalog } = this.#parts;
-    const isSafe =
-      force ||
-      (root.store !== undefined && this.departures.isHandedOver(root.store)) ||
-      this.lifecycle.isDestroyed(root);
-    return handover.release(root, { force: isSafe, letGo: () => stores.remove(catalog.subtree(root)) });
-  }
-
-  /** A store and all below it that are not destroyed. */
-  familyOf(store: Store): Family {
-    return familyOf(this.#parts.catalog, store);
-  }
-
-  /** Returns the files of a store for an upload. Refuses at once if the write that follows it would be refused. */
-  filesToWrite(store: Store): Promise<StoreFiles> {
-    return filesToWrite(store, this.#parts);
+    return copyStore(from, request, { ...this.#parts, nameClashes: this.nameClashes });
   }
 
   /** Compares a store with every member and exchanges what differs. If that brings a checkpoint, `store` is closed afterwards. */
@@ -373,14 +115,6 @@ export class Node implements AsyncDisposable {
   /** Returns what an upgrade of the store would raise, and which members would have to update first. */
   planUpgrade(store: Store, limit?: UpgradeLimit): Upgrade {
     return this.#parts.upgrades.plan(store, limit);
-  }
-
-  /**
-   * Raises the schema and level of the store to what this software supports. This cannot be undone. Throws if
-   * this node may not do it.
-   */
-  upgrade(store: Store, limit?: UpgradeLimit): Promise<Upgrade> {
-    return this.#parts.upgrades.apply(store, limit);
   }
 
   async verify(store: Store, options: UpkeepOptions = {}): Promise<Verification & { peers: PeerVerdict[] }> {
@@ -407,73 +141,19 @@ export class Node implements AsyncDisposable {
     return this.#parts.upkeep.tasks();
   }
 
-  /** See `Repairs.whenSwitched`. */
-  whenSwitched(text: string): Promise<void> | undefined {
-    return this.#parts.repairs.whenSwitched(text);
-  }
-
-  /** See `Repairs.whenReopened`. */
-  whenReopened(text: string): Promise<void> | undefined {
-    return this.#parts.repairs.whenReopened(text);
-  }
-
-  /** See `Repairs.whenAllReopened`. */
-  whenAllReopened(): Promise<void> | undefined {
-    return this.#parts.repairs.whenAllReopened();
-  }
-
-  /** See `Repairs.whenAllSwitched`. */
-  whenAllSwitched(): Promise<void> | undefined {
-    return this.#parts.repairs.whenAllSwitched();
-  }
-
-  /** See `Repairs.acrossSwitches`. */
-  acrossSwitches<T>(store: Store, work: (store: Store) => Promise<T>): Promise<T> {
-    return this.#parts.repairs.acrossSwitches(store, work);
-  }
-
-  /** See `Repairs.reopened`. */
-  reopened(store: Store): Promise<Store | undefined> {
-    return this.#parts.repairs.reopened(store);
-  }
-
   /** The disk space that a store uses. */
   diskBytes(store: Store): number {
     return this.#parts.placeOf(store.id).bytes();
   }
 
-  /** Sends the withheld writes whose time has come, or redates them if this machine's clock is right again. Never rejects. */
-  settleTimes(store: Store): Promise<void> {
-    // The writes are on disk, so their call must not fail. They stay unsent until the next attempt.
-    return this.#parts.clockRepair.settle(store).catch(this.#parts.logged("send unsent writes"));
-  }
-
-  /**
-   * Must be called before a request is answered. If this machine's clock was set, first updates everything
-   * that depends on it. Never rejects.
-   */
-  noticeClock(): Promise<void> {
-    return this.#parts.clockRepair.notice();
-  }
-
   /** Problems that need attention, one line each. */
   warnings(): Reason[] {
-    return nodeWarnings(this.#parts);
-  }
-
-  /** The part of `warnings` that concerns one store, without its name. */
-  warningsOf(entry: Entry): Reason[] {
-    return entryWarnings(entry, this.#parts);
+    return nodeWarnings({ ...this.#parts, nameClashes: this.nameClashes });
   }
 
   /** The part of `warnings` that concerns no single store. */
   generalWarnings(): Reason[] {
     return [...this.#parts.clockWarnings.ofNode(), ...this.nameClashes.amongSiblings()];
-  }
-
-  /** Why writes to a store do not reach others, or those of others do not show here; one line each. */
-  storeWarnings(store: Store): Reason[] {
-    return this.#parts.features.warnings(store);
   }
 
   /**
@@ -486,15 +166,5 @@ export class Node implements AsyncDisposable {
 
   figures(): NodeFigures {
     return nodeFigures(this.#parts);
-  }
-
-  /** Closes the sessions, then the transport, then the stores. Can be called twice. */
-  close(): Promise<void> {
-    this.#closed ??= this.#parts.close();
-    return this.#closed;
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
   }
 }

@@ -2,7 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import { stateOf } from "@lattice/kernel/internal";
 import { LatticeError } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import type { NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { positionOf, setPosition } from "@lattice/rpc/calling";
 import { decodeStoreRequest } from "@lattice/rpc/decoding";
@@ -10,7 +10,7 @@ import type { StoreMethod } from "@lattice/store";
 import type { WithReasons } from "@lattice/rpc";
 
 export async function call(
-  node: Node,
+  node: NodeCore,
   request: daemon.CallRequest,
   signal: AbortSignal,
 ): Promise<WithReasons<Pick<daemon.CallReply, "message" | "warnings">>> {
@@ -47,7 +47,7 @@ export function isRepaired({ details }: LatticeError, kind: StoreMethod["kind"])
 }
 
 export async function* subscribe(
-  node: Node,
+  node: NodeCore,
   request: daemon.CallRequest,
   signal: AbortSignal,
 ): AsyncIterable<Pick<daemon.CallReply, "message" | "resume">> {

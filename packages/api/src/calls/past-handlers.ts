@@ -2,17 +2,17 @@
 import type { Store } from "@lattice/kernel";
 import { Past, type ArchiveFinder } from "@lattice/kernel/internal";
 import { LatticeError } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import type { NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import { decodeStoreRequest } from "@lattice/rpc/decoding";
 import { isRepaired, methodOf } from "./call-handlers.ts";
 
 /** All stores of a node share one bound on scratch states. */
-const pasts = new WeakMap<Node, Past>();
+const pasts = new WeakMap<NodeCore, Past>();
 
 export async function callAt(
-  node: Node,
+  node: NodeCore,
   request: daemon.CallAtRequest,
   signal: AbortSignal,
 ): Promise<WithReasons<Pick<daemon.CallReply, "message" | "warnings">>> {
@@ -37,7 +37,7 @@ export async function callAt(
 }
 
 export async function restoreStore(
-  node: Node,
+  node: NodeCore,
   { store, atMs, prefix, dryRun }: daemon.RestoreStoreRequest,
   signal: AbortSignal,
 ): Promise<WithReasons<daemon.RestoreStoreReply>> {
@@ -70,8 +70,10 @@ export async function restoreStore(
   };
 }
 
-function archivesOf(node: Node, store: Store): { findArchive: ArchiveFinder } {
-  return { findArchive: (atMs, use) => node.pruning.readArchive(store, atMs, use) };
+function archivesOf(node: NodeCore, store: Store): { findArchive: ArchiveFinder } {
+  return {
+    findArchive: async (atMs, use) => await (await node.windows.load()).readArchive(store, atMs, use),
+  };
 }
 
 function timeOf(atMs: bigint): number {
@@ -80,7 +82,7 @@ function timeOf(atMs: bigint): number {
   return Number(atMs);
 }
 
-function pastOf(node: Node): Past {
+function pastOf(node: NodeCore): Past {
   if (!pasts.has(node)) pasts.set(node, new Past());
   return pasts.get(node)!;
 }

@@ -5,11 +5,11 @@
 import type { StoreFiles } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import { isFileRef, LatticeError, type FileRef } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import type { NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 
 export async function putChunk(
-  node: Node,
+  node: NodeCore,
   { store, data }: daemon.PutChunkRequest,
 ): Promise<daemon.PutChunkReply> {
   return await node.acrossSwitches(node.open(store), async (opened) => ({
@@ -18,7 +18,7 @@ export async function putChunk(
 }
 
 export async function putFile(
-  node: Node,
+  node: NodeCore,
   { store, size, chunkHashes }: daemon.PutFileRequest,
 ): Promise<FileRef> {
   return await node.acrossSwitches(node.open(store), async (opened) =>
@@ -27,7 +27,7 @@ export async function putFile(
 }
 
 export async function* readFile(
-  node: Node,
+  node: NodeCore,
   { store: text, file: given, offset, length }: daemon.ReadFileRequest,
   signal: AbortSignal,
 ): AsyncIterable<daemon.FilePart> {
@@ -54,12 +54,15 @@ export async function* readFile(
   }
 }
 
-export async function freeFiles(node: Node, { store }: daemon.StoreRequest): Promise<daemon.FreeFilesReply> {
+export async function freeFiles(
+  node: NodeCore,
+  { store }: daemon.StoreRequest,
+): Promise<daemon.FreeFilesReply> {
   const files = await filesOf(node, node.open(store));
   return { size: BigInt(await files.free()) };
 }
 
-export async function filesOf({ files }: Node, store: Store): Promise<StoreFiles> {
+export async function filesOf({ files }: NodeCore, store: Store): Promise<StoreFiles> {
   if (files === undefined)
     throw new LatticeError("unimplemented", "this node keeps no files: use another member");
   return await files.of(store);

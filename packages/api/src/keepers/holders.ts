@@ -1,19 +1,19 @@
 /** Names the holders of a store: its members and its keepers. */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type PubKey } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import type { NodeCore } from "@lattice/node";
 import { Role, type Member } from "@lattice/systemstore";
 import { namedIn, type Named } from "../members/find-member.ts";
 
 /** They have no role. */
-export function keepersOf(node: Node, store: Store): Member[] {
+export function keepersOf(node: NodeCore, store: Store): Member[] {
   return node
     .keepersOf(store)
     .map((key) => ({ key, name: node.labelOf(store, key), role: Role.UNSPECIFIED }));
 }
 
 /** The keepers count as the devices of one person, so the word "keeper" means any of them. */
-export function namedHolders(node: Node, store: Store): Named[] {
+export function namedHolders(node: NodeCore, store: Store): Named[] {
   const system = node.membersOf(store);
   const keepers = keepersOf(node, store);
   return [
@@ -29,7 +29,7 @@ export function namedHolders(node: Node, store: Store): Named[] {
 }
 
 /** Empty for a member without a name. */
-export function holderName(node: Node, store: Store, key: PubKey): string {
+export function holderName(node: NodeCore, store: Store, key: PubKey): string {
   const isKeeper = node.keepersOf(store).some((keeper) => equalBytes(keeper, key));
   return isKeeper ? node.labelOf(store, key) : node.membersOf(store).memberName(key);
 }

@@ -1,7 +1,7 @@
 /** Changes the role of a member that a request names. Pages do that too; see `internal.ts`. */
 import type { Store } from "@lattice/kernel";
 import { advice, LatticeError, reason, type PubKey } from "@lattice/model";
-import { hasGoneAlone, type Node, type RoleOutcome } from "@lattice/node";
+import { hasGoneAlone, RoleChanges, type NodeCore, type RoleOutcome } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { Role, type SystemState } from "@lattice/systemstore";
 import { findDevices, namedIn, type Named } from "./find-member.ts";
@@ -14,7 +14,7 @@ export interface RoleChange {
 
 /** Without a role, removes the member. */
 export async function changeRole(
-  node: Node,
+  node: NodeCore,
   request: daemon.RevokeRequest,
   { role = Role.UNSPECIFIED, signal }: { role: Role | undefined; signal: AbortSignal },
 ): Promise<RoleChange> {
@@ -38,8 +38,8 @@ export async function changeRole(
     phrase,
   };
   const outcome = await (role === Role.UNSPECIFIED
-    ? node.roles.remove(store, { ...roleRequest, force, signal })
-    : node.roles.change(store, { ...roleRequest, role }));
+    ? node.service(RoleChanges).remove(store, { ...roleRequest, force, signal })
+    : node.service(RoleChanges).change(store, { ...roleRequest, role }));
   return { store, member, outcome };
 }
 
@@ -52,7 +52,7 @@ function isGone(system: SystemState, member: PubKey): boolean {
  * readmission.
  */
 export function keyOf(
-  node: Node,
+  node: NodeCore,
   store: Store,
   { member, purpose }: { member: string; purpose: string },
 ): PubKey {

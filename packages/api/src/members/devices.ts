@@ -1,13 +1,13 @@
 /** Implements the methods about people and their devices. Pages do that too; see `internal.ts`. */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type PubKey } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import { RoleChanges, type NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { keyOf, type RoleChange } from "./change-role.ts";
 import { findDevice } from "./find-member.ts";
 
 export async function revokeDevice(
-  node: Node,
+  node: NodeCore,
   request: daemon.RevokeDeviceRequest,
   signal: AbortSignal,
 ): Promise<RoleChange> {
@@ -19,7 +19,7 @@ export async function revokeDevice(
   const { keepAdmitted: keepsAdmitted, dryRun: isDryRun, force, phrase } = request;
   const device = { keep: request.keep.map((word) => find(word, "keep the device")) };
   const sinceMs = Number(request.sinceMs) || undefined;
-  const outcome = await node.roles.remove(store, {
+  const outcome = await node.service(RoleChanges).remove(store, {
     member,
     device,
     sinceMs,
@@ -32,19 +32,21 @@ export async function revokeDevice(
   return { store, member, outcome };
 }
 
-export async function handOver(node: Node, request: daemon.HandOverRequest): Promise<RoleChange> {
+export async function handOver(node: NodeCore, request: daemon.HandOverRequest): Promise<RoleChange> {
   await node.noticeClock();
   const store = node.open(request.store);
   const member = keyOf(node, store, { ...request, purpose: "hand over to" });
   return {
     store,
     member,
-    outcome: await node.roles.handOver(store, { ...request, member, isDryRun: request.dryRun }),
+    outcome: await node
+      .service(RoleChanges)
+      .handOver(store, { ...request, member, isDryRun: request.dryRun }),
   };
 }
 
 /** Undefined if the store has no people. */
-export function personOf(node: Node, store: Store, key: PubKey): daemon.PeerPerson | undefined {
+export function personOf(node: NodeCore, store: Store, key: PubKey): daemon.PeerPerson | undefined {
   const system = node.membersOf(store);
   if (!system.hasPeople()) return undefined;
   const id = system.personOf(key);
@@ -58,7 +60,7 @@ export function personOf(node: Node, store: Store, key: PubKey): daemon.PeerPers
   };
 }
 
-export function ownPerson(node: Node): daemon.Person {
+export function ownPerson(node: NodeCore): daemon.Person {
   const { name, hasPhrase } = node.people;
   const uncovered = hasPhrase ? node.people.uncovered() : [];
   return { name, hasPhrase, uncovered: uncovered.map((store) => node.storeName(node.entryOf(store))) };

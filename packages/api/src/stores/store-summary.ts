@@ -1,7 +1,7 @@
 /** The fields of a store's message that pages need too; see `internal.ts`. */
 import { blockReason } from "@lattice/kernel/internal";
 import { storeIdOf } from "@lattice/model";
-import type { Entry, Node } from "@lattice/node";
+import type { Entry, NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 
@@ -9,7 +9,7 @@ const NONE = new Uint8Array(0);
 
 export type StoreSummary = WithReasons<daemon.Store> & Pick<daemon.Store, "name" | "type" | "status">;
 
-export function storeSummary(node: Node, entry: Entry): StoreSummary {
+export function storeSummary(node: NodeCore, entry: Entry): StoreSummary {
   const { row, problem } = entry;
   const block = node.lifecycle.blockOf(entry);
   const departure = entry.store && node.departures.stateOf(entry.store);

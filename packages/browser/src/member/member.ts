@@ -7,7 +7,7 @@ import type { Handlers as CommonHandlers } from "@lattice/handle";
 import { forgetAll, handlersOf, type Host } from "@lattice/handle/host";
 import { counted, LatticeError, SEED_BYTES, signerFromSeed, systemClock, systemRandom } from "@lattice/model";
 import type { Transport } from "@lattice/net";
-import { Node } from "@lattice/node";
+import { NodeCore } from "@lattice/node";
 import type { StoreType } from "@lattice/store";
 import type { FileRecord } from "../storage/file-record.ts";
 import type { Lease } from "../storage/lease.ts";
@@ -25,7 +25,7 @@ export interface MemberOptions {
 }
 
 export interface Member {
-  readonly node: Node;
+  readonly node: NodeCore;
   readonly handlers: Handlers;
   close(): Promise<void>;
 }
@@ -43,7 +43,7 @@ export async function startMember({ blocks, openTransport, ...options }: MemberO
   const disk = await PageDisk.open(lease, blocks);
   const hasBlobs = await disk.hasBlobs();
   const transport = await openTransport({ seed: lease.seed });
-  const node = await Node.start({
+  const node = await NodeCore.start({
     placeOf: (id) => disk.placeOf(id),
     inventory: disk.openInventory(),
     signer: signerFromSeed(lease.seed),
@@ -71,7 +71,7 @@ export async function startMember({ blocks, openTransport, ...options }: MemberO
 }
 
 function pageHandlers(
-  node: Node,
+  node: NodeCore,
   disk: PageDisk,
   { lease, onReplaced }: Pick<MemberOptions, "lease" | "onReplaced">,
 ): Handlers {

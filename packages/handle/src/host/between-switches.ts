@@ -1,8 +1,8 @@
 /** A switch to a checkpoint closes a store, and opens it again as a new `Store`. Handles must not notice that. */
-import type { Node } from "@lattice/node";
+import type { NodeCore } from "@lattice/node";
 
 /** Runs work that may run twice, until no store has closed under it. The work may concern several stores. */
-export async function betweenSwitches<T>(node: Node, work: () => T | Promise<T>): Promise<T> {
+export async function betweenSwitches<T>(node: NodeCore, work: () => T | Promise<T>): Promise<T> {
   for (;;) {
     await node.whenAllReopened();
     const open = node.entries().flatMap(({ store }) => (store?.isOpen === true ? store : []));

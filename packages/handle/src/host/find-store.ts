@@ -2,7 +2,7 @@
 import { toStore } from "@lattice/api/internal";
 import type { Store } from "@lattice/kernel";
 import { idText, LatticeError, reason } from "@lattice/model";
-import type { Entry, Node } from "@lattice/node";
+import type { Entry, NodeCore } from "@lattice/node";
 import type { ChildRequest } from "../calls.ts";
 import type { StoreInfo } from "../types.ts";
 import type { Host } from "./host.ts";
@@ -10,7 +10,7 @@ import { isInSync } from "./is-in-sync.ts";
 import { assertMember } from "./members.ts";
 import { waitUntil } from "./wait-until.ts";
 
-export function infoOf(node: Node, entry: Entry): StoreInfo {
+export function infoOf(node: NodeCore, entry: Entry): StoreInfo {
   const { id, name, type, parentId, status } = toStore(node, entry);
   const info = { id: idText(id), name, type, parent: parentId.length > 0 ? idText(parentId) : undefined };
   return {
@@ -39,7 +39,7 @@ export function findStore(host: Host, { store, type }: { store: string | undefin
 
 /** A child arrives a moment after its parent, and its writes after that, so this waits a little while other members are connected. */
 export async function findChild(
-  node: Node,
+  node: NodeCore,
   parent: Store,
   name: string,
   signal: AbortSignal,
@@ -63,7 +63,7 @@ export async function findChild(
 
 /** Like `findChild`, but creates a missing child. It does not wait for one that another admin creates, because that is the same store. */
 export async function ensureChild(
-  node: Node,
+  node: NodeCore,
   parent: Store,
   { name, type, windowMs }: ChildRequest,
   signal: AbortSignal,

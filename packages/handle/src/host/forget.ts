@@ -1,6 +1,6 @@
 /** Deletes the copies of a device, unless something may exist only in them. */
 import { LatticeError } from "@lattice/model";
-import { risksText, type Entry, type Node } from "@lattice/node";
+import { risksText, type Entry, type NodeCore } from "@lattice/node";
 import type { Host } from "./host.ts";
 
 /** For a device that gives up its identity. Stops at the first root store that it cannot forget. */
@@ -24,7 +24,7 @@ export async function forgetAll(host: Host, force: boolean, signal: AbortSignal)
 }
 
 /** A keeper's copy is of no use without a member or a recovery phrase. */
-function isOnlyReader(node: Node, root: Entry): boolean {
+function isOnlyReader(node: NodeCore, root: Entry): boolean {
   const { row, store } = root;
   if (row.isEncrypted !== true || store === undefined || node.lifecycle.isDestroyed(root)) return false;
   const { system } = store;
@@ -42,7 +42,7 @@ export async function forget({ node, words }: Host, root: Entry, force: boolean)
   );
 }
 
-function whyUnconfirmed(node: Node, { store }: Entry): string {
+function whyUnconfirmed(node: NodeCore, { store }: Entry): string {
   if (store === undefined || node.familyOf(store).closed.length > 0)
     return "some stores are not open; pass their store types in the option types";
   if (node.departures.isOutside(store)) return "nobody confirms for a former member; save what you need";

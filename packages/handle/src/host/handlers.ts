@@ -136,7 +136,7 @@ export function handlersOf(host: Host): Handlers {
     }),
     prune: once(async (request, signal) => {
       const { store, isErasure, force } = writable(request);
-      await node.pruning.prune(opened(store), { isErasure, force, signal });
+      await (await node.windows.load()).prune(opened(store), { isErasure, force, signal });
     }),
     leave: once((store, signal) => node.departures.leave(opened(store), { signal })),
     forget: once(({ store, force }) => forget(host, resolve(host, store), force)),

@@ -1,7 +1,7 @@
 /** Tells an app who holds its writes and files. The node's custody judges that, and this file only converts its answers. */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, toHex, type FileRef } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import type { NodeCore } from "@lattice/node";
 import type { Holding } from "../types.ts";
 import type { Host } from "./host.ts";
 import { isOutside } from "./members.ts";
@@ -16,13 +16,17 @@ export function watchHoldings(host: Host, id: string, signal: AbortSignal): Asyn
   });
 }
 
-export async function fileHolders(node: Node, store: Store, files: readonly FileRef[]): Promise<string[][]> {
+export async function fileHolders(
+  node: NodeCore,
+  store: Store,
+  files: readonly FileRef[],
+): Promise<string[][]> {
   if (isOutside(node, store)) return files.map(() => []);
   return (await node.custody.fileHolders(store, files)).map((keys) => keys.map((key) => toHex(key)));
 }
 
 /** A former member gets no new receipts, and a removal may have cut writes that its old ones name. */
-function holdingsOf(node: Node, store: Store): Holding[] {
+function holdingsOf(node: NodeCore, store: Store): Holding[] {
   if (isOutside(node, store)) return [];
   node.holdings.poll(store);
   const keepers = node.keepersOf(store);

@@ -1,8 +1,8 @@
-import type { Node } from "@lattice/node";
+import type { NodeCore } from "@lattice/node";
 
 /** A running node, and what differs between the places where one runs. */
 export interface Host {
-  readonly node: Node;
+  readonly node: NodeCore;
   readonly words: Words;
   /** Nobody can connect to a page. */
   readonly isPage?: boolean;

@@ -1,5 +1,5 @@
 import { equalBytes, LatticeError, say } from "@lattice/model";
-import { whyInviteAdmitsNobody, type Entry, type Node } from "@lattice/node";
+import { whyInviteAdmitsNobody, type Entry, type NodeCore } from "@lattice/node";
 import type { JoinEvent, JoinRequest } from "../calls.ts";
 import { JOIN_CHILD_COUNT_MAX } from "../limits.ts";
 import { assertType, infoOf, openedStore } from "./find-store.ts";
@@ -64,7 +64,7 @@ export async function* joinOnce(
 }
 
 /** An earlier attempt may have been interrupted, and a device that was removed can be invited again. */
-function isMember(node: Node, { store, row }: Entry): boolean {
+function isMember(node: NodeCore, { store, row }: Entry): boolean {
   if (store === undefined) return true;
   const isStranded =
     row.isReturning === true && store.system.memberCount() + node.keepersOf(store).length === 1;
@@ -75,7 +75,7 @@ function isMember(node: Node, { store, row }: Entry): boolean {
 }
 
 /** A device that joins with the same invite at each start must learn why that no longer works. */
-function withRemoval(node: Node, known: Entry | undefined, error: LatticeError): LatticeError {
+function withRemoval(node: NodeCore, known: Entry | undefined, error: LatticeError): LatticeError {
   const state = known?.store?.isOpen === true ? node.departures.stateOf(known.store) : undefined;
   if (state === undefined) return error;
   return new LatticeError(error.code, `${state.text}; it cannot join again: ${error.message}`, {

@@ -1,6 +1,6 @@
 /** The calls that create a team, and that list and change its keepers. */
 import { LatticeError, toHex } from "@lattice/model";
-import type { Entry, Node } from "@lattice/node";
+import type { Entry, NodeCore } from "@lattice/node";
 import type { Argument, Opened, TeamRequest } from "../calls.ts";
 import type { KeeperInfo } from "../types.ts";
 import { infoOf, openedStore } from "./find-store.ts";
@@ -9,7 +9,7 @@ import { isOutside } from "./members.ts";
 import { usePhrase } from "./with-phrase.ts";
 
 /** All tabs call one node. Its creations take turns, so that the second one finds the team of the first. */
-const lastCreations = new WeakMap<Node, Promise<unknown>>();
+const lastCreations = new WeakMap<NodeCore, Promise<unknown>>();
 
 export function createTeam({ node }: Host, request: TeamRequest, signal: AbortSignal): Promise<Opened> {
   const run = (): Promise<Opened> => createOnce(node, request, signal);
@@ -18,7 +18,7 @@ export function createTeam({ node }: Host, request: TeamRequest, signal: AbortSi
   return done;
 }
 
-async function createOnce(node: Node, request: TeamRequest, signal: AbortSignal): Promise<Opened> {
+async function createOnce(node: NodeCore, request: TeamRequest, signal: AbortSignal): Promise<Opened> {
   const { name, type, child, windowMs, phrase, token, address } = request;
   const keeper = { token, address, signal };
   signal.throwIfAborted();
@@ -35,7 +35,7 @@ async function createOnce(node: Node, request: TeamRequest, signal: AbortSignal)
   return infoOf(node, await node.createTeam({ name, type, child: { name: child, type, windowMs }, keeper }));
 }
 
-function isOwnTeam(node: Node, entry: Entry, { name, type }: TeamRequest): boolean {
+function isOwnTeam(node: NodeCore, entry: Entry, { name, type }: TeamRequest): boolean {
   const { row, store } = entry;
   if (store === undefined || row.parentHash !== undefined || row.type !== type) return false;
   if (node.storeName(entry) !== name || node.keepersOf(store).length === 0) return false;

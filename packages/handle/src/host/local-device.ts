@@ -1,6 +1,6 @@
 /** A device whose node runs in this process, for as long as a handle or a call needs it. Service. */
 import { checkOptions, LatticeError } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import type { NodeCore } from "@lattice/node";
 import { isStoreType, type StoreType } from "@lattice/store";
 import type { Calls, Handlers, Opened } from "../calls.ts";
 import { checkText, checkCalledType } from "../check-arguments.ts";
@@ -25,7 +25,7 @@ import type { CalledType } from "../store-service.ts";
 import type { SignalOptions } from "../types.ts";
 
 export interface Running extends Pick<Host, "isForPages"> {
-  readonly node: Node;
+  readonly node: NodeCore;
   close(): Promise<void>;
 }
 

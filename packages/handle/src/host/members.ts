@@ -2,10 +2,10 @@
 import type { Store } from "@lattice/kernel";
 import { roleName } from "@lattice/kernel/internal";
 import { equalBytes, LatticeError, toHex, type PubKey } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import type { NodeCore } from "@lattice/node";
 import type { MemberInfo, Role } from "../types.ts";
 
-export function membersOf(node: Node, store: Store): MemberInfo[] {
+export function membersOf(node: NodeCore, store: Store): MemberInfo[] {
   const system = node.membersOf(store);
   const root = node.rootOf(store);
   const connected = new Set(node.livePeers(root).map((key) => toHex(key)));
@@ -43,7 +43,7 @@ export function membersOf(node: Node, store: Store): MemberInfo[] {
 
 /** A node keeps a name that it cannot write, and says nothing. The user of an app expects to see it. */
 export async function rename(
-  node: Node,
+  node: NodeCore,
   store: Store,
   { name, isOfPerson }: { name: string; isOfPerson: boolean },
 ): Promise<void> {
@@ -59,7 +59,7 @@ export async function rename(
 }
 
 /** Whether this device has left or was removed. */
-export function isOutside(node: Node, store: Store): boolean {
+export function isOutside(node: NodeCore, store: Store): boolean {
   const kind = node.departures.stateOf(store)?.kind;
   return kind === "left" || kind === "removed";
 }
@@ -68,7 +68,7 @@ export function isOutside(node: Node, store: Store): boolean {
  * A node accepts the writes of a former member with a warning, which the user of an app would not see.
  * The root decides, because the session of a child can end a moment later.
  */
-export function assertMember(node: Node, store: Store): void {
+export function assertMember(node: NodeCore, store: Store): void {
   const state = node.departures.stateOf(store);
   const isOutside =
     state?.kind === "left" || (state?.kind === "removed" && node.livePeers(node.rootOf(store)).length === 0);

@@ -2,7 +2,7 @@
 import type { Store, Block } from "@lattice/kernel";
 import { blockReason } from "@lattice/kernel/internal";
 import { counted, say } from "@lattice/model";
-import type { CustodyReport, Node, PartReport } from "@lattice/node";
+import type { CustodyReport, NodeCore, PartReport } from "@lattice/node";
 import { STATUS_BUSY_MS } from "../limits.ts";
 import type { StoreStatus } from "../types.ts";
 import type { Host } from "./host.ts";
@@ -16,7 +16,7 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
   const isPersistent = (await host.isPersistent?.()) ?? true;
   // Only a child can be stuck on a checkpoint, and apps watch the status of the root.
   const pruningOf = ({ store: part }: PartReport): string[] =>
-    part === store ? [] : node.pruning.warnings(part).map((warning) => say(warning));
+    part === store ? [] : node.storeWarnings(part).map((warning) => say(warning));
   const keepers = node.keepersOf(store).length > 0 ? await node.keepers() : undefined;
   const ofKeepers = (part: PartReport): string[] =>
     keepers?.findings(part.store).map(({ reason }) => say(reason)) ?? [];
@@ -47,7 +47,7 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
 }
 
 /** Leaves out the stores whose type this device has not loaded. A program that has the type reports on them. */
-export function failedAmong(node: Node, closed: CustodyReport["closed"]): CustodyReport["closed"] {
+export function failedAmong(node: NodeCore, closed: CustodyReport["closed"]): CustodyReport["closed"] {
   return closed.filter((part) => node.types.some(({ type }) => type === part.type));
 }
 

@@ -1,9 +1,9 @@
 import type { Store } from "@lattice/kernel";
 import { say } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import type { NodeCore } from "@lattice/node";
 
 /** Says why a device reaches no member and no keeper, one line each. It leaves out causes that pass by themselves. */
-export function whyOffline(node: Node, store: Store): string[] {
+export function whyOffline(node: NodeCore, store: Store): string[] {
   if (node.livePeers(store).length > 0) return [];
   const lines = [...node.membersOf(store).memberKeys(), ...node.keepersOf(store)].flatMap((peer) => {
     const name = node.labelOf(store, peer);

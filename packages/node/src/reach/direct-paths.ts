@@ -24,7 +24,7 @@ export interface DirectPathsOptions {
   readonly connector: Connector;
   readonly dialler: Dialler;
   /** Undefined if the transport cannot open holes, as in a page. */
-  readonly puncher: HolePuncher | undefined;
+  readonly puncher: () => HolePuncher | undefined;
 }
 
 interface Search {
@@ -103,7 +103,8 @@ export class DirectPaths {
 
   /** Both sides dial, since only one may be reachable. They take turns at asking for a hole. */
   async #try(search: Search, signal: AbortSignal): Promise<void> {
-    const { self, connector, dialler, puncher } = this.#options;
+    const { self, connector, dialler } = this.#options;
+    const puncher = this.#options.puncher();
     const { peer, roundCount } = search;
     const move = (channel: Channel): void => connector.moveTo(channel);
     const noteObstacle = (error: unknown): void =>

@@ -18,7 +18,7 @@ import { CONFIRM_MS, HAND_OVER_MS } from "../../limits.ts";
 import type { Membership } from "../../stores/membership.ts";
 import { confirms } from "../receipts/receipt-counts.ts";
 import type { Receipts } from "../receipts/receipts.ts";
-import type { Pruning } from "../pruning/pruning.ts";
+import type { PruningLoader } from "../pruning/pruning-loader.ts";
 import type { Repairs } from "../../stores/repairs.ts";
 import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
 import { familyOf, type OpenPart } from "./family.ts";
@@ -32,7 +32,7 @@ export interface HandoverOptions {
   readonly connector: Connector;
   readonly receipts: Receipts;
   readonly repairs: Repairs;
-  readonly pruning: Pick<Pruning, "gapOf">;
+  readonly windows: PruningLoader;
   readonly files?: Files | undefined;
 }
 
@@ -125,12 +125,17 @@ export class Handover {
     const { open, closed } = familyOf(catalog, top.store);
     const risks = open.flatMap(({ store, path }): Risk[] => {
       const { areHeld = false, ofFiles = [] } = answers.get(store) ?? {};
-      const isAllInLog = this.#options.pruning.gapOf(store) !== "archived-writes";
-      return areHeld && isAllInLog && ownTips.get(store) === ownTipOf(store)
+      return areHeld && this.#isAllInLog(store) && ownTips.get(store) === ownTipOf(store)
         ? ofFiles
         : [{ path, kind: "writes" }, ...ofFiles];
     });
     return [...risks, ...closed.map(({ path }): Risk => ({ path, kind: "store" }))];
+  }
+
+  /** Until the code for windows is there, the archives may have writes of their own. */
+  #isAllInLog(store: Store): boolean {
+    const pruning = this.#options.windows.loaded;
+    return pruning ? pruning.gapOf(store) !== "archived-writes" : store.history.snapshot === undefined;
   }
 
   /** Writes that arrive later need no check: this node has never confirmed them to anybody. */

@@ -22,7 +22,7 @@ export function nodeWarnings(sources: WarningSources): Reason[] {
   return [...clockWarnings.ofNode(), ...ofStores, ...nameClashes.amongSiblings()];
 }
 
-export function entryWarnings(entry: Entry, { features }: WarningSources): Reason[] {
+export function entryWarnings(entry: Entry, { features }: Pick<WarningSources, "features">): Reason[] {
   const findings = entry.store === undefined ? [] : features.findings(entry.store);
   return [...problemsOf(entry), ...findings.map((finding) => finding.reason)];
 }

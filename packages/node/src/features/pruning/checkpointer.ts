@@ -48,7 +48,7 @@ export interface CheckpointerOptions extends HolderSources {
   readonly known: KnownCheckpoints;
   readonly switches: Switches;
   readonly archives: ArchiveKeeper;
-  readonly limits?: PruningLimits | undefined;
+  readonly pruningLimits?: PruningLimits | undefined;
 }
 
 /** Simulations lower these, so that short runs meet the rare cases. */
@@ -109,7 +109,7 @@ export class Checkpointer {
 
   /** Whether this node should write a checkpoint now, as far as it can tell without a sync. */
   async isDue(store: Store): Promise<boolean> {
-    const { clock, known, switches, catalog, limits } = this.#options;
+    const { clock, known, switches, catalog, pruningLimits } = this.#options;
     const [own, root, author] = [known.own(store), catalog.rootOf(store)?.store, this.of(store)];
     if (root === undefined || author === undefined || catalog.isDraft(store.id)) return false;
     const takesOver = !equalBytes(author, store.author);
@@ -124,7 +124,7 @@ export class Checkpointer {
     if (own !== undefined && hlcToMs(idTimestamp(own.id)) > untilMs) return false;
     const bytesMax = Math.max(
       store.history.snapshot?.bytes ?? 0,
-      limits?.checkpointBytesMin ?? CHECKPOINT_BYTES_MIN,
+      pruningLimits?.checkpointBytesMin ?? CHECKPOINT_BYTES_MIN,
     );
     return (await coveredEnd(store, { untilMs, bytesMax })).bytes >= bytesMax;
   }
@@ -177,14 +177,14 @@ export class Checkpointer {
     store: Store,
     { put, isErasure, signal }: { put: Put; isErasure: boolean; signal: AbortSignal },
   ): Promise<Hash> {
-    const { clock, limits } = this.#options;
+    const { clock, pruningLimits } = this.#options;
     const untilMs = isErasure ? Infinity : clock.now() - store.history.windowMs!;
     const covered = await coveredEnd(store, { untilMs, signal });
     return await writeSnapshot(store, {
       ...covered,
       put,
       signal,
-      spansMax: limits?.spansMax,
+      spansMax: pruningLimits?.spansMax,
       nowMs: clock.now(),
     });
   }

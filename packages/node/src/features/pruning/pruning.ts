@@ -14,7 +14,7 @@ import {
 import type { Store } from "@lattice/kernel";
 import { copiedSnapshot, type Checkpoint } from "@lattice/kernel/internal/pruning";
 import type { Storage } from "@lattice/storage";
-import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
+import type { SyncSession } from "@lattice/sync";
 import type { Logged } from "../../error-log.ts";
 import type { Finding, NodeFeature } from "../../feature.ts";
 import { DIAL_WAIT_MS, TEND_MS_MAX, TENDS_PER_WINDOW } from "../../limits.ts";
@@ -23,7 +23,6 @@ import { Checkpointer, type CheckpointerOptions, type CheckpointRequest } from "
 import { KnownCheckpoints, shortName } from "./known-checkpoints.ts";
 import { membersApart, otherProblems, syncProblems, type FindingSources } from "./pruning-findings.ts";
 import { audit } from "./snapshot-audit.ts";
-import { extendWithSnapshots } from "./snapshot-extensions.ts";
 import { Switches, type SwitchesOptions } from "./switches.ts";
 import { Turns } from "../../turns.ts";
 
@@ -202,10 +201,6 @@ export class Pruning implements NodeFeature {
   stop(): Promise<void> {
     for (const store of this.#cancelTimers.keys()) this.detach(store);
     return this.#turns.idle();
-  }
-
-  extend(session: SessionPort): SessionExtension[] {
-    return extendWithSnapshots(session);
   }
 
   onHello({ store, apart }: SyncSession): Promise<void> | undefined {

@@ -1,0 +1,375 @@
+/** What every node has, also one in a page: many stores with one identity, kept in sync with their other members. Service. */
+import { bytesKey, LatticeError, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import type { Files, StoreFiles } from "@lattice/files";
+import type { DialAttempt } from "@lattice/net";
+import type { StoreType } from "@lattice/store";
+import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
+import { loadSessionCode } from "#session-code";
+import type { Custody } from "./features/custody/custody.ts";
+import { familyOf, type Family } from "./features/custody/family.ts";
+import type { Risk } from "./features/custody/risk.ts";
+import type { FetchModes } from "./features/files/fetch-modes.ts";
+import { filesToWrite } from "./features/files/files-feature.ts";
+import type { NodeEvents } from "./events.ts";
+import { entryWarnings } from "./features/diagnosis/warnings.ts";
+import { redialByLink } from "./features/joining/follow-link.ts";
+import type { MadeInvite, NewInvite } from "./features/joining/invites.ts";
+import { joinStore, type JoinChoices, type JoinParts, type JoinStep } from "./features/joining/joining.ts";
+import type { Lifecycle } from "./features/lifecycle/lifecycle.ts";
+import type { Departures } from "./features/members/departures.ts";
+import type { Keepers } from "./features/keepers/keepers.ts";
+import type { NewTeam } from "./features/keepers/team-founder.ts";
+import type { People } from "./features/people/people.ts";
+import { checkName } from "./node-name.ts";
+import type { Holdings } from "./features/receipts/holdings.ts";
+import type { PruningLoader } from "./features/pruning/pruning-loader.ts";
+import type { Entry } from "./stores/store-catalog.ts";
+import type { NewStore } from "./stores/new-store.ts";
+import type { Upgrade, UpgradeLimit } from "./features/upgrade/upgrade.ts";
+import { NodeParts, type NodeOptions } from "./node-parts.ts";
+
+/** Use `NodeCore.start` to create one. A page loads this class at once, so code that it does not need belongs to `Node`. */
+export class NodeCore implements AsyncDisposable {
+  readonly #parts: NodeParts;
+  readonly #services = new Map<unknown, unknown>();
+  #closed: Promise<void> | undefined;
+  readonly #isDestroyed = (entry: Entry): boolean => this.lifecycle.isDestroyed(entry);
+  readonly events: NodeEvents;
+  /** Tracks which members hold which writes. */
+  readonly holdings: Holdings;
+  /** Judges who holds a store together with its children and its files. */
+  readonly custody: Custody;
+  /** Says when this node fetches files. */
+  readonly fetchModes: FetchModes;
+  /** The person that this node belongs to. */
+  readonly people: People;
+  /** Leaves stores. */
+  readonly departures: Departures;
+  /** Archives, destroys and deletes stores. */
+  readonly lifecycle: Lifecycle;
+  /** Has the code for stores with a window. */
+  readonly windows: PruningLoader;
+  readonly startedMs: number;
+  /** Undefined if this node keeps no content of files. */
+  readonly files: Files | undefined;
+
+  protected constructor(parts: NodeParts) {
+    this.#parts = parts;
+    this.startedMs = parts.clock.now();
+    this.events = parts.events;
+    this.holdings = parts.holdings;
+    this.custody = parts.custody;
+    this.fetchModes = parts.fetchModes;
+    this.people = parts.people;
+    this.departures = parts.departures;
+    this.lifecycle = parts.lifecycle;
+    this.windows = parts.windows;
+    this.files = parts.files;
+  }
+
+  static start(options: NodeOptions): Promise<NodeCore> {
+    return NodeCore.run(options, (parts) => new NodeCore(parts));
+  }
+
+  protected static async run<Made>(options: NodeOptions, make: (parts: NodeParts) => Made): Promise<Made> {
+    // A page accepts no connections, so it needs that code only with its first dial.
+    const loading = options.transport.isPage === true ? undefined : loadSessionCode();
+    if (loading !== undefined) await loading;
+    const parts = new NodeParts(options);
+    const node = make(parts);
+    parts.features.add(...[options.lastFeature?.(parts) ?? []].flat());
+    const leftovers = parts.inventory.drafts();
+    if (leftovers.length > 0) await parts.drafts.removeLeftovers(leftovers);
+    await parts.startup.run({ opensChildrenLater: options.opensChildrenLater === true });
+    return node;
+  }
+
+  /** Returns this node's one instance of a service. The caller imports the class, so a page loads it only with that caller. */
+  service<Service>(Service: new (parts: NodeParts) => Service): Service {
+    if (!this.#services.has(Service)) this.#services.set(Service, new Service(this.#parts));
+    return this.#services.get(Service) as Service;
+  }
+
+  /** Whether some stores are still opening. */
+  get isStarting(): boolean {
+    return !this.#parts.startup.isDone;
+  }
+
+  /** Opens all stores now, and resolves when they are open. Undefined if they are. */
+  whenStarted(): Promise<void> | undefined {
+    return this.#parts.startup.whenDone();
+  }
+
+  /** See `Startup.whenOpen`. */
+  whenOpen(text: string): Promise<void> | undefined {
+    return this.#parts.startup.whenOpen(text);
+  }
+
+  get self(): PubKey {
+    return this.#parts.self;
+  }
+
+  /** The time of this node's clock. */
+  get nowMs(): number {
+    return this.#parts.clock.now();
+  }
+
+  get name(): string {
+    return this.#parts.name.value;
+  }
+
+  get types(): readonly StoreType[] {
+    return this.#parts.stores.types;
+  }
+
+  /** Adds a store type to a running node, and opens the stores that have waited for it. */
+  addType(type: StoreType): Promise<void> {
+    return this.#parts.stores.addType(type);
+  }
+
+  addresses(): readonly string[] {
+    return this.#parts.reach.own.list();
+  }
+
+  /** The peers that this node has a session with, for one store or for any. */
+  livePeers(store?: Store): PubKey[] {
+    const peers = new Map(this.#parts.connector.sessions(store).map(({ peer }) => [bytesKey(peer), peer]));
+    return [...peers.values()];
+  }
+
+  /** When this node last heard from a peer; 0 if never. */
+  seenMs(peer: PubKey): number {
+    return this.#parts.lastSeen.heardMs(peer);
+  }
+
+  /** Whether a peer is connected and had the same set in the last comparison. */
+  isInSync(store: Store, peer: PubKey): boolean {
+    return this.#parts.connector.session(store, peer)?.isSame ?? false;
+  }
+
+  /** All stores, parents before their children. */
+  entries(): Entry[] {
+    return this.#parts.catalog.entries();
+  }
+
+  /** Finds a store by its name, its path or the start of its id. Throws `not-found` or `ambiguous`. */
+  resolve(text: string): Entry {
+    return this.#parts.catalog.resolve(text, this.#isDestroyed);
+  }
+
+  /** Finds a store by its name, id or path below `top`. Undefined if there is none. Throws `ambiguous`. */
+  resolveBelow(top: Entry, text: string): Entry | undefined {
+    return this.#parts.catalog.resolveBelow(top, text, this.#isDestroyed);
+  }
+
+  /** Like `resolve`, but returns the open store. Throws `failed-precondition` if it is not open. */
+  open(text: string): Store {
+    const { store, problem } = this.resolve(text);
+    if (store === undefined)
+      throw new LatticeError("failed-precondition", reason`the store is not open: ${problem}`);
+    return store;
+  }
+
+  /** Throws `not-found` if the store was deleted. */
+  entryOf(store: Store): Entry {
+    return this.#parts.catalog.entryOf(store) ?? this.resolve(toHex(store.id));
+  }
+
+  /** The root above a store, or the store itself. Throws if it is not open. */
+  rootOf(store: Store): Store {
+    return this.#parts.catalog.openRootOf(store);
+  }
+
+  storeName(entry: Entry): string {
+    return this.#parts.catalog.nameOf(entry);
+  }
+
+  /** The members of a store's root. */
+  membersOf(store: Store): SystemState {
+    return this.#parts.membership.of(store);
+  }
+
+  async setName(name: string): Promise<void> {
+    await this.#parts.name.set(name);
+    for (const store of this.#parts.catalog.open()) await this.#parts.name.publish(store);
+  }
+
+  /** Creates a root store, or a child of `parent`. */
+  async createStore(options: NewStore): Promise<Entry> {
+    const entry = await this.#parts.factory.create(options);
+    if (entry.store !== undefined) await this.#parts.features.emit("onCreated", entry.store);
+    return entry;
+  }
+
+  /** Creates an encrypted root with one child and a keeper, or nothing at all. */
+  async createTeam(team: NewTeam): Promise<Entry> {
+    return await (await this.#parts.encryption.load()).founder.create(team);
+  }
+
+  /** Returns the child whose id follows from its name and type, and creates it if necessary. Admins who do that while apart get one store. */
+  async ensureChild(options: NewStore & { readonly parent: Store }): Promise<Entry> {
+    const entry = await this.#parts.factory.ensureChild(options);
+    if (entry.store !== undefined) await this.#parts.features.emit("onCreated", entry.store);
+    return entry;
+  }
+
+  /** Resolves when this node has the children that a store lists. It would create them in a moment anyway. */
+  adoptChildren(parent: Store): Promise<void> {
+    return this.#parts.adoption.adoptChildren(parent);
+  }
+
+  /** Adds, lists and removes the keepers of encrypted stores. */
+  async keepers(): Promise<Keepers> {
+    return (await this.#parts.encryption.load()).keepers;
+  }
+
+  /** The keepers of a store's root. They have no role, but get sessions and count as holders. */
+  keepersOf(store: Store): readonly PubKey[] {
+    return this.#parts.membership.keepersOf(store);
+  }
+
+  /** The name of a member or a keeper, or the start of its key. */
+  labelOf(store: Store, peer: PubKey): string {
+    return this.#parts.membership.labelOf(store, peer);
+  }
+
+  invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
+    return this.#parts.admissions.invite(store, invite);
+  }
+
+  /** Returns a text with which members can `join` again after a lost disk. It grants nothing. */
+  link(store: Store): string {
+    return this.#parts.admissions.link(store);
+  }
+
+  /**
+   * Redeems an invite or follows a link, creates the store here and syncs it. Yields each stage when it begins.
+   * Can be repeated after an error.
+   */
+  join(tokenText: string, { signal, name, sparesInvite, phrase }: JoinChoices = {}): AsyncIterable<JoinStep> {
+    if (name !== undefined) checkName(name, "node");
+    const parts: JoinParts = this.#parts;
+    return joinStore(tokenText, { ...parts, nodeName: name ?? this.name, sparesInvite, phrase, signal });
+  }
+
+  /** Returns the store of an invite or a link if this node has it. Throws `invite-invalid` if the token is damaged. */
+  storeOfInvite(tokenText: string): Entry | undefined {
+    return this.#parts.catalog.byGenesis(
+      (decodeStoreLink(tokenText) ?? decodeInviteToken(tokenText)).genesisHash,
+    );
+  }
+
+  /** Looks for members at the addresses in a link, and dials those that answer. Ignores an invite. */
+  async findByLink(tokenText: string): Promise<void> {
+    const link = decodeStoreLink(tokenText);
+    if (link !== undefined) await redialByLink(link, this.#parts.reach.dialler, this.#parts.connector);
+  }
+
+  /** Why the last dial of a member has failed, for each route. Empty if it has not. */
+  failedDials(store: Store, peer: PubKey): readonly DialAttempt[] {
+    const { failure } = this.#parts.connector.peeringWith(store, peer);
+    return (failure?.kind === "dial" && failure.attempts) || [];
+  }
+
+  /** Dials all missing members now, also if earlier attempts have failed. */
+  redial(): void {
+    this.#parts.connector.redial(undefined, { hasNewRoute: true });
+    for (const store of this.#parts.catalog.open()) this.#parts.connector.retryNow(store);
+  }
+
+  /**
+   * Removes this node's copy of a root store and those below it. The node stays a member, so `join` brings the copy back.
+   * With `force: false`, it returns what no member confirms, and removes the copy only if that is nothing.
+   */
+  forget(root: Entry, { force = true } = {}): Promise<Risk[]> {
+    const { handover, stores, catalog } = this.#parts;
+    const isSafe =
+      force ||
+      (root.store !== undefined && this.departures.isHandedOver(root.store)) ||
+      this.lifecycle.isDestroyed(root);
+    return handover.release(root, { force: isSafe, letGo: () => stores.remove(catalog.subtree(root)) });
+  }
+
+  /** A store and all below it that are not destroyed. */
+  familyOf(store: Store): Family {
+    return familyOf(this.#parts.catalog, store);
+  }
+
+  /** Returns the files of a store for an upload. Refuses at once if the write that follows it would be refused. */
+  filesToWrite(store: Store): Promise<StoreFiles> {
+    return filesToWrite(store, this.#parts);
+  }
+
+  /**
+   * Raises the schema and level of the store to what this software supports. This cannot be undone. Throws if
+   * this node may not do it.
+   */
+  upgrade(store: Store, limit?: UpgradeLimit): Promise<Upgrade> {
+    return this.#parts.upgrades.apply(store, limit);
+  }
+
+  /** See `Repairs.whenSwitched`. */
+  whenSwitched(text: string): Promise<void> | undefined {
+    return this.#parts.repairs.whenSwitched(text);
+  }
+
+  /** See `Repairs.whenReopened`. */
+  whenReopened(text: string): Promise<void> | undefined {
+    return this.#parts.repairs.whenReopened(text);
+  }
+
+  /** See `Repairs.whenAllReopened`. */
+  whenAllReopened(): Promise<void> | undefined {
+    return this.#parts.repairs.whenAllReopened();
+  }
+
+  /** See `Repairs.whenAllSwitched`. */
+  whenAllSwitched(): Promise<void> | undefined {
+    return this.#parts.repairs.whenAllSwitched();
+  }
+
+  /** See `Repairs.acrossSwitches`. */
+  acrossSwitches<T>(store: Store, work: (store: Store) => Promise<T>): Promise<T> {
+    return this.#parts.repairs.acrossSwitches(store, work);
+  }
+
+  /** See `Repairs.reopened`. */
+  reopened(store: Store): Promise<Store | undefined> {
+    return this.#parts.repairs.reopened(store);
+  }
+
+  /** Sends the withheld writes whose time has come, or redates them if this machine's clock is right again. Never rejects. */
+  settleTimes(store: Store): Promise<void> {
+    // The writes are on disk, so their call must not fail. They stay unsent until the next attempt.
+    return this.#parts.clockRepair.settle(store).catch(this.#parts.logged("send unsent writes"));
+  }
+
+  /**
+   * Must be called before a request is answered. If this machine's clock was set, first updates everything
+   * that depends on it. Never rejects.
+   */
+  noticeClock(): Promise<void> {
+    return this.#parts.clockRepair.notice();
+  }
+
+  /** The part of `warnings` that concerns one store, without its name. */
+  warningsOf(entry: Entry): Reason[] {
+    return entryWarnings(entry, this.#parts);
+  }
+
+  /** Why writes to a store do not reach others, or those of others do not show here; one line each. */
+  storeWarnings(store: Store): Reason[] {
+    return this.#parts.features.warnings(store);
+  }
+
+  /** Closes the sessions, then the transport, then the stores. Can be called twice. */
+  close(): Promise<void> {
+    this.#closed ??= this.#parts.close();
+    return this.#closed;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}
