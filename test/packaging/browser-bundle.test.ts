@@ -70,3 +70,7 @@ it.each([
   const classes = ["Tab", "NodeCore", "SyncSession", "Libp2pTransport", "Checkpointer", "Node", "Relay"];
   expect(classes.filter((name) => new RegExp(`^var ${name} = class`, "m").test(text))).toEqual(needed);
 });
+
+it("gives a page the findings of the node", () => {
+  expect(firstScript("worker")).toContain("it has the same writes but a different state");
+});

@@ -87,6 +87,65 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
     await teamAt(phone).answer("store verify");
   });
 
+  it("keeps missed writes, which pauses a member and a keeper of 0.3 in the root until their update", async () => {
+    const keeper = newKeeper({ release: "0.3" });
+    const [ann, ben, cara] = await Promise.all([
+      startNode(IN_PROCESS),
+      startNode(IN_PROCESS),
+      startNode(NODES["0.3"]),
+      keeper.start(),
+    ]);
+    await found(ann, await keeper.token());
+    await ben.answer("node", "set-name", "ben");
+    for (const guest of [ben, cara]) await teamAt(ann).admit(teamAt(guest));
+    await Promise.all([ben, cara].map(expectWhole));
+    await Promise.all([ann.stop(), cara.stop()]);
+    await teamAt(ben).answer("put before 1 --wait keeper");
+    await tablesAt(ben).answer("insert issues id=a3 title=before --wait keeper");
+    await Promise.all([ben.stop(), keeper.stop()]);
+    await ann.start();
+    expect((await teamAt(ann).run("peer revoke ben --yes --force")).err).toContain("not connected: keeper");
+    await Promise.all([keeper.start(), cara.start()]);
+    await teamAt(ann).answer("store sync");
+    await until(async () =>
+      expect((await ann.run(["node", "doctor"])).out.match(/run "peer keep \w+"/g)).toHaveLength(2),
+    );
+
+    expectRefusal(await teamAt(ann).run("peer keep ben"), "will need a newer Lattice than 0.3");
+    expect(await teamAt(ann).answer("peer keep ben --yes")).toBe(
+      "team: 1 write of ben kept\ntables: 1 write of ben kept",
+    );
+    await teamAt(ann).answer("put later 2 --wait keeper");
+    await tablesAt(cara).shows("count issues title=before", /^1$/);
+    await until(async () => expect((await teamAt(cara).run("store status")).out).toMatch(/newer|update/));
+    await Promise.all([ann.stop(), cara.stop()]);
+    const updated = await startNode({ ...IN_PROCESS, directory: cara.dataDirectory });
+    await teamAt(updated).shows("list", /before +1\n.*later +2/);
+    await teamAt(updated).answer("store verify");
+  });
+
+  it("undoes a thief's erasure, and a member and a keeper of 0.3 follow", async () => {
+    const keeper = newKeeper({ release: "0.3" });
+    const [ann, ben, cara] = await Promise.all([
+      startNode(IN_PROCESS),
+      startNode(IN_PROCESS),
+      startNode(NODES["0.3"]),
+      keeper.start(),
+    ]);
+    await found(ann, await keeper.token());
+    await ben.answer("node", "set-name", "ben");
+    await teamAt(ann).admit(teamAt(ben), "admin");
+    await teamAt(ann).admit(teamAt(cara));
+    await Promise.all([ben, cara].map(expectWhole));
+    const since = new Date().toISOString();
+    await tablesAt(ben).answer("delete issues a2");
+    await tablesAt(ben).answer("store erase --yes");
+    await tablesAt(ben).answer("insert issues id=a3 title=loot --wait all");
+    await teamAt(ann).answer(`peer revoke ben --since ${since} --yes`);
+    await tablesAt(ann).answer("insert issues id=a4 title=after --wait all");
+    for (const node of [ann, cara]) await tablesAt(node).shows("list issues", /a1 .*\na2 .*\na4 .*$/);
+  });
+
   it("of 0.3 is whole for today's code in its directory, in that of its keeper, and in its export", async () => {
     const oldKeeper = newKeeper({ release: "0.3" });
     const [old] = await Promise.all([startNode(NODES["0.3"]), oldKeeper.start()]);
@@ -106,10 +165,7 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
     await updated.stop();
 
     const imported = await startNode(IN_PROCESS);
-    // The snapshot can be read only with the key, which the phrase finds in the first import.
-    await imported.run(["store", "import", backup]);
-    await imported.answer("person", "recover", ...phrase);
-    await imported.answer("store", "import", backup);
+    await imported.answer("store", "import", backup, ...phrase);
     await expectWhole(imported);
     await imported.stop();
 

@@ -3,7 +3,8 @@ import { daemon } from "@lattice/proto";
 import { conclude } from "../src/peers/conclusion.ts";
 import { overallOf, standingsOf } from "../src/peers/standing.ts";
 
-const COMPLETE = { lackedCount: 0n, hasOwnWrites: true };
+const COMPLETE = { verdict: "complete", lackedCount: 0n, hasOwnWrites: true };
+const BEHIND = { verdict: "behind", lackedCount: 1n };
 
 interface Facts {
   readonly members?: readonly Partial<daemon.MemberReceipt>[];
@@ -31,11 +32,22 @@ describe("the first sentence about the members", () => {
 
   it.each<[string, Facts]>([
     ["Only this device has this store", { members: [] }],
-    ["lacks 4 changes", { members: [{ lackedCount: 4n }] }],
+    ["lacks 4 changes", { members: [{ ...BEHIND, lackedCount: 4n }] }],
     ["has not confirmed what it has", { members: [COMPLETE, {}] }],
     ["has not confirmed your latest change", { members: [{ lackedCount: 0n }] }],
     ["does not keep this store", { members: [{ absent: true }] }],
-    ["has no confirmed copy of 1 child store", { members: [{ ...COMPLETE, lackedStores: ["a"] }] }],
+    [
+      "has no confirmed copy of 1 child store",
+      { members: [{ ...COMPLETE, verdict: "partial", lackedStores: ["a"] }] },
+    ],
+    [
+      "has every change, but may lack 1 file",
+      { members: [{ ...COMPLETE, verdict: "partial", lackedFileCount: 1 }] },
+    ],
+    [
+      "has every change of the stores that this device can check",
+      { members: [{ ...COMPLETE, verdict: "unchecked" }] },
+    ],
     ["Everybody has the changes that this device has", { members: [{ ...COMPLETE, live: false }] }],
     ["2 changes may exist only on this device", { receipts: { unconfirmedCount: 2n } }],
     ["1 file may exist only on this device", { receipts: { onlyHereFileCount: 1 } }],
@@ -49,7 +61,7 @@ describe("the first sentence about the members", () => {
   });
 
   it("puts problems first", () => {
-    const { standings, more } = judge({ members: [COMPLETE, {}, { lackedCount: 1n }] });
+    const { standings, more } = judge({ members: [COMPLETE, {}, BEHIND] });
     expect(standings.map(({ peer }) => peer.name)).toEqual(["m2", "m1", "m0"]);
     expect(more).toEqual(["1 other member may lack changes too"]);
   });
@@ -73,8 +85,6 @@ describe("the conclusion of a check", () => {
   it("is good only if this device is fine and the receipts agree", () => {
     expect(conclusion([]).tone).toBe("good");
     expect(conclusion([], [{ check: "clock", verdict: "problem" }]).tone).toBe("problem");
-    expect(conclusion([], [], { members: [{ lackedCount: 1n }] }).text).toBe(
-      "is connected, but lacks 1 change",
-    );
+    expect(conclusion([], [], { members: [BEHIND] }).text).toBe("is connected, but lacks 1 change");
   });
 });

@@ -9,5 +9,5 @@ export { call, eventsOf, methodOf } from "./calls/call-handlers.ts";
 export { callAt, restoreStore } from "./calls/past-handlers.ts";
 export { filesOf, freeFiles, putChunk, putFile, readFile } from "./files/content-handlers.ts";
 export { storeSummary as toStore } from "./stores/store-summary.ts";
-export { changeRole } from "./members/change-role.ts";
+export { changeRole, keepWrites } from "./members/change-role.ts";
 export { handOver, revokeDevice } from "./members/devices.ts";

@@ -10,7 +10,7 @@ import {
 import { checkOptions, LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import type { PlaceOptions } from "./devices/place-options.ts";
-import { openTeam } from "./open-team.ts";
+import { openTeam, type TeamOptions } from "./open-team.ts";
 import { rowsService } from "./rows-service.ts";
 import { invalid, TableSchema } from "./schema/table-schema.ts";
 import { isSchema } from "./schema/validate.ts";
@@ -80,9 +80,10 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
   const open = async (
     options: OpenOptions,
     storeOf: (device: Device) => Promise<StoreHandle<RowsClient>>,
+    join?: TeamOptions["join"],
   ) => {
     const device = await deviceOf(options);
-    const given = { device, schemas, presence, window, signal: options.signal };
+    const given = { device, schemas, presence, window, join, signal: options.signal };
     return (await openTeam(await storeOf(device), given)) as unknown as Team<Schema>;
   };
   const app: App<Schema> = {
@@ -102,10 +103,14 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
       }
     },
     join(invite, options = {}) {
-      const { name, phrase, onProgress, signal } = options;
-      return open(options, (device) =>
-        device.join(invite, { type: rowsService, name, phrase, onProgress, signal }),
-      );
+      const { name, phrase, signal } = options;
+      const join = { isFirst: false };
+      const onProgress = (progress: JoinProgress): void => {
+        join.isFirst ||= progress.stage === "syncing";
+        options.onProgress?.(progress);
+      };
+      const joining = { type: rowsService, name, phrase, onProgress, signal };
+      return open(options, (device) => device.join(invite, joining), join);
     },
     async create(first: string | NewTeamOptions, second: CreateOptions = {}) {
       const options = typeof first === "object" ? first : { ...second, name: first };

@@ -1,6 +1,6 @@
 /** Gives an open store the face of a `Team`. */
 import type { Device, StoreHandle } from "@lattice/handle";
-import type { LatticeError } from "@lattice/model";
+import { LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
@@ -21,6 +21,8 @@ export interface TeamOptions {
   readonly presence: StandardSchemaV1 | undefined;
   readonly window: AppSchema["window"];
   readonly signal: AbortSignal | undefined;
+  /** Set for a join, which must not end with tables that have not arrived. */
+  readonly join?: { readonly isFirst: boolean } | undefined;
 }
 
 /** Closes the store if it fails. */
@@ -31,6 +33,7 @@ export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOpti
   });
   const parts = new TeamParts({ store, tablesStore }, options.schemas);
   try {
+    if (options.join !== undefined && tablesStore !== store) await fetchTables(tablesStore, options);
     // So that the first rows have the names of their authors, and do not pass for unsaved.
     await Promise.all([liveOf(parts.members).ready(), liveOf(parts.holdings).ready()]);
     await keepUnsavedTyping({
@@ -45,6 +48,22 @@ export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOpti
     await parts.close();
     throw error;
   }
+}
+
+async function fetchTables(
+  tablesStore: StoreHandle<RowsClient>,
+  { join, signal }: TeamOptions,
+): Promise<void> {
+  if (!join!.isFirst && (await tablesStore.status({ signal })).isFetching !== true) return;
+  await tablesStore.synced({ wait: false, signal }).catch((cause: unknown) => {
+    const { code } = LatticeError.from(cause);
+    // The tab that runs the node has an older release.
+    if (code === "unimplemented") return;
+    if (code !== "unavailable") throw cause;
+    const text =
+      "joined, but the tables have not arrived: join again when a member or a keeper that has them is online";
+    throw new LatticeError(code, text, { cause });
+  });
 }
 
 function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOptions): Team {
@@ -91,12 +110,17 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOpt
     addDevice: (options) => store.addDevice({ page: pageAddress(), ...options }),
     removeDevice: async (removed, options) =>
       await store.removeDevice(keyOf(removed), { ...options, keep: options?.keep?.map(keyOf) }),
+    keepWrites: (member) => store.keepWrites(keyOf(member)),
     link: () => store.link(),
     status: live([status, own], () => parts.teamStatus),
     flush: () => parts.flush(),
     async confirmed(options) {
       await Promise.all([parts.flush(), texts.save()]);
       await store.confirmed(options);
+    },
+    async synced(options) {
+      await store.synced(options);
+      await new Promise<void>((resolve) => parts.follower.whenCurrent(resolve));
     },
     store,
     tablesStore,

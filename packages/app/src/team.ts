@@ -6,6 +6,7 @@ import type {
   Role,
   StoreHandle,
   StoreStatus,
+  SyncedOptions,
 } from "@lattice/handle";
 import type { LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
@@ -96,6 +97,8 @@ export interface Team<Schema extends AppSchema = AppSchema> {
     device: MemberDevice | string,
     options?: Omit<RemoveDeviceOptions, "keep"> & { readonly keep?: readonly (MemberDevice | string)[] },
   ) => Promise<void>;
+  /** For admins: keeps the writes of a removed person or device that were cut because they had not arrived. `status` warns of them. */
+  readonly keepWrites: (member: Person | MemberDevice | string) => Promise<number>;
   /** Returns a text that leads to the team, for a `join` with a phrase. It grants nothing. */
   readonly link: () => Promise<string>;
 
@@ -104,6 +107,8 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly flush: () => Promise<void>;
   /** Resolves when another member or a keeper has all of that on its disk. Waits while this device is offline. */
   readonly confirmed: (options?: SignalOptions) => Promise<void>;
+  /** Resolves when the tables show all that the connected members and the keepers have now. Waits while this device is offline. */
+  readonly synced: (options?: SyncedOptions) => Promise<void>;
   /** The root store, for everything else, such as child stores, keepers and leaving. */
   readonly store: StoreHandle<RowsClient>;
   /** The store with the tables, for `prune` and `erase`. It is `store`, unless the team has a window. */

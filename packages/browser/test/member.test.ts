@@ -2,6 +2,7 @@
 import { inProcessClient, nodeHandlers, type LatticeClient } from "@lattice/api";
 import { kvstore, kvstoreV1 } from "@lattice/kvstore";
 import { idText, signerFromSeed, toHex, utf8, type FileRef, type LatticeError } from "@lattice/model";
+import { Node, NodeCore } from "@lattice/node";
 import { MemoryNetwork } from "@lattice/testkit";
 import { IDBKeyRange, indexedDB } from "fake-indexeddb";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
@@ -27,6 +28,8 @@ interface Started extends Member {
 async function start(network = new MemoryNetwork()): Promise<Started> {
   const database = `member ${++count}`;
   const { lease, blocks } = await Lease.take({ database, tab: "tab", term: 0, onLost: () => {} });
+  // The API needs the whole node.
+  vi.spyOn(NodeCore, "start").mockImplementationOnce((options) => Node.start(options));
   const member = await startMember({
     lease,
     blocks,
@@ -35,7 +38,7 @@ async function start(network = new MemoryNetwork()): Promise<Started> {
     onReplaced: () => {},
   });
   onTestFinished(() => member.close());
-  const api = inProcessClient(nodeHandlers(member.node, { dataDirectory: "", version: "", pid: 0 }));
+  const api = inProcessClient(nodeHandlers(member.node as Node, { dataDirectory: "", version: "", pid: 0 }));
   return { ...member, page: member.handlers, api };
 }
 

@@ -92,13 +92,13 @@ export class Copies {
     files: readonly FileRef[],
     { attest, except, signal }: ConfirmOptions,
   ): Promise<FileRef[]> {
-    const { peers, closing } = this.#options;
+    const { host, peers, closing } = this.#options;
     const over = signal === undefined ? closing : AbortSignal.any([signal, closing]);
     const knownCount = (peer: PubKey): number =>
       files.filter((file) => this.holdersOf(file, [peer]).length).length;
-    const members = peers
-      .usable()
-      .filter((peer) => except?.some((key) => toHex(key) === toHex(peer)) !== true);
+    // The session of a member or keeper outlasts its removal by a moment.
+    const counting = new Set(host.members().map(toHex)).difference(new Set(except?.map(toHex)));
+    const members = peers.usable().filter((peer) => counting.has(toHex(peer)));
     const ranked = members
       .map((peer) => ({ peer, count: knownCount(peer) }))
       .sort((a, b) => b.count - a.count);

@@ -10,6 +10,7 @@ import type {
   JoinProgress,
   KeeperInfo,
   MemberInfo,
+  PruneOptions,
   RestoreResult,
   Role,
   StoreInfo,
@@ -43,6 +44,7 @@ export interface Handlers {
   status(store: string): Promise<StoreStatus>;
   watchStatus(store: string, signal: AbortSignal): AsyncIterable<StoreStatus>;
   confirmed(store: string, signal: AbortSignal): Promise<void>;
+  synced(request: { store: string; wait: boolean }, signal: AbortSignal): Promise<void>;
   watchHoldings(store: string, signal: AbortSignal): AsyncIterable<Holding[]>;
   fileHolders(request: { store: string; files: readonly FileRef[] }): Promise<string[][]>;
   members(store: string): Promise<MemberInfo[]>;
@@ -57,6 +59,7 @@ export interface Handlers {
   renamePerson: Handlers["rename"];
   addDevice(request: Pick<InviteRequest, "store" | "isForPage">, signal: AbortSignal): Promise<string>;
   removeDevice(request: RemoveDeviceRequest, signal: AbortSignal): Promise<void>;
+  keepWrites(request: { store: string; member: string }): Promise<number>;
   keepers(request: { store: string }): Promise<KeeperInfo[]>;
   addKeeper(request: KeeperRequest & { store: string }, signal: AbortSignal): Promise<string>;
   removeKeeper(
@@ -65,7 +68,11 @@ export interface Handlers {
   ): Promise<void>;
   link(store: string): Promise<string>;
   upgrade(store: string): Promise<void>;
-  prune(request: { store: string; isErasure: boolean; force: boolean }, signal: AbortSignal): Promise<void>;
+  prune(
+    request: { store: string; isErasure: boolean; force: boolean } & Pick<PruneOptions, "from" | "replace">,
+    signal: AbortSignal,
+  ): Promise<void>;
+  pruneWithCheckpoints: Handlers["prune"];
   leave(store: string, signal: AbortSignal): Promise<unknown>;
   forget(request: { store: string; force: boolean }): Promise<void>;
 }

@@ -10,7 +10,9 @@ import type {
   MemberInfo,
   PersonWithDevices,
   PhraseOptions,
+  PruneOptions,
   RemoveDeviceOptions,
+  SyncedOptions,
   RestoreOptions,
   RestoreResult,
   Role,
@@ -113,6 +115,8 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   watchStatus(options?: SignalOptions): AsyncGenerator<StoreStatus, void>;
   /** Resolves when another member or a keeper has all of this device's writes and files so far on disk, also in child stores. Waits while the device is offline. */
   confirmed(options?: SignalOptions): Promise<void>;
+  /** Resolves when this store and its children show all that the connected members and the keepers have now. Waits while the device is offline. */
+  synced(options?: SyncedOptions): Promise<void>;
   /** Also yields after a change of who holds files. A device that has left or was removed gets an empty list, because nobody confirms for it. */
   watchHoldings(options?: SignalOptions): AsyncGenerator<Holding[], void>;
   /** For each file, the keys of the other members that are known to have its content. Asks about files without any, and `watchHoldings` yields after an answer. */
@@ -139,7 +143,7 @@ export interface StoreHandle<Client> extends AsyncDisposable {
    * Replaces the writes before the window of this store with a snapshot now, for all members. Only admins and owners may do that.
    * Without `force`, throws `unavailable` if no other member is reachable.
    */
-  prune(options?: ForceOptions): Promise<void>;
+  prune(options?: PruneOptions): Promise<void>;
   /** Like `prune`, for all writes so far. Members delete them after one window, or after seven days if that is sooner. */
   erase(options?: ForceOptions): Promise<void>;
 
@@ -172,6 +176,11 @@ export interface StoreHandle<Client> extends AsyncDisposable {
    * An older device of the same person needs the phrase; without it, the call throws `permission-denied`.
    */
   removeDevice(device: string, options?: RemoveDeviceOptions): Promise<void>;
+  /**
+   * For admins: keeps the writes that a member had made before its removal, and that were cut because they had not arrived. Resolves
+   * with their number. If some are in the root store, that needs Lattice 0.4 from then on.
+   */
+  keepWrites(member: string, options?: SignalOptions): Promise<number>;
   /** Returns a text that leads to the root store, for a `join` with a phrase or after a lost disk. It grants nothing. */
   link(options?: SignalOptions): Promise<string>;
   /**

@@ -22,7 +22,9 @@ import type {
   MemberInfo,
   PersonWithDevices,
   PhraseOptions,
+  PruneOptions,
   RemoveDeviceOptions,
+  SyncedOptions,
   RestoreOptions,
   RestoreResult,
   Role,
@@ -84,6 +86,11 @@ export class Handle<Client> implements StoreHandle<Client> {
     await this.#read("confirmed", this.id, signal);
   }
 
+  async synced(options: SyncedOptions = {}): Promise<void> {
+    checkOptions("synced", options, { wait: "boolean?" });
+    await this.#read("synced", { store: this.id, wait: options.wait ?? true }, options.signal);
+  }
+
   async *watchHoldings({ signal }: SignalOptions = {}): AsyncGenerator<Holding[], void> {
     yield* this.#share.calls.stream("watchHoldings", this.id, { signal: this.#share.until(signal) });
   }
@@ -130,12 +137,20 @@ export class Handle<Client> implements StoreHandle<Client> {
     return await this.#below("createChild", name, options);
   }
 
-  async prune(options: ForceOptions = {}): Promise<void> {
-    await this.#checkpoint("prune", options);
+  async prune(options: PruneOptions = {}): Promise<void> {
+    checkOptions("prune", options, { force: "boolean?", from: "string?", replace: "string?" });
+    const { force = false, from, replace, signal } = options;
+    const call = (from ?? replace) === undefined ? "prune" : "pruneWithCheckpoints";
+    await this.#write(call, { store: this.id, isErasure: false, force, from, replace }, signal);
   }
 
   async erase(options: ForceOptions = {}): Promise<void> {
-    await this.#checkpoint("erase", options);
+    checkOptions("erase", options, { force: "boolean?" });
+    await this.#write(
+      "prune",
+      { store: this.id, isErasure: true, force: options.force ?? false },
+      options.signal,
+    );
   }
 
   async members({ signal }: SignalOptions = {}): Promise<MemberInfo[]> {
@@ -212,6 +227,11 @@ export class Handle<Client> implements StoreHandle<Client> {
     await this.#write("removeDevice", { store: this.id, device, sinceMs, keep, force, phrase }, signal);
   }
 
+  async keepWrites(member: string, { signal }: SignalOptions = {}): Promise<number> {
+    checkText("the member", member);
+    return await this.#write("keepWrites", { store: this.id, member }, signal);
+  }
+
   async keepers({ signal }: SignalOptions = {}): Promise<KeeperInfo[]> {
     return await this.#read("keepers", { store: this.id }, signal);
   }
@@ -278,12 +298,6 @@ export class Handle<Client> implements StoreHandle<Client> {
     signal: AbortSignal | undefined,
   ): Promise<Reply<N>> {
     return this.#share.writing(() => this.#share.calls.request(name, argument, { signal, isWrite: true }));
-  }
-
-  #checkpoint(kind: "prune" | "erase", options: ForceOptions): Promise<void> {
-    checkOptions(kind, options, { force: "boolean?" });
-    const request = { store: this.id, isErasure: kind === "erase", force: options.force ?? false };
-    return this.#write("prune", request, options.signal);
   }
 
   #withWarning(status: StoreStatus): StoreStatus {

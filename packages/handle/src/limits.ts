@@ -9,6 +9,8 @@ export const ARRIVAL_WAIT_MS = 5_000;
 export const JOIN_CHILD_COUNT_MAX = 16;
 /** A wait for a confirmation dials missing members this often. */
 export const CONFIRM_ROUND_MS = 30_000;
+/** The pause after a sync that has not brought everything. */
+export const SYNC_AGAIN_MS = 1_000;
 /** How long a device waits for a keeper or a node to confirm a new invite. */
 export const INVITE_WAIT_MS = 30_000;
 

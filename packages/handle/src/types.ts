@@ -30,6 +30,8 @@ export interface StoreStatus {
   readonly isOnline: boolean;
   /** Whether a connected member had the same writes in the last comparison. */
   readonly isInSync: boolean;
+  /** Set until the first sync of each child store has brought its writes. */
+  readonly isFetching?: true;
   /** The number of writes that no other member has confirmed: this device's, and those whose authors no longer hold them. */
   readonly unconfirmedCount: number;
   /** The number of files whose content no other member is known to hold. */
@@ -106,6 +108,8 @@ export interface KeeperInfo {
   readonly quota:
     | { readonly usedBytes: number; readonly quotaBytes: number; readonly isFull: boolean }
     | undefined;
+  /** Whether it has confirmed every write and file of every store. The counts leave out the stores that are not open here. */
+  readonly hasEverything: boolean;
   /** The writes on this device that it has not confirmed. */
   readonly lackedWriteCount: number;
   /** The files that it is not known to hold. */
@@ -133,6 +137,19 @@ export interface RemoveDeviceOptions extends PhraseOptions {
   readonly keep?: readonly string[] | undefined;
   /** Does not first fetch what only that device holds. */
   readonly force?: boolean | undefined;
+}
+
+export interface SyncedOptions extends SignalOptions {
+  /** Whether to wait while no member or keeper is reachable. Otherwise that throws `unavailable`. Default: true. */
+  readonly wait?: boolean | undefined;
+}
+
+export interface PruneOptions extends SignalOptions {
+  /** Goes on even if no other member is reachable, or if writes may be lost for good. */
+  readonly force?: boolean | undefined;
+  /** The checkpoint to build on, and a rival that must give way. A warning names them when they are needed. */
+  readonly from?: string | undefined;
+  readonly replace?: string | undefined;
 }
 
 export interface RestoreOptions extends SignalOptions {

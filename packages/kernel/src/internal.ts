@@ -23,5 +23,6 @@ export type { ArchiveFinder } from "./past/archived-state.ts";
 export { Past } from "./past/past.ts";
 export { agreementOps } from "./state/agreement.ts";
 export { decodePayload, openPayload } from "./state/payload.ts";
+export { PoisonReason } from "./state/poison-reasons.ts";
 export { MissingType } from "./state/missing-type.ts";
 export { decodeStoreLink, roleName } from "@lattice/systemstore";

@@ -11,6 +11,7 @@ export {
   isBetter,
   lineOf,
   readCheckpoints,
+  replacedBy,
   systemVersion,
   type Checkpoint,
 } from "./prune/checkpoints.ts";
@@ -20,4 +21,4 @@ export { forgetDeleted } from "./prune/forget-deleted.ts";
 export { offerArchive, reviewArchive, type ArchiveReview } from "./prune/left-behind.ts";
 export { copiedSnapshot, type SnapshotSource } from "./prune/snapshot-source.ts";
 export { archivesOf, switchStore, withArchive } from "./prune/switch-store.ts";
-export { copyArchivedSnapshot, writeSnapshot } from "./prune/write-snapshot.ts";
+export { archivedPart, copyArchivedSnapshot, emptySnapshot, writeSnapshot } from "./prune/write-snapshot.ts";

@@ -10,7 +10,6 @@ import type { Store } from "@lattice/kernel";
 import type { Route } from "@lattice/net";
 import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
 import type { Logged } from "./error-log.ts";
-import type { Step } from "./features/diagnosis/step.ts";
 import { RECONSIDER_MS } from "./limits.ts";
 
 type Work = void | Promise<unknown>;
@@ -23,21 +22,14 @@ export interface NodeFeature extends Partial<Handlers> {
   detach?(store: Store): Work;
   /** A session is about to start. */
   extend?(session: SessionPort, route: Route | undefined): SessionExtension | SessionExtension[];
-  /** The problems of an open store that need attention. The node's status, the doctor and the page show them. */
-  findings?(store: Store): readonly Finding[];
+  /** The problems of an open store that need attention. Each says what to do. The node's status, the doctor and the status of a handle show them. */
+  findings?(store: Store): readonly Reason[];
   /** Why writes do not reach others, or theirs do not show here. Every reply of the store asks, so this must be fast. */
   warnings?(store: Store): readonly Reason[];
   /** The node begins to close. */
   stop?(): Work;
   /** All sessions have ended. The stores and the inventory are still open. */
   close?(): void;
-}
-
-export interface Finding {
-  /** What is wrong and what to do. The name of the store is added to it. */
-  readonly reason: Reason;
-  /** If the problem keeps the store from syncing, the step of the diagnosis that shows it. */
-  readonly check?: Step["check"];
 }
 
 /** The node logs an error of a handler and goes on. Handlers do not wait for each other. */
@@ -115,7 +107,7 @@ export class Features {
     return this.#list.flatMap((feature) => feature.extend?.(session, route) ?? []);
   }
 
-  findings(store: Store): Finding[] {
+  findings(store: Store): Reason[] {
     return this.#list.flatMap((feature) => feature.findings?.(store) ?? []);
   }
 

@@ -110,6 +110,8 @@ export const TEND_MS_MAX = 60_000;
 export const CHECKPOINT_BYTES_MIN = 64 << 10;
 /** Members that a node tries to sync with before it writes a checkpoint. */
 export const FIRST_SYNCS_MAX = 4;
+/** How long an admin waits for its peers to say which archives they have. */
+export const ARCHIVE_WAIT_MS = 15_000;
 /** The pause after a switch that has failed, and after one that is unlikely to work next time. */
 export const SWITCH_RETRY_MS = 10_000;
 export const REFUSED_SWITCH_MS = 10 * 60_000;

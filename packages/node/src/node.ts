@@ -12,6 +12,7 @@ import { versionOf } from "./compat/old-releases.ts";
 import { Exporter } from "./features/backup/exporter.ts";
 import { Importer } from "./features/backup/importer.ts";
 import { copyStore, type Copy, type CopyRequest } from "./features/copy/copy-store.ts";
+import { syncAcrossSwitches } from "./features/custody/catch-up.ts";
 import { Diagnosis } from "./features/diagnosis/diagnosis.ts";
 import { nodeFigures, type NodeFigures } from "./features/diagnosis/figures.ts";
 import { nodeWarnings } from "./features/diagnosis/warnings.ts";
@@ -23,7 +24,7 @@ import type { Upgrade, UpgradeLimit } from "./features/upgrade/upgrade.ts";
 import { NodeCore } from "./node-core.ts";
 import type { NodeOptions, NodeParts } from "./node-parts.ts";
 import { ReachServer } from "./reach/reach-server.ts";
-import { compareWithPeer, syncWithPeer, type PeerSync, type PeerVerdict } from "./sessions/peer-sync.ts";
+import { compareWithPeer, type PeerSync, type PeerVerdict } from "./sessions/peer-sync.ts";
 import { NameClashes } from "./stores/name-clashes.ts";
 import type { Entry } from "./stores/store-catalog.ts";
 import type { UpkeepTask } from "./stores/upkeep.ts";
@@ -99,14 +100,11 @@ export class Node extends NodeCore {
     return copyStore(from, request, { ...this.#parts, nameClashes: this.nameClashes });
   }
 
-  /** Compares a store with every member and exchanges what differs. If that brings a checkpoint, `store` is closed afterwards. */
-  async sync(store: Store, { signal }: { signal?: AbortSignal } = {}): Promise<PeerSync[]> {
-    this.#parts.connector.retryNow(store);
-    const peers = this.#parts.membership.peersOf(store);
-    const ports = { clock: this.#parts.clock, connector: this.#parts.connector, signal };
-    const synced = await Promise.all(peers.map((peer) => syncWithPeer(store, peer, ports)));
-    const switched = await this.pruning.settled(store);
-    if (switched !== store) return await this.sync(switched, signal && { signal });
+  /** Compares a store with every member and exchanges what differs. If that brings a checkpoint, the given `Store` is closed afterwards. */
+  async sync(given: Store, { signal }: { signal?: AbortSignal } = {}): Promise<PeerSync[]> {
+    this.#parts.connector.retryNow(given);
+    const peers = this.#parts.membership.peersOf(given);
+    const { store, synced } = await syncAcrossSwitches(given, peers, { ...this.#parts, signal });
     for (const { peer, error } of synced)
       if (error === "" && store.gate.find("returning")) await this.returns.fetchFrom(store, peer, signal);
     return Promise.all(synced.map((each) => this.#parts.peerStates.check(store, each)));

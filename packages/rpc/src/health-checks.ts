@@ -2,23 +2,13 @@
  * The cheap checks of a node and its stores, as functions of plain facts. A node runs them for `NodeService.Attention`.
  * A client runs them itself if the node is too old for that call.
  */
-import { advice, counted, durationText, reason, toHex, type Reason } from "@lattice/model";
+import { advice, counted, durationText, reason, say, toHex, type Reason } from "@lattice/model";
+import type { Finding } from "@lattice/model/internal/finding";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "./server/say-reasons.ts";
 
 /** Half of the clock difference at which other nodes hold back a write (weaver.md §3). */
 const AHEAD_MS_MAX = 150_000;
-
-/** A `daemon.Concern` without its store. */
-export interface Concern {
-  readonly kind: string;
-  readonly verdict: "problem" | "warning" | "syncing" | "note";
-  readonly text: Reason;
-  readonly remedy?: Reason;
-  readonly details?: Reason[];
-  readonly peer?: Uint8Array;
-  readonly count?: number;
-}
 
 export interface StoreFacts {
   readonly isRoot: boolean;
@@ -35,36 +25,32 @@ export type PeerFacts = Pick<
   daemon.Peer,
   "peer" | "name" | "role" | "self" | "live" | "forkCount" | "route"
 > & {
-  readonly problem?: Step | undefined;
+  readonly problem?: WithReasons<daemon.WhyStep> | undefined;
   readonly person?: daemon.PeerPerson | undefined;
   /** It is an owner, and no other device outranks it. */
   readonly isFirst?: boolean | undefined;
 };
 
-type Step = WithReasons<Omit<daemon.WhyStep, "check" | "verdict">> &
-  Pick<daemon.WhyStep, "check" | "verdict">;
-
-/** The kind of each concern is the name of its check. */
 export function checkNode(facts: {
   readonly addresses: readonly string[];
   readonly network: readonly WithReasons<daemon.WhyStep>[];
   readonly warnings: readonly Reason[];
-}): Concern[] {
-  const concerns: Concern[] = [];
+}): Finding[] {
+  const concerns: Finding[] = [];
   if (reachableAddresses(facts.addresses).length === 0)
     concerns.push({
-      kind: "addresses",
+      check: "addresses",
       verdict: "note",
       text: "only this machine can reach the node",
       remedy: reason`start it with ${advice("listen-for-others", "an address")} that others can reach`,
     });
   // Many routers map no ports, and members often connect anyway.
-  for (const { check, verdict, ...words } of facts.network as readonly Step[])
+  for (const { check, verdict, ...words } of facts.network)
     if (verdict !== "ok")
-      concerns.push({ ...words, kind: check, verdict: verdict === "problem" ? verdict : "note" });
+      concerns.push({ ...words, check: say(check), verdict: verdict === "problem" ? verdict : "note" });
   return [
     ...concerns,
-    ...facts.warnings.map((text): Concern => ({ kind: "node", verdict: "warning", text })),
+    ...facts.warnings.map((text): Finding => ({ check: "node", verdict: "warning", text })),
   ];
 }
 
@@ -72,7 +58,7 @@ export function reachableAddresses(addresses: readonly string[]): string[] {
   return addresses.filter((address) => !/\/(127\.|ip6\/::1)/.test(address));
 }
 
-export function checkStore(facts: StoreFacts): Concern[] {
+export function checkStore(facts: StoreFacts): Finding[] {
   return [
     ...ofState(facts),
     ...ofForks(facts),
@@ -82,12 +68,12 @@ export function checkStore(facts: StoreFacts): Concern[] {
   ];
 }
 
-function* ofState({ paused, floatingCount, voidCount, aheadMs }: StoreFacts): Iterable<Concern> {
+function* ofState({ paused, floatingCount, voidCount, aheadMs }: StoreFacts): Iterable<Finding> {
   if (paused !== "")
-    yield { kind: "paused", verdict: "problem", text: paused, remedy: "update this node's software" };
+    yield { check: "paused", verdict: "problem", text: paused, remedy: "update this node's software" };
   if (floatingCount > 0)
     yield {
-      kind: "held-back",
+      check: "held-back",
       verdict: "warning",
       count: floatingCount,
       text: `${counted(floatingCount, "change is", "changes are")} held back`,
@@ -95,7 +81,7 @@ function* ofState({ paused, floatingCount, voidCount, aheadMs }: StoreFacts): It
     };
   if (voidCount > 0)
     yield {
-      kind: "no-effect",
+      check: "no-effect",
       verdict: "note",
       count: voidCount,
       text: `${counted(voidCount, "change has", "changes have")} no effect`,
@@ -103,18 +89,18 @@ function* ofState({ paused, floatingCount, voidCount, aheadMs }: StoreFacts): It
     };
   if (aheadMs >= AHEAD_MS_MAX)
     yield {
-      kind: "clock",
+      check: "clock",
       verdict: "warning",
       text: `its latest change is dated ${durationText(aheadMs)} ahead of this clock`,
       remedy: reason`set the clock of the machine that wrote it, or of this one: ${advice("show-log", "the history")} shows the author`,
     };
 }
 
-function ofForks({ peers }: StoreFacts): Concern[] {
+function ofForks({ peers }: StoreFacts): Finding[] {
   return peers
     .filter(({ forkCount }) => forkCount > 0)
     .map((member) => ({
-      kind: "fork",
+      check: "fork",
       verdict: "note",
       peer: member.peer,
       count: member.forkCount,
@@ -125,7 +111,7 @@ function ofForks({ peers }: StoreFacts): Concern[] {
 }
 
 /** A store that nobody shares has no use for a second owner. Nor does an owner that can return with a phrase. */
-function* ofOwners({ isRoot, peers }: StoreFacts): Iterable<Concern> {
+function* ofOwners({ isRoot, peers }: StoreFacts): Iterable<Finding> {
   const owners = isRoot && peers.length > 1 ? peers.filter(({ role }) => role === "owner") : [];
   const people = [...Map.groupBy(owners, ({ peer, person }) => toHex(person?.id ?? peer)).values()];
   for (const [owner, second] of people) {
@@ -134,14 +120,14 @@ function* ofOwners({ isRoot, peers }: StoreFacts): Iterable<Concern> {
     const addOwner = advice("add-owner", "make a second member an owner");
     if (people.length === 1)
       yield {
-        kind: "one-owner",
+        check: "one-owner",
         verdict: "note",
         text: `${label} is the only owner, and nobody can replace it if its identity is lost`,
         remedy: reason`on ${label}, ${addOwner}; it has no recovery phrase and no second device, so you can also ${addDevice}`,
       };
     else if (owner.person !== undefined)
       yield {
-        kind: "one-device",
+        check: "one-device",
         verdict: "note",
         peer: owner.peer,
         text: `${label} is an owner without a recovery phrase or a second device`,
@@ -151,13 +137,13 @@ function* ofOwners({ isRoot, peers }: StoreFacts): Iterable<Concern> {
 }
 
 /** A second device helps after a loss, but not after a theft. A member cannot get a phrase later, so it takes a new person. */
-function* ofFirstOwner({ isRoot, peers }: StoreFacts): Iterable<Concern> {
+function* ofFirstOwner({ isRoot, peers }: StoreFacts): Iterable<Finding> {
   const first = isRoot ? peers.find(({ isFirst }) => isFirst) : undefined;
   if (first?.person?.hasPhrase !== false) return;
   const id = toHex(first.person.id);
   if (peers.filter(({ person }) => person !== undefined && toHex(person.id) === id).length < 2) return;
   yield {
-    kind: "oldest-device",
+    check: "oldest-device",
     verdict: "note",
     peer: first.peer,
     text: `${labelOf(first)} is the oldest device of a first owner without a recovery phrase, so nobody can remove it if it is stolen`,
@@ -166,14 +152,14 @@ function* ofFirstOwner({ isRoot, peers }: StoreFacts): Iterable<Concern> {
 }
 
 /** Members are often offline, so that is only a note. A child store has the members of its root, which names them. */
-function ofConnections({ isRoot, peers }: StoreFacts): Concern[] {
+function ofConnections({ isRoot, peers }: StoreFacts): Finding[] {
   return peers
     .filter(({ live, problem }) => !live && (isRoot || problem?.check === "membership"))
     .filter(({ problem, route }) => problem !== undefined || !route.startsWith("page"))
     .map((member) => {
       const { peer, problem } = member;
       const text = `${labelOf(member)} is not connected`;
-      const concern = { kind: "member-offline", verdict: "note", peer } as const;
+      const concern = { check: "member-offline", verdict: "note", peer } as const;
       if (problem === undefined)
         return { ...concern, text, remedy: reason`${advice("sync", "sync")} to try again` };
       return {

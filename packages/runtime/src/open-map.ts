@@ -11,7 +11,9 @@ import type {
   NewChildOptions,
   PersonWithDevices,
   PhraseOptions,
+  PruneOptions,
   RemoveDeviceOptions,
+  SyncedOptions,
   RestoreOptions,
   RestoreResult,
   Role,
@@ -115,6 +117,10 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
     return this.#handle.confirmed(options);
   }
 
+  synced(options?: SyncedOptions): Promise<void> {
+    return this.#handle.synced(options);
+  }
+
   watchHoldings(options?: SignalOptions): AsyncGenerator<Holding[], void> {
     return this.#handle.watchHoldings(options);
   }
@@ -147,7 +153,7 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
     return this.#handle.createChild(name, options);
   }
 
-  prune(options?: ForceOptions): Promise<void> {
+  prune(options?: PruneOptions): Promise<void> {
     return this.#handle.prune(options);
   }
 
@@ -193,6 +199,10 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
 
   removeDevice(device: string, options?: RemoveDeviceOptions): Promise<void> {
     return this.#handle.removeDevice(device, options);
+  }
+
+  keepWrites(member: string, options?: SignalOptions): Promise<number> {
+    return this.#handle.keepWrites(member, options);
   }
 
   keepers(options?: SignalOptions): Promise<KeeperInfo[]> {

@@ -36,12 +36,12 @@ export const churnMutants: readonly Mutant[] = [
     file: STANDING,
     find: "return cut === undefined ? revocation : { ...revocation, cut };",
     replace:
-      "return inRoot === undefined ? revocation : { ...revocation, cut: cut ?? { tips: [], by: [] } };",
+      "return inRoot === undefined ? revocation : { ...revocation, cut: cut ?? { tips: [], by: [], kept: [] } };",
     about: "all of a removed member's writes in a child store are cut until an admin draws the line",
   },
   {
     name: "rank-ignored",
-    file: SETTLE,
+    file: "packages/systemstore/src/may-revoke.ts",
     find: "if (compareRanks(rank, grant) > 0) return grant.role;",
     replace: "if (grant.role < Role.OWNER || compareRanks(rank, grant) > 0) return grant.role;",
     about: "an admin can revoke a senior admin",
@@ -182,8 +182,8 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "child-cut-not-written",
     file: "packages/node/src/features/members/child-cuts.ts",
-    find: "if (isInTransit || this.#lacksWrites(child, member)) return;",
-    replace: "if (!isInTransit) return;",
+    find: "if (!isInTransit && (isDue || this.mayCut(child, revocation)))",
+    replace: "if (isInTransit && isDue)",
     about: "a child store that the revoker did not hold never gets the cut",
   },
   {

@@ -105,7 +105,7 @@ export const peopleMutants: readonly Mutant[] = [
   },
   {
     name: "junior-revokes-senior",
-    file: SETTLE,
+    file: "packages/systemstore/src/may-revoke.ts",
     find: "equalBytes(person, grant.person) && compareBytes(id, grant.id) < 0",
     replace: "equalBytes(person, grant.person)",
     about: "a device removes an older key of its person",

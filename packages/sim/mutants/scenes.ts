@@ -10,7 +10,7 @@ export const sceneMutants: readonly Mutant[] = [
   {
     name: "prunes-alone",
     file: `${PRUNING}/pruning.ts`,
-    find: "if (!isSynced && request.force !== true)",
+    find: "if (!isSynced && !force)",
     replace: "if (false)",
     about: "an admin writes a checkpoint without a sync",
   },
@@ -59,22 +59,22 @@ export const sceneMutants: readonly Mutant[] = [
   {
     name: "erasure-not-repeated",
     file: CHECKPOINTER,
-    find: "isErasure ? missed.map(({ name }) => name) : []",
-    replace: "[]",
+    find: "const repeats = isErasure",
+    replace: "const repeats = isReturn",
     about: "a later erasure does not end the warning",
   },
   {
     name: "cut-checkpoint-unreported",
     file: FINDINGS,
-    find: "if (own?.counts === false) {",
-    replace: "if (false) {",
+    find: "const disputed = dispute ?",
+    replace: "const disputed = dispute?.kind === 'covered' ?",
     about: "a node on a checkpoint that is cut does not warn",
   },
   {
     name: "rival-unreported",
     file: FINDINGS,
-    find: "    ...failed,\n",
-    replace: "",
+    find: "...disputed, ...failed,",
+    replace: "...disputed,",
     about: "a node that refuses a rival does not say so",
   },
   {
@@ -87,7 +87,7 @@ export const sceneMutants: readonly Mutant[] = [
   {
     name: "archive-goes-alone",
     file: KEEPER,
-    find: " && this.#isAgreed(store, own);",
+    find: " && this.#isAgreed(store, known.own(store)!);",
     replace: ";",
     about: "an archive is deleted while no other member is on the checkpoint",
   },
@@ -101,8 +101,8 @@ export const sceneMutants: readonly Mutant[] = [
   {
     name: "archive-goes-while-cut",
     file: KEEPER,
-    find: "own?.counts !== true ||",
-    replace: "own === undefined ||",
+    find: " && this.#options.disputes.of(store) === undefined;",
+    replace: ";",
     about: "an archive is deleted although the checkpoint is cut",
   },
   {

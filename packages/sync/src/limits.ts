@@ -113,3 +113,6 @@ export const APPEAL_OVERLAP_COUNT = 64;
 /** The notes in one frame, and the size of each: a value with its author, key and serial. */
 export const PRESENCE_COUNT_MAX = 32;
 export const PRESENCE_NOTE_BYTES_MAX = 9 << 10;
+
+/** Requests for the parts of an archive that a peer may have open. It needs nine. */
+export const ARCHIVE_REQUESTS_MAX = 32;

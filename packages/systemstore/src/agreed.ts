@@ -20,10 +20,12 @@ export const LEVEL_BASE = 2 ** 30;
  *   1  ops name the schema they need; schema and level are two numbers; roles can be revoked
  *   2  not used
  *   3  a person has several keys, and an invite is a key
+ *   4  an admin can add writes to a cut in the root
  */
-export const STORE_LEVEL = 3;
+export const STORE_LEVEL = 4;
 export const REVOCATION_LEVEL = 1;
 export const PEOPLE_LEVEL = 3;
+export const KEEP_LEVEL = 4;
 
 type Raise = weaver.SchemaRaise;
 

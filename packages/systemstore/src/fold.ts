@@ -33,6 +33,7 @@ import { damagedState, type StateReader, type StateTable, type StateTx } from "@
 import { isPeopleRaise } from "./agreed.ts";
 import type { Ancestry } from "./ancestry.ts";
 import { applyOp, applyRedeem, type Authority, type SystemOpAt } from "./apply-op.ts";
+import { KeptWrites } from "./kept-writes.ts";
 import { Affiliations } from "./people/affiliations.ts";
 import { mayWrite, Role, type RoleSource } from "./roles.ts";
 import {
@@ -146,7 +147,7 @@ function foldAll(tx: StateTx, options: FoldContext & { genesis: GenesisAt; mayHa
     }
     const affiliation = settled?.affiliationOf?.(at.id);
     const reason =
-      settled?.verdicts.get(bytesKey(key)) ??
+      (draft.standings?.take(at, draft) === true ? "" : settled?.verdicts.get(bytesKey(key))) ??
       applyOp(draft, at, { ...authorityOf(draft, at, options), affiliation });
     if (at.op.op.oneofKind === "redeem" && (reason === "" || admitsWitness(draft, at, at.op.op.redeem)))
       applyRedeem(draft, at, { ...at.op.op.redeem, counts: reason === "" });
@@ -191,7 +192,7 @@ function settle(
     return { verdicts };
   }
   const settled = settleMembers(genesis, settling, { ancestry, people });
-  draft.standingOf = (member) => settled.standingOf(member);
+  draft.standings = new KeptWrites((member) => settled.standingOf(member), ancestry);
   return settled;
 }
 
@@ -212,7 +213,7 @@ function grantedBefore(table: Rows, author: PubKey, at: IntentionId): Role {
 }
 
 function standingInRoot(table: Rows, author: PubKey): Standing | undefined {
-  if (table instanceof Draft) return table.standingOf?.(author);
+  if (table instanceof Draft) return table.standings?.standingOf(author);
   return readRow(table, concatBytes(STANDING, author), weaver.Standing);
 }
 
@@ -271,7 +272,7 @@ function mustSettle(op: weaver.SystemOp): boolean {
 class Draft implements Rows {
   readonly #rows = new Map<string, Uint8Array>();
   /** Set if the store has revocations. */
-  standingOf: ((member: Uint8Array) => Standing) | undefined;
+  standings: KeptWrites | undefined;
 
   get(key: Uint8Array): Uint8Array | undefined {
     return this.#rows.get(bytesKey(key));
@@ -287,10 +288,10 @@ class Draft implements Rows {
 
   writeTo(table: StateTable): void {
     const prefix = bytesKey(MEMBER);
-    for (const key of this.standingOf === undefined ? [] : [...this.#rows.keys()]) {
+    for (const key of this.standings === undefined ? [] : [...this.#rows.keys()]) {
       if (!key.startsWith(prefix)) continue;
       const member = bytesFromKey(key).subarray(MEMBER.length);
-      this.put(concatBytes(STANDING, member), weaver.Standing.toBinary(this.standingOf!(member)));
+      this.put(concatBytes(STANDING, member), weaver.Standing.toBinary(this.standings!.standingOf(member)));
     }
     const stale: Uint8Array[] = [];
     for (const [key, value] of table.range()) {

@@ -1,5 +1,13 @@
 export { decodeInviteToken, encodeInviteToken, type InviteHelper, type InviteToken } from "./invite-token.ts";
-export { agreedAt, isLevel, LEVEL_BASE, PEOPLE_LEVEL, REVOCATION_LEVEL, STORE_LEVEL } from "./agreed.ts";
+export {
+  agreedAt,
+  isLevel,
+  KEEP_LEVEL,
+  LEVEL_BASE,
+  PEOPLE_LEVEL,
+  REVOCATION_LEVEL,
+  STORE_LEVEL,
+} from "./agreed.ts";
 export type { Ancestry } from "./ancestry.ts";
 export type { SystemOpAt } from "./apply-op.ts";
 export {
@@ -13,6 +21,7 @@ export {
   type Folded,
   type GenesisAt,
 } from "./fold.ts";
+export { hasMisplacedCuts } from "./compat/misplaced-cuts.ts";
 export { hasSkippedOps } from "./compat/skipped-ops.ts";
 export {
   inviteId,
@@ -24,6 +33,7 @@ export {
   verifyInviteProof,
 } from "./invite-proof.ts";
 export { KeyKind, signConsent, verifyConsent } from "./people/consent.ts";
+export { mayEndGrant, mayRevoke } from "./may-revoke.ts";
 export { Newcomers } from "./people/newcomers.ts";
 export { decodeStoreLink, encodeStoreLink, type StoreLink } from "./store-link.ts";
 export * from "./limits.ts";
@@ -49,6 +59,7 @@ export {
   RevocationKind,
   roleOfSystemOp,
   roleOfWrite,
+  tipsOfWrites,
   withCuts,
   type ChainPosition,
   type Standing,

@@ -46,10 +46,8 @@ export function settleCuts(ops: readonly SystemOpAt[], roles: RoleSource, ancest
       author,
       op: { op },
     } of written) {
-      if (op.oneofKind !== "cut" || op.cut.revocation.length !== NONCE_BYTES) continue;
+      if (op.oneofKind !== "cut" || !countsAsCut({ ...op.cut, id }, here, ancestry)) continue;
       const { revocation, tips } = op.cut;
-      if (!isSoundCut(ancestry, id, tips) || isOwn(here, revocation)) continue;
-      if (!mayAdminister(roleOfSystemOp(here, ancestry.positionOf(id)))) continue;
       const kept = ancestry.uncovered?.(id, tips) ?? tips;
       cuts.set(bytesKey(revocation), extend(cuts.get(bytesKey(revocation)), kept, { id, author }));
       verdicts.set(bytesKey(id), "");
@@ -58,9 +56,15 @@ export function settleCuts(ops: readonly SystemOpAt[], roles: RoleSource, ancest
   return { cuts, verdicts };
 }
 
-/** Whether the revocation is against this member itself, which must not choose its own cut. */
-function isOwn({ revocations }: Standing, name: Uint8Array): boolean {
-  return revocations.some((each) => equalBytes(each, name));
+/** `standing` is that of its author, which must be an admin, and must not choose its own cut. */
+export function countsAsCut(
+  { id, revocation, tips }: weaver.Cut & Pick<SystemOpAt, "id">,
+  standing: Standing,
+  ancestry: Ancestry,
+): boolean {
+  if (revocation.length !== NONCE_BYTES || !isSoundCut(ancestry, id, tips)) return false;
+  if (standing.revocations.some((each) => equalBytes(each, revocation))) return false;
+  return mayAdminister(roleOfSystemOp(standing, ancestry.positionOf(id)));
 }
 
 function compareAuthors(a: Standing, b: Standing): number {
@@ -79,11 +83,12 @@ function extend(
 ): weaver.CutRow {
   return {
     tips: distinct([...(cut?.tips ?? []), ...tips]),
+    kept: [],
     by: distinct([...(cut?.by ?? []), author]),
     id: cut?.id ?? id,
   };
 }
 
-function distinct(items: readonly Uint8Array[]): Uint8Array[] {
+export function distinct(items: readonly Uint8Array[]): Uint8Array[] {
   return [...new Map(items.map((item) => [bytesKey(item), item])).values()].sort(compareBytes);
 }

@@ -35,17 +35,10 @@ import { verifyInviteProof } from "./invite-proof.ts";
 import { NONCE_BYTES } from "./limits.ts";
 import type { Affiliations } from "./people/affiliations.ts";
 import { KeyKind } from "./people/consent.ts";
+import { isAimedAt, topOf, type Revoker } from "./may-revoke.ts";
 import { isNamedIn, revocationName, verifyNotice } from "./revocation.ts";
 import { mayAdminister, mayWrite, Role } from "./roles.ts";
-import {
-  compareRanks,
-  holds,
-  remainingRole,
-  RevocationKind,
-  roleOfSystemOp,
-  type Rank,
-  type Standing,
-} from "./standing.ts";
+import { holds, remainingRole, RevocationKind, roleOfSystemOp, type Standing } from "./standing.ts";
 import { VoidReason } from "./void-reasons.ts";
 
 export interface Creator {
@@ -92,13 +85,8 @@ interface Grant extends weaver.Grant {
 }
 
 /** A revocation before it is matched with the member's grants. */
-interface Ending extends Omit<weaver.Revocation, "top"> {
+interface Ending extends Omit<weaver.Revocation, "top">, Revoker {
   readonly member: Uint8Array;
-  readonly after: Uint8Array;
-  /** The rank with which its author has written it as an admin. */
-  rank?: Rank;
-  /** The ranks of its author within people that the member belongs to: the earliest one for each person and role. */
-  readonly ownRanks: (Rank & { readonly person: Uint8Array })[];
 }
 
 const NOTHING = new Uint8Array(0);
@@ -248,7 +236,7 @@ class Settlement implements SettledMembers {
         id,
         by: author,
         role,
-        cut: { tips, by: [] },
+        cut: { tips, by: [], kept: [] },
         member,
         after,
         ownRanks: [],
@@ -279,7 +267,7 @@ class Settlement implements SettledMembers {
     const revocations: weaver.Revocation[] = [];
     for (const ending of this.#endingsByMember.get(bytesKey(grant.member)) ?? []) {
       if (isNamedIn(grant.after, ending.name)) continue;
-      const top = topOf(ending, grant, revocations);
+      const top = ending.kind === RevocationKind.UNSPECIFIED ? topOf(ending, grant, revocations) : grant.role;
       const { kind, name, id, by, role, cut } = ending;
       if (top !== undefined && top > role)
         revocations.push({ kind, name, id, by, role, top, ...(cut && { cut }) });
@@ -291,6 +279,7 @@ class Settlement implements SettledMembers {
   }
 
   #noteOutranked(ending: Ending): void {
+    if (ending.kind !== RevocationKind.UNSPECIFIED) return;
     const isOutranked = (this.#grantsByMember.get(bytesKey(ending.member)) ?? []).some(
       (grant) =>
         isAimedAt(ending, grant) &&
@@ -310,35 +299,6 @@ class Settlement implements SettledMembers {
     this.verdicts.set(bytesKey(ending.id), "");
     append(this.#endingsByMember, ending);
   }
-}
-
-/** A key that is not an admin means only the grants in its own person. */
-function isAimedAt({ rank, ownRanks }: Ending, grant: Grant): boolean {
-  return rank !== undefined || ownRanks.some(({ person }) => equalBytes(person, grant.person));
-}
-
-/** The highest role of a grant that a revocation ends; undefined if the grant outranks it. */
-function topOf(ending: Ending, grant: Grant, earlier: readonly weaver.Revocation[]): Role | undefined {
-  if (ending.kind !== RevocationKind.UNSPECIFIED) return grant.role;
-  const senior = ending.ownRanks.find(
-    ({ id, person }) => equalBytes(person, grant.person) && compareBytes(id, grant.id) < 0,
-  );
-  const top = topByRank(ending, grant, earlier);
-  return senior === undefined ? top : Math.max(Math.min(senior.role, grant.role), top ?? Role.UNSPECIFIED);
-}
-
-function topByRank(
-  { rank, after }: Ending,
-  grant: Grant,
-  earlier: readonly weaver.Revocation[],
-): Role | undefined {
-  if (rank === undefined) return undefined;
-  if (compareRanks(rank, grant) > 0) return grant.role;
-  // The grant may have lost rank through earlier revocations. Only those that the revoker had seen count, or an admin
-  // could plant a revocation for the day that an owner steps down.
-  const revocations = earlier.filter(({ name }) => isNamedIn(after, name));
-  const role = remainingRole({ role: grant.role, revocations });
-  return compareRanks(rank, { role, id: grant.id }) > 0 ? role : undefined;
 }
 
 function stepDownOf({ id, author, op: { op } }: SystemOpAt, creator: Creator): Ending | undefined {

@@ -42,7 +42,8 @@ export function roleOfSystemOp({ terms }: Standing, position: ChainPosition): Ro
 
 /** As in release 0.1, a write counts even if it is dated before its author's admission. */
 export function roleOfWrite({ terms }: Standing, position: ChainPosition): Role {
-  return highestOf(terms, (term) => {
+  return highestOf(terms, (given) => {
+    const term = withKeptWrites(given);
     if (compareBytes(term.id, position.id) < 0) return roleUnder(term, position);
     return !term.isReturn && holds(term, Role.WRITER, position) ? Role.WRITER : Role.UNSPECIFIED;
   });
@@ -111,6 +112,19 @@ export function plainStanding(grants: readonly weaver.Grant[]): Standing {
 
 export function isOfDevice({ kind }: weaver.Term): boolean {
   return kind === undefined;
+}
+
+/** The tips up to which a cut keeps writes. */
+export function tipsOfWrites({ tips, kept }: weaver.CutRow): Uint8Array[] {
+  return [...tips, ...kept];
+}
+
+function withKeptWrites(term: weaver.Term): weaver.Term {
+  if (!term.revocations.some(({ cut }) => cut?.kept.length)) return term;
+  const revocations = term.revocations.map(({ cut, ...rest }) =>
+    cut ? { ...rest, cut: { ...cut, tips: tipsOfWrites(cut) } } : rest,
+  );
+  return { ...term, revocations };
 }
 
 function roleUnder(term: weaver.Term, position: ChainPosition): Role {

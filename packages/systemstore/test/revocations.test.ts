@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import { inviteIdOf, keyOf, nameOf, signerOf, SystemScript } from "../../../test/harness/system-script.ts";
 import {
   foldSystemOp,
+  hasMisplacedCuts,
   hasSkippedOps,
   needsRefold,
   refold,
@@ -350,4 +351,31 @@ it("a notice is valid only for leaving, in its own store", () => {
   ];
   expect(wrong.filter((change) => verifyNotice({ ...notice, ...change }, store))).toEqual([]);
   expect(verifyNotice(notice, sha256(store))).toBe(false);
+});
+
+describe("a cut in a root", () => {
+  const REMOVAL = "ann admit dan writer; a: dan write; b: dan write; r: ann revoke dan none keeps=nothing;";
+  const cutAll = (script: string): string => script.replaceAll("dan write;", "dan write → cut;");
+
+  // prettier-ignore
+  it.each([
+    ["keeps more writes from level 4 on", `${REMOVAL} ann raise 4; cy cut dan r keeps=b; dan write → cut`],
+    ["adds up with other cuts", `${REMOVAL} ann raise 4; bob cut dan r keeps=b; cy cut dan r keeps=a`],
+    ["has no effect at level 3, or before the raise", `${cutAll(REMOVAL)} ann raise 3; ann cut dan r keeps=b → misplaced; ann raise 4`],
+    ["needs an admin", `${cutAll(REMOVAL)} ann raise 4; ann revoke cy writer; cy cut dan r keeps=b → cut`],
+    ["names only parents", `${cutAll(REMOVAL)} ann raise 4; ann cut dan r keeps=unknown → misplaced`],
+    ["keeps a write only if all revocations do", `${cutAll(REMOVAL)} bob revoke dan none keeps=nothing; ann raise 4; ann cut dan r keeps=b`],
+    ["brings back no system op", "cy admit eve admin → cut; cy name-store x → cut; w: cy write; r: ann revoke cy none keeps=nothing; ann raise 4; ann cut cy r keeps=w"],
+    ["cannot be written by its own member", "w: cy write → cut; r: ann revoke cy none keeps=nothing; ann admit cy admin after=r; ann raise 4; cy cut cy r keeps=w → misplaced"],
+  ])("%s", (_title, steps) => {
+    expect(outcomeOf(new SystemScript().play(ADMINS + steps))).toContain("bob:admin");
+  });
+
+  it("is found where an older release has given it no effect", () => {
+    const script = new SystemScript().play(`${ADMINS + REMOVAL} ann raise 4; k: ann cut dan r keeps=b`);
+    expect(hasMisplacedCuts(script.system)).toBe(false);
+    const row = { ...script.system.op(script.idOf("k"))!, void: VoidReason.misplaced };
+    script.tables.table("system-ops").put(script.idOf("k"), weaver.OpRow.toBinary(row));
+    expect(hasMisplacedCuts(script.system)).toBe(true);
+  });
 });

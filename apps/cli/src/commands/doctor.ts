@@ -12,7 +12,16 @@ export const doctorCommand: Command = {
     const { findingLines, throwIfProblems } = await import("../print/findings.ts");
     const findings = await examine(context);
     const { output } = context;
-    if (output.json) output.document({ findings: findings.map((each) => ({ ...each })) });
+    if (output.json)
+      output.document({
+        findings: findings.map(({ check, verdict, text, details = [], remedy = "" }) => ({
+          check,
+          verdict,
+          text,
+          details,
+          remedy,
+        })),
+      });
     else for (const line of findingLines(findings, output.paint)) output.line(line);
     throwIfProblems(findings);
   },

@@ -15,7 +15,10 @@ export const WINDOW_FLAG: Flag = {
   help: "keep only this much history, such as 30d; older writes become a snapshot",
 };
 
-const FORCE: Flag = { name: "force", help: "do it even if no other member is reachable" };
+const FORCE: Flag = {
+  name: "force",
+  help: "do it even if no other member is reachable, or writes may be lost",
+};
 
 /** The errors that can come in the middle of the work. */
 const UNFINISHED: ReadonlySet<string> = new Set([
@@ -34,6 +37,11 @@ export const pruningCommands: readonly Command[] = [
     summary: "Replace the writes from before the store's window with a snapshot now",
     flags: [
       { name: "from", value: "CHECKPOINT", help: "go back to this earlier checkpoint, or to: start" },
+      {
+        name: "replace",
+        value: "CHECKPOINT",
+        help: "make the nodes on this rival checkpoint switch, and give up the writes that only they have",
+      },
       FORCE,
     ],
     async run(context, args) {
@@ -41,6 +49,7 @@ export const pruningCommands: readonly Command[] = [
         store: storeKey(await context.store()),
         from: args.value("from") ?? "",
         force: args.has("force"),
+        ...(args.value("replace") !== undefined && { replace: args.value("replace")! }),
       };
       const { store } = await context.client();
       await show(context, await store.prune(request, { signal: context.signal }).catch(explainOldNode));

@@ -84,6 +84,24 @@ export const roleCommands: readonly Command[] = [
     run: readmit,
   },
   {
+    path: ["peer", "keep"],
+    json: "KeepWritesReply",
+    group: "peer",
+    summary: "Keep the writes from before a member's removal that were cut because they had not arrived",
+    positionals: [{ name: "member", completes: "former-member" }],
+    flags: [
+      { name: "dry-run", help: "only show what would be kept" },
+      {
+        name: "until",
+        value: "TIME",
+        help: "keep the writes before this time instead: 2026-03-14T09:30, or 2h",
+      },
+      { name: "yes", help: "go on although members with older software pause" },
+      ...WAIT_FLAGS,
+    ],
+    run: async (context, args) => (await import("../people/keep-writes.ts")).keepWrites(context, args),
+  },
+  {
     path: ["peer", "hand-over"],
     json: "RoleReply",
     group: "peer",
@@ -159,7 +177,7 @@ async function assertReversible(
   { keepAdmitted, removes }: Pick<RoleChange, "removes"> & { keepAdmitted: boolean },
 ): Promise<void> {
   const { labelOf } = await import("../doctor/steps.ts");
-  const cutCount = plan.cuts.reduce((sum, each) => sum + Number(each.cutCount), 0);
+  const cutCount = plan.cuts.reduce((sum, each) => sum + Number(each.cutCount + (each.finalCount ?? 0n)), 0);
   const dropped = keepAdmitted ? [] : plan.admitted.filter(({ cut }) => cut);
   const paused = plan.outdated.map(labelOf).join(", ");
   const added = removes === "device" ? plan.devices.filter((name) => name !== plan.name) : [];

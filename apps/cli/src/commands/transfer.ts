@@ -1,5 +1,6 @@
 /** Commands that move the data of a store to and from files. */
 import type { Flag } from "../line/flags.ts";
+import { phraseFlags } from "../people/phrase-flags.ts";
 import type { Command } from "./command.ts";
 
 const FORMAT: Flag = {
@@ -45,6 +46,7 @@ export const transferCommands: readonly Command[] = [
     flags: [
       FORMAT,
       { name: "dry-run", help: "only check the files" },
+      ...phraseFlags("signed exports: make this node a device of the person with this recovery phrase"),
       TABLE,
       { name: "new", help: "JSON Lines, CSV: allow a new table, new fields and new kinds of values" },
       { name: "key", value: "NAME", help: "JSON Lines, CSV: the field or column with the keys or ids" },

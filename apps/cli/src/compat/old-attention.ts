@@ -2,7 +2,8 @@
 import { counted, hlcToMs, say } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import type { LatticeClient } from "@lattice/rpc";
-import { checkNode, checkStore, type Concern } from "@lattice/rpc/checks";
+import type { Finding } from "@lattice/model/internal/finding";
+import { checkNode, checkStore } from "@lattice/rpc/checks";
 import { COMMAND_WORDING } from "../print/wording.ts";
 import { storeKey } from "../session/store-key.ts";
 
@@ -24,8 +25,8 @@ async function concernsOfStore(
   client: LatticeClient,
   store: daemon.Store,
   signal: AbortSignal,
-): Promise<Concern[]> {
-  if (store.problem !== "") return [{ kind: "closed", verdict: "problem", text: store.problem }];
+): Promise<Finding[]> {
+  if (store.problem !== "") return [{ check: "closed", verdict: "problem", text: store.problem }];
   if (store.status !== "") return [];
   const request = { store: storeKey(store) };
   const [status, { peers }, { intentions }] = await Promise.all([
@@ -46,12 +47,12 @@ async function concernsOfStore(
   return [...checked, ...ofCopies(status.receipts, { isRoot })];
 }
 
-function ofCopies(receipts: daemon.ReceiptsReply | undefined, { isRoot }: { isRoot: boolean }): Concern[] {
+function ofCopies(receipts: daemon.ReceiptsReply | undefined, { isRoot }: { isRoot: boolean }): Finding[] {
   if (receipts === undefined || receipts.members.length === 0) return [];
   if (receipts.members.every(({ absent }) => absent))
     return [
       {
-        kind: "only-here",
+        check: "only-here",
         verdict: "warning",
         text: "no other member keeps this store",
         remedy: 'run "store sync-children" on another member',
@@ -60,12 +61,12 @@ function ofCopies(receipts: daemon.ReceiptsReply | undefined, { isRoot }: { isRo
   if (receipts.onlyHereFileCount === 0 || !isRoot) return [];
   const text = `${counted(receipts.onlyHereFileCount, "file")} in it or below it may exist only on this node`;
   return [
-    { kind: "files-only-here", verdict: "warning", text, remedy: 'run "store wait 2" for a second copy' },
+    { check: "files-only-here", verdict: "warning", text, remedy: 'run "store wait 2" for a second copy' },
   ];
 }
 
 function toMessage(
-  { kind, verdict, text, remedy = "", details = [] }: Concern,
+  { check: kind, verdict, text, remedy = "", details = [] }: Finding,
   storeId: Uint8Array = new Uint8Array(0),
 ): daemon.Concern {
   return daemon.Concern.create({

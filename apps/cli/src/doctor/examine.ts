@@ -2,8 +2,8 @@
 import type { Context } from "../line/context.ts";
 import { examineMachine } from "./machine.ts";
 import { examineNode } from "./node.ts";
-import type { Finding } from "./finding.ts";
+import type { Finding } from "@lattice/model/internal/finding";
 
-export async function examine(context: Context): Promise<readonly Finding[]> {
+export async function examine(context: Context): Promise<readonly Finding<string>[]> {
   return [...examineMachine(context.session.options.dataDirectory), ...(await examineNode(context))];
 }

@@ -5,7 +5,7 @@ import process from "node:process";
 import { counted } from "@lattice/model";
 import { socketPath } from "../node-access.ts";
 import { quoteForShell } from "../line/quote.ts";
-import { ok, problem, warning, type Finding } from "./finding.ts";
+import { ok, problem, warning, type Finding } from "@lattice/model/internal/finding";
 
 /** Below the first limit, `node doctor` warns. Below the second, it reports a problem. */
 const FREE_BYTES_LOW = 512 * 2 ** 20;
@@ -14,7 +14,7 @@ const SEED_BYTES = 32;
 /** Maximum length of a socket path in bytes. */
 const SOCKET_PATH_BYTES_MAX = process.platform === "darwin" ? 103 : 107;
 
-export function examineMachine(directory: string): Finding[] {
+export function examineMachine(directory: string): Finding<string>[] {
   try {
     return examine(directory);
   } catch (error) {
@@ -25,7 +25,7 @@ export function examineMachine(directory: string): Finding[] {
   }
 }
 
-function examine(directory: string): Finding[] {
+function examine(directory: string): Finding<string>[] {
   const stats = statOf(directory);
   const findings = [
     ok("Node", `${process.version} on ${process.platform}-${process.arch}`),
@@ -50,7 +50,7 @@ function examine(directory: string): Finding[] {
   ];
 }
 
-function examineSocketPath(directory: string): Finding {
+function examineSocketPath(directory: string): Finding<string> {
   const path = socketPath(directory);
   const size = Buffer.byteLength(path);
   if (size <= SOCKET_PATH_BYTES_MAX)
@@ -62,7 +62,7 @@ function examineSocketPath(directory: string): Finding {
   );
 }
 
-function examineDirectory(directory: string, stats: Stats): Finding {
+function examineDirectory(directory: string, stats: Stats): Finding<string> {
   if (!stats.isDirectory()) {
     return problem(
       "data directory",
@@ -81,7 +81,7 @@ function examineDirectory(directory: string, stats: Stats): Finding {
   return ok("data directory", `${directory}, mode ${mode}`);
 }
 
-function examineIdentity(directory: string): Finding[] {
+function examineIdentity(directory: string): Finding<string>[] {
   const path = join(directory, "identity.key");
   const stats = statOf(path);
   if (stats === undefined) return [];
@@ -103,7 +103,7 @@ function examineIdentity(directory: string): Finding[] {
   return [ok("identity", "exists, readable only by its owner")];
 }
 
-function examineRoom(directory: string): Finding {
+function examineRoom(directory: string): Finding<string> {
   const { bavail, bsize } = statfsSync(directory);
   const free = bavail * bsize;
   const text = `${Math.floor(free / 2 ** 20)} MiB free`;

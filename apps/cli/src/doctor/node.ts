@@ -12,9 +12,10 @@ import { shortHex } from "../print/value.ts";
 import { storeKey } from "../session/store-key.ts";
 import { quoteForShell } from "../line/quote.ts";
 import { packageVersion } from "../version.ts";
-import { ok, problem, warning, type Finding } from "./finding.ts";
-import { toFinding } from "./steps.ts";
+import { ok, problem, warning, type Finding } from "@lattice/model/internal/finding";
+import { labelOf, toFinding } from "./steps.ts";
 
+const NAMED_HOLDERS_MAX = 5;
 const QUIET_NOTES = new Set([
   "alone",
   "left",
@@ -25,7 +26,7 @@ const QUIET_NOTES = new Set([
   "member-unknown",
 ]);
 
-export async function examineNode(context: Context): Promise<Finding[]> {
+export async function examineNode(context: Context): Promise<Finding<string>[]> {
   let client: LatticeClient;
   try {
     client = await context.client();
@@ -69,12 +70,12 @@ function isShown({ kind, verdict }: daemon.Concern): boolean {
   return verdict !== "syncing" && kind !== "lost-files" && !(verdict === "note" && QUIET_NOTES.has(kind));
 }
 
-function findingOf(check: string, concern: daemon.Concern): Finding {
+function findingOf(check: string, concern: daemon.Concern): Finding<string> {
   return toFinding({ ...concern, check, verdict: concern.verdict === "problem" ? "problem" : "warning" });
 }
 
 /** The faults of the node are among its concerns. Only the command can compare the versions. */
-function examineStatus(status: daemon.NodeStatus): Finding[] {
+function examineStatus(status: daemon.NodeStatus): Finding<string>[] {
   const key = toHex(status.publicKey).slice(0, 8);
   const own = packageVersion();
   const reachable = reachableAddresses(status.addresses);
@@ -88,20 +89,44 @@ function examineStatus(status: daemon.NodeStatus): Finding[] {
   ];
 }
 
-async function summaryOf(client: LatticeClient, store: daemon.Store, signal: AbortSignal): Promise<Finding> {
+async function summaryOf(
+  client: LatticeClient,
+  store: daemon.Store,
+  signal: AbortSignal,
+): Promise<Finding<string>> {
   if (store.status !== "") return ok(nameOf(store), oneLine(store.statusText));
-  const status = await client.store.status({ store: storeKey(store) }, { signal });
+  const request = { store: storeKey(store) };
+  const status = await client.store.status(request, { signal });
+  // The node takes a member that lags for one that is still syncing, until it has watched it for a while.
+  const receipts = isOnlyHere(status.receipts)
+    ? await client.store.receipts({ ...request, refresh: true }, { signal })
+    : undefined;
+  if (isOnlyHere(receipts))
+    return {
+      ...warning(
+        nameOf(store),
+        oneLine(receipts.summary),
+        'run "store wait 2"; "store why" says what is in the way',
+      ),
+      details: receipts.members
+        .slice(0, NAMED_HOLDERS_MAX)
+        .map((each) => `${labelOf(each)} ${oneLine(each.summary)}`),
+    };
   return ok(
     nameOf(store),
     `${counted(status.intentionCount, "intention")}, ${counted(status.memberCount, "member")}`,
   );
 }
 
+function isOnlyHere(receipts: daemon.ReceiptsReply | undefined): receipts is daemon.ReceiptsReply {
+  return receipts !== undefined && receipts.members.length > 0 && receipts.unconfirmedCount > 0n;
+}
+
 async function examineFiles(
   client: LatticeClient,
   store: daemon.Store,
   signal: AbortSignal,
-): Promise<Finding[]> {
+): Promise<Finding<string>[]> {
   if (store.problem !== "" || store.status === "destroyed") return [];
   const name = nameOf(store);
   try {

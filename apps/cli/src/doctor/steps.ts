@@ -2,13 +2,13 @@
 import type { daemon } from "@lattice/proto";
 import { oneLine } from "../print/text.ts";
 import { shortHex } from "../print/value.ts";
-import { ok, type Finding } from "./finding.ts";
+import { ok, type Finding } from "@lattice/model/internal/finding";
 
 /** Shows all steps of what was asked about, and only the faults of the rest. */
 export function whyFindings(
   { members, steps }: daemon.WhyReply,
   { isOfMember }: { isOfMember: boolean },
-): Finding[] {
+): Finding<string>[] {
   if (!isOfMember) return [...steps.map(toFinding), ...members.flatMap(summaryOf)];
   const own = steps.filter(({ verdict }) => verdict !== "ok").map((step) => about("this node", step));
   return [...members[0]!.steps.map(toFinding), ...own];
@@ -19,20 +19,21 @@ export function labelOf({ name, peer }: { name: string; peer: Uint8Array }): str
 }
 
 /** A finding about a node, whose text names the step. */
-export function about(check: string, step: daemon.WhyStep): Finding {
+export function about(check: string, step: daemon.WhyStep): Finding<string> {
   return toFinding({ ...step, check, text: `${step.check}: ${step.text}` });
 }
 
-function summaryOf(member: daemon.MemberSteps): Finding[] {
+function summaryOf(member: daemon.MemberSteps): Finding<string>[] {
   const { problem, warning } = Object.groupBy(member.steps, ({ verdict }) => verdict);
+  const caveats = member.steps.flatMap(({ check, text }) => (check === "copy" ? oneLine(text) : []));
   return (
     (problem ?? warning)?.map((step) => about(labelOf(member), step)) ?? [
-      ok(labelOf(member), `in sync, ${oneLine(member.route)}`),
+      ok(labelOf(member), [`in sync, ${oneLine(member.route)}`, ...caveats].join("; ")),
     ]
   );
 }
 
-export function toFinding({ check, verdict, text, details, remedy }: daemon.WhyStep): Finding {
+export function toFinding({ check, verdict, text, details, remedy }: daemon.WhyStep): Finding<string> {
   return {
     check,
     verdict: verdict as Finding["verdict"],

@@ -14,13 +14,14 @@ export function keeperLines(keepers: readonly daemon.Keeper[], options: RenderOp
   const rows = keepers.map((keeper) => [
     verbose ? toHex(keeper.peer) : shortHex(keeper.peer),
     keeper.live ? "online" : "offline",
-    copyText(keeper),
+    keeper.summary === undefined ? copyText(keeper) : escapeText(keeper.summary),
     quotaText(keeper),
     ...(verbose ? [escapeText(keeper.addresses.join(" "))] : []),
   ]);
   return alignRows([head.map((label) => paint("title", label)), ...rows]);
 }
 
+/** A node of release 0.3 sends only the counts. */
 function copyText({ lackedCount, lackedFileCount }: daemon.Keeper): string {
   const lacked = [
     ...(lackedCount > 0n ? [counted(lackedCount, "write")] : []),

@@ -1,26 +1,25 @@
 import { counted, LatticeError } from "@lattice/model";
-import type { Finding } from "../doctor/finding.ts";
+import type { Finding } from "@lattice/model/internal/finding";
 import type { Paint, Tone } from "./paint.ts";
 import { alignRows } from "./table.ts";
 
-const TONES: Readonly<Record<Finding["verdict"], Tone>> = {
+const TONES: Readonly<Partial<Record<Finding["verdict"], Tone>>> = {
   ok: "good",
-  warning: "warning",
   problem: "error",
 };
 
-export function findingLines(findings: readonly Finding[], paint: Paint): string[] {
+export function findingLines(findings: readonly Finding<string>[], paint: Paint): string[] {
   const rows = alignRows(
-    findings.map(({ verdict, check, text }) => [paint(TONES[verdict], verdict), check, text]),
+    findings.map(({ verdict, check, text }) => [paint(TONES[verdict] ?? "warning", verdict), check, text]),
   );
-  return findings.flatMap(({ details = [], remedy }, index) => [
+  return findings.flatMap(({ details = [], remedy = "" }, index) => [
     rows[index]!,
     ...details.map((line) => `         ${line}`),
     ...(remedy === "" ? [] : [`         → ${remedy}`]),
   ]);
 }
 
-export function throwIfProblems(findings: readonly Finding[]): void {
+export function throwIfProblems(findings: readonly Finding<string>[]): void {
   const count = findings.filter(({ verdict }) => verdict === "problem").length;
   if (count > 0)
     throw new LatticeError(

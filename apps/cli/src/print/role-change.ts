@@ -23,7 +23,8 @@ export function roleChangeLines(reply: daemon.RoleReply, options: RoleChangeOpti
     writes: writeTexts(reply, options),
     ...(options.isDone ? { fetched: reply.atRisk.map(oneLine) } : { "at risk": riskTexts(reply) }),
     "no cut": reply.uncutChildren.map(
-      (child) => `${oneLine(child)}: writes of ${name} count until an admin that holds this store has synced`,
+      (child) =>
+        `${oneLine(child)}: writes of ${name} count until an admin has fetched this store and cut them`,
     ),
     admitted: reply.admitted.map((member) => admittedText(member, options)),
     invites:
@@ -60,12 +61,21 @@ function writeTexts(reply: daemon.RoleReply, { isDone, sinceMs }: RoleChangeOpti
     [
       cut.keptCount > 0 && `${cut.keptCount} kept`,
       cut.cutCount > 0 && `${cut.cutCount} cut`,
+      Boolean(cut.finalCount) &&
+        `${cut.finalCount} ${isDone ? "still count: a checkpoint covers them" : "in a checkpoint, cut only if an archive from before it is within reach"}`,
       cut.elsewhereCount > 0 && `${cut.elsewhereCount} cut that only other members hold${advice}`,
       cut.onlyMemberCount > 0 && `${cut.onlyMemberCount} cut that only ${name} holds`,
     ].flatMap((text) => (text === false ? [] : `${oneLine(cut.name) || shortHex(cut.storeId)}: ${text}`)),
   );
   const mayWrite = reply.roleTo !== "" && reply.roleTo !== "reader";
-  return [...texts, mayWrite ? `any others count with the role ${reply.roleTo}` : "any others are cut"];
+  const rest = mayWrite ? `count with the role ${reply.roleTo}` : "are cut";
+  const isLimited = reply.uncutChildren.length > 0 || reply.cuts.some(({ finalCount }) => finalCount);
+  return [
+    ...texts,
+    isLimited
+      ? `writes that still arrive in ${reply.cuts.map(({ name }) => oneLine(name)).join(", ")} ${rest}`
+      : `any others ${rest}`,
+  ];
 }
 
 function riskTexts(reply: daemon.RoleReply): string[] {

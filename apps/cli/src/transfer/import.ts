@@ -3,6 +3,8 @@ import { EXPORT_MAGIC } from "@lattice/rpc/backup";
 import { equalBytes, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
+import { wantsPhrase } from "../people/phrase-flags.ts";
+import { readPhrase } from "../people/read-phrase.ts";
 import { UsageError } from "../errors.ts";
 import { checkFlags, namedFormat, type Format } from "./format.ts";
 import { InputFile } from "./input-file.ts";
@@ -19,7 +21,9 @@ export async function importFiles(context: Context, args: CommandArguments): Pro
     // Waiting covers this node's own writes to the selected store, but an export has any authors and stores.
     if (signed.length > 0 && args.values("wait").length > 0)
       throw new UsageError('--wait does not work for signed exports; run "store sync" after the import');
-    await (args.has("dry-run") ? describeSigned : importSigned)(context, signed);
+    if (wantsPhrase(args) && signed.length === 0) throw new UsageError("only signed exports take a phrase");
+    if (args.has("dry-run")) await describeSigned(context, signed);
+    else await importSigned(context, signed, wantsPhrase(args) ? await readPhrase(context, args) : undefined);
     for (const [at, format] of formats.entries())
       if (format !== "lattice") await new PlainImport(context, args, files[at]!).run(format);
   } finally {

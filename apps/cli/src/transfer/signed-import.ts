@@ -1,6 +1,6 @@
 /** Imports signed exports in an order in which each finds what it builds on. It verifies all files first. */
 import { importExport, verifyExport } from "@lattice/rpc/backup";
-import { counted, formatStoreId, LatticeError, sha256, storeIdOf, toHex } from "@lattice/model";
+import { advises, counted, formatStoreId, LatticeError, sha256, storeIdOf, toHex } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
 import { escapeText } from "../print/text.ts";
@@ -14,17 +14,64 @@ interface Verified {
   readonly header: daemon.ExportHeader;
 }
 
-export async function importSigned(context: Context, files: readonly InputFile[]): Promise<void> {
+/** With a phrase, this node becomes a device of its person in each root store of the files. */
+export async function importSigned(
+  context: Context,
+  files: readonly InputFile[],
+  phrase?: string,
+): Promise<void> {
   const waiting = await verifyAll(context, files, verifyExport);
   const { signal } = context;
+  const hasSnapshots = waiting.some(({ header }) => header.stores.some(({ window }) => window?.partCount));
+  const needsKeys = phrase !== undefined || (hasSnapshots && waiting.length > 1);
+  const earlyCounts = needsKeys ? await importRoots(context, waiting, phrase) : undefined;
   const warnings = new Map<string, readonly string[]>();
   while (waiting.length > 0) {
     const { store } = await context.client();
     const next = await takeImportable(waiting, (header) => store.checkImport(header, { signal }));
     // Only the last warnings of a store count, because a later file can admit this node.
-    warnings.set(idOf(next.header.stores[0]!), await importOne(context, next));
+    warnings.set(idOf(next.header.stores[0]!), await importOne(context, next, earlyCounts?.get(next)));
   }
   for (const text of [...warnings.values()].flat()) context.output.warn(text);
+}
+
+/** A snapshot opens only with the keys in its root, which a later file or the phrase may bring. Returns what was new in each file. */
+async function importRoots(
+  context: Context,
+  all: readonly Verified[],
+  phrase: string | undefined,
+): Promise<Map<Verified, number>> {
+  const { signal } = context;
+  const waiting = all.filter(({ header }) => header.stores[0]!.window === undefined);
+  const [counts, roots] = [new Map<Verified, number>(), new Map<string, daemon.Store>()];
+  while (waiting.length > 0) {
+    const client = await context.client();
+    const next = await takeImportable(waiting, (header) =>
+      client.store.checkImport({ ...header, stores: header.stores.slice(0, 1) }, { signal }),
+    );
+    const importing = importExport(client, next.file.chunks("importing the root"), {
+      signal,
+      onlyRoot: true,
+    });
+    const { store, newCount } = await next.file.named(importing);
+    counts.set(next, newCount);
+    if (store.parentId.length === 0) roots.set(storeKey(store), store);
+  }
+  if (phrase !== undefined) for (const store of roots.keys()) await recover(context, { store, phrase });
+  return counts;
+}
+
+async function recover(
+  context: Context,
+  { store, phrase }: { store: string; phrase: string },
+): Promise<void> {
+  const [client, { signal, output }] = [await context.client(), context];
+  if ((await client.store.listPeers({ store }, { signal })).peers.some(({ self }) => self)) return;
+  context.progress("recovering with the phrase");
+  const { link: token } = await client.store.link({ store }, { signal });
+  for await (const { warnings } of client.node.join({ token, phrase }, { signal }))
+    for (const text of warnings) output.warn(text);
+  output.note('this node is one of your devices now; "device list" shows the others');
 }
 
 /** Says what each file contains, and fails if the import would. */
@@ -101,11 +148,17 @@ async function takeImportable(
 }
 
 /** Returns the node's warnings. */
-async function importOne(context: Context, verified: Verified): Promise<readonly string[]> {
+async function importOne(context: Context, verified: Verified, earlyCount = 0): Promise<readonly string[]> {
   const { session, signal } = context;
   const { file, header } = verified;
-  const importing = importExport(await context.client(), file.chunks("importing"), { signal });
-  const { store, newCount, warnings } = await file.named(importing);
+  const client = await context.client();
+  const send = () => importExport(client, file.chunks("importing"), { signal });
+  const importing = send().catch((error: unknown) => {
+    if (advises(error, "import-again")) return send();
+    throw error;
+  });
+  const { store, warnings, ...imported } = await file.named(importing);
+  const newCount = earlyCount + imported.newCount;
   // If no store can be selected, for whatever reason, the imported one takes its place.
   if ((await session.seekStore(signal).catch(() => undefined)) === undefined) session.select(store);
   show(context, verified, {

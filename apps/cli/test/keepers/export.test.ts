@@ -47,8 +47,8 @@ test("a saved export opens with the identity of its owner", async () => {
 
 test("a saved export stays locked on another node, until the phrase opens it", async () => {
   const tablet = await RealNode.serving("tablet");
-  expect((await tablet.run(`store import ${FIXTURE}`)).err).toMatch(
-    /run "person recover" with the phrase.*, then import the file again/,
+  expect((await tablet.run(`store import ${FIXTURE}`)).err).toContain(
+    'run "store import" again with --phrase',
   );
   expect(await tablet.answer("store status")).toMatch(/^locked-count +2$/m);
   expect(await tablet.run("get rose")).toMatchObject({
@@ -62,4 +62,21 @@ test("a saved export stays locked on another node, until the phrase opens it", a
   await tablet.answer("put rose red");
   await tablet.answer("put tulip yellow --store beds");
   expect(await tablet.answer("store status")).not.toContain("locked");
+});
+
+test("the phrase restores a saved export with a pruned child in one step", async () => {
+  const tablet = await RealNode.serving("tablet");
+  await tablet.answer(`store import ${FIXTURE} --phrase`);
+  expect(await tablet.answer("get rose --store garden")).toBe("white");
+  expect(await tablet.answer("get tulip --store beds")).toBe("red");
+  await tablet.answer("put tulip yellow --store beds");
+  await tablet.answer(`store import ${FIXTURE} --phrase`);
+  expect(await tablet.answer("get tulip --store beds")).toBe("yellow");
+});
+
+test("a saved export of level 4 shows the write that was kept after a removal, and not the later one", async () => {
+  const reader = await RealNode.serving("reader");
+  await reader.answer(`store import ${join(import.meta.dirname, "../exports/kept-writes.lattice")}`);
+  expect(await reader.answer("list")).toBe("KEY     VALUE\nbefore  1");
+  await reader.answer("store verify");
 });

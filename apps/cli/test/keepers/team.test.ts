@@ -20,7 +20,7 @@ async function keptTeam() {
   await ann.answer("store create team --root --encrypt");
   const token = keeperToken({ dataDirectory, account: "acme" });
   expect(await ann.answer("keeper add --token -", { input: `${token}\n` })).toBe(`added keeper ${key}`);
-  return { ann, keeper, key, token };
+  return { ann, keeper, key, token, dataDirectory };
 }
 
 test("a keeper counts as a copy, has a name everywhere, and is no member", async () => {
@@ -133,4 +133,17 @@ test.each(["create", "copy"])("an old node makes no plain store for store %s --e
   node.isOld = true;
   expect((await run(["store", verb, "safe", "--encrypt"], { node })).err).toContain("too old for --encrypt");
   expect(node.stores).toHaveLength(1);
+});
+
+test("the doctor does not call a store ok whose writes a full keeper has refused", async () => {
+  const { ann, dataDirectory } = await keptTeam();
+  await ann.answer("store create notes --window 1h");
+  await ann.answer("store wait keeper --store team");
+  await ann.answer(`keeper add ${keeperToken({ dataDirectory, account: "acme", quotaBytes: 1 })}`);
+  for (let count = 0; count < 12; count++)
+    await ann.answer(`put k${count} ${"v".repeat(50_000)} --store notes`);
+  const { out } = await ann.run("node doctor");
+  expect(out).toMatch(/^warning +.*notes .*only on this node/m);
+  expect(out).not.toMatch(/^ok +store/m);
+  expect((await ann.run("store why --store team")).out).toMatch(/^warning +keeper \w+ .*full quota/m);
 });

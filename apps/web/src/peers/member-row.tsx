@@ -10,7 +10,13 @@ import { shortHex, toHex } from "../text/hex.ts";
 import { memberName } from "./member-name.ts";
 import type { Standing } from "./standing.ts";
 
-const BADGES = { behind: "warn", unknown: "warn", partial: "plain", complete: "plain" } as const;
+const BADGES = {
+  behind: "warn",
+  unknown: "warn",
+  unchecked: "plain",
+  partial: "plain",
+  complete: "plain",
+} as const;
 
 interface MemberRowProps {
   readonly peer: daemon.Peer;

@@ -3,8 +3,8 @@ import type { daemon } from "@lattice/proto";
 import { toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
 
-/** The most urgent comes first. A member that is `partial` has everything, except for stores that it does not keep. */
-const KINDS = ["behind", "unknown", "partial", "complete"] as const;
+/** The verdicts of the node, the most urgent first. */
+const KINDS = ["behind", "unknown", "unchecked", "partial", "complete"] as const;
 
 export interface Standing {
   readonly peer: daemon.Peer;
@@ -21,7 +21,14 @@ export function standingsOf(
   const byPeer = new Map(receipts?.members.map((receipt) => [toHex(receipt.peer), receipt]));
   return peers
     .filter(({ self }) => !self)
-    .map((peer) => ({ peer, ...judge(byPeer.get(toHex(peer.peer))) }))
+    .map((peer) => {
+      const receipt = byPeer.get(toHex(peer.peer));
+      return {
+        peer,
+        kind: KINDS.find((kind) => kind === receipt?.verdict) ?? "unknown",
+        text: textOf(receipt),
+      };
+    })
     .sort(
       (a, b) =>
         KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind) ||
@@ -30,18 +37,17 @@ export function standingsOf(
     );
 }
 
-function judge(receipt: daemon.MemberReceipt | undefined): Omit<Standing, "peer"> {
-  if (receipt?.absent === true) return { kind: "partial", text: "does not keep this store" };
-  if (receipt?.lackedCount === undefined) return { kind: "unknown", text: "has not confirmed what it has" };
-  const { lackedCount, lackedStores, hasOwnWrites } = receipt;
-  if (lackedCount > 0n) return { kind: "behind", text: `lacks ${countOf(lackedCount, "change")}` };
+function textOf(receipt: daemon.MemberReceipt | undefined): string {
+  if (receipt?.verdict === "complete") return "has every change";
+  if (receipt?.absent === true) return "does not keep this store";
+  if (receipt?.lackedCount === undefined) return "has not confirmed what it has";
+  const { lackedCount, lackedStores, lackedFileCount, hasOwnWrites } = receipt;
+  if (lackedCount > 0n) return `lacks ${countOf(lackedCount, "change")}`;
   if (lackedStores.length > 0)
-    return {
-      kind: "partial",
-      text: `has no confirmed copy of ${countOf(lackedStores.length, "child store")}`,
-    };
-  if (!hasOwnWrites) return { kind: "unknown", text: "has not confirmed your latest change" };
-  return { kind: "complete", text: "has every change" };
+    return `has no confirmed copy of ${countOf(lackedStores.length, "child store")}`;
+  if (!hasOwnWrites) return "has not confirmed your latest change";
+  if (lackedFileCount) return `has every change, but may lack ${countOf(lackedFileCount, "file")}`;
+  return "has every change of the stores that this device can check";
 }
 
 export interface Overall {
@@ -73,7 +79,7 @@ export function overallOf(status: daemon.StoreStatus, standings: readonly Standi
   }
   if (risks.length > 0)
     return { tone: lost.length > 0 ? "problem" : "warning", text: risks[0]!, more: risks.slice(1) };
-  if (first.kind === "partial") return { tone: "plain", about: first, text: first.text, more: [] };
+  if (first.kind !== "complete") return { tone: "plain", about: first, text: first.text, more: [] };
   const offline = counted(standings.filter(({ peer }) => !peer.live).length, `${noun} is`, `${noun}s are`);
   return offline.length === 0
     ? { tone: "good", text: "Everybody has every change", more: [] }

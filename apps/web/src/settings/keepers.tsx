@@ -87,12 +87,12 @@ function KeeperRow({ id, mayChange, keeper }: KeeperRowProps): ReactNode {
   );
 }
 
-function stateText({ live, lackedCount, lackedFileCount }: daemon.Keeper): string {
+function stateText({ live, verdict, summary, lackedCount, lackedFileCount }: daemon.Keeper): string {
   const lacked = [
     ...(lackedCount > 0n ? [countOf(lackedCount, "change")] : []),
     ...(lackedFileCount > 0 ? [countOf(lackedFileCount, "file")] : []),
   ];
-  return `${live ? "Online" : "Offline"}, ${lacked.length === 0 ? "has everything" : `lacks ${lacked.join(" and ")}`}.`;
+  return `${live ? "Online" : "Offline"}, ${verdict === "behind" && lacked.length > 0 ? `lacks ${lacked.join(" and ")}` : summary}.`;
 }
 
 function quotaText({ usedSize, size, full }: NonNullable<daemon.Keeper["quota"]>): string {

@@ -5,14 +5,24 @@
  * about them is of a kind in `HARMLESS`. So a new kind of concern, or a failed check, never passes for "in sync".
  */
 import type { Store } from "@lattice/kernel";
-import { bytesKey, counted, equalBytes, reason, reasonOf, say, type StoreId } from "@lattice/model";
-import type { Entry, Node } from "@lattice/node";
+import {
+  bytesKey,
+  counted,
+  equalBytes,
+  LatticeError,
+  reason,
+  reasonOf,
+  say,
+  type StoreId,
+} from "@lattice/model";
+import type { Entry, Node, Standing } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
-import { checkNode, type Concern, type PeerFacts } from "@lattice/rpc/checks";
+import type { Finding } from "@lattice/model/internal/finding";
+import { checkNode, type PeerFacts } from "@lattice/rpc/checks";
 import { keepersOf } from "../keepers/holders.ts";
 import { SYNC_STALL_MS } from "../limits.ts";
-import { isKeptOnlyHere, MemberLag, partConcerns, storesText } from "./copy-concerns.ts";
+import { isKeptOnlyHere, lagOf, notKeptBy, partConcerns, storesText } from "./copy-concerns.ts";
 import { StoreChecks } from "./store-checks.ts";
 
 /** These kinds do not mean that logs differ, or that data depends on this node alone. */
@@ -27,9 +37,9 @@ const HARMLESS = new Set([
   "files-elsewhere",
   "long-history",
 ]);
-const URGENCY: readonly Concern["verdict"][] = ["problem", "warning", "syncing", "note"];
+const URGENCY: readonly Finding["verdict"][] = ["problem", "warning", "syncing", "note"];
 
-type Placed = Concern & { readonly storeId?: StoreId };
+type Placed = Finding & { readonly storeId?: StoreId };
 type Pacer = ReturnType<Store["pacer"]>;
 
 export class Attention {
@@ -66,13 +76,13 @@ export class Attention {
         return [
           {
             storeId: root.row.id,
-            kind: "unchecked",
+            check: "unchecked",
             verdict: "warning",
             text: reason`it could not be checked: ${reasonOf(error)}`,
           },
         ];
       });
-      if (found.every(({ kind }) => HARMLESS.has(kind))) inSyncRoots.push(root.row.id);
+      if (found.every(({ check }) => HARMLESS.has(check))) inSyncRoots.push(root.row.id);
       else inSync = false;
       for (const concern of found) concerns.push(concern);
     }
@@ -90,47 +100,51 @@ export class Attention {
     const isMember = root !== undefined && departure === undefined;
     const members = isMember ? [...node.membersOf(root).members(), ...keepersOf(node, root)] : [];
     const isShared = members.length > 1;
-    const lags = isShared ? node.holdings.of(root!).members.map((member) => new MemberLag(member)) : [];
+    const report = isMember ? await node.custody.report(root, { pause: () => pacer?.pause() }) : undefined;
+    const parts = new Map(report?.parts.map((part) => [bytesKey(part.store.id), part]));
     const found: Placed[] = [];
-    const absent: string[] = [];
+    const absent = report?.absent.map(({ path }) => path) ?? [];
     let [rootPeers, unconfirmedCount] = [[] as PeerFacts[], 0];
     for (const entry of family) {
       await pacer?.pause();
       if (node.lifecycle.isDestroyed(entry)) continue;
       const { store, row, problem } = entry;
-      const own: Concern[] = [];
-      if (store === undefined) own.push({ kind: "closed", verdict: "problem", text: problem });
+      const own: Finding[] = [];
+      if (store === undefined) own.push({ check: "closed", verdict: "problem", text: problem });
       else if (isMember) {
         const { concerns, peers } = await this.#checks.run(store, members, signal);
-        const part = await node.custody.reportPart(store, lags.length);
+        const part = parts.get(bytesKey(row.id));
+        if (part === undefined) throw new LatticeError("closed", "a store has opened or closed meanwhile");
         if (store === root) rootPeers = peers;
-        for (const lag of lags) lag.add(part);
         if (isShared && !isKeptOnlyHere(part)) unconfirmedCount += part.unconfirmedCount;
-        absent.push(...part.absentChildren);
         own.push(...concerns, ...partConcerns(part, { isShared }));
       }
       const said = new Set(own.map(({ text }) => say(text)));
       for (const text of node.warningsOf(entry))
-        if (!said.has(say(text))) own.push({ kind: "store", verdict: "warning", text });
+        if (!said.has(say(text))) own.push({ check: "store", verdict: "warning", text });
       for (const concern of own) found.push({ ...concern, storeId: row.id });
     }
     if (root === undefined) return found;
-    const ofRoot = this.#ofMembers(root, { lags, peers: rootPeers, unconfirmedCount });
-    if (departure?.kind === "left") ofRoot.push({ kind: "left", verdict: "note", text: departure.text });
+    const ofRoot = this.#ofMembers(root, {
+      standings: report?.standings ?? [],
+      peers: rootPeers,
+      unconfirmedCount,
+    });
+    if (departure?.kind === "left") ofRoot.push({ check: "left", verdict: "note", text: departure.text });
     if (isMember && !isShared)
-      ofRoot.push({ kind: "alone", verdict: "note", text: "it exists only on this node" });
+      ofRoot.push({ check: "alone", verdict: "note", text: "it exists only on this node" });
     if (absent.length > 0)
       ofRoot.push({
-        kind: "not-kept",
+        check: "not-kept",
         verdict: "note",
         text: `this node does not keep ${storesText(absent)}`,
       });
     // The concern of a member that lags already says that it is offline, and why.
     const lagging = new Set(
-      ofRoot.flatMap(({ kind, peer }) => (peer && kind !== "not-kept" ? bytesKey(peer) : [])),
+      ofRoot.flatMap(({ check, peer }) => (peer && check !== "not-kept" ? bytesKey(peer) : [])),
     );
     return [
-      ...found.filter(({ kind, peer }) => kind !== "member-offline" || !lagging.has(bytesKey(peer!))),
+      ...found.filter(({ check, peer }) => check !== "member-offline" || !lagging.has(bytesKey(peer!))),
       ...ofRoot.map((concern) => ({ ...concern, storeId: root.id })),
     ];
   }
@@ -138,21 +152,21 @@ export class Attention {
   #ofMembers(
     root: Store,
     {
-      lags,
+      standings,
       peers,
       unconfirmedCount,
-    }: { lags: readonly MemberLag[]; peers: readonly PeerFacts[]; unconfirmedCount: number },
-  ): Concern[] {
+    }: { standings: readonly Standing[]; peers: readonly PeerFacts[]; unconfirmedCount: number },
+  ): Finding[] {
     const { nowMs } = this.#node;
     const before = this.#progress.get(root);
     const progress = new Map<string, { heldCount: number; sinceMs: number }>();
-    const concerns = lags.flatMap((lag): Concern[] => {
-      const concern = lag.concern(nowMs);
+    const concerns = standings.flatMap((standing): Finding[] => {
+      const concern = lagOf(standing, nowMs);
       if (concern === undefined) return [];
-      const { key, isOnline, isOutdated, activeMs } = lag.member;
+      const { key, isOnline, isOutdated, isFull, activeMs, heldCount } = standing;
       const known = before?.get(bytesKey(key));
-      const sinceMs = known?.heldCount === lag.heldCount ? known.sinceMs : nowMs;
-      progress.set(bytesKey(key), { heldCount: lag.heldCount, sinceMs });
+      const sinceMs = known?.heldCount === heldCount ? known.sinceMs : nowMs;
+      progress.set(bytesKey(key), { heldCount, sinceMs });
       const { problem, route = "" } = peers.find(({ peer }) => equalBytes(peer, key)) ?? {};
       if (problem !== undefined)
         return [
@@ -166,19 +180,21 @@ export class Attention {
       if (route.startsWith("page") || (isOutdated && isOnline)) return [{ ...concern, verdict: "note" }];
       // In a large team, changes also reach members that have no session with this node.
       const isNear = isOnline || nowMs - activeMs < SYNC_STALL_MS;
-      return [isNear && nowMs - sinceMs < SYNC_STALL_MS ? { ...concern, verdict: "syncing" } : concern];
+      return [
+        isNear && !isFull && nowMs - sinceMs < SYNC_STALL_MS ? { ...concern, verdict: "syncing" } : concern,
+      ];
     });
     this.#progress.set(root, progress);
-    return [...withOnlyHere(concerns, unconfirmedCount), ...lags.flatMap((lag) => lag.notKept())];
+    return [...withOnlyHere(concerns, unconfirmedCount), ...standings.flatMap(notKeptBy)];
   }
 }
 
 /** Changes that exist only here are also changes that a member lacks, so they join the concern of that member. */
-function withOnlyHere(concerns: Concern[], count: number): Concern[] {
+function withOnlyHere(concerns: Finding[], count: number): Finding[] {
   if (count === 0 || concerns.some(({ verdict }) => verdict === "syncing")) return concerns;
   const text = `${counted(count, "change")} may exist only on this node`;
   const at = concerns.findIndex(({ verdict }) => verdict === "warning");
-  if (at < 0) return [...concerns, { kind: "only-here", verdict: "warning", count, text }];
+  if (at < 0) return [...concerns, { check: "only-here", verdict: "warning", count, text }];
   const first = concerns[at]!;
   return concerns.with(at, { ...first, text: reason`${first.text}; ${text}` });
 }
@@ -194,6 +210,7 @@ function familiesOf(entries: readonly Entry[]): Entry[][] {
 }
 
 function toMessage({
+  check: kind,
   storeId,
   peer,
   count = 0,
@@ -202,5 +219,13 @@ function toMessage({
   ...rest
 }: Placed): WithReasons<daemon.Concern> {
   const none = new Uint8Array(0);
-  return { ...rest, storeId: storeId ?? none, peer: peer ?? none, count: BigInt(count), remedy, details };
+  return {
+    ...rest,
+    kind,
+    storeId: storeId ?? none,
+    peer: peer ?? none,
+    count: BigInt(count),
+    remedy,
+    details,
+  };
 }

@@ -2,14 +2,14 @@
 import type { Store } from "@lattice/kernel";
 import { stateOf } from "@lattice/kernel/internal";
 import { counted, LatticeError, reason, reasonOf } from "@lattice/model";
-import type { Concern } from "@lattice/rpc/checks";
+import type { Finding } from "@lattice/model/internal/finding";
 import { CONFLICT_COUNT_MAX, CONFLICT_PAGES_MAX } from "../limits.ts";
 
 /** A query that needs an argument or a role refuses with one of these codes. It is not a list for everyone. */
 const REFUSALS = new Set(["invalid-argument", "not-found", "permission-denied"]);
 
 /** A failure of the query is one more concern, so that it hides no other. */
-export async function conflictsOf(store: Store, signal: AbortSignal): Promise<Concern[]> {
+export async function conflictsOf(store: Store, signal: AbortSignal): Promise<Finding[]> {
   if (store.type.methods.get("conflicts")?.kind !== "query") return [];
   try {
     return await countConflicts(store, signal);
@@ -17,11 +17,11 @@ export async function conflictsOf(store: Store, signal: AbortSignal): Promise<Co
     signal.throwIfAborted();
     if (REFUSALS.has(LatticeError.from(error).code)) return [];
     const text = reason`its conflicts could not be counted: ${reasonOf(error)}`;
-    return [{ kind: "unchecked", verdict: "warning", text }];
+    return [{ check: "unchecked", verdict: "warning", text }];
   }
 }
 
-async function countConflicts(store: Store, signal: AbortSignal): Promise<Concern[]> {
+async function countConflicts(store: Store, signal: AbortSignal): Promise<Finding[]> {
   const pacer = store.pacer(signal);
   let [count, cursor] = [0, new Uint8Array(0) as Uint8Array];
   for (let page = 0; page < CONFLICT_PAGES_MAX && count < CONFLICT_COUNT_MAX; page++) {
@@ -36,5 +36,5 @@ async function countConflicts(store: Store, signal: AbortSignal): Promise<Concer
     if (cursor.length === 0) break;
   }
   const text = `${cursor.length > 0 ? "at least " : ""}${counted(count, "conflict")}`;
-  return count === 0 ? [] : [{ kind: "conflicts", verdict: "warning", count, text }];
+  return count === 0 ? [] : [{ check: "conflicts", verdict: "warning", count, text }];
 }

@@ -1,73 +1,47 @@
 /** Puts into words what custody knows about the copies of a root store and those below it. */
-import { advice, bytesKey, counted, durationText, reason, say } from "@lattice/model";
-import type { MemberHolding, PartReport, SingleReport } from "@lattice/node";
-import type { Concern } from "@lattice/rpc/checks";
+import { advice, counted, reason, say } from "@lattice/model";
+import { hasAllWrites, type PartReport, type Standing } from "@lattice/node";
+import type { Finding } from "@lattice/model/internal/finding";
 import { memberLabel } from "../members/find-member.ts";
+import { offlineText } from "../members/standing-text.ts";
 
-/** What one member lacks, summed over the stores of a family. */
-export class MemberLag {
-  readonly member: MemberHolding;
-  /** Grows while the member makes progress, in either direction. */
-  heldCount = 0;
-  #lackedCount = 0;
-  #hasMore = false;
-  #isUnknown = false;
-  readonly #notKept: string[] = [];
+/** Undefined if the holder has the same changes as this node, in all stores that both keep. */
+export function lagOf(standing: Standing, nowMs: number): Finding | undefined {
+  const {
+    key: peer,
+    isOnline,
+    isAbsent,
+    isOutdated,
+    isAhead,
+    isFull,
+    apart,
+    lackedCount: count = 0,
+  } = standing;
+  const about = (check: string, what: string): Finding => ({
+    check,
+    verdict: "warning",
+    peer,
+    count,
+    text: `${memberLabel(standing)} ${what}${isOnline ? "" : `, ${offlineText(standing, nowMs)}`}`,
+    ...(isFull && { remedy: "its quota is full: ask its operator for a larger token" }),
+  });
+  if (isAbsent) return undefined;
+  if (count > 0) return about("member-behind", `lacks ${counted(count, "change")}`);
+  if (apart.length > 0) return about("member-behind", `is on another checkpoint of ${storesText(apart)}`);
+  if (isAhead) return about("member-ahead", "has changes that this node lacks");
+  if (hasAllWrites(standing)) return undefined;
+  return about(
+    "member-unknown",
+    `${isOutdated ? "has software too old to confirm" : "has not confirmed"} what it holds`,
+  );
+}
 
-  constructor(member: MemberHolding) {
-    this.member = member;
-  }
-
-  add({ store, path, copies, aheadMembers }: SingleReport): void {
-    const key = bytesKey(this.member.key);
-    const copy = copies.get(key);
-    if (copy?.isAbsent === true) this.#notKept.push(path);
-    else if (copy?.lackedCount === undefined) this.#isUnknown = true;
-    else {
-      this.#lackedCount += copy.lackedCount;
-      this.#hasMore ||= aheadMembers.has(key);
-      this.#isUnknown ||= copy.lackedCount === 0 && !copy.hasOwnWrites;
-      this.heldCount += store.history.local.summary().count - copy.lackedCount;
-    }
-  }
-
-  /** Undefined if the member has the same changes as this node, in all stores that it keeps. */
-  concern(nowMs: number): Concern | undefined {
-    const { key: peer, isOnline, isAbsent, isOutdated, activeMs } = this.member;
-    const name = memberLabel(this.member);
-    const offline =
-      activeMs === 0 ? "never seen" : `offline for ${durationText(Math.max(0, nowMs - activeMs))}`;
-    const about = (kind: string, text: string, count = 0): Concern => ({
-      kind,
-      verdict: "warning",
-      peer,
-      count,
-      text: isOnline ? text : `${text}, ${offline}`,
-    });
-    const count = this.#lackedCount;
-    if (isAbsent) return undefined;
-    if (count > 0) return about("member-behind", `${name} lacks ${counted(count, "change")}`, count);
-    if (this.#hasMore) return about("member-ahead", `${name} has changes that this node lacks`);
-    if (!this.#isUnknown) return undefined;
-    return about(
-      "member-unknown",
-      `${name} ${isOutdated ? "has software too old to confirm" : "has not confirmed"} what it holds`,
-    );
-  }
-
-  /** A member may choose the stores that it keeps, so this is only a note. */
-  notKept(): Concern[] {
-    if (this.#notKept.length === 0) return [];
-    const what = this.member.isAbsent ? "this store" : storesText(this.#notKept);
-    return [
-      {
-        kind: "not-kept",
-        verdict: "note",
-        peer: this.member.key,
-        text: `${memberLabel(this.member)} does not keep ${what}`,
-      },
-    ];
-  }
+/** A member may choose the stores that it keeps, so this is only a note. */
+export function notKeptBy(standing: Standing): Finding[] {
+  const { key: peer, isAbsent, notKept } = standing;
+  if (!isAbsent && notKept.length === 0) return [];
+  const text = `${memberLabel(standing)} does not keep ${isAbsent ? "this store" : storesText(notKept)}`;
+  return [{ check: "not-kept", verdict: "note", peer, text }];
 }
 
 export function storesText(paths: readonly string[]): string {
@@ -80,11 +54,11 @@ export function isKeptOnlyHere({ copies, isHeardFromAll }: PartReport): boolean 
 }
 
 /** In a store without other members, everything is only here. Its root says that once. */
-export function* partConcerns(part: PartReport, { isShared }: { isShared: boolean }): Iterable<Concern> {
+export function* partConcerns(part: PartReport, { isShared }: { isShared: boolean }): Iterable<Finding> {
   const { lostFileCount, onlyHereFileCount, filesProblem } = part;
   if (lostFileCount > 0)
     yield {
-      kind: "lost-files",
+      check: "lost-files",
       verdict: "problem",
       count: lostFileCount,
       text: `${counted(lostFileCount, "file is", "files are")} damaged or missing here`,
@@ -92,28 +66,28 @@ export function* partConcerns(part: PartReport, { isShared }: { isShared: boolea
     };
   if (say(filesProblem) !== "" && part.store.gate.check("read") === undefined)
     yield {
-      kind: "files-unknown",
+      check: "files-unknown",
       verdict: "warning",
       text: reason`its files cannot be counted: ${filesProblem}`,
     };
   const elsewhereCount = part.absentFileCount - lostFileCount;
   if (elsewhereCount > 0)
     yield {
-      kind: "files-elsewhere",
+      check: "files-elsewhere",
       verdict: "note",
       count: elsewhereCount,
       text: `${counted(elsewhereCount, "file is", "files are")} not on this node, and can be read only while a member with a copy is online`,
     };
   if (isKeptOnlyHere(part))
     yield {
-      kind: "only-here",
+      check: "only-here",
       verdict: "warning",
       text: "no other member keeps this store",
       remedy: reason`on another member, ${advice("choose-children", "choose to fetch it")}`,
     };
   else if (isShared && onlyHereFileCount > 0)
     yield {
-      kind: "files-only-here",
+      check: "files-only-here",
       verdict: "warning",
       count: onlyHereFileCount,
       text: `${counted(onlyHereFileCount, "file")} may exist only on this node`,

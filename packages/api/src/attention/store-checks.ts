@@ -3,7 +3,8 @@ import type { Store } from "@lattice/kernel";
 import { blockReason } from "@lattice/kernel/internal";
 import { bytesKey, equalBytes, hlcToMs, idTimestamp, say, type PubKey } from "@lattice/model";
 import type { Node } from "@lattice/node";
-import { checkStore, type Concern, type PeerFacts } from "@lattice/rpc/checks";
+import type { Finding } from "@lattice/model/internal/finding";
+import { checkStore, type PeerFacts } from "@lattice/rpc/checks";
 import { Role, roleName, type Member } from "@lattice/systemstore";
 import { personOf } from "../members/devices.ts";
 import { conflictsOf } from "./conflict-count.ts";
@@ -11,7 +12,7 @@ import { longHistory } from "./long-history.ts";
 
 interface LogFacts {
   readonly version: string;
-  readonly conflicts: readonly Concern[];
+  readonly conflicts: readonly Finding[];
   readonly voidCount: number;
   /** By `bytesKey` of the author. */
   readonly forks: ReadonlyMap<string, readonly unknown[]>;
@@ -31,7 +32,7 @@ export class StoreChecks {
     store: Store,
     members: readonly Member[],
     signal: AbortSignal,
-  ): Promise<{ concerns: Concern[]; peers: PeerFacts[] }> {
+  ): Promise<{ concerns: Finding[]; peers: PeerFacts[] }> {
     const node = this.#node;
     const { conflicts, voidCount, forks } = await this.#logFacts(store, signal);
     const latestMs = store.history.local
@@ -70,7 +71,7 @@ export class StoreChecks {
     });
     const rebuilding = store.gate.find("rebuilding");
     if (rebuilding)
-      checked.push({ kind: "rebuilding", verdict: "syncing", text: say(blockReason(rebuilding)) });
+      checked.push({ check: "rebuilding", verdict: "syncing", text: say(blockReason(rebuilding)) });
     return { concerns: [...conflicts, ...checked, ...longHistory(store, -aheadMs)], peers };
   }
 
@@ -89,7 +90,7 @@ export class StoreChecks {
       forks: Map.groupBy(forkCount === 0 ? [] : local.forks(), ({ author }) => bytesKey(author)),
       conflicts: block === undefined ? await conflictsOf(store, signal) : [],
     };
-    if (!facts.conflicts.some(({ kind }) => kind === "unchecked")) this.#known.set(store, facts);
+    if (!facts.conflicts.some(({ check }) => check === "unchecked")) this.#known.set(store, facts);
     return facts;
   }
 }

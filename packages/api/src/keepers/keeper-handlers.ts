@@ -5,6 +5,7 @@ import type { KeeperStatus, Node } from "@lattice/node";
 import type { daemon, StoreServiceClient } from "@lattice/proto";
 import type { Handlers } from "@lattice/rpc";
 import type { Member } from "@lattice/systemstore";
+import { keeperText } from "../members/standing-text.ts";
 import { keepersOf } from "./holders.ts";
 
 const KEY_DIGITS_MIN = 4;
@@ -48,7 +49,7 @@ function findKeeper(node: Node, store: Store, word: string): Member {
 }
 
 function toKeeper(status: KeeperStatus, name: string): daemon.Keeper {
-  const { identity, addresses, isOnline, quota, lackedWriteCount, lackedFileCount } = status;
+  const { identity, addresses, isOnline, quota, lackedWriteCount, lackedFileCount, standing } = status;
   return {
     peer: identity,
     name,
@@ -56,6 +57,8 @@ function toKeeper(status: KeeperStatus, name: string): daemon.Keeper {
     live: isOnline,
     lackedCount: BigInt(lackedWriteCount),
     lackedFileCount,
+    verdict: standing.verdict,
+    summary: keeperText(standing),
     ...(quota && {
       quota: { usedSize: BigInt(quota.usedBytes), size: BigInt(quota.quotaBytes), full: quota.isFull },
     }),

@@ -1,10 +1,10 @@
 /** Changes the role of a member that a request names. Pages do that too; see `internal.ts`. */
 import type { Store } from "@lattice/kernel";
 import { advice, LatticeError, reason, type PubKey } from "@lattice/model";
-import { hasGoneAlone, RoleChanges, type NodeCore, type RoleOutcome } from "@lattice/node";
+import { hasGoneAlone, RoleChanges, type Kept, type NodeCore, type RoleOutcome } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { Role, type SystemState } from "@lattice/systemstore";
-import { findDevices, namedIn, type Named } from "./find-member.ts";
+import { findDevices, memberLabel, namedIn, type Named } from "./find-member.ts";
 
 export interface RoleChange {
   readonly store: Store;
@@ -39,8 +39,22 @@ export async function changeRole(
   };
   const outcome = await (role === Role.UNSPECIFIED
     ? node.service(RoleChanges).remove(store, { ...roleRequest, force, signal })
-    : node.service(RoleChanges).change(store, { ...roleRequest, role }));
+    : node.service(RoleChanges).change(store, { ...roleRequest, role, signal }));
   return { store, member, outcome };
+}
+
+export async function keepWrites(
+  node: NodeCore,
+  { member, untilMs, dryRun: isDryRun, ...request }: daemon.KeepWritesRequest,
+): Promise<{ store: Store; name: string; kept: Kept }> {
+  await node.noticeClock();
+  const store = node.open(request.store);
+  const system = node.membersOf(store);
+  const all = [...system.formerMembers(), ...system.members()];
+  const found = findDevices(member, namedIn(system, all), "keep the writes of");
+  const keeping = { devices: found.map(({ key }) => key), untilMs: Number(untilMs) || undefined, isDryRun };
+  const name = found.length > 1 ? found[0].personName : memberLabel(found[0]);
+  return { store, name, kept: await node.service(RoleChanges).keep(store, keeping) };
 }
 
 function isGone(system: SystemState, member: PubKey): boolean {

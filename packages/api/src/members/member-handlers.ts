@@ -1,10 +1,10 @@
 /** Implements the methods of `StoreService` that change roles. */
 import { parseRole } from "@lattice/kernel";
-import { riskText, type Node } from "@lattice/node";
+import { riskText, type Node, type StoreCut } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import { roleName } from "@lattice/systemstore";
-import { changeRole, keyOf, type RoleChange } from "./change-role.ts";
+import { changeRole, keepWrites, keyOf, type RoleChange } from "./change-role.ts";
 import { handOver, revokeDevice } from "./devices.ts";
 import { memberLabel } from "./find-member.ts";
 import { toReadiness } from "../stores/upgrade-store.ts";
@@ -19,6 +19,7 @@ export interface MemberHandlers {
     options: { signal: AbortSignal },
   ) => Promise<Reply>;
   readonly handOver: (request: daemon.HandOverRequest) => Promise<Reply>;
+  readonly keepWrites: (request: daemon.KeepWritesRequest) => Promise<daemon.KeepWritesReply>;
   readonly readmit: (request: daemon.ReadmitRequest) => Promise<Reply>;
 }
 
@@ -34,6 +35,20 @@ export function memberHandlers(node: Node): MemberHandlers {
     revokeDevice: async (request, { signal }) =>
       toReply(node, await revokeDevice(node, request, signal), { isOfDevice: true }),
     handOver: async (request) => toReply(node, await handOver(node, request)),
+    keepWrites: async (request) => {
+      const { store, name, kept } = await keepWrites(node, request);
+      return {
+        name,
+        stores: kept.stores.map((each) =>
+          toStoreCut({ ...each, elsewhereCount: 0, onlyMemberCount: 0, finalCount: 0 }),
+        ),
+        raisesLevel: kept.raisesLevel,
+        outdated: kept.outdated.map((each) => ({
+          ...toReadiness(node.membersOf(store), each),
+          name: node.labelOf(store, each.peer),
+        })),
+      };
+    },
     readmit: async ({ store, member, role }) => {
       const opened = node.open(store);
       const key = keyOf(node, opened, { member, purpose: "readmit" });
@@ -51,14 +66,7 @@ function toReply(node: Node, { store, member, outcome }: RoleChange, { isOfDevic
     name: isOfDevice ? members.memberName(member) : members.personName(member),
     roleFrom: roleName(from),
     roleTo: roleName(to),
-    cuts: (cut?.stores ?? []).map((each) => ({
-      storeId: each.store.id,
-      name: each.name,
-      keptCount: BigInt(each.keptCount),
-      cutCount: BigInt(each.cutCount),
-      elsewhereCount: BigInt(each.elsewhereCount),
-      onlyMemberCount: BigInt(each.onlyMemberCount),
-    })),
+    cuts: (cut?.stores ?? []).map(toStoreCut),
     uncutChildren: [...(cut?.uncutChildren ?? [])],
     admitted: (cut?.admitted ?? []).map(({ key, name, role, isCut }) => ({
       peer: key,
@@ -74,5 +82,17 @@ function toReply(node: Node, { store, member, outcome }: RoleChange, { isOfDevic
     warnings: [...warnings],
     atRisk: atRisk.map(riskText),
     outdated: outdated.map((each) => toReadiness(members, each)),
+  };
+}
+
+function toStoreCut(cut: StoreCut): daemon.StoreCut {
+  return {
+    storeId: cut.store.id,
+    name: cut.name,
+    keptCount: BigInt(cut.keptCount),
+    cutCount: BigInt(cut.cutCount),
+    elsewhereCount: BigInt(cut.elsewhereCount),
+    onlyMemberCount: BigInt(cut.onlyMemberCount),
+    ...(cut.finalCount > 0 && { finalCount: BigInt(cut.finalCount) }),
   };
 }

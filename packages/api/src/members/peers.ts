@@ -11,6 +11,7 @@ import {
   toHex,
   type PubKey,
 } from "@lattice/model";
+import { ok, warning, type Finding, type WholeFinding } from "@lattice/model/internal/finding";
 import type { Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
@@ -20,12 +21,15 @@ import { personOf } from "./devices.ts";
 import { keepersOf, namedHolders } from "../keepers/holders.ts";
 import { findDevices } from "./find-member.ts";
 import { pageOf, type PageOptions } from "../list-page.ts";
-import { toMemberReceipt } from "./receipts-reply.ts";
+import { copyText, standingText } from "./standing-text.ts";
 
-export function listPeers(node: Node, store: Store, paging: PageOptions): WithReasons<daemon.ListPeersReply> {
-  node.holdings.poll(store);
+export async function listPeers(
+  node: Node,
+  store: Store,
+  paging: PageOptions,
+): Promise<WithReasons<daemon.ListPeersReply>> {
+  const copies = await copyTexts(node, store);
   const live = new Set(node.livePeers(store).map(bytesKey));
-  const copies = copyTexts(node, store);
   const forks = Map.groupBy(store.history.local.forks(), ({ author }) => bytesKey(author));
   const members = node.membersOf(store);
   const { items, next } = pageOf(members.members(), ({ key }) => key, paging);
@@ -54,7 +58,9 @@ export function listPeers(node: Node, store: Store, paging: PageOptions): WithRe
     ...personField(node, store, member.key),
     outranked:
       store.roster.can(node.self, "admin") &&
-      members.keysOf(member.key).every((each) => store.roster.outranks(node.self, each)),
+      members
+        .keysOf(member.key)
+        .every((each) => members.isFormerMember(each) || store.roster.mayRevoke(node.self, each)),
   }));
   const isFirstPage = paging.cursor.length === 0;
   const former = isFirstPage ? members.formerMembers() : [];
@@ -74,21 +80,11 @@ function personField(node: Node, store: Store, key: PubKey): Pick<daemon.Peer, "
   return person === undefined ? {} : { person };
 }
 
-/** By `bytesKey`. A child that is still opening counts as unconfirmed. */
-function copyTexts(node: Node, store: Store): Map<string, string> {
+/** By `bytesKey`. */
+async function copyTexts(node: Node, store: Store): Promise<Map<string, string>> {
   if (node.departures.stateOf(store)?.kind === "left") return new Map();
-  const { open, closed } = node.familyOf(store);
-  const children = [
-    ...open.slice(1).map((part) => ({ path: part.path, copies: node.holdings.copies(part.store) })),
-    ...closed.map(({ path }) => ({ path, copies: new Map() })),
-  ];
-  const { members } = node.holdings.of(store);
-  return new Map(
-    members.map((member) => [
-      bytesKey(member.key),
-      toMemberReceipt(member, { children, nowMs: node.nowMs }).summary,
-    ]),
-  );
+  const { standings } = await node.custody.report(store);
+  return new Map(standings.map((each) => [bytesKey(each.key), standingText(each, node.nowMs)]));
 }
 
 function toFormer(members: SystemState, { key, name }: Member): daemon.FormerMember {
@@ -139,7 +135,48 @@ export async function why(
       name,
       ...(await node.diagnosis.examine(store, key, signal)),
     }));
-  return { members: await Promise.all(members), steps: node.diagnosis.ofStore(store) };
+  const examined = await Promise.all(members);
+  const now = await node.pruning.settled(store);
+  const copies = await copySteps(node, now, { examined, signal });
+  return {
+    members: examined.map((each) => ({
+      ...each,
+      steps: [...each.steps, ...(copies.get(bytesKey(each.peer)) ?? [])],
+    })),
+    steps: node.diagnosis.ofStore(now),
+  };
+}
+
+/** The steps so far are about one store. These judge its children and files too, for each member that has passed them. */
+async function copySteps(
+  node: Node,
+  store: Store,
+  {
+    examined,
+    signal,
+  }: { examined: readonly { peer: PubKey; steps: readonly Finding[] }[]; signal: AbortSignal },
+): Promise<Map<string, WholeFinding[]>> {
+  const passed = examined.filter(({ steps }) => steps.every(({ verdict }) => verdict === "ok"));
+  if (passed.length === 0) return new Map();
+  const ofChildren = await Promise.all(
+    passed.map(
+      async ({ peer }) => [bytesKey(peer), await node.diagnosis.examineBelow(store, peer, signal)] as const,
+    ),
+  );
+  const now = await node.pruning.settled(store);
+  await node.custody.refresh(now);
+  const { standings } = await node.custody.report(now);
+  return new Map(
+    ofChildren.map(([key, faults]) => {
+      const standing = standings.find((each) => bytesKey(each.key) === key);
+      if (standing === undefined || standing.verdict === "complete") return [key, faults];
+      const text = `it ${copyText(standing)}`;
+      const isFault =
+        standing.verdict === "behind" || (standing.verdict === "unknown" && !standing.isOutdated);
+      const remedy = standing.isFull ? "ask its operator for a larger token" : "";
+      return [key, [...faults, isFault ? warning("copy", text, remedy) : ok("copy", text)]];
+    }),
+  );
 }
 
 function assertNotFormer(members: SystemState, name: string): void {

@@ -1,20 +1,10 @@
 /** Puts into words who holds what of a store and those below it. The command line and the page show these texts as they are. */
-import {
-  advice,
-  bytesKey,
-  counted,
-  durationText,
-  equalBytes,
-  joinReasons,
-  reason,
-  type Reason,
-} from "@lattice/model";
+import { advice, bytesKey, counted, equalBytes, joinReasons, reason, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { CustodyReport, MemberHolding, Node, PartReport } from "@lattice/node";
+import type { CustodyReport, Node, PartReport, Standing } from "@lattice/node";
 import { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
-
-const NAMED_STORE_COUNT_MAX = 3;
+import { standingText } from "./standing-text.ts";
 
 /** `awayMs` is 0 for the default. */
 export async function receiptsReply(
@@ -26,14 +16,9 @@ export async function receiptsReply(
   if (node.departures.stateOf(store)?.kind === "left" && node.departures.isHandedOver(store))
     return daemon.ReceiptsReply.create({ summary: "the members have all your writes" });
   const report = await node.custody.report(store, { awayMs: awayMs || undefined });
-  const [, ...children] = report.parts;
   const names = node.membersOf(store);
-  const members = report.holdings.members.map((member) =>
-    toMemberReceipt(member, { children, nowMs: node.nowMs }),
-  );
+  const members = report.standings.map((each) => toMemberReceipt(each, node.nowMs));
   const noun = node.keepersOf(store).length === 0 ? "members" : "members and keepers";
-  const isUncounted =
-    report.closed.length > 0 || report.parts.some(({ filesProblem }) => filesProblem !== "");
   return {
     summary: joinReasons(
       [writesText(report, members, noun), ...filesTexts(report), ...closedTexts(report)],
@@ -44,13 +29,13 @@ export async function receiptsReply(
     unconfirmedCount: BigInt(report.unconfirmedCount),
     members,
     children: childrenOf(report),
-    stableFrontier: report.holdings.stableFrontier.map(({ author, seq, id }) => ({
+    stableFrontier: report.stableFrontier.map(({ author, seq, id }) => ({
       author,
       name: names.memberName(author),
       seq: BigInt(seq),
       id,
     })),
-    ...(isUncounted && { uncounted: true }),
+    ...(report.isUncounted && { uncounted: true }),
     ...(chosen !== undefined && chosen.length > 0 && { byAuthor: authorCounts(node, store, chosen) }),
   };
 }
@@ -70,56 +55,26 @@ function authorCounts(node: Node, store: Store, member: Uint8Array): daemon.Auth
   };
 }
 
-/** Its `summary` completes a sentence that starts with the member's name. */
-export function toMemberReceipt(
-  member: MemberHolding,
-  { children, nowMs }: { children: readonly Pick<PartReport, "path" | "copies">[]; nowMs: number },
-): daemon.MemberReceipt {
-  const { key, name, isOnline, activeMs, isAway } = member;
-  const mapKey = bytesKey(key);
-  let { lackedCount, hasOwnWrites } = member;
-  const [absent, unconfirmed] = [[], []] as [string[], string[]];
-  for (const { path, copies } of lackedCount === undefined ? [] : children) {
-    const copy = copies.get(mapKey);
-    if (copy?.lackedCount === undefined) (copy?.isAbsent === true ? absent : unconfirmed).push(path);
-    lackedCount! += copy?.lackedCount ?? 0;
-    hasOwnWrites &&= copy?.hasOwnWrites === true;
-  }
-  const stores = [...listed("does not keep", absent), ...listed("has not confirmed", unconfirmed)];
-  const held =
-    stores.length > 0 && lackedCount === 0 ? [] : [heldText({ ...member, lackedCount, hasOwnWrites })];
-  const contact =
-    activeMs === 0 ? "never seen" : `offline for ${durationText(Math.max(0, nowMs - activeMs))}`;
+function toMemberReceipt(standing: Standing, nowMs: number): daemon.MemberReceipt {
+  const { key, name, verdict, lackedCount, lackedFileCount, notKept, unconfirmed, apart } = standing;
   return {
     peer: key,
     name,
-    summary: [...held, ...stores, ...(isOnline ? [] : [contact])].join(", "),
+    summary: standingText(standing, nowMs),
+    verdict,
     ...(lackedCount !== undefined && { lackedCount: BigInt(lackedCount) }),
-    lackedStores: [...absent, ...unconfirmed],
-    absent: member.isAbsent,
-    hasOwnWrites,
-    live: isOnline,
-    activeMs: BigInt(Math.floor(activeMs)),
-    away: isAway,
+    ...(lackedFileCount > 0 && { lackedFileCount }),
+    lackedStores: lackedCount === undefined ? [] : [...notKept, ...unconfirmed, ...apart],
+    absent: standing.isAbsent,
+    hasOwnWrites: standing.hasOwnWrites && !standing.isAbsent && notKept.length === 0,
+    live: standing.isOnline,
+    activeMs: BigInt(Math.floor(standing.activeMs)),
+    away: standing.isAway,
   };
 }
 
-function listed(verb: string, paths: readonly string[]): string[] {
-  if (paths.length > NAMED_STORE_COUNT_MAX) return [`${verb} ${paths.length} child stores`];
-  return paths.length === 0 ? [] : [`${verb} ${paths.map((path) => `"${path}"`).join(" and ")}`];
-}
-
-function heldText({ lackedCount, isAbsent, isOutdated, hasOwnWrites }: MemberHolding): string {
-  if (isAbsent) return "does not keep this store";
-  if (lackedCount === undefined)
-    return `cannot confirm (${isOutdated ? "older software" : "no receipt yet"})`;
-  if (lackedCount > 0) return `lacks ${counted(lackedCount, "write")}`;
-  // This node lost writes that the receipt names, so it cannot tell which of its writes they follow.
-  return hasOwnWrites ? "has everything" : "has not confirmed your latest write";
-}
-
 function writesText(
-  { parts, holdings, unconfirmedCount }: CustodyReport,
+  { parts, standings, unconfirmedCount }: CustodyReport,
   members: readonly daemon.MemberReceipt[],
   noun: string,
 ): string {
@@ -129,9 +84,9 @@ function writesText(
     history.local.tips(author).some(({ seq }) => seq > 0),
   );
   if (written.length === 0) return "this node has not written yet";
-  const hasAll = ({ key }: MemberHolding): boolean =>
+  const hasAll = ({ key }: Standing): boolean =>
     written.every(({ copies }) => copies.get(bytesKey(key))?.hasOwnWrites === true);
-  const heldCount = 1 + holdings.members.filter(hasAll).length;
+  const heldCount = 1 + standings.filter(hasAll).length;
   if (heldCount > members.length) return "everybody has your latest write";
   return heldCount === 1
     ? "each of your writes has a second copy"
@@ -154,13 +109,10 @@ function onlyHereText(parts: readonly PartReport[]): string {
 }
 
 /** In a store without other members, all files are only here. */
-function filesTexts({ parts, holdings }: Pick<CustodyReport, "parts" | "holdings">): Reason[] {
+function filesTexts({ parts, standings }: Pick<CustodyReport, "parts" | "standings">): Reason[] {
   const sum = (field: "onlyHereFileCount" | "lostFileCount"): number =>
     parts.reduce((total, part) => total + part[field], 0);
-  const [onlyHere, lost] = [
-    holdings.members.length === 0 ? 0 : sum("onlyHereFileCount"),
-    sum("lostFileCount"),
-  ];
+  const [onlyHere, lost] = [standings.length === 0 ? 0 : sum("onlyHereFileCount"), sum("lostFileCount")];
   const problem = parts.find(({ filesProblem }) => filesProblem !== "")?.filesProblem;
   return [
     ...(onlyHere === 0 ? [] : [`${counted(onlyHere, "file")} may exist only on this node`]),
@@ -181,15 +133,15 @@ function closedTexts({ closed }: CustodyReport): string[] {
 
 function childrenOf({
   parts: [, ...children],
-  holdings,
+  standings,
   closed,
   absent,
 }: CustodyReport): WithReasons<daemon.ChildCopies>[] {
   const open = children.map((part) => {
-    const writes = part.unconfirmedCount > 0 && holdings.members.length > 0 ? [onlyHereText([part])] : [];
+    const writes = part.unconfirmedCount > 0 && standings.length > 0 ? [onlyHereText([part])] : [];
     return {
       path: part.path,
-      summary: joinReasons([...writes, ...filesTexts({ parts: [part], holdings })], "; "),
+      summary: joinReasons([...writes, ...filesTexts({ parts: [part], standings })], "; "),
     };
   });
   return [

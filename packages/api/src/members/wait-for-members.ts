@@ -17,7 +17,7 @@ import { WAIT_MS, WAIT_MS_MAX } from "../limits.ts";
 import { checkedFile, filesOf } from "../files/content-handlers.ts";
 import { namedHolders } from "../keepers/holders.ts";
 import { findDevices, memberLabel } from "./find-member.ts";
-import { toMemberReceipt } from "./receipts-reply.ts";
+import { standingText } from "./standing-text.ts";
 
 /** Longer numbers are the start of a key. */
 const COUNT = /^-?\d{1,7}$/;
@@ -57,7 +57,7 @@ export async function waitForMembers(
   const parts = await node.custody.wait(store, { shortfall, scope, files, timeoutMs, signal });
   const failed = parts.find(({ short }) => short !== undefined);
   if (failed !== undefined)
-    throw failureOf(node, failed, { quorum, isTop: failed === parts[0], oneWrite: request.oneWrite });
+    throw await failureOf(node, failed, { quorum, isTop: failed === parts[0], oneWrite: request.oneWrite });
   const hasAll = (key: PubKey): boolean =>
     parts.every(({ holders }) => holders.some((each) => equalBytes(each, key)));
   return {
@@ -85,17 +85,17 @@ export async function waitForMembers(
   };
 }
 
-function failureOf(
+async function failureOf(
   node: Node,
   part: OpenPart & Waited,
   { quorum, isTop, oneWrite }: { quorum: Quorum; isTop: boolean; oneWrite: boolean },
-): LatticeError {
+): Promise<LatticeError> {
   const { store, path, short, holders, full } = part;
   const [held, wanted] = [String(heldCount(quorum, holders)), String(quorum.count)];
   const details = { written: "true", held, wanted };
   const place = isTop ? "" : ` in "${path}"`;
   if (short === "writes") {
-    const why = explain(node, store, { quorum, holders });
+    const why = await explain(node, store, { quorum, holders });
     const text = oneWrite
       ? `written here, held by ${held} of ${wanted}: ${why}; the write stays and syncs later, so do not repeat it`
       : `the writes${place} are held by ${held} of ${wanted}: ${why}; they stay and sync later, so you can wait again`;
@@ -167,24 +167,20 @@ function heldCount({ count, named }: Quorum, holders: readonly PubKey[]): number
   return namedCount + Math.min(holders.length - namedCount, count - named.length);
 }
 
-function explain(
+async function explain(
   node: Node,
   store: Store,
   { quorum, holders }: { quorum: Quorum; holders: readonly PubKey[] },
-): string {
+): Promise<string> {
   if (!node.entries().some((entry) => entry.store === store)) return "the store was closed";
   const held = new Set(holders.map(bytesKey));
   const wouldHelp = (key: PubKey): boolean =>
     heldCount(quorum, [...holders, key]) > heldCount(quorum, holders);
-  const missing = node.holdings
-    .of(store)
-    .members.filter(({ key }) => !held.has(bytesKey(key)) && wouldHelp(key));
+  const { standings } = await node.custody.report(store);
+  const missing = standings.filter(({ key }) => !held.has(bytesKey(key)) && wouldHelp(key));
   const texts = missing
     .slice(0, EXPLAINED_COUNT_MAX)
-    .map(
-      (member) =>
-        `${memberLabel(member)} ${toMemberReceipt(member, { children: [], nowMs: node.nowMs }).summary}`,
-    );
+    .map((each) => `${memberLabel(each)} ${standingText(each, node.nowMs)}`);
   return [
     ...texts,
     ...(missing.length > texts.length ? [`and ${missing.length - texts.length} more`] : []),

@@ -15,8 +15,16 @@ export interface PruningHandlers {
 
 export function pruningHandlers(node: Node): PruningHandlers {
   return {
-    prune: async ({ store, from, force }, { signal }) =>
-      toWindow(node, await node.pruning.prune(node.open(store), { from: from || undefined, force, signal }))!,
+    prune: async ({ store, from, replace, force }, { signal }) =>
+      toWindow(
+        node,
+        await node.pruning.prune(node.open(store), {
+          from: from || undefined,
+          replace: replace || undefined,
+          force,
+          signal,
+        }),
+      )!,
     erase: async ({ store, key, force }, { signal }) => {
       const opened = node.open(store);
       const before = key && deleting(opened, key);

@@ -6,7 +6,6 @@ import type { Entry, NodeCore } from "@lattice/node";
 import type { ChildRequest } from "../calls.ts";
 import type { StoreInfo } from "../types.ts";
 import type { Host } from "./host.ts";
-import { isInSync } from "./is-in-sync.ts";
 import { assertMember } from "./members.ts";
 import { waitUntil } from "./wait-until.ts";
 
@@ -37,7 +36,7 @@ export function findStore(host: Host, { store, type }: { store: string | undefin
   );
 }
 
-/** A child arrives a moment after its parent, and its writes after that, so this waits a little while other members are connected. */
+/** A child arrives a moment after its parent. While other members are connected, this waits a little for it, and then for its first sync. */
 export async function findChild(
   node: NodeCore,
   parent: Store,
@@ -45,14 +44,18 @@ export async function findChild(
   signal: AbortSignal,
 ): Promise<Entry> {
   const find = (): Entry | undefined => node.resolveBelow(node.entryOf(parent), name);
-  const isNew = (find()?.store?.history.local.summary().count ?? 1) === 1;
+  const first = find()?.store;
+  const isNew = first === undefined || node.holdings.isBehind(first);
   // The successor of a destroyed child may be on its way too.
   const hasArrived = (): boolean => {
     const found = find();
-    if (found === undefined || node.lifecycle.isDestroyed(found)) return false;
-    return !isNew || found.store === undefined || isInSync(node, found.store);
+    return found !== undefined && !node.lifecycle.isDestroyed(found);
   };
   if (node.livePeers(parent).length > 0) await waitUntil(hasArrived, signal);
+  const arriving = isNew && node.livePeers(parent).length > 0 ? find()?.store : undefined;
+  if (arriving !== undefined && !node.custody.isInSync(arriving))
+    await node.custody.catchUp(arriving, signal);
+  await node.whenAllSwitched();
   const child = find();
   if (child !== undefined) return child;
   throw new LatticeError(

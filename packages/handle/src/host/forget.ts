@@ -17,6 +17,11 @@ export async function forgetAll(host: Host, force: boolean, signal: AbortSignal)
       "failed-precondition",
       `only ${words.self} has the keys of its team, so no keeper could bring it back: add a device, or pass { force: true }`,
     );
+  if (!force && roots.some((root) => isOnlyOwner(node, root)))
+    throw new LatticeError(
+      "failed-precondition",
+      `${words.self} is the only owner of its team, and nobody could replace it: add a device, hand the team over, or pass { force: true }`,
+    );
   for (const root of roots) {
     await forget(host, root, force);
     signal.throwIfAborted();
@@ -29,6 +34,16 @@ function isOnlyReader(node: NodeCore, root: Entry): boolean {
   if (row.isEncrypted !== true || store === undefined || node.lifecycle.isDestroyed(root)) return false;
   const { system } = store;
   return system.memberCount() === 1 && system.isMember(node.self) && !system.recoveryKeyOf(node.self);
+}
+
+/** An owner with a recovery phrase can return. One without other members leaves nobody behind. */
+function isOnlyOwner(node: NodeCore, root: Entry): boolean {
+  const { store } = root;
+  if (store === undefined || node.lifecycle.isDestroyed(root) || node.departures.isOutside(store))
+    return false;
+  const { system, roster } = store;
+  const canReturn = system.recoveryKeys().some((key) => roster.can(key, "own"));
+  return roster.isLastOwner(node.self) && system.memberKeys().length > 1 && !canReturn;
 }
 
 export async function forget({ node, words }: Host, root: Entry, force: boolean): Promise<void> {

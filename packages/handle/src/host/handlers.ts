@@ -20,6 +20,7 @@ import { callMethod, streamMethod } from "./store-calls.ts";
 import { statusOf, watchStatus } from "./store-status.ts";
 import { betweenSwitches } from "./between-switches.ts";
 import { untilConfirmed } from "./until-confirmed.ts";
+import { untilSynced } from "./until-synced.ts";
 import { watch } from "./watch.ts";
 import { createRoot } from "./with-phrase.ts";
 
@@ -63,6 +64,10 @@ export function handlersOf(host: Host): Handlers {
   const join: Handlers["join"] = (request, signal) => joinOnce(host, request, signal);
   const setRole = changing((calls) => calls.setRole);
   const remove = changing((calls) => calls.remove);
+  const prune: Handlers["prune"] = once(async (request, signal) => {
+    const { store, ...choices } = writable(request);
+    await (await node.windows.load()).prune(opened(store), { ...choices, signal });
+  });
   const renaming = (isOfPerson: boolean): Handlers["rename"] =>
     once((request) => rename(node, opened(writable(request).store), { name: request.name, isOfPerson }));
   return {
@@ -112,6 +117,7 @@ export function handlersOf(host: Host): Handlers {
     status: repeatable((store) => statusOf(host, opened(store))),
     watchStatus: (store, signal) => watchStatus(host, store, signal),
     confirmed: repeatable((store, signal) => untilConfirmed(host, store, signal)),
+    synced: (request, signal) => untilSynced(host, request, signal),
     watchHoldings: (store, signal) => watchHoldings(host, store, signal),
     fileHolders: repeatable(({ store, files }) => fileHolders(node, opened(store), files)),
     members: repeatable((store) => membersOf(node, opened(store))),
@@ -124,6 +130,7 @@ export function handlersOf(host: Host): Handlers {
     remove,
     removeWithPhrase: remove,
     removeDevice: changing((calls) => calls.removeDevice),
+    keepWrites: changing((calls) => calls.keepWrites),
     handOver: changing((calls) => calls.handOver),
     rename: renaming(false),
     renamePerson: renaming(true),
@@ -134,10 +141,8 @@ export function handlersOf(host: Host): Handlers {
     upgrade: repeatable(async (store) => {
       await node.upgrade(node.rootOf(opened(writable({ store }).store)));
     }),
-    prune: once(async (request, signal) => {
-      const { store, isErasure, force } = writable(request);
-      await (await node.windows.load()).prune(opened(store), { isErasure, force, signal });
-    }),
+    prune,
+    pruneWithCheckpoints: prune,
     leave: once((store, signal) => node.departures.leave(opened(store), { signal })),
     forget: once(({ store, force }) => forget(host, resolve(host, store), force)),
   };

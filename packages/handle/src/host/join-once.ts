@@ -4,7 +4,6 @@ import type { JoinEvent, JoinRequest } from "../calls.ts";
 import { JOIN_CHILD_COUNT_MAX } from "../limits.ts";
 import { assertType, infoOf, openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
-import { isInSync } from "./is-in-sync.ts";
 import { waitUntil } from "./wait-until.ts";
 import { joinWithPhrase } from "./with-phrase.ts";
 
@@ -19,7 +18,7 @@ export async function* joinOnce(
   const copy = known?.store;
   // Somebody with a new invite may have been removed, which a device learns only from a member.
   if (copy !== undefined && host.isOffline?.() !== true && whyInviteAdmitsNobody(copy, invite) !== "")
-    await waitUntil(() => isInSync(node, copy) || node.departures.isOutside(copy), signal);
+    await waitUntil(() => node.custody.isInSync(copy) || node.departures.isOutside(copy), signal);
   const isJoining = known === undefined || !isMember(node, known);
   let advice: readonly string[] = [];
   try {

@@ -46,7 +46,11 @@ export async function keepers(host: Host, request: Argument<"keepers">): Promise
   const store = openedStore(host, request.store);
   if (host.node.keepersOf(store).length === 0) return [];
   const all = await (await host.node.keepers()).status(store);
-  return all.map(({ identity, ...status }) => ({ key: toHex(identity), ...status }));
+  return all.map(({ identity, standing, ...status }) => ({
+    key: toHex(identity),
+    ...status,
+    hasEverything: standing.verdict === "complete",
+  }));
 }
 
 export async function addKeeper(

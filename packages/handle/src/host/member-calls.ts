@@ -1,5 +1,10 @@
 /** The calls that create a team, and that change its members and keepers. A page loads them on first use. */
-import { changeRole, handOver as handOverStore, revokeDevice } from "@lattice/api/internal";
+import {
+  changeRole,
+  handOver as handOverStore,
+  keepWrites as keep,
+  revokeDevice,
+} from "@lattice/api/internal";
 import { parseRole } from "@lattice/kernel";
 import type { Argument } from "../calls.ts";
 import type { Host } from "./host.ts";
@@ -32,12 +37,17 @@ export async function remove(
 
 export async function removeDevice(
   host: Host,
-  { sinceMs, keep, phrase, ...request }: Argument<"removeDevice">,
+  { sinceMs, phrase, ...request }: Argument<"removeDevice">,
   signal: AbortSignal,
 ): Promise<void> {
-  const cut = { sinceMs: BigInt(sinceMs), keep: [...keep] };
+  const cut = { sinceMs: BigInt(sinceMs), keep: [...request.keep] };
   await revokeDevice(host.node, { ...request, ...FROM_NOW, ...cut, ...given(phrase) }, signal);
   await tellKeepers(host, request.store);
+}
+
+export async function keepWrites(host: Host, request: Argument<"keepWrites">): Promise<number> {
+  const { kept } = await keep(host.node, { ...request, untilMs: 0n, dryRun: false });
+  return kept.stores.reduce((sum, { keptCount }) => sum + keptCount, 0);
 }
 
 export async function handOver(host: Host, { phrase, ...request }: Argument<"handOver">): Promise<void> {

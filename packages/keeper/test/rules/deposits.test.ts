@@ -56,7 +56,12 @@ function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
   const pruning = { checkpoint: (): object | undefined => undefined };
   const log = vi.fn<(...line: unknown[]) => void>();
   const deposits = new Deposits(
-    partOf({ clock, windows: { loaded: pruning }, catalog: { open: () => [store] }, files: { of: async () => files } }),
+    partOf({
+      clock,
+      windows: { loaded: pruning },
+      catalog: { open: () => [store] },
+      files: { of: async () => files },
+    }),
     {
       storage,
       quota: new Quota("team", { registry, clock }),

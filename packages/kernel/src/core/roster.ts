@@ -4,13 +4,12 @@
  * Roles are ordered: reader, writer, admin, owner. Other code asks for a right instead of comparing them. A child store has no
  * members of its own, so its roster answers from its root. While the root is closed, nobody has a right.
  */
-import { bytesKey, compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import {
   compareRanks,
-  KeyKind,
+  mayRevoke,
   rankOf,
-  remainingRole,
   Role,
   roleName,
   SystemState,
@@ -95,38 +94,9 @@ export class Roster {
     return compareRanks(rank(member), rank(other)) > 0;
   }
 
-  /** Whether a revocation by `member` would end the grants of `other`: all by rank, or those in its own person as an older key. */
+  /** See `mayRevoke` of the system table. */
   mayRevoke(member: PubKey, other: PubKey): boolean {
-    if (equalBytes(member, other) || !this.can(member, "read")) return false;
-    const table = this.#table;
-    const { terms = [] } = table.standingOf(other) ?? {};
-    // A step down does not bind an invite or a thief, so their grants keep their rank.
-    const isInvite = table.kindOf(other) === KeyKind.INVITE;
-    const isDistrusted = isInvite || equalBytes(table.personOf(other), table.personOf(member));
-    const revoked = terms.map((term) => ({
-      ...term,
-      revocations: term.revocations.filter(({ cut }) => cut),
-    }));
-    const left = rankOf({ terms: isDistrusted ? revoked : terms, revocations: [] });
-    // A thief may have removed the device. Revoking it again must still count once that is undone.
-    const isOut = isDistrusted && !isInvite && left.role === Role.UNSPECIFIED;
-    const whole = terms.map((term) => ({ ...term, revocations: [] }));
-    const theirs = isOut ? rankOf({ terms: whole, revocations: [] }) : left;
-    const standing = table.standingOf(member) ?? { terms: [], revocations: [] };
-    if (this.can(member, "admin") && compareRanks(rankOf(standing), theirs) > 0) return true;
-    const own = table.hasPeople() ? standing.terms : [];
-    const isEnded = (term: weaver.Term): boolean =>
-      own.some(
-        (mine) =>
-          equalBytes(mine.person ?? member, term.person ?? other) &&
-          compareBytes(mine.id, term.id) < 0 &&
-          remainingRole(mine) >= Math.max(Role.READER, remainingRole(term)),
-      );
-    // A thief can let a key join another person too, which must not protect it.
-    const shared = terms.filter((term) =>
-      own.some((mine) => equalBytes(mine.person ?? member, term.person ?? other)),
-    );
-    return own.length > 0 && (shared.length > 0 || terms.length === 0) && shared.every(isEnded);
+    return mayRevoke(this.#table, member, other);
   }
 
   /** Whether an op of this key can admit or revoke anybody. */

@@ -60,13 +60,13 @@ export function assertOutranks(store: Store, member: PubKey): void {
   assertAdmin(store, "change the role of others");
   if (equalBytes(member, self))
     throw refuse("a member cannot revoke itself: lower its role, or leave the store");
-  if (roster.outranks(self, member)) return;
+  if (roster.mayRevoke(self, member)) return;
   const name = system.memberName(member) || "the member";
   const why = own === other ? `became ${roleName(other)} before this node` : "is an owner";
   throw refuse(`this node does not outrank ${name}, which ${why}: ask an owner that does`);
 }
 
-export interface NewRevocation {
+export interface NewRevocation extends Pick<weaver.Revoke, "isOfDevice" | "seen" | "atMs"> {
   readonly member: PubKey;
   readonly role: Role;
   /** Must be unpredictable, or the member could lift the revocation in advance. */
@@ -86,7 +86,7 @@ export async function writeRevocation(root: Store, revocation: NewRevocation): P
 /** Its intention must cite the tips. */
 export function revocationOp(
   root: Store,
-  { sinceMs, ...revocation }: NewRevocation & Pick<weaver.Revoke, "isOfDevice" | "seen">,
+  { sinceMs, ...revocation }: NewRevocation,
   tips: IntentionId[],
 ): weaver.SystemOp["op"] {
   const after = root.system.revocationsOf(revocation.member) ?? new Uint8Array(0);

@@ -56,7 +56,7 @@ export function blockReason(block: Block | undefined): Reason {
       return "this node is leaving the store, so it takes no new writes";
     case "missing-own-writes":
       return block.cause === "rebuild"
-        ? reason`this node may have lost writes of its own with a damaged record: sync with a member, ${orFork()}`
+        ? reason`this node may lack writes of its own since its log was rebuilt: sync with a member, ${orFork()}`
         : "this node is missing some of its own recent writes, perhaps after a restored backup; it is fetching them: try again soon";
     case "restored":
       return "this node may lack its own writes after a restore: let it sync";

@@ -20,6 +20,9 @@ export interface Checkpoint extends CheckpointRef {
   readonly counts: boolean;
   readonly isErasure: boolean;
   readonly repeats: readonly Uint8Array[];
+  /** See `checkpoint.proto` for these two. */
+  readonly replaces: readonly Uint8Array[];
+  readonly isReturn: boolean;
   readonly basis: Checkpoint | undefined;
   /** From 1, in the order of the ids. */
   readonly position: number;
@@ -43,11 +46,22 @@ export class Checkpoints {
   add(op: Pick<Checkpoint, "id" | "author" | "counts">, given: checkpoint.Checkpoint): void {
     const name = checkpointName(op.author, given);
     if (this.get(name) !== undefined) return;
-    const { isErasure, repeats } = given;
+    const { isErasure, repeats, replaces, isReturn } = given;
     const [basis, position] = [this.get(given.basis), this.#byName.size + 1];
     const erasure = isErasure && op.counts ? position : (basis?.erasure ?? 0);
     const snapshot = given.snapshot as Hash;
-    this.#byName.set(bytesKey(name), { ...op, name, snapshot, isErasure, repeats, basis, position, erasure });
+    this.#byName.set(bytesKey(name), {
+      ...op,
+      name,
+      snapshot,
+      isErasure,
+      repeats,
+      replaces,
+      isReturn,
+      basis,
+      position,
+      erasure,
+    });
   }
 
   /** The erasures that count, but that a log which begins at this checkpoint does not reflect. */
@@ -65,6 +79,11 @@ export function lineOf(own: Checkpoint | undefined): Checkpoint[] {
   const line: Checkpoint[] = [];
   for (let each = own; each !== undefined; each = each.basis) line.push(each);
   return line;
+}
+
+/** The names of the checkpoints that this one and those before it replace. */
+export function replacedBy(own: Checkpoint | undefined): Uint8Array[] {
+  return lineOf(own).flatMap(({ replaces }) => replaces);
 }
 
 /** Whether a node on `own` should switch to `other`. Undefined stands for a log that begins at its genesis. */

@@ -5,6 +5,7 @@
  * an archive. If the checkpoint does not cover what the present one does, the difference comes from the archives.
  */
 import {
+  equalBytes,
   FUTURE_MS_MAX,
   hlcToMs,
   idTimestamp,
@@ -33,6 +34,8 @@ import type { SnapshotSource } from "./snapshot-source.ts";
 export interface SwitchOptions extends RebuildOptions {
   readonly source: SnapshotSource;
   readonly self: PubKey;
+  /** From one of these checkpoints it switches even without the archives. Other members then bring the writes, or nobody does. */
+  readonly replaces?: readonly Uint8Array[] | undefined;
 }
 
 /**
@@ -117,9 +120,12 @@ class Switch implements RebuildPlan {
   }
 
   /** Marks the old log unless every covered write of this node is known to precede the last id of its span. */
-  async end(old: Storage, fresh: WitnessLog): Promise<void> {
+  async end(old: Storage, copy: NewLog["copy"]): Promise<void> {
     const { self } = this.#options;
-    const present = new WitnessLog(old);
+    const [present, fresh] = [new WitnessLog(old), copy.log];
+    // A write before a peer has sent them back would fork this node's log.
+    if (present.tipsOf(self).some((tip) => !fresh.holds(tip)))
+      copy.noteLost("writes of this node were only in the old snapshot");
     const logs = { old: present, fresh };
     const claims = [
       ...claimsOn([...present.tipsOf(self), ...this.#lacked], logs),
@@ -146,6 +152,11 @@ class Switch implements RebuildPlan {
     const names = this.#archives.list();
     for (let base = present.coverage!; !coverage.includes(base);) {
       const name = names.pop();
+      if (
+        name === undefined &&
+        this.#options.replaces?.some((each) => equalBytes(each, present.snapshot!.ref.name))
+      )
+        break;
       if (name === undefined)
         throw new LatticeError(
           "failed-precondition",

@@ -68,9 +68,23 @@ export function copyArchivedSnapshot(
 ): Promise<Hash> {
   return withArchive(archives, name, async (archive) => {
     const { snapshot } = new WitnessLog(archive);
-    if (snapshot === undefined) return await new Parts(put).finish({ schema: 1, layout: type.layout ?? 1 });
+    if (snapshot === undefined) return await emptySnapshot({ put, type });
     return (await copiedSnapshot(snapshot.ref, (index) => snapshot.part(index))(put)).snapshot;
   });
+}
+
+/** Hands over a snapshot that covers nothing. Resolves with the hash of the manifest. */
+export function emptySnapshot({
+  put,
+  type,
+}: Pick<WriteSnapshotOptions, "put"> & Pick<Store, "type">): Promise<Hash> {
+  return new Parts(put).finish({ schema: 1, layout: type.layout ?? 1 });
+}
+
+/** Undefined if the archive's snapshot has no such part. */
+export function archivedPart(archive: Storage, index: number): Uint8Array | undefined {
+  const { snapshot } = new WitnessLog(archive);
+  return snapshot !== undefined && index < snapshot.partCount ? snapshot.part(index).slice() : undefined;
 }
 
 /** Folds the system ops of the whole log first, so that every cut counts. Returns the schema that the rows may need. */

@@ -47,7 +47,7 @@ export interface RebuildPlan {
   /** Runs before the records of the old log are copied. */
   begin(log: NewLog): Promise<void>;
   /** Runs after that, while the store is closed. */
-  end?(old: Storage, fresh: WitnessLog): Promise<void>;
+  end?(old: Storage, copy: LogCopy): Promise<void>;
   replaceLog(lost: readonly string[]): void | Promise<void>;
 }
 
@@ -160,7 +160,7 @@ class Rebuild {
     const copy = this.#copy!;
     this.#records!.end(total);
     await this.#write(copy, this.#records!);
-    await this.#options.plan.end?.(old, copy.log);
+    await this.#options.plan.end?.(old, copy);
     const lost = copy.finish(old);
     await this.#target!.flush();
     await this.#target!.close();

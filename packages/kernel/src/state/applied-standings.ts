@@ -25,7 +25,7 @@ import {
 import { weaver } from "@lattice/proto";
 import type { Table, TableReader } from "@lattice/storage";
 import { damagedState } from "@lattice/store";
-import { mayWrite, Role, roleOfWrite, type Standing } from "@lattice/systemstore";
+import { mayWrite, Role, roleOfWrite, tipsOfWrites, type Standing } from "@lattice/systemstore";
 import { authorKey } from "../base/author-key.ts";
 import type { Lineage } from "../log/lineage.ts";
 import type { WitnessLog } from "../log/log.ts";
@@ -149,7 +149,7 @@ export class AppliedStandings {
     const seqBefore = (id: Uint8Array): number =>
       lineage.lastSeqWhere(author, (wseq) => compareBytes(log.at(wseq).intention.id, id) < 0);
     const seqsOf = ({ id, cut }: { id: Uint8Array; cut?: weaver.CutRow }): number[] =>
-      cut?.tips.map((tip) => log.get(tip as IntentionId)?.intention.seq ?? 0) ?? [seqBefore(id)];
+      cut ? tipsOfWrites(cut).map((tip) => log.get(tip as IntentionId)?.intention.seq ?? 0) : [seqBefore(id)];
     const ends = [...before.terms, ...after.terms].flatMap((term) =>
       [term, ...term.revocations].flatMap(seqsOf),
     );

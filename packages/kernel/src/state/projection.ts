@@ -32,6 +32,7 @@ import {
   PEOPLE_LEVEL,
   STORE_LEVEL,
   agreedAt,
+  hasMisplacedCuts,
   hasSkippedOps,
   SystemState,
   withCuts,
@@ -244,9 +245,13 @@ export class Projection {
   #foldSkippedOps(): boolean {
     try {
       const { system } = this;
-      const lacksPeople =
-        this.#context.roles === undefined && system.levelNow() >= PEOPLE_LEVEL && !system.hasPeople();
-      if (lacksPeople || (!system.hasLevelOps() && hasSkippedOps(this.#storage)))
+      const isRoot = this.#context.roles === undefined;
+      const lacksPeople = isRoot && system.levelNow() >= PEOPLE_LEVEL && !system.hasPeople();
+      if (
+        lacksPeople ||
+        (isRoot && hasMisplacedCuts(system)) ||
+        (!system.hasLevelOps() && hasSkippedOps(this.#storage))
+      )
         this.#refold({ fromGenesis: true });
       return true;
     } catch (error) {

@@ -37,6 +37,8 @@ describe("among checkpoints", () => {
         basis: named("<")[0] ?? utf8(""),
         isErasure: word.includes("!"),
         repeats: named("="),
+        replaces: [],
+        isReturn: false,
       });
       names.set(word[0]!, checkpointName(author, given));
       all.add({ id: ZERO_ID, author, counts: !word.includes("?") }, given);

@@ -34,9 +34,13 @@ export type AdviceKind =
   | "export"
   | "choose-export"
   | "import"
+  | "import-again"
   | "import-identity"
+  | "import-with-phrase"
   /** The subject, if any, is the checkpoint to build on. */
   | "prune"
+  /** The subject is the checkpoint of the side that gives way. */
+  | "replace-checkpoint"
   | "erase"
   /** The subject is a duration, or `window`. */
   | "archive-for"
@@ -63,6 +67,9 @@ export type AdviceKind =
   | "ask-readmission"
   | "readmit-to-sync"
   | "readmit-or-revoke"
+  /** The subject of these two is a member. */
+  | "revoke"
+  | "keep-writes"
   // People.
   | "add-device"
   | "list-devices"

@@ -244,6 +244,12 @@ export class Inventory {
     await this.#storage.flush();
   }
 
+  /** Returns before that is durable. */
+  removeReceipt(store: StoreId, member: PubKey): void {
+    this.#storage.transaction((table) => table("settings").delete(utf8(receiptsKey(store) + toHex(member))));
+    this.#storage.flush().catch(this.#onUnsaved);
+  }
+
   /** The members that have refused a store, each with the serial of its last receipt before that. By `bytesKey`. */
   refusals(store: StoreId): Map<string, number> {
     const gte = utf8(refusalsKey(store));

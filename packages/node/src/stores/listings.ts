@@ -6,8 +6,16 @@
  */
 import { assertEffect, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
-import { bytesKey, LatticeError, reason, reasonOf, withOutcome, type StoreId } from "@lattice/model";
-import type { Features, Finding, NodeFeature } from "../feature.ts";
+import {
+  bytesKey,
+  LatticeError,
+  reason,
+  reasonOf,
+  withOutcome,
+  type StoreId,
+  type Reason,
+} from "@lattice/model";
+import type { Features, NodeFeature } from "../feature.ts";
 import type { Inventory } from "./inventory.ts";
 import type { Repairs } from "./repairs.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
@@ -101,9 +109,9 @@ export class Listings implements NodeFeature {
     }
   }
 
-  findings({ id }: Store): Finding[] {
+  findings({ id }: Store): Reason[] {
     const problem = this.#waiting.get(bytesKey(id))?.problem;
-    return problem === undefined ? [] : [{ reason: unlisted(problem) }];
+    return problem === undefined ? [] : [unlisted(problem)];
   }
 }
 
@@ -115,6 +123,6 @@ async function list(parent: Store, child: Store, alias: string): Promise<void> {
   assertEffect(parent, await parent.submitSystem({ oneofKind: "childAdd", childAdd }));
 }
 
-function unlisted(error: unknown): Finding["reason"] {
+function unlisted(error: unknown): Reason {
   return reason`the copy is complete, but other members get it only when this node can add it to its parent: ${reasonOf(error)}`;
 }

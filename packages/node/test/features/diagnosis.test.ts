@@ -4,14 +4,13 @@ import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createRoot, share } from "../../../../test/harness/nodes/steps.ts";
 import { connectionSteps, type ConnectionFacts } from "../../src/features/diagnosis/connection-steps.ts";
-import type { Step } from "../../src/features/diagnosis/step.ts";
 
 const [PUBLIC, BRIDGE] = ["/ip4/203.0.113.1/tcp/1", "/ip4/172.17.0.1/tcp/1"];
 const dial = (...attempts: Parameters<typeof failedAttempt>[]) =>
   ({
     failure: { kind: "dial", message: "", attempts: attempts.map((each) => failedAttempt(...each)) },
   }) as const;
-const faultsOf = (steps: Step[]) =>
+const faultsOf = (steps: ReturnType<typeof connectionSteps>) =>
   steps.filter(({ verdict }) => verdict === "problem").map(({ check, text }) => `${check}: ${say(text)}`);
 
 it.each<[string, Partial<ConnectionFacts>]>([

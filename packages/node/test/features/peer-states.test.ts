@@ -16,7 +16,7 @@ it("states that agree are compared again only after a write or in a new session"
   await put(store, "k", "v");
   compare.mockResolvedValue({ peer: session.peer, verdict: "different" });
   for (const each of [session, session]) await states.onSessionSame(each);
-  expect(states.findings(store).map(({ reason }) => say(reason))).toEqual([
+  expect(states.findings(store).map((line) => say(line))).toEqual([
     expect.stringMatching(/^bob: .*a different state/),
   ]);
 });

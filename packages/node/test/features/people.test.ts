@@ -420,7 +420,7 @@ describe("a phrase", () => {
     const warning = expect.stringMatching(/^the cut includes an erasure of "log" by Ann \(laptop\), /);
     expect(await warningsOf({ isDryRun: true })).toEqual([]);
     expect(await warningsOf({ sinceMs, isDryRun: true })).toEqual([warning]);
-    expect(await warningsOf({ sinceMs })).toEqual([warning]);
+    expect(await warningsOf({ sinceMs })).toContainEqual(expect.stringContaining("it cannot go back now"));
     expect(await warningsOf({ sinceMs, isDryRun: true })).toEqual([]);
   });
 

@@ -1,6 +1,5 @@
 import type { KvStoreClient } from "@lattice/kvstore";
 import { kvstore } from "@lattice/kvstore";
-import { STORE_LEVEL } from "@lattice/kernel";
 import { sync } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import { JOIN_PROTOCOL } from "@lattice/sync";
@@ -46,7 +45,7 @@ describe("an upgrade", () => {
     const store = await createRoot(ann);
     const { store: child } = await ann.createStore({ name: "child", type: "", parent: store });
     const plan = ann.planUpgrade(store);
-    expect([plan.level, store.system.levelNow()]).toEqual([{ from: 0, to: STORE_LEVEL }, 0]);
+    expect([plan.level, store.system.levelNow()]).toEqual([{ from: 0, to: 3 }, 0]);
     await ann.upgrade(store);
     const { store: later } = await ann.createStore({ name: "later", type: "", parent: child });
     expect([store, child, later].map((each) => each!.system.levelNow())).toEqual([3, 3, 3]);

@@ -225,6 +225,7 @@ windowScene(
     await ben.client.store.erase(NOTES);
     await mesh.pass(3_000);
     await ben.stop();
+    await ann.client.store.keepArchives({ ...NOTES, keepMs: 0n });
     await ann.client.store.revoke({ ...TEAM, member: "ben", sinceMs });
     const [checkpoint, after] = [await checkpointOf(ann), await exported(ann, { since: before })];
     await ann.stop();

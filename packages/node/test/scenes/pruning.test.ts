@@ -423,10 +423,6 @@ windowScene(
     expect(await contentOf(ann)).toEqual({ junk: "thief", later: "cara" });
     await ben.stop();
     await ann.client.store.revoke({ store: "team", member: "ben", sinceMs });
-    await mesh.pass(2 * WINDOW_MS);
-    expect(warningsOf(cara).join()).toContain("a revocation has cut the checkpoint by ben");
-    await expect(ann.client.store.prune(NOTES)).rejects.toThrow(/this node has start, \w{8}$/);
-    await ann.client.store.prune({ ...NOTES, from: "start" });
     await mesh.pass(5_000);
     await expectAll([ann, cara], { plan: "real", later: "cara" });
   },
@@ -503,7 +499,7 @@ windowScene("a restore brings back the keys whose rows a snapshot has dropped", 
 });
 
 windowScene(
-  "a revocation reaches back to the checkpoint, and no further",
+  "a revocation reaches back behind a checkpoint while an archive exists",
   ["writer", "writer"],
   async (mesh, ann, ben, cara) => {
     await put(ben, "old", "ben");
@@ -514,12 +510,12 @@ windowScene(
     await ann.client.store.revoke({ store: "team", member: "ben", sinceMs: 1n });
     await ben.stop();
     await mesh.pass(5_000);
-    await expectAll([ann, cara], { old: "ben" });
+    await expectAll([ann, cara], {});
     await mesh.pass(2 * WINDOW_MS);
     await ann.client.store.prune(NOTES);
     await mesh.pass(3_000);
     expect(notes(cara).log.head.wseq).toBe(1);
     await cara.client.store.rebuild(NOTES);
-    await expectAll([ann, cara], { old: "ben" });
+    await expectAll([ann, cara], {});
   },
 );

@@ -5,6 +5,8 @@ import { readExport, type ExportReader } from "./export-file.ts";
 
 export interface ImportOptions {
   readonly signal?: AbortSignal;
+  /** Imports only the first store of the file. The snapshots of an encrypted store open only with the keys in its root. */
+  readonly onlyRoot?: boolean;
   /** Called after each batch with the number of intentions so far. */
   readonly onProgress?: (intentionCount: number) => void;
 }
@@ -33,13 +35,15 @@ export async function importExport(
 async function sendBatches(
   client: Pick<LatticeClient, "store">,
   reader: ExportReader,
-  { onProgress, ...call }: ImportOptions,
+  { onProgress, onlyRoot = false, ...call }: ImportOptions,
 ): Promise<Imported> {
-  const header = await reader.header();
+  const whole = await reader.header();
+  const header = onlyRoot ? { ...whole, stores: whole.stores.slice(0, 1) } : whole;
   await client.store.checkImport(header, call);
   let intentionCount = 0;
   let newCount = 0;
-  for (let batch = await reader.batch(header); batch !== undefined; batch = await reader.batch(header)) {
+  for (let batch = await reader.batch(whole); batch !== undefined; batch = await reader.batch(whole)) {
+    if (onlyRoot && batch.storeIndex > 0) continue;
     // The list of files can be long, and only a later export needs it.
     const target = { ...header.stores[batch.storeIndex]!, files: new Uint8Array(0) };
     const reply = await client.store.import({ target, batch }, call);

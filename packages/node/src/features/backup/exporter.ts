@@ -187,15 +187,15 @@ export class Exporter {
       );
     const partial = open.flatMap(({ store, path }) => {
       const { isReturning, isRecovering } = catalog.entryOf(store)!.row;
+      const gap = pruning.gapOf(store);
+      if (gap === "archived-writes")
+        return `writes in "${path}" that are only in the exporting node's archives`;
       if (isReturning === true || isRecovering || holdings.isBehind(store))
         return `writes in "${path}" that have not reached the exporting node yet`;
       if (store.gate.find("locked") && store.type.files)
         return `the files of writes in "${path}" whose key is missing`;
-      const gap = pruning.gapOf(store);
       if (gap === "checkpoint")
         return `the checkpoint of "${path}", which has not reached the root store yet`;
-      if (gap === "archived-writes")
-        return `writes in "${path}" that are only in the exporting node's archives`;
       const isPaused = store.gate.find("needs-update") && store.type.files !== undefined;
       return isPaused ? `newer files in "${path}", which needs a newer Lattice` : [];
     });

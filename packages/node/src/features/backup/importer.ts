@@ -218,7 +218,7 @@ export class Importer implements NodeFeature {
     connector.retryNow(store);
     return [
       ...(await this.#filesLeftOut(store, target)),
-      ...pruning.findings(store).map((finding) => reason`${labelOf(target)}: ${finding.reason}`),
+      ...pruning.findings(store).map((finding) => reason`${labelOf(target)}: ${finding}`),
     ];
   }
 

@@ -58,9 +58,9 @@ export class SnapshotImports {
   refusal(store: Store, window: daemon.ExportedWindow | undefined): Reason | undefined {
     if (window === undefined || holdsAll(store, window.covered)) return undefined;
     if (hasNoKeys(store))
-      return reason`its snapshot is encrypted, and this node is not a member: ${advice("recover", "recover with a member's phrase")}, then import the file again`;
+      return reason`its snapshot is encrypted, and this node is not a member: ${advice("import-with-phrase", "recover with a member's phrase, and import the file again")}`;
     if (this.#running.get(bytesKey(store.id))?.hadNoKeys === true)
-      return "its snapshot is encrypted, and this node became a member during the import: import the file again";
+      return reason`its snapshot is encrypted, and this node became a member during the import: ${advice("import-again", "import the file again")}`;
     const checkpoint = this.#options.pruning.checkpoint(store, window.checkpoint);
     if (checkpoint === undefined)
       return "the root store does not know its checkpoint: sync the root store, or import a later export of it";

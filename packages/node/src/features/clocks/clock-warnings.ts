@@ -1,7 +1,7 @@
 /** Explains what a wrong clock does to the writes of a store: this machine's clock, or that of an earlier writer. */
 import { advice, durationText, FUTURE_MS_MAX, reason, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { Finding, NodeFeature } from "../../feature.ts";
+import type { NodeFeature } from "../../feature.ts";
 import { WAIT_MS_MAX } from "../../limits.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
@@ -24,8 +24,8 @@ export class ClockWarnings implements NodeFeature {
   }
 
   /** A wrong clock concerns all stores, so `ofNode` reports it once. */
-  findings(store: Store): Finding[] {
-    return this.#waitOf(store).map((wait) => ({ reason: wait }));
+  findings(store: Store): Reason[] {
+    return this.#waitOf(store);
   }
 
   warnings(store: Store): Reason[] {

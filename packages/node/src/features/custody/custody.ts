@@ -5,76 +5,87 @@
  * only if another member holds it too. Receipts say that for writes, and members are asked about files. This class joins
  * both, over a store and all below it.
  *
- * `report` says what is known, which can be old. `wait` waits for more copies. A step that gives up a copy must not rely
+ * `report` says what is known, which can be old, with a standing for each holder. `wait` waits for more copies. A step that gives up a copy must not rely
  * on either: it goes through `Handover`.
  */
 import type { Files, StoreFiles } from "@lattice/files";
 import type { Store, Tip } from "@lattice/kernel";
 import {
   bytesKey,
+  equalBytes,
   LatticeError,
   reasonOf,
   steadyNow,
-  type Clock,
+  withTimeout,
   type FileRef,
   type PubKey,
-  type Reason,
 } from "@lattice/model";
 import type { Member } from "@lattice/systemstore";
-import type { Copy, Holdings, StoreHoldings } from "../receipts/holdings.ts";
-import { childrenOf } from "../../stores/child-stores.ts";
-import type { Membership } from "../../stores/membership.ts";
+import type { Quotas } from "../keepers/quotas.ts";
+import { CONFIRM_MS } from "../../limits.ts";
+import { syncWithPeer } from "../../sessions/peer-sync.ts";
+import type { Holdings } from "../receipts/holdings.ts";
 import type { Repairs } from "../../stores/repairs.ts";
-import type { StoreCatalog } from "../../stores/store-catalog.ts";
+import { catchUp, type CatchUpPorts } from "./catch-up.ts";
 import { CopyWait, type Waited, type WaitOptions } from "./copy-wait.ts";
 import { familyOf, type Family, type OpenPart } from "./family.ts";
 import type { HolderChanges, HolderListener } from "./holder-changes.ts";
+import { standingOf, type PartFacts, type Standing } from "./standing.ts";
 
-export interface CustodyOptions {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
-  readonly membership: Membership;
+export interface CustodyOptions extends CatchUpPorts {
   readonly repairs: Repairs;
   readonly holdings: Holdings;
   readonly holderChanges: HolderChanges;
+  readonly encryption: { readonly loaded: { readonly keepers: { readonly quotas: Quotas } } | undefined };
   readonly files?: Files | undefined;
 }
 
 export interface CustodyReport extends Pick<Family, "closed" | "absent"> {
-  /** Of the top store alone. */
-  readonly holdings: StoreHoldings;
+  /** One for each other member, and for each keeper. */
+  readonly standings: readonly Standing[];
+  /** See `StoreHoldings`. It is about the top store alone. */
+  readonly stableFrontier: readonly Tip[];
   /** The top store comes first. */
   readonly parts: readonly PartReport[];
   /** The sums over all parts. */
   readonly unconfirmedCount: number;
   readonly onlyHereFileCount: number;
+  /** Whether some files or stores cannot be counted, so that they may exist only on this node. */
+  readonly isUncounted: boolean;
 }
 
-export interface PartReport extends OpenPart, FileCounts {
+export interface PartReport extends OpenPart, PartFacts, FileCounts {
   /** See `Holdings`. */
   readonly unconfirmedCount: number;
-  readonly copies: ReadonlyMap<string, Copy>;
   /** Whether `copies` has every other member. */
   readonly isHeardFromAll: boolean;
+  /** Whether one connected member or keeper had the same writes in the last comparison. */
+  readonly isInSync: boolean;
 }
 
-export interface SingleReport extends PartReport {
-  /** See `Holdings.ahead`. */
-  readonly aheadMembers: ReadonlySet<string>;
-  /** The paths of its children that this node does not have. */
-  readonly absentChildren: readonly string[];
-}
-
-interface FileCounts {
+interface FileCounts extends Pick<PartFacts, "fileCount" | "heldFileCounts" | "filesProblem"> {
   /** They are complete here, and no other member is known to hold them. */
   readonly onlyHereFileCount: number;
   /** They are not complete here. This includes the lost ones. */
   readonly absentFileCount: number;
   /** They were complete here, and are damaged or missing now. */
   readonly lostFileCount: number;
-  /** Why the files cannot be counted; empty if they can. */
-  readonly filesProblem: Reason;
 }
+
+interface ReportOptions {
+  /** A member is away after this much silence. */
+  readonly awayMs?: number | undefined;
+  /** Is called before each store, for a caller that lets other work run. */
+  readonly pause?: (() => unknown) | undefined;
+}
+
+const NO_FILES = {
+  fileCount: 0,
+  heldFileCounts: new Map(),
+  onlyHereFileCount: 0,
+  absentFileCount: 0,
+  lostFileCount: 0,
+};
 
 export class Custody {
   readonly #options: CustodyOptions;
@@ -83,43 +94,63 @@ export class Custody {
     this.#options = options;
   }
 
-  /** A member is away after `awayMs` of silence. */
-  async report(top: Store, how: { awayMs?: number | undefined } = {}): Promise<CustodyReport> {
-    const { catalog, holdings } = this.#options;
+  async report(top: Store, { awayMs, pause }: ReportOptions = {}): Promise<CustodyReport> {
+    const { catalog, holdings, membership, encryption } = this.#options;
     const { open, closed, absent } = familyOf(catalog, top);
-    const counts = await Promise.all(open.map(({ store }) => this.#countFiles(store)));
-    const ofTop = holdings.of(top, how);
-    const parts = open.map((part, at) => this.#withWrites({ ...part, ...counts[at]! }, ofTop.members.length));
+    const otherCount = membership.holdersOf(top).filter(({ key }) => !equalBytes(key, top.author)).length;
+    const parts: PartReport[] = [];
+    for (const part of open) {
+      await pause?.();
+      parts.push(this.#withWrites({ ...part, ...(await this.#countFiles(part.store)) }, otherCount));
+    }
+    const { members, stableFrontier } = holdings.of(top, { awayMs });
+    const elsewhere = [...closed, ...absent].map(({ path }) => path);
+    const stores = [catalog.rootOf(top)?.store ?? top, ...open.map(({ store }) => store)];
+    const standings = members.map((holder) => {
+      const isKeeper = membership.isKeeper(top, holder.key);
+      const isFull = isKeeper && encryption.loaded!.keepers.quotas.isFull(stores, holder.key);
+      return standingOf(holder, { parts, elsewhere, isKeeper, isFull });
+    });
     return {
-      holdings: ofTop,
+      standings,
+      stableFrontier,
       parts,
       closed,
       absent,
       unconfirmedCount: parts.reduce((sum, part) => sum + part.unconfirmedCount, 0),
       onlyHereFileCount: parts.reduce((sum, part) => sum + part.onlyHereFileCount, 0),
+      isUncounted: closed.length > 0 || parts.some(({ filesProblem }) => filesProblem !== ""),
     };
   }
 
-  /** Reports one store without those below it, for a caller that pauses between stores. `otherCount` counts the other members. */
-  async reportPart(store: Store, otherCount: number): Promise<SingleReport> {
-    const { catalog, holdings } = this.#options;
-    const counts = await this.#countFiles(store);
-    const entry = catalog.entryOf(store);
-    if (entry === undefined) throw new LatticeError("closed", "the store was closed");
-    return {
-      ...this.#withWrites({ store, path: catalog.pathOf(entry), ...counts }, otherCount),
-      aheadMembers: holdings.ahead(store),
-      absentChildren: childrenOf(entry, catalog).flatMap((child) =>
-        child.entry || child.status === "destroyed" ? [] : child.path,
-      ),
-    };
+  /** See `PartReport`. */
+  isInSync(store: Store): boolean {
+    return this.#options.connector.sessions(store).some(({ isSame }) => isSame);
+  }
+
+  /** See the function `catchUp`. */
+  catchUp(top: Store, signal: AbortSignal): Promise<boolean> {
+    return catchUp(top, { ...this.#options, signal });
   }
 
   #withWrites(part: OpenPart & FileCounts, otherCount: number): PartReport {
-    const { holdings } = this.#options;
-    holdings.poll(part.store);
-    const [unconfirmedCount, copies] = [holdings.unconfirmedCount(part.store), holdings.copies(part.store)];
-    return { ...part, unconfirmedCount, copies, isHeardFromAll: copies.size === otherCount };
+    const { holdings, connector } = this.#options;
+    const { store } = part;
+    holdings.poll(store);
+    const copies = holdings.copies(store);
+    return {
+      ...part,
+      copies,
+      writeCount: store.history.local.summary().count - 1 + (store.history.snapshot?.coverage.count ?? 0),
+      unconfirmedCount: holdings.unconfirmedCount(store),
+      aheadMembers: holdings.ahead(store),
+      apartMembers: new Set(
+        connector.sessions(store).flatMap(({ peer, apart }) => (apart ? bytesKey(peer) : [])),
+      ),
+      isFetching: holdings.isBehind(store),
+      isHeardFromAll: copies.size === otherCount,
+      isInSync: this.isInSync(store),
+    };
   }
 
   /** The other members that are known to hold each file. If one has none, this asks the members, and listeners hear of their answers. */
@@ -179,6 +210,7 @@ export class Custody {
     const { clock, repairs } = this.#options;
     const endMs = steadyNow(clock) + wish.timeoutMs;
     return await repairs.acrossSwitches(first, async (store) => {
+      if (wish.scope === "family") await this.#meetAfterSwitch(store, wish);
       const waited = await new CopyWait(
         store,
         { ...wish, timeoutMs: endMs - steadyNow(clock) },
@@ -189,6 +221,20 @@ export class Custody {
         throw new LatticeError("closed", "the store was closed during the wait: wait again");
       return { ...waited, store };
     });
+  }
+
+  /** Receipts do not name a checkpoint. Only a session shows that a connected holder has yet to get this one. */
+  async #meetAfterSwitch(store: Store, { timeoutMs, signal }: WaitOptions): Promise<void> {
+    const { clock, catalog, connector, receipts } = this.#options;
+    if (store.history.snapshot === undefined) return;
+    const peers = connector.sessions(catalog.openRootOf(store)).map(({ peer }) => peer);
+    const isUnmet = (peer: PubKey): boolean =>
+      connector.session(store, peer)?.isLive !== true && !receipts.isAbsent(store, peer);
+    await withTimeout({ clock, timeoutMs: Math.min(timeoutMs, CONFIRM_MS), signal }, (over) =>
+      Promise.all(
+        peers.filter(isUnmet).map((peer) => syncWithPeer(store, peer, { clock, connector, signal: over })),
+      ),
+    );
   }
 
   /** By `bytesKey`, this node included. Asks first, because members fetch and drop content without telling everybody. */
@@ -204,15 +250,21 @@ export class Custody {
   async #countFiles(store: Store): Promise<FileCounts> {
     try {
       const files = await this.#filesOf(store);
-      const here = (await files?.copies.here()) ?? [];
+      if (files === undefined) return { ...NO_FILES, filesProblem: "" };
+      const [here, referenced] = [await files.copies.here(), files.referenced()];
+      const [heldFileCounts, holders] = [new Map<string, number>(), files.copies.storeHolders()];
+      for (const key of referenced.flatMap((file) => files.copies.holdersOf(file, holders)).map(bytesKey))
+        heldFileCounts.set(key, (heldFileCounts.get(key) ?? 0) + 1);
       return {
-        onlyHereFileCount: (await files?.copies.onlyHere(here))?.length ?? 0,
-        absentFileCount: Math.max(0, (files?.referenced().length ?? 0) - here.length),
-        lostFileCount: (await files?.audit.lost())?.length ?? 0,
-        filesProblem: files?.isUncounted === true ? "the state is incomplete" : "",
+        fileCount: referenced.length,
+        heldFileCounts,
+        onlyHereFileCount: (await files.copies.onlyHere(here)).length,
+        absentFileCount: Math.max(0, referenced.length - here.length),
+        lostFileCount: (await files.audit.lost()).length,
+        filesProblem: files.isUncounted ? "the state is incomplete" : "",
       };
     } catch (error) {
-      return { onlyHereFileCount: 0, absentFileCount: 0, lostFileCount: 0, filesProblem: reasonOf(error) };
+      return { ...NO_FILES, filesProblem: reasonOf(error) };
     }
   }
 

@@ -11,12 +11,13 @@ import { bytesKey, equalBytes, withTimeout, type Clock, type PubKey } from "@lat
 import type { Connector } from "../../sessions/connector.ts";
 import { CONFIRM_MS } from "../../limits.ts";
 import type { Membership } from "../../stores/membership.ts";
-import { syncWithPeer } from "../../sessions/peer-sync.ts";
+import type { PruningLoader } from "../pruning/pruning-loader.ts";
 import type { Holdings } from "../receipts/holdings.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Adoption } from "../../stores/adoption.ts";
 import type { Stores } from "../../stores/stores.ts";
+import { syncAcrossSwitches } from "./catch-up.ts";
 import { familyOf, type AbsentPart, type OpenPart } from "./family.ts";
 import type { Handover } from "./handover.ts";
 import type { Risk } from "./risk.ts";
@@ -31,6 +32,7 @@ export interface RescueOptions {
   readonly connector: Connector;
   readonly receipts: Receipts;
   readonly handover: Handover;
+  readonly windows: PruningLoader;
   readonly files?: Files | undefined;
 }
 
@@ -101,8 +103,10 @@ export class Rescue {
 
   /** Goes down level by level, because only a child knows its own children. */
   async #fetchStores(root: Store, request: RescueRequest, borrowed: Entry[]): Promise<void> {
-    const { catalog, adoption, holdings, connector, clock } = this.#options;
+    const { catalog, adoption, holdings, membership, connector, clock } = this.#options;
     const { members, signal } = request;
+    // A keeper may have confirmed writes that the revocation would cut.
+    const sources = [...members, ...membership.keepersOf(root)];
     const tried = new Set<string>();
     const isNew = (hash: Uint8Array): boolean => tried.size < tried.add(bytesKey(hash)).size;
     const borrow = async ({ parent, genesisHash }: AbsentPart): Promise<void> => {
@@ -115,14 +119,17 @@ export class Rescue {
     };
     const sync = async (store: Store): Promise<void> => {
       const online = connector.sessions(root).map(({ peer }) => peer);
-      const peers = online.filter((peer) => holdings.isBehind(store) || isAmong(members, peer));
+      const ahead = holdings.ahead(store);
+      const peers = online.filter(
+        (peer) => holdings.isBehind(store) || isAmong(sources, peer) || ahead.has(bytesKey(peer)),
+      );
       if (store !== root) connector.retrySoon(store);
-      await Promise.all(peers.map((peer) => syncWithPeer(store, peer, { clock, connector, signal })));
+      await syncAcrossSwitches(store, peers, { ...this.#options, signal });
     };
     // This node may have started a moment ago.
-    for (const member of members) connector.redial(member, { hasNewRoute: false });
+    for (const peer of sources) connector.redial(peer, { hasNewRoute: false });
     await withTimeout({ clock, timeoutMs: CONFIRM_MS, signal }, (over) =>
-      Promise.all(members.map((member) => connector.attempt(root, member, over))),
+      Promise.all(sources.map((peer) => connector.attempt(root, peer, over))),
     );
     for (let count = -1; count < tried.size; signal.throwIfAborted()) {
       count = tried.size;
@@ -158,8 +165,10 @@ export class Rescue {
 
   #storesAtRisk(root: Store, { members }: RescueRequest): Risk[] {
     const { open, closed, absent } = familyOf(this.#options.catalog, root);
+    const isApart = (store: Store): boolean =>
+      members.some((member) => this.#options.connector.session(store, member)?.apart !== undefined);
     const { empty = [], begun = [] } = Object.groupBy(open, ({ store }) =>
-      this.#options.holdings.isBehind(store) ? "empty" : "begun",
+      this.#options.holdings.isBehind(store) || isApart(store) ? "empty" : "begun",
     );
     return [
       ...[...absent, ...closed, ...empty].map(({ path }): Risk => ({ path, kind: "store" })),

@@ -3,7 +3,7 @@ import { REMOVED } from "@lattice/sync";
 import { advice, counted, durationText, reason, type PubKey, type Reason } from "@lattice/model";
 import { type DialAttempt, type DialFailure, parseEndpoint, scopeOf } from "@lattice/net";
 import type { PeeringFailure, PeeringStatus } from "../../sessions/peering.ts";
-import { ok, problem, warning, type Step } from "./step.ts";
+import { ok, problem, warning, type WholeFinding } from "@lattice/model/internal/finding";
 
 export interface ConnectionFacts extends Omit<PeeringStatus, "session"> {
   readonly name: string;
@@ -47,7 +47,7 @@ export function routeText(facts: ConnectionFacts): string {
 }
 
 /** Without a connection, the last step is the one that fails. */
-export function connectionSteps(facts: ConnectionFacts): Step[] {
+export function connectionSteps(facts: ConnectionFacts): WholeFinding[] {
   if (facts.lacksChild === true)
     return [
       ok("dial", "it is online, and syncs the root store"),
@@ -75,7 +75,13 @@ export function connectionSteps(facts: ConnectionFacts): Step[] {
   return steps[1]!.verdict === "problem" ? steps : [...steps, ...failed(facts, facts.failure)];
 }
 
-function discovery({ isNearby, neighbours, nameOf, isConnected, hasDiscovery }: ConnectionFacts): Step {
+function discovery({
+  isNearby,
+  neighbours,
+  nameOf,
+  isConnected,
+  hasDiscovery,
+}: ConnectionFacts): WholeFinding {
   if (isNearby) return ok("discovery", "found on the local network");
   if (neighbours.length > 0)
     return ok("discovery", `it is connected to ${neighbours.map(({ peer }) => nameOf(peer)).join(", ")}`);
@@ -86,7 +92,7 @@ function discovery({ isNearby, neighbours, nameOf, isConnected, hasDiscovery }: 
   );
 }
 
-function address({ addresses, ignored, isConnected, neighbours, failure }: ConnectionFacts): Step {
+function address({ addresses, ignored, isConnected, neighbours, failure }: ConnectionFacts): WholeFinding {
   const details = ignored
     .filter((each) => scopeOf(each) === "private")
     .map(
@@ -104,7 +110,7 @@ function address({ addresses, ignored, isConnected, neighbours, failure }: Conne
   };
 }
 
-function connected(facts: ConnectionFacts): Step {
+function connected(facts: ConnectionFacts): WholeFinding {
   const { route, obstacle } = facts;
   if (route?.kind !== "relayed")
     return ok("dial", route === undefined ? "connected" : `${routeText(facts)}, at ${route.address}`);
@@ -114,7 +120,7 @@ function connected(facts: ConnectionFacts): Step {
   };
 }
 
-function failed(facts: ConnectionFacts, failure: PeeringFailure | undefined): Step[] {
+function failed(facts: ConnectionFacts, failure: PeeringFailure | undefined): WholeFinding[] {
   const { name } = facts;
   const reached = [ok("dial", "it answers"), ok("identity", "it has proved its key")];
   switch (failure?.kind) {
@@ -178,7 +184,7 @@ function failed(facts: ConnectionFacts, failure: PeeringFailure | undefined): St
   }
 }
 
-function failedDial(facts: ConnectionFacts, attempts: readonly DialAttempt[]): Step[] {
+function failedDial(facts: ConnectionFacts, attempts: readonly DialAttempt[]): WholeFinding[] {
   const details = attempts.map(
     ({ way, text }) => reason`${typeof way === "string" ? way : `through ${facts.nameOf(way)}`}: ${text}`,
   );
@@ -201,7 +207,7 @@ function failedDial(facts: ConnectionFacts, attempts: readonly DialAttempt[]): S
 function relayProblem(
   { name, nameOf, neighbours }: ConnectionFacts,
   attempts: readonly DialAttempt[],
-): Step | undefined {
+): WholeFinding | undefined {
   const [tried] = attempts.flatMap(({ way }) => (typeof way === "string" ? [] : nameOf(way)));
   const neighbour = neighbours.find(({ relays }) => relays) ?? neighbours[0];
   if (neighbour === undefined)
@@ -233,7 +239,7 @@ function relayProblem(
   );
 }
 
-function dialProblem({ name, isNearby }: ConnectionFacts, failures: readonly DialFailure[]): Step {
+function dialProblem({ name, isNearby }: ConnectionFacts, failures: readonly DialFailure[]): WholeFinding {
   if (failures.includes("refused"))
     return problem(
       "dial",

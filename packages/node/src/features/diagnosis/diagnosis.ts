@@ -1,5 +1,5 @@
 /** Finds the step at which sync with a member fails. All interfaces show these texts. Service. */
-import { nextAbort, withTimeout, type Clock, type PubKey } from "@lattice/model";
+import { nextAbort, reason, withTimeout, type Clock, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { parseEndpoint, type Transport } from "@lattice/net";
 import type { SyncSession } from "@lattice/sync";
@@ -13,9 +13,10 @@ import type { Receipts } from "../receipts/receipts.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { RootClocks } from "../clocks/root-clocks.ts";
 import type { ClockWarnings } from "../clocks/clock-warnings.ts";
-import type { Features } from "../../feature.ts";
+import type { Returns } from "../recovery/returns.ts";
+import { familyOf } from "../custody/family.ts";
 import { connectionSteps, routeText, type ConnectionFacts } from "./connection-steps.ts";
-import { ok, problem, type Step } from "./step.ts";
+import { ok, problem, type WholeFinding } from "@lattice/model/internal/finding";
 import { frontierStep, ownSteps, parentsStep, peerClockStep, type Compared } from "./sync-steps.ts";
 
 export interface DiagnosisOptions {
@@ -30,13 +31,13 @@ export interface DiagnosisOptions {
   readonly clocks: RootClocks;
   readonly peerStates: PeerStates;
   readonly clockWarnings: ClockWarnings;
-  readonly features: Features;
+  readonly returns: Returns;
 }
 
 export interface MemberDiagnosis {
   /** How the member is reached, in a few words. */
   readonly route: string;
-  readonly steps: Step[];
+  readonly steps: WholeFinding[];
 }
 
 export class Diagnosis {
@@ -47,16 +48,13 @@ export class Diagnosis {
   }
 
   /** Checks this node's own copy. */
-  ofStore(store: Store): Step[] {
-    const { departures, clockWarnings, features } = this.#options;
+  ofStore(store: Store): WholeFinding[] {
+    const { departures, clockWarnings, returns } = this.#options;
     const steps = ownSteps(store, {
       departure: departures.stateOf(store),
       clockWarnings: clockWarnings.warnings(store),
     });
-    return [
-      ...features.findings(store).flatMap(({ check, reason }) => (check ? problem(check, reason) : [])),
-      ...steps,
-    ];
+    return [...returns.findings(store).map((text) => problem("identity", text)), ...steps];
   }
 
   /** The steps up to a session, according to the last attempt. */
@@ -70,6 +68,7 @@ export class Diagnosis {
     const { clocks, connector, membership, peerStates } = this.#options;
     // A session can turn out to be dead, or move to another path.
     const compared = (await this.#compare(store, peer, signal)) ?? (await this.#compare(store, peer, signal));
+    if (!store.isOpen) return { route: "", steps: [frontierStep("busy", { name: "", relay: undefined })] };
     const { route, steps } = this.ofConnection(store, peer);
     if (compared === undefined || compared === "unreachable" || steps.at(-1)!.verdict !== "ok")
       return { route, steps };
@@ -91,6 +90,22 @@ export class Diagnosis {
           : problem("projection", error),
       ],
     };
+  }
+
+  /** The steps that fail in the stores below, except in those that the member does not keep. Each names its store. */
+  async examineBelow(top: Store, peer: PubKey, signal?: AbortSignal): Promise<WholeFinding[]> {
+    const { catalog, receipts } = this.#options;
+    const examining = familyOf(catalog, top)
+      .open.slice(1)
+      .map(async ({ store, path }) => {
+        const { steps } = await this.examine(store, peer, signal);
+        // A store that has switched meanwhile was in contact.
+        if (!store.isOpen || receipts.isAbsent(store, peer)) return [];
+        return steps.flatMap((step) =>
+          step.verdict === "ok" ? [] : { ...step, text: reason`"${path}": ${step.text}` },
+        );
+      });
+    return (await Promise.all(examining)).flat();
   }
 
   /** Undefined if the session ends. */

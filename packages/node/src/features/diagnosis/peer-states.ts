@@ -6,7 +6,7 @@ import { advice, bytesKey, reason, type PubKey, type Reason } from "@lattice/mod
 import type { Store } from "@lattice/kernel";
 import { peeringKey } from "../../sessions/peering.ts";
 import type { PeerSync, PeerVerdict } from "../../sessions/peer-sync.ts";
-import type { Finding, NodeFeature } from "../../feature.ts";
+import type { NodeFeature } from "../../feature.ts";
 import { digests } from "@lattice/sync";
 import type { Membership } from "../../stores/membership.ts";
 
@@ -59,13 +59,13 @@ export class PeerStates implements NodeFeature {
   }
 
   /** Names the members that have the same writes but another state. */
-  findings(store: Store): Finding[] {
+  findings(store: Store): Reason[] {
     if (this.#differences.size === 0) return [];
     const { membership } = this.#options;
     return membership.peersOf(store).flatMap((peer) => {
       const found = this.#differences.get(peeringKey(store, peer));
       if (found === undefined || found.count < CONFIRMED_COUNT) return [];
-      return { reason: reason`${membership.labelOf(store, peer)}: ${found.text}` };
+      return reason`${membership.labelOf(store, peer)}: ${found.text}`;
     });
   }
 

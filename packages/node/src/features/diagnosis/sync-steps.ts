@@ -15,7 +15,7 @@ import type { Store } from "@lattice/kernel";
 import { blockReason } from "@lattice/kernel/internal";
 import { roleName, type Role } from "@lattice/systemstore";
 import { CLOCK_WRONG_MS } from "../../limits.ts";
-import { ok, problem, warning, type Step } from "./step.ts";
+import { ok, problem, warning, type WholeFinding } from "@lattice/model/internal/finding";
 
 const EXAMPLES_MAX = 3;
 
@@ -25,7 +25,7 @@ export type Compared = "same" | "different" | "busy" | "apart" | "silent";
 export function frontierStep(
   compared: Compared,
   { name, relay }: { name: string; relay: string | undefined },
-): Step {
+): WholeFinding {
   switch (compared) {
     case "same":
       return ok("frontier", "both nodes hold the same writes");
@@ -57,7 +57,7 @@ export function frontierStep(
 }
 
 /** With `author`, looks only at that member's writes. */
-export function parentsStep({ history: { floating } }: Store, author?: PubKey): Step {
+export function parentsStep({ history: { floating } }: Store, author?: PubKey): WholeFinding {
   const count = floating.count(author);
   if (count === 0) return ok("parents", "no write is held back");
   const details = Iterator.from(floating.all())
@@ -69,7 +69,7 @@ export function parentsStep({ history: { floating } }: Store, author?: PubKey): 
   return { ...problem("parents", `${counted(count, "write is", "writes are")} held back`, remedy), details };
 }
 
-export function peerClockStep(aheadMs: number | undefined): Step {
+export function peerClockStep(aheadMs: number | undefined): WholeFinding {
   if (aheadMs === undefined) return ok("clock", "it has not told its time");
   if (Math.abs(aheadMs) < CLOCK_WRONG_MS) return ok("clock", "the clocks agree");
   const text = `its clock is ${durationText(aheadMs)} ${aheadMs > 0 ? "ahead of" : "behind"} this one`;
@@ -86,7 +86,7 @@ interface OwnFacts {
 }
 
 /** The texts of the store's own problems say what to do. */
-export function ownSteps(store: Store, { departure, clockWarnings }: OwnFacts): Step[] {
+export function ownSteps(store: Store, { departure, clockWarnings }: OwnFacts): WholeFinding[] {
   const stopped = store.gate.find("disk-full") ?? store.gate.find("needs-update");
   const running = store.gate.find("rebuilding")
     ? warning(
@@ -105,7 +105,7 @@ export function ownSteps(store: Store, { departure, clockWarnings }: OwnFacts): 
   ];
 }
 
-function membershipStep(role: Role, departure: OwnFacts["departure"]): Step {
+function membershipStep(role: Role, departure: OwnFacts["departure"]): WholeFinding {
   if (departure?.kind === "leaving") return warning("membership", departure.text);
   if (departure !== undefined)
     return problem(

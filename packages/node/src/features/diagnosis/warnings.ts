@@ -24,7 +24,7 @@ export function nodeWarnings(sources: WarningSources): Reason[] {
 
 export function entryWarnings(entry: Entry, { features }: Pick<WarningSources, "features">): Reason[] {
   const findings = entry.store === undefined ? [] : features.findings(entry.store);
-  return [...problemsOf(entry), ...findings.map((finding) => finding.reason)];
+  return [...problemsOf(entry), ...findings];
 }
 
 function problemsOf({ store, problem }: Entry): Reason[] {

@@ -4,7 +4,7 @@ import { blockReason, cipherOf, lockedWrites, unlock, type BlockOf } from "@latt
 import type { RootCipher } from "@lattice/keyring";
 import { bytesKey, equalBytes, steadyNow, type Clock, type PubKey, type Reason } from "@lattice/model";
 import type { Logged } from "../../error-log.ts";
-import type { Finding, NodeFeature } from "../../feature.ts";
+import type { NodeFeature } from "../../feature.ts";
 import { UNLOCK_PAUSE_MS_MAX, UNLOCK_PAUSE_MS_MIN } from "../../limits.ts";
 import type { Membership } from "../../stores/membership.ts";
 
@@ -83,8 +83,8 @@ export class Locks implements NodeFeature {
     return block === undefined ? [] : [blockReason(block)];
   }
 
-  findings(store: Store): Finding[] {
-    return this.warnings(store).map((reason) => ({ reason }));
+  findings(store: Store): Reason[] {
+    return this.warnings(store);
   }
 
   /** Anybody can invent the id of a key, so nothing waits for the writes of readers and removed members. */

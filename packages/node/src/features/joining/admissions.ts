@@ -1,5 +1,5 @@
 /** The members' side of joining: makes invites and links, and answers newcomers (weaver.md §7). Service. */
-import { type Clock, equalBytes, type PubKey, type Random, toHex } from "@lattice/model";
+import { type Clock, equalBytes, type PubKey, type Random, toHex, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import {
   isForBrowsers,
@@ -24,7 +24,7 @@ import type { Reach } from "../../reach/reach.ts";
 import type { RootClocks } from "../clocks/root-clocks.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { LastSeen } from "../../sessions/last-seen.ts";
-import type { Features, Finding, NodeFeature } from "../../feature.ts";
+import type { Features, NodeFeature } from "../../feature.ts";
 
 export interface AdmissionsOptions {
   readonly transport: Transport;
@@ -54,14 +54,12 @@ export class Admissions implements NodeFeature {
     );
   }
 
-  findings(store: Store): Finding[] {
+  findings(store: Store): Reason[] {
     return secondUses(store).map(({ member, invite }) => {
       const names = [invite.usedBy as PubKey, member].map((key) =>
         this.#options.membership.labelOf(store, key),
       );
-      return {
-        reason: `${names.join(" and ")} have joined with the same invite; check that both belong here`,
-      };
+      return `${names.join(" and ")} have joined with the same invite; check that both belong here`;
     });
   }
 

@@ -12,6 +12,7 @@ import {
   advice,
   durationText,
   equalBytes,
+  FUTURE_MS_MAX,
   LatticeError,
   reason,
   toHex,
@@ -42,6 +43,7 @@ import { sourceOf } from "../../reach/address-book.ts";
 import type { Reach } from "../../reach/reach.ts";
 import type { Rebuilds } from "../recovery/rebuilds.ts";
 import type { Returns } from "../recovery/returns.ts";
+import { clockText } from "../clocks/clock-check.ts";
 import type { RootClocks } from "../clocks/root-clocks.ts";
 import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
 import { typeOfRow } from "../../stores/inventory.ts";
@@ -126,10 +128,15 @@ export async function* joinStore(text: string, given: GivenOptions): AsyncIterab
   });
   if ("secret" in token || phrase !== undefined) yield { stage: "admitted", entry, intentionCount: 1 };
   connector.retryNow(store);
-  const syncing = syncWithPeer(store, contact, { clock, connector, signal });
+  // A removed keeper still serves a recovery, and the session ends as soon as the log shows that removal.
+  const isOver = (): boolean => options.encryption.loaded?.keepers.isFormer(store, contact) === true;
+  const syncing = syncWithPeer(store, contact, { clock, connector, signal }).then((synced) =>
+    synced.error !== "" && store.isOpen && isOver() ? { ...synced, error: "" } : synced,
+  );
   // A newcomer's key is at the end of the log, so all writes before it would have to be read twice.
   if (arrive !== undefined && !store.roster.wasAdmitted(self)) await store.reproject({ after: syncing });
   yield* firstSync(syncing, { clock, now });
+  if (arrive !== undefined) assertNotHeldBack(store, options);
   await arrive?.();
   const isReturn =
     entry.row.isReturning === true || catalog.subtree(entry).some(({ isDamaged }) => isDamaged);
@@ -142,6 +149,15 @@ export async function* joinStore(text: string, given: GivenOptions): AsyncIterab
     );
   const warnings = [...caveats, whyInviteAdmitsNobody(store, text)].filter((line) => line !== "");
   yield { stage: "done", ...now(), ...(warnings.length > 0 && { warnings }) };
+}
+
+/** Without its own admission a node has no keys. It gets them by itself when the clock is right. */
+function assertNotHeldBack(root: Store, { clocks, membership, self }: JoinParts): void {
+  const difference = clocks.checkOf(root)?.difference();
+  if (root.roster.wasAdmitted(self) || difference === undefined || difference.aheadMs > -FUTURE_MS_MAX)
+    return;
+  const text = clockText(difference, (peer) => membership.labelOf(root, peer));
+  throw new LatticeError("failed-precondition", `cannot finish the join, because ${text}`);
 }
 
 /** A keeper must not see names, so a newcomer to an encrypted store names itself when it has the keys. */

@@ -1,11 +1,13 @@
-/** What one keeper holds of a root and all stores below it. */
+/** Asks the keepers what they hold of a root and all stores below it. */
 import type { Store } from "@lattice/kernel";
-import { bytesKey, withTimeout } from "@lattice/model";
-import type { sync } from "@lattice/proto";
+import { equalBytes, withTimeout, type Clock, type PubKey } from "@lattice/model";
 import { KEEPER_WAIT_MS } from "../../limits.ts";
-import { familyOf } from "../custody/family.ts";
-import type { RescueOptions } from "../custody/rescue.ts";
+import type { Connector } from "../../sessions/connector.ts";
+import type { StoreCatalog } from "../../stores/store-catalog.ts";
+import type { Custody } from "../custody/custody.ts";
+import type { Standing } from "../custody/standing.ts";
 import type { NamedKeeper } from "./keeper-list.ts";
+import type { Quotas } from "./quotas.ts";
 
 export interface KeeperStatus extends NamedKeeper {
   readonly isOnline: boolean;
@@ -13,39 +15,58 @@ export interface KeeperStatus extends NamedKeeper {
   readonly quota:
     | { readonly usedBytes: number; readonly quotaBytes: number; readonly isFull: boolean }
     | undefined;
+  readonly standing: Standing;
   /** The writes on this node that it has not confirmed. */
   readonly lackedWriteCount: number;
   /** The files in this node's states that it is not known to hold. */
   readonly lackedFileCount: number;
 }
 
-export async function keeperStatus(
+export interface KeeperStatusPorts {
+  readonly clock: Clock;
+  readonly catalog: StoreCatalog;
+  readonly connector: Connector;
+  readonly custody: Custody;
+}
+
+export async function keeperStatuses(
   root: Store,
-  { identity, addresses, quotas }: NamedKeeper & { readonly quotas: () => readonly sync.Quota[] },
-  { clock, catalog, connector, holdings, files }: RescueOptions,
-): Promise<KeeperStatus> {
+  keepers: readonly NamedKeeper[],
+  { clock, catalog, connector, custody, quotas }: KeeperStatusPorts & { readonly quotas: Quotas },
+): Promise<KeeperStatus[]> {
   const limit = { clock, timeoutMs: KEEPER_WAIT_MS };
-  const reach = async (store: Store): Promise<boolean> => {
+  const reach = async (store: Store, keeper: PubKey): Promise<boolean> => {
     connector.retrySoon(store);
-    return (await withTimeout(limit, (over) => connector.attempt(store, identity, over))) !== undefined;
+    return (await withTimeout(limit, (over) => connector.attempt(store, keeper, over))) !== undefined;
   };
-  const isOnline = await reach(root);
-  let [lackedWriteCount, lackedFileCount] = [0, 0];
-  for (const { store } of familyOf(catalog, root).open) {
-    if (isOnline && (await reach(store))) await holdings.refresh(store);
-    const ofStore = await files?.ifUsed(store);
-    const [referenced, only] = [ofStore?.referenced() ?? [], [identity]];
-    if (isOnline) await ofStore?.copies.survey(referenced, only);
-    lackedFileCount += referenced.filter((file) => ofStore!.copies.holdersOf(file, only).length === 0).length;
-    // Every holder of the parent has the genesis.
-    const allCount = store.history.local.summary().count - 1;
-    lackedWriteCount += holdings.copies(store).get(bytesKey(identity))?.lackedCount ?? allCount;
-  }
-  const latest = quotas().at(-1);
-  const quota = latest && {
-    usedBytes: latest.usedBytes,
-    quotaBytes: latest.quotaBytes,
-    isFull: quotas().some(({ isRefusing }) => isRefusing) || latest.usedBytes >= latest.quotaBytes,
+  const reachAll = async ({ identity }: NamedKeeper): Promise<boolean> => {
+    if (!(await reach(root, identity))) return false;
+    await Promise.all(catalog.below(root).map((child) => reach(child, identity)));
+    return true;
   };
-  return { identity, addresses, isOnline, quota, lackedWriteCount, lackedFileCount };
+  const areOnline = await Promise.all(keepers.map(reachAll));
+  await custody.refresh(root);
+  const { standings, parts } = await custody.report(root);
+  return keepers.flatMap((keeper, at) => {
+    const standing = standings.find(({ key }) => equalBytes(key, keeper.identity));
+    if (standing === undefined) return [];
+    const { isFull, unheldCount: lackedWriteCount, lackedFileCount } = standing;
+    const latest = quotas
+      .of(
+        parts.map(({ store }) => store),
+        keeper.identity,
+      )
+      .at(-1);
+    const quota = latest && { usedBytes: latest.usedBytes, quotaBytes: latest.quotaBytes, isFull };
+    const { identity, addresses } = keeper;
+    return {
+      identity,
+      addresses,
+      isOnline: areOnline[at]!,
+      quota,
+      standing,
+      lackedWriteCount,
+      lackedFileCount,
+    };
+  });
 }

@@ -17,7 +17,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import type { SyncSession } from "@lattice/sync";
-import type { Finding, NodeFeature } from "../../feature.ts";
+import type { NodeFeature } from "../../feature.ts";
 import { KEEPER_WAIT_MS, KEEPERS_MAX } from "../../limits.ts";
 import { syncWithPeer } from "../../sessions/peer-sync.ts";
 import { Rescue, type RescueOptions } from "../custody/rescue.ts";
@@ -25,12 +25,12 @@ import { risksText } from "../custody/risk.ts";
 import { RESTORED_KEEPER_ADVICE } from "../diagnosis/connection-steps.ts";
 import { askKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
 import { KeeperList, keeperOp, type NamedKeeper } from "./keeper-list.ts";
-import { keeperStatus, type KeeperStatus } from "./keeper-status.ts";
+import { keeperStatuses, type KeeperStatus, type KeeperStatusPorts } from "./keeper-status.ts";
 import { Partings, type PartingsOptions } from "./partings.ts";
 import { Quotas } from "./quotas.ts";
 import { Renewals, type RenewalsOptions } from "./renewals.ts";
 
-export type KeepersOptions = RescueOptions & PartingsOptions & RenewalsOptions;
+export type KeepersOptions = RescueOptions & KeeperStatusPorts & PartingsOptions & RenewalsOptions;
 
 interface Kept {
   readonly list: KeeperList;
@@ -75,10 +75,10 @@ export class Keepers implements NodeFeature {
   /** Asks the connected keepers what they hold of a store's root, and of all stores below it. */
   async status(store: Store): Promise<KeeperStatus[]> {
     const root = this.#options.catalog.openRootOf(store);
-    const quotasOf = (keeper: PubKey) => this.quotas.of([root, ...this.#options.catalog.below(root)], keeper);
-    const statusOf = (keeper: NamedKeeper) =>
-      keeperStatus(root, { ...keeper, quotas: () => quotasOf(keeper.identity) }, this.#options);
-    return await Promise.all(this.#present(this.#of(root)).map(statusOf));
+    return await keeperStatuses(root, this.#present(this.#of(root)), {
+      ...this.#options,
+      quotas: this.quotas,
+    });
   }
 
   /** Throws `invalid-argument` if `add` would. */
@@ -176,7 +176,7 @@ export class Keepers implements NodeFeature {
     if (this.#kept.get(store)?.partings.noteSame(peer) === true) this.#options.reach.evaluate();
   }
 
-  findings(store: Store): Finding[] {
+  findings(store: Store): Reason[] {
     const { receipts, membership } = this.#options;
     const lost = (this.#kept.get(store)?.list.present() ?? [])
       .filter(({ identity }) => receipts.isAbsent(store, identity))
@@ -191,7 +191,17 @@ export class Keepers implements NodeFeature {
         ({ identity }) =>
           reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${advice("add-keeper", "add it again")}`,
       );
-    return [...lost, ...cut, ...this.quotas.warnings(store)].map((line) => ({ reason: line }));
+    return [...lost, ...cut, ...this.#leftBehind(store), ...this.quotas.warnings(store)];
+  }
+
+  /** A thief may have removed the keeper, which then gives a recovered device only the root. */
+  #leftBehind(store: Store): Reason[] {
+    const { holdings, membership } = this.#options;
+    const [former] = this.#of(store)?.partings.recent() ?? [];
+    if (former === undefined || this.identitiesOf(store).length > 0 || holdings.isFetched(store)) return [];
+    return [
+      reason`this node has not fetched its writes, and the removed keeper ${membership.labelOf(store, former.identity)} holds them for 30 days: if a thief has removed it, remove the thief as of before that, or ${advice("add-keeper", "add it again")}`,
+    ];
   }
 
   /** A keeper that this node has seen must hear of its removal, even if that comes before the next event. */

@@ -26,6 +26,12 @@ export class Quotas implements NodeFeature {
     return stores.flatMap((store) => this.#heardOf(store, keeper)?.quota ?? []);
   }
 
+  isFull(stores: readonly Store[], keeper: PubKey): boolean {
+    return this.of(stores, keeper).some(
+      ({ isRefusing, usedBytes, quotaBytes }) => isRefusing || usedBytes >= quotaBytes,
+    );
+  }
+
   noteUnfitFiles(store: Store, keeper: PubKey, count: number): void {
     const heard = this.#heardOf(store, keeper);
     if (heard !== undefined) heard.unfitCount = count;

@@ -1,11 +1,23 @@
-/** Tells a member what a revocation has cut: its own writes if it is back or has a lower role, and admissions if it is an admin. */
+/** Tells a member what a revocation has cut: its own writes if it is back or has a lower role, and admissions and unseen writes if it is an admin. */
 import type { Store } from "@lattice/kernel";
-import { advice, counted, equalBytes, reason, toHex, type Clock, type Reason } from "@lattice/model";
+import {
+  advice,
+  counted,
+  equalBytes,
+  reason,
+  toHex,
+  type Clock,
+  type IntentionId,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../limits.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
-import type { Finding, NodeFeature } from "../../feature.ts";
+import type { NodeFeature } from "../../feature.ts";
 import type { Membership } from "../../stores/membership.ts";
+import { blindGrants } from "./blind-grants.ts";
+import { recentlyMissed } from "./missed-writes.ts";
 
 interface CutSummary {
   /** See `State.cutWrites`. */
@@ -34,10 +46,15 @@ export class CutWork implements NodeFeature {
     this.#membership = membership;
   }
 
-  findings(root: Store): Finding[] {
-    if (root.parent !== undefined) return [];
-    const lines = [...this.#cutAdmissionsOf(root), ...this.#cutWritesOf(root, { isBrief: false })];
-    return lines.map((line) => ({ reason: line }));
+  findings(store: Store): Reason[] {
+    const missed = this.#missedIn(store);
+    if (store.parent !== undefined) return missed;
+    return [
+      ...missed,
+      ...this.#cutAdmissionsOf(store),
+      ...this.#blindGrantsOf(store),
+      ...this.#cutWritesOf(store, { isBrief: false }),
+    ];
   }
 
   warnings(store: Store): Reason[] {
@@ -58,6 +75,34 @@ export class CutWork implements NodeFeature {
       if (system.kindOf(by) === KeyKind.INVITE)
         return reason`${name} has joined with an invite that was used or closed: ${advice("readmit-or-revoke", "readmit or revoke it")}`;
       return reason`${admin} admitted ${name} after its own role was revoked: ${advice("readmit-or-revoke", "readmit or revoke it")}`;
+    });
+  }
+
+  /** For admins, and for the other devices of the author. */
+  #missedIn(store: Store): Reason[] {
+    const members = this.#membership.of(store);
+    const isAdmin = store.roster.can(store.author, "admin");
+    return recentlyMissed(store, members, this.#clock.now()).flatMap(({ member, count }) => {
+      const isOwnPerson = equalBytes(members.personOf(member), members.personOf(store.author));
+      if (equalBytes(member, store.author) || !(isAdmin || isOwnPerson)) return [];
+      const keep = advice("keep-writes", "keep the writes of this member", toHex(member).slice(0, 8));
+      return reason`a revocation has cut ${counted(count, "earlier write")} of ${this.#membership.labelOf(store, member)} that its author had not seen, although a member or keeper had confirmed ${count === 1 ? "it" : "them"}: unless you distrust the dates, an admin should ${keep} within seven days`;
+    });
+  }
+
+  #blindGrantsOf(root: Store): Reason[] {
+    const { system, roster, history } = root;
+    return blindGrants(root).flatMap(({ key, term, isOfDevice }) => {
+      const isRecent = this.#clock.now() - history.local.get(term.id as IntentionId)!.wallMs < CUT_WARNING_MS;
+      if (!system.isMember(key) || !(isOfDevice || (isRecent && roster.can(root.author, "admin")))) return [];
+      const [name, admin] = [
+        this.#membership.labelOf(root, key),
+        this.#membership.labelOf(root, term.by as PubKey),
+      ];
+      const remedy = isOfDevice
+        ? `${admin} removes it when it hears of that`
+        : reason`if you do not trust it, ${advice("revoke", "remove it", name)}`;
+      return reason`a revocation has cut the admission of ${name}, which is a member only because ${admin} has changed its role meanwhile: ${remedy}`;
     });
   }
 

@@ -43,7 +43,7 @@ import type { Receipts } from "../receipts/receipts.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Stores } from "../../stores/stores.ts";
 import { assertNotLastOwner, stayWarning } from "./last-owner.ts";
-import type { Finding, NodeFeature } from "../../feature.ts";
+import type { NodeFeature } from "../../feature.ts";
 import type { Logged } from "../../error-log.ts";
 
 export interface DeparturesOptions {
@@ -197,8 +197,8 @@ export class Departures implements NodeFeature {
     return this.#options.catalog.rootOf(store)?.row.leaving?.isHandedOver === true;
   }
 
-  findings(root: Store): Finding[] {
-    return root.parent === undefined ? this.warnings(root).map((line) => ({ reason: line })) : [];
+  findings(root: Store): Reason[] {
+    return root.parent === undefined ? this.warnings(root) : [];
   }
 
   warnings(store: Store): Reason[] {

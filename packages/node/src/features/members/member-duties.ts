@@ -1,14 +1,17 @@
-/** Finishes what changes of membership have left open: admissions, cuts and this node's own leaving. Each is repeated until it succeeds. */
+/** Finishes what changes of membership have left open: admissions, removals, cuts and this node's own leaving. Each is repeated until it succeeds. */
 import type { Store } from "@lattice/kernel";
+import type { Random } from "@lattice/model";
 import type { NodeFeature } from "../../feature.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Startup } from "../../stores/startup.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
+import { revokeBlindDevices } from "./blind-grants.ts";
 import type { ChildCuts } from "./child-cuts.ts";
 import type { Departures } from "./departures.ts";
 import { completeAdmissions } from "./redemptions.ts";
 
 interface MemberDutiesOptions {
+  readonly random: Random;
   readonly catalog: StoreCatalog;
   readonly connector: Connector;
   readonly startup: Startup;
@@ -17,10 +20,10 @@ interface MemberDutiesOptions {
 }
 
 export function memberDuties(options: MemberDutiesOptions): NodeFeature {
-  const { catalog, connector, startup, childCuts, departures } = options;
+  const { random, catalog, connector, startup, childCuts, departures } = options;
   const follow = (store: Store): Promise<unknown> =>
     Promise.all([
-      store.parent === undefined ? completeAdmissions(store) : undefined,
+      ...(store.parent === undefined ? [completeAdmissions(store), revokeBlindDevices(store, random)] : []),
       ...(startup.isDone ? [childCuts.follow(store), departures.advance(store)] : []),
     ]);
   return {

@@ -6,6 +6,7 @@ import { conditionOf } from "../joining/invites.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import type { Dependent } from "./revocation-plan.ts";
+import { timeOf } from "./revocations.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 
 export interface PreviewPorts {
@@ -23,6 +24,8 @@ export interface StoreCut {
   readonly keptCount: number;
   /** They are on this node, and lose their effect. */
   readonly cutCount: number;
+  /** They should be cut, but a checkpoint covers them. */
+  readonly finalCount: number;
   /** Other members have them, and this node would keep them after a sync. */
   readonly elsewhereCount: number;
   /** According to its last receipt, only the member has them. */
@@ -39,14 +42,15 @@ export interface CutPreview {
   readonly openInviteCount: number;
 }
 
+interface Cutting {
+  readonly targets: readonly PubKey[];
+  readonly sinceMs?: number | undefined;
+}
+
 /** `stores` are those that get a cut, the root first. */
 export function previewCut(
   stores: readonly Store[],
-  {
-    targets,
-    sinceMs,
-    dependents,
-  }: { targets: readonly PubKey[]; sinceMs?: number | undefined; dependents: readonly Dependent[] },
+  { targets, sinceMs, dependents }: Cutting & { dependents: readonly Dependent[] },
   ports: PreviewPorts,
 ): CutPreview {
   const { system } = stores[0]!;
@@ -68,6 +72,7 @@ export function previewCut(
       name: ports.catalog.nameOf(ports.catalog.entryOf(store)!),
       keptCount: sum("keptCount"),
       cutCount: sum("cutCount"),
+      finalCount: sum("finalCount"),
       elsewhereCount: sum("elsewhereCount"),
       onlyMemberCount: sum("onlyMemberCount"),
     };
@@ -77,6 +82,30 @@ export function previewCut(
     uncutChildren: uncutChildren(stores, ports.catalog),
     admitted,
     openInviteCount: invites.length,
+  };
+}
+
+/** For a child whose checkpoint has made nothing final that should be cut. If it has gone back for that, it is counted again. */
+export function afterUndo(
+  cut: CutPreview,
+  { store, hasGoneBack, ...request }: Cutting & { store: Store; hasGoneBack: boolean },
+  ports: PreviewPorts,
+): CutPreview {
+  const root = cut.stores[0]!.store;
+  const at = cut.stores.findIndex((each) => equalBytes(each.store.id, store.id));
+  const counts = hasGoneBack
+    ? previewCut([root, store], { ...request, dependents: [] }, ports).stores[1]
+    : cut.stores[at];
+  if (counts === undefined) return cut;
+  const settled = { ...counts, cutCount: counts.cutCount + counts.finalCount, finalCount: 0 };
+  const stores = at < 0 ? [...cut.stores, settled] : cut.stores.with(at, settled);
+  return {
+    ...cut,
+    stores,
+    uncutChildren: uncutChildren(
+      stores.map((each) => each.store),
+      ports.catalog,
+    ),
   };
 }
 
@@ -97,10 +126,14 @@ function countWrites(
     coveredCount,
     topOf(cutTips(store, member, sinceMs).map(({ intention }) => intention)),
   );
+  const finalCount = (store.history.snapshot?.coverage.spans(member) ?? [])
+    .filter(({ last }) => timeOf(last.id) >= (sinceMs ?? Infinity))
+    .reduce((sum, { firstSeq, last }) => sum + last.seq - firstSeq + 1, 0);
   const others = membership.peersOf(store).filter((peer) => !devices.some((each) => equalBytes(each, peer)));
   const elsewhere = others.reduce((top, peer) => Math.max(top, heldBy(peer)), here);
   return {
-    keptCount,
+    keptCount: Math.max(0, keptCount - finalCount),
+    finalCount,
     cutCount: here - keptCount,
     elsewhereCount: elsewhere - here,
     onlyMemberCount: Math.max(0, heldBy(member) - elsewhere),

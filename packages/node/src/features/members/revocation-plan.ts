@@ -102,11 +102,11 @@ export class RevocationPlan {
 
   /**
    * `names` and `revocations` follow the order of the targets. `childrenOf` returns the ids of the child stores in which the
-   * caller writes a target's cut, and what it has seen in the others.
+   * caller writes a target's cut, and what it has seen in the others, and the time.
    */
   steps(
     random: Random,
-    childrenOf: (target: PubKey) => Pick<weaver.Revoke, "children" | "seen">,
+    childrenOf: (target: PubKey) => Pick<weaver.Revoke, "children" | "seen" | "atMs">,
   ): { confirmations: Step[]; revocations: Step[]; closings: Step[]; names: Uint8Array[] } {
     const root = this.#root;
     const { actor, targets, role, sinceMs, isOfDevice } = this.#request;

@@ -15,15 +15,17 @@ import {
   type Random,
   type Reason,
 } from "@lattice/model";
-import { isOfDevice, Role } from "@lattice/systemstore";
+import { isOfDevice, KeyKind, mayWrite, Role } from "@lattice/systemstore";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Actor } from "../people/actor.ts";
+import type { PruningLoader } from "../pruning/pruning-loader.ts";
 import type { MemberReadiness, Upgrades } from "../upgrade/upgrade.ts";
 import type { ChildCuts } from "./child-cuts.ts";
-import { cutErasures } from "./cut-erasures.ts";
+import { cutErasures, unseenWarnings } from "./cut-warnings.ts";
 import { plantedKeys } from "./planted-keys.ts";
-import { previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
+import { afterUndo, previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
 import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
+import { timeOf } from "./revocations.ts";
 import { seenWrites } from "./seen-writes.ts";
 
 export interface RevokerOptions extends PreviewPorts {
@@ -31,6 +33,7 @@ export interface RevokerOptions extends PreviewPorts {
   readonly connector: Connector;
   readonly upgrades: Upgrades;
   readonly childCuts: ChildCuts;
+  readonly windows: PruningLoader;
 }
 
 export interface Revoked {
@@ -45,6 +48,7 @@ export interface Revoked {
 type Request = Omit<RevocationRequest, "actor"> & {
   readonly actor: Actor;
   readonly isDryRun?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
   /** Finds the targets again, after the revocations are written. */
   readonly findTargets?: () => readonly PubKey[];
 };
@@ -57,10 +61,10 @@ export class Revoker {
   }
 
   /** Resolves when the revocations are on disk. */
-  async revoke(root: Store, request: Request): Promise<Revoked> {
+  async revoke(root: Store, given: Request): Promise<Revoked> {
     const { clock, connector } = this.#options;
-    const { actor, targets, sinceMs } = request;
-    for (const target of targets) this.#assertMayRevoke(root, { ...request, target });
+    const { actor, sinceMs } = given;
+    const request = { ...given, targets: this.#reachable(root, given) };
     if (sinceMs !== undefined && sinceMs > clock.now())
       throw new LatticeError("invalid-argument", "the time of a cut must be in the past");
     const outcome = this.#preview(root, request);
@@ -72,7 +76,35 @@ export class Revoker {
     await this.#raiseFence(root);
     // A thief may have removed this node, which has just undone that.
     if (!equalBytes(actor.key, root.author)) connector.retryNow(root);
-    return outcome;
+    return await this.#undoCheckpoints(root, outcome, request);
+  }
+
+  /** Throws if the actor cannot revoke a target. It leaves out those that are out already, as long as others remain. */
+  #reachable(root: Store, request: Request): readonly PubKey[] {
+    const { system, roster } = root;
+    const rest = request.targets.filter(
+      (key) => !system.isFormerMember(key) || roster.mayRevoke(request.actor.key, key),
+    );
+    const isDevice = (key: PubKey): boolean => system.kindOf(key) === KeyKind.UNSPECIFIED;
+    const isEnough = request.isOfDevice === true ? rest[0] === request.targets[0] : rest.some(isDevice);
+    const targets = isEnough ? rest : request.targets;
+    for (const target of targets) this.#assertMayRevoke(root, { ...request, target });
+    return targets;
+  }
+
+  /** Takes the children back to before the checkpoints that have made final what the revocations should cut. */
+  async #undoCheckpoints(root: Store, outcome: Revoked, request: Request): Promise<Revoked> {
+    const { catalog, windows, childCuts } = this.#options;
+    let { cut } = outcome;
+    const warnings = [...outcome.warnings];
+    for (const child of catalog.below(root).filter(({ history }) => history.windowMs !== undefined)) {
+      const path = catalog.pathOf(catalog.entryOf(child)!);
+      const { store, isSound, lines } = await (await windows.load()).undo(child, request.signal);
+      warnings.push(...lines.map((line) => reason`"${path}": ${line}`));
+      if (isSound && store.isOpen && !childCuts.lacksCut(store))
+        cut = afterUndo(cut, { ...request, store, hasGoneBack: store !== child }, this.#options);
+    }
+    return { ...outcome, cut, warnings };
   }
 
   /**
@@ -107,30 +139,37 @@ export class Revoker {
     const stays = (peer: PubKey): boolean =>
       role !== Role.UNSPECIFIED || !targets.some((key) => equalBytes(key, peer));
     return {
-      cut: previewCut([root, ...this.#readyChildren(root)], { ...request, dependents }, this.#options),
+      cut: previewCut(
+        [root, ...this.#readyChildren(root, plan, request)],
+        { ...request, dependents },
+        this.#options,
+      ),
       raisesFence: root.system.levelNow() < fence,
       outdated: upgrades
         .plan(root)
         .members.map(({ peer }) => ({ peer, readiness: upgrades.levelOf(peer, fence) }))
         .filter(({ peer, readiness }) => readiness !== "ready" && stays(peer)),
-      warnings: cutErasures(root, plan, this.#options),
+      warnings: [
+        ...(request.isDryRun === true ? cutErasures(root, plan, this.#options) : []),
+        ...(mayWrite(role) ? [] : unseenWarnings(root, targets, this.#options)),
+      ],
     };
   }
 
   /** All are written in one turn, so that no later write of a target gets into a cut. */
-  async #write(root: Store, plan: RevocationPlan, { actor, targets, sinceMs }: Request): Promise<void> {
-    const ready = this.#readyChildren(root);
+  async #write(root: Store, plan: RevocationPlan, request: Request): Promise<void> {
+    const { actor, targets, sinceMs } = request;
+    const ready = this.#readyChildren(root, plan, request);
     // A member must not choose its own cut, and only devices write to children. A thief's device can show as another kind.
     const childrenOf = (key: PubKey): Store[] => {
       const { terms = [] } = root.system.standingOf(key) ?? {};
       return equalBytes(key, root.author) || (terms.length > 0 && !terms.some(isOfDevice)) ? [] : ready;
     };
-    const others = root.system.hasPeople()
-      ? this.#options.catalog.below(root).filter((child) => !ready.includes(child))
-      : [];
+    const others = this.#options.catalog.below(root).filter((child) => !ready.includes(child));
+    const time = sinceMs === undefined && { atMs: BigInt(this.#timeAfter(root, targets)) };
     const steps = plan.steps(this.#options.random, (member) => {
       const seen = equalBytes(member, root.author) ? undefined : seenWrites(others, { member, sinceMs });
-      return { children: childrenOf(member).map(({ id }) => id), ...(seen && { seen }) };
+      return { children: childrenOf(member).map(({ id }) => id), ...(seen && { seen }), ...time };
     });
     const { confirmations, revocations, closings, names } = steps;
     const [ids] = await Promise.all([
@@ -150,12 +189,27 @@ export class Revoker {
     if (root.roster.can(root.author, "admin")) await this.#options.upgrades.raiseFence(root);
   }
 
-  /** The children in which this node can write a cut now. */
-  #readyChildren(root: Store): Store[] {
-    const { catalog, childCuts } = this.#options;
-    return root.roster.can(root.author, "admin")
-      ? catalog.below(root).filter((child) => childCuts.canWrite(child))
-      : [];
+  /** The children in which this node can write the cuts now. */
+  #readyChildren(root: Store, plan: RevocationPlan, { targets, sinceMs }: Request): Store[] {
+    const { catalog, childCuts, windows } = this.#options;
+    const untilMs = sinceMs ?? this.#timeAfter(root, targets);
+    const isReady = (child: Store): boolean => {
+      const checkpoint = windows.loaded?.checkpoint(child, child.history.snapshot?.ref.name);
+      if (checkpoint !== undefined && plan.cutsAdminOp(checkpoint)) return false;
+      return targets.every(
+        (member) =>
+          root.system.kindOf(member) !== KeyKind.UNSPECIFIED || childCuts.mayCut(child, { member, untilMs }),
+      );
+    };
+    return root.roster.can(root.author, "admin") ? catalog.below(root).filter(isReady) : [];
+  }
+
+  /** Now, or later if a write of the targets is dated ahead. */
+  #timeAfter(root: Store, targets: readonly PubKey[]): number {
+    const { catalog, clock } = this.#options;
+    return [root, ...catalog.below(root)]
+      .flatMap(({ history }) => targets.flatMap((key) => history.local.tips(key)))
+      .reduce((latest, { id }) => Math.max(latest, timeOf(id) + 1), Math.ceil(clock.now()));
   }
 
   #assertMayRevoke(root: Store, { actor, target }: Request & { target: PubKey }): void {

@@ -16,6 +16,7 @@ import { cutDeviceOf } from "../people/cut-device.ts";
 import { grantStep, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
 import { systemStep } from "../people/key-chain.ts";
 import { closingStep } from "../people/key-invites.ts";
+import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";
 import { keysAbove } from "./keys-above.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import type { CutPreview } from "./preview-cut.ts";
@@ -32,6 +33,7 @@ export interface RoleRequest {
   /** Admits again those that the member has admitted since then. */
   readonly keepsAdmitted?: boolean;
   readonly isDryRun?: boolean;
+  readonly signal?: AbortSignal | undefined;
   /** Acts with the recovery key of this node's person. */
   readonly phrase?: string | undefined;
   /** Removes only this device and those that it has added, except `keep` and this node. */
@@ -83,11 +85,16 @@ export class RoleChanges {
       force,
       signal,
       ...rest
-    }: Omit<RoleRequest, "role"> & { readonly force: boolean; readonly signal: AbortSignal },
+    }: Omit<RoleRequest, "role" | "signal"> & { readonly force: boolean; readonly signal: AbortSignal },
   ): Promise<RoleOutcome> {
     const { catalog, membership, clock } = this.#options;
     const root = catalog.openRootOf(store);
-    const request = { ...rest, role: Role.UNSPECIFIED, actor: await actorOf(root, rest.phrase, clock) };
+    const request = {
+      ...rest,
+      signal,
+      role: Role.UNSPECIFIED,
+      actor: await actorOf(root, rest.phrase, clock),
+    };
     let outcome = await this.#change(root, { ...request, isDryRun: true });
     const members = outcome.devices;
     if (request.isDryRun === true)
@@ -114,6 +121,11 @@ export class RoleChanges {
       "failed-precondition",
       reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}`,
     );
+  }
+
+  /** See `keepWrites`. */
+  keep(store: Store, request: KeepRequest): Promise<Kept> {
+    return keepWrites(this.#options.catalog.openRootOf(store), request, this.#options);
   }
 
   /** Gives a former member a role again; by default, the last one that it was granted. */

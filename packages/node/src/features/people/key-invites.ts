@@ -4,11 +4,10 @@ import { isWithinCut, revocationOp } from "@lattice/kernel/internal";
 import { assert, compareBytes, equalBytes, type IntentionId, type PubKey, type Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import {
-  compareRanks,
   CUT_TIPS_MAX,
   inviteSigner,
   KeyKind,
-  mayAdminister,
+  mayEndGrant,
   NONCE_BYTES,
   remainingRole,
   Role,
@@ -61,17 +60,7 @@ export function needsClosing(
   const isOpen = ({ role, revocations }: weaver.Term): boolean =>
     remainingRole({ role, revocations: revocations.filter((each) => each.cut && lasts(each)) }) !==
     Role.UNSPECIFIED;
-  const ends = (own: weaver.Term, term: weaver.Term): boolean => {
-    const role = remainingRole(own);
-    if (mayAdminister(role)) return compareRanks({ role, id: own.id }, term) > 0;
-    return (
-      role >= term.role &&
-      compareBytes(own.id, term.id) < 0 &&
-      equalBytes(own.person ?? closer, term.person ?? key)
-    );
-  };
-  const own = system.standingOf(closer)?.terms ?? [];
-  return system.standingOf(key)!.terms.some((term) => isOpen(term) && own.some((each) => ends(each, term)));
+  return system.standingOf(key)!.terms.some((term) => isOpen(term) && mayEndGrant(system, closer, key, term));
 }
 
 /**

@@ -11,10 +11,11 @@ import {
   type PubKey,
   type Random,
   type Signer,
+  type Reason,
 } from "@lattice/model";
 import type { SyncSession } from "@lattice/sync";
 import { DEVICE_INVITE_MS, DEVICES_MAX, PEOPLE_LEVEL } from "@lattice/systemstore";
-import type { Finding, NodeFeature } from "../../feature.ts";
+import type { NodeFeature } from "../../feature.ts";
 import { NODE_NAME_CHARS_MAX } from "../../limits.ts";
 import { checkName, type NodeName } from "../../node-name.ts";
 import type { Inventory } from "../../stores/inventory.ts";
@@ -148,14 +149,12 @@ export class People implements NodeFeature {
   }
 
   /** A promotion misses a device that is added at the same time. That may be a thief's, so an admin decides. */
-  findings({ system, roster, author }: Store): Finding[] {
+  findings({ system, roster, author }: Store): Reason[] {
     if (!system.hasPeople() || !roster.can(author, "admin")) return [];
     return system.members().flatMap(({ key, name, role }) => {
       if (roster.changeTo(system.devicesOf(key)[0]!, role) !== "lower") return [];
       const person = system.personName(key);
-      return {
-        reason: reason`${name} has a lower role than the first device of ${person}: give ${person} that role again, or ${advice("remove-device", "remove the device", name)}`,
-      };
+      return reason`${name} has a lower role than the first device of ${person}: give ${person} that role again, or ${advice("remove-device", "remove the device", name)}`;
     });
   }
 

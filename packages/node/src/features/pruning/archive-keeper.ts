@@ -9,6 +9,7 @@ import {
   archivesOf,
   lineOf,
   offerArchive,
+  replacedBy,
   reviewArchive,
   timeText,
   withArchive,
@@ -19,6 +20,7 @@ import type { Storage } from "@lattice/storage";
 import { ERASED_FILES_LAG_MS, ERASURE_DELAY_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Inventory } from "../../stores/inventory.ts";
+import type { Disputes } from "./disputes.ts";
 import { isOnlyHolder, type HolderSources } from "./is-only-holder.ts";
 import type { KnownCheckpoints } from "./known-checkpoints.ts";
 
@@ -27,6 +29,8 @@ export interface ArchiveKeeperOptions extends HolderSources {
   readonly inventory: Inventory;
   readonly connector: Connector;
   readonly known: KnownCheckpoints;
+  readonly disputes: Disputes;
+  readonly keeping?: unknown;
   readonly files?: Files | undefined;
 }
 
@@ -61,13 +65,18 @@ export class ArchiveKeeper {
   list(store: Store): Archive[] {
     const checkpoints = this.#options.known.of(store);
     const erasure = this.#options.known.own(store)?.erasure ?? 0;
+    const replaced = replacedBy(this.#options.known.own(store));
     const archives: Archive[] = [];
     let isErased = false;
     for (const [switchedMs, review] of [...(this.#reviews.get(store) ?? [])].toReversed()) {
       const basis = checkpoints?.get(review.checkpoint?.name);
       isErased ||= (basis?.erasure ?? 0) < erasure;
-      // What a cut checkpoint claims to cover may never have existed.
-      const real = review.tips.filter(({ isCovered }) => !isCovered || basis?.counts !== false);
+      // What a cut checkpoint claims to cover may never have existed. Nobody misses that of former members, and a keeper cannot ask.
+      const isGivenUp = ({ author, isCovered }: (typeof review.tips)[number]): boolean =>
+        this.#options.keeping === undefined
+          ? isCovered && basis?.counts === false && !store.roster.can(author, "read")
+          : basis !== undefined && (!basis.counts || replaced.some((name) => equalBytes(name, basis.name)));
+      const real = review.tips.filter((tip) => !isGivenUp(tip));
       archives.unshift({
         ...review,
         switchedMs,
@@ -153,13 +162,18 @@ export class ArchiveKeeper {
   /** Whether the archives from before the last erasure outlast their time. */
   isErasureHeld(store: Store): boolean {
     const erased = this.list(store).filter(({ isErased }) => isErased);
-    const isHeld = this.keepMs(store.id) !== undefined || this.#options.known.own(store)?.counts !== true;
+    const isHeld = this.keepMs(store.id) !== undefined || !this.#isSettled(store);
     return erased.some((archive) => isHeld || this.hasOwnWrites(store, archive));
   }
 
   /** Whether the archive may be the only place with a write of this node. */
   hasOwnWrites({ author }: Store, { lacked, hasUnproven }: Archive): boolean {
     return hasUnproven || lacked.some((tip) => equalBytes(tip.author, author));
+  }
+
+  /** Whether the store is on a checkpoint that the root knows, and that no revocation disputes. */
+  #isSettled(store: Store): boolean {
+    return this.#options.known.own(store) !== undefined && this.#options.disputes.of(store) === undefined;
   }
 
   #beginsAtErasure(store: Store, [oldest]: readonly Archive[]): boolean {
@@ -179,11 +193,10 @@ export class ArchiveKeeper {
     const { clock, known } = this.#options;
     const keepMs = this.keepMs(store.id);
     if (keepMs === 0) return true;
-    const own = known.own(store);
-    if (own?.counts !== true || this.hasOwnWrites(store, archive)) return false;
+    if (!this.#isSettled(store) || this.hasOwnWrites(store, archive)) return false;
     if (archive.isErased && keepMs === undefined) return clock.now() >= this.erasedUntilMs(store, all)!;
     const isOld = clock.now() >= archive.switchedMs + (keepMs ?? store.history.windowMs!);
-    return isOld && archive.lacked.length === 0 && this.#isAgreed(store, own);
+    return isOld && archive.lacked.length === 0 && this.#isAgreed(store, known.own(store)!);
   }
 
   /** Whether another member is on this checkpoint, and no connected one is on a rival. Otherwise the team may still go back. */

@@ -19,12 +19,11 @@ import {
 import type { Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
 import {
-  archivesOf,
   checkpointName,
   checkpointOp,
-  copyArchivedSnapshot,
   coveredEnd,
   forgetDeleted,
+  lineOf,
   writeSnapshot,
   type Checkpoint,
   type SnapshotSource,
@@ -34,9 +33,11 @@ import type { Connector } from "../../sessions/connector.ts";
 import { syncWithPeer } from "../../sessions/peer-sync.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { ChildCuts } from "../members/child-cuts.ts";
-import type { ArchiveKeeper } from "./archive-keeper.ts";
+import { recentlyMissed } from "../members/missed-writes.ts";
+import { revocationsIn } from "../members/revocations.ts";
+import { disputeText, mustEraseAgain, type Disputes } from "./disputes.ts";
 import { isOnlyHolder, type HolderSources } from "./is-only-holder.ts";
-import { shortName, START, type KnownCheckpoints } from "./known-checkpoints.ts";
+import type { KnownCheckpoints } from "./known-checkpoints.ts";
 import type { Switches } from "./switches.ts";
 
 export interface CheckpointerOptions extends HolderSources {
@@ -47,7 +48,7 @@ export interface CheckpointerOptions extends HolderSources {
   readonly childCuts: ChildCuts;
   readonly known: KnownCheckpoints;
   readonly switches: Switches;
-  readonly archives: ArchiveKeeper;
+  readonly disputes: Disputes;
   readonly pruningLimits?: PruningLimits | undefined;
 }
 
@@ -58,8 +59,12 @@ export interface PruningLimits {
 }
 
 export interface CheckpointRequest {
-  /** The start of the name of the checkpoint to build on, or `start`. Default: the one that the store is on. */
-  readonly from?: string | undefined;
+  /** Builds on the store's checkpoint even if that is disputed, which makes it final. */
+  readonly accepts?: boolean | undefined;
+  /** Makes the writes final that a revocation has cut unseen. */
+  readonly force?: boolean | undefined;
+  /** A rival whose nodes must switch, also if they lose writes. */
+  readonly rival?: Checkpoint | undefined;
   /** Covers the whole log, and lets every member delete its archives soon. */
   readonly isErasure?: boolean | undefined;
   /** Runs when nothing speaks against the checkpoint any more. An erasure covers what it writes. */
@@ -68,6 +73,12 @@ export interface CheckpointRequest {
 }
 
 type Put = Parameters<SnapshotSource>[0];
+
+/** What differs between checkpoints. `make` hands over the snapshot, and resolves with its hash. */
+interface Draft extends Pick<Checkpoint, "basis" | "isErasure" | "isReturn" | "replaces"> {
+  readonly make: (put: Put, signal: AbortSignal) => Promise<Hash>;
+  readonly signal: AbortSignal | undefined;
+}
 
 export class Checkpointer {
   readonly #options: CheckpointerOptions;
@@ -114,7 +125,8 @@ export class Checkpointer {
     if (root === undefined || author === undefined || catalog.isDraft(store.id)) return false;
     const takesOver = !equalBytes(author, store.author);
     if (takesOver && !this.#isWithKeeper(store)) return false;
-    if (!store.roster.can(store.author, "admin") || own?.counts === false) return false;
+    if (!store.roster.can(store.author, "admin") || this.#options.disputes.of(store)) return false;
+    if (mustEraseAgain(own) || recentlyMissed(store, root.system, clock.now()).length > 0) return false;
     if ([root, store].some(({ gate }) => gate.check("automatic-write") ?? gate.check("read"))) return false;
     const isOvertaken = (other: Checkpoint): boolean =>
       switches.isWanted(store, other) && (other.isErasure || !equalBytes(other.author, store.author));
@@ -131,23 +143,57 @@ export class Checkpointer {
 
   /** Writes a checkpoint and switches to it. Afterwards, the store is open as a new `Store`. */
   async write(store: Store, request: CheckpointRequest): Promise<void> {
-    const { known, switches, catalog, random } = this.#options;
-    const { isErasure = false, before, signal } = request;
-    const root = catalog.openRootOf(store);
-    await this.#assertPossible(store, root);
-    const { basis, archive } = await this.#chooseBasis(store, request);
-    const missed = known.of(store)!.erasuresMissedBy(basis);
-    if (!isErasure && missed.some(({ position }) => position > (basis?.erasure ?? 0)))
+    const { known, childCuts } = this.#options;
+    const { isErasure = false, rival, before, signal } = request;
+    await this.#assertPossible(store);
+    if (request.accepts !== true) this.#assertUndisputed(store);
+    await childCuts.follow(store, { isDue: true });
+    if (childCuts.lacksCut(store))
       throw new LatticeError(
         "failed-precondition",
-        reason`this checkpoint would undo an erasure: ${advice("erase", "erase the past")} instead, or revoke that erasure's author as of before it`,
+        reason`a revocation has not reached this store yet: ${advice("sync", "sync the store")} with the admin who wrote it`,
       );
+    await store.state?.rebuilt();
+    if (request.force !== true) this.#assertNothingMissed(store);
+    const basis = known.own(store);
+    if (!isErasure && this.#undoesErasure(store, basis)) throw undoesErasure();
     await before?.(store);
     if (isErasure) await forgetDeleted(store, signal);
-    const make = (put: Put, watched: AbortSignal): Promise<Hash> =>
-      archive === undefined
-        ? this.#snapshot(store, { put, isErasure, signal: watched })
-        : copyArchivedSnapshot(archivesOf(store.place!), archive, { put, type: store.type });
+    const line = lineOf(basis);
+    await this.#commit(store, {
+      basis,
+      isErasure,
+      isReturn: false,
+      replaces: lineOf(rival).flatMap((each) => (line.includes(each) ? [] : each.name)),
+      make: (put, watched) => this.#snapshot(store, { put, isErasure, signal: watched }),
+      signal,
+    });
+  }
+
+  /**
+   * Like `write`, with the snapshot of an earlier checkpoint. Only a dispute justifies undoing an erasure that counts. The new
+   * checkpoint is then marked as an erasure itself, or nobody would follow it.
+   */
+  async goBack(
+    store: Store,
+    { copy: make, ...request }: Pick<Draft, "basis" | "replaces" | "signal"> & { copy: Draft["make"] },
+  ): Promise<void> {
+    await this.#assertPossible(store);
+    const isErasure = this.#undoesErasure(store, request.basis);
+    if (isErasure && this.#options.disputes.of(store) === undefined) throw undoesErasure();
+    await this.#commit(store, { ...request, isErasure, isReturn: true, make });
+  }
+
+  async #commit(store: Store, { basis, isErasure, isReturn, replaces, make, signal }: Draft): Promise<void> {
+    const { known, switches, catalog, random } = this.#options;
+    const root = catalog.openRootOf(store);
+    const repeats = isErasure
+      ? known
+          .of(store)!
+          .erasuresMissedBy(basis)
+          .map(({ name }) => name)
+      : [];
+    const revokedCount = revocationsIn(root.system).size;
     const source =
       (watched: AbortSignal): SnapshotSource =>
       async (put) => {
@@ -157,15 +203,25 @@ export class Checkpointer {
           snapshot,
           basis: basis?.name ?? new Uint8Array(0),
           isErasure,
-          repeats: isErasure ? missed.map(({ name }) => name) : [],
+          repeats,
           nonce: random.bytes(16),
+          replaces: [...replaces],
+          isReturn,
         };
         // A root that was closed meanwhile has judged nobody. It then refuses this write.
         assertAdmin(root, "write a checkpoint");
+        // Other nodes take a checkpoint to have applied each revocation before it.
+        if (revocationsIn(root.system).size > revokedCount)
+          throw new LatticeError("unavailable", "a revocation has arrived during the checkpoint: try again");
         await root.submitNote(checkpointOp(checkpoint));
         return { name: checkpointName(store.author, checkpoint), snapshot };
       };
-    await switches.run(store, source, signal);
+    await switches.run(store, source, { signal, replaces });
+  }
+
+  #undoesErasure(store: Store, basis: Checkpoint | undefined): boolean {
+    const missed = this.#options.known.of(store)!.erasuresMissedBy(basis);
+    return missed.some(({ position }) => position > (basis?.erasure ?? 0));
   }
 
   #isWithKeeper(store: Store): boolean {
@@ -189,8 +245,8 @@ export class Checkpointer {
     });
   }
 
-  async #assertPossible(store: Store, root: Store): Promise<void> {
-    const { childCuts } = this.#options;
+  async #assertPossible(store: Store): Promise<void> {
+    const root = this.#options.catalog.openRootOf(store);
     assertAdmin(store, "write a checkpoint");
     await Promise.all([root.state?.rebuilt(), store.state?.rebuilt()]);
     store.gate.assert("read");
@@ -200,38 +256,31 @@ export class Checkpointer {
         "failed-precondition",
         "this node's writes are dated ahead, and a checkpoint would make that final: correct the clock",
       );
-    await childCuts.follow(store);
-    if (childCuts.lacksCut(store))
-      throw new LatticeError(
-        "failed-precondition",
-        reason`a revocation has not reached this store yet: ${advice("sync", "sync the store")} with the admin who wrote it`,
-      );
   }
 
-  /** `archive` is set if the basis is not the store's own checkpoint. */
-  async #chooseBasis(
-    store: Store,
-    { from, isErasure }: CheckpointRequest,
-  ): Promise<{ basis: Checkpoint | undefined; archive?: number }> {
-    const { known, archives } = this.#options;
-    const [own, ownName] = [known.own(store), store.history.snapshot?.ref.name];
-    const isNamed = (name: Uint8Array | undefined): boolean =>
-      name === undefined
-        ? from === START
-        : from !== undefined && from.length >= 4 && toHex(name).startsWith(from.toLowerCase());
-    if (isNamed(ownName) || (from === undefined && own?.counts !== false)) return { basis: own };
-    const all = await archives.review(store);
-    const found = all.findLast(({ checkpoint }) => isNamed(checkpoint?.name));
-    if (found !== undefined && isErasure !== true)
-      return { basis: known.of(store)!.get(found.checkpoint?.name), archive: found.switchedMs };
-    const names = [
-      ...new Set([...all.map(({ checkpoint }) => checkpoint?.name), ownName].map(shortName)),
-    ].join(", ");
+  #assertUndisputed(store: Store): void {
+    const { disputes, known, membership } = this.#options;
+    const dispute = disputes.of(store);
+    if (dispute === undefined) return;
+    const label = (member: PubKey): string => membership.labelOf(store, member);
+    throw new LatticeError("failed-precondition", disputeText(dispute, known.own(store)!, label));
+  }
+
+  #assertNothingMissed(store: Store): void {
+    const { clock, membership } = this.#options;
+    const [missed] = recentlyMissed(store, membership.of(store), clock.now());
+    if (missed === undefined) return;
+    const keep = advice("keep-writes", "keep them", toHex(missed.member).slice(0, 8));
     throw new LatticeError(
-      from === undefined ? "failed-precondition" : "not-found",
-      from === undefined
-        ? reason`a revocation has cut this store's checkpoint: first ${advice("prune", "prune from the checkpoint that you trust", "CHECKPOINT")}; this node has ${names}`
-        : `this node cannot build on ${from}; it has ${names}`,
+      "failed-precondition",
+      reason`a revocation has cut writes of ${membership.labelOf(store, missed.member)} unseen, and a checkpoint can make that final: first ${keep}, or ${advice("force", "force it")}`,
     );
   }
+}
+
+function undoesErasure(): LatticeError {
+  return new LatticeError(
+    "failed-precondition",
+    reason`this checkpoint would undo an erasure: ${advice("erase", "erase the past")} instead, or revoke that erasure's author as of before it`,
+  );
 }

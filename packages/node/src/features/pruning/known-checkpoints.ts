@@ -1,11 +1,11 @@
 /** Reads the checkpoints of a store from its root's log, and keeps them until that has other system ops. */
-import { bytesKey, toHex, type Hash } from "@lattice/model";
+import { bytesKey, LatticeError, toHex, type Hash } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { Checkpoints, checkpointsIn, systemVersion, type Checkpoint } from "@lattice/kernel/internal/pruning";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 
 /** Names the beginning of a history, as if it were a checkpoint. */
-export const START = "start";
+const START = "start";
 
 export class KnownCheckpoints {
   readonly #catalog: StoreCatalog;
@@ -27,6 +27,19 @@ export class KnownCheckpoints {
     let read = this.#read.get(root);
     if (read?.version !== version) this.#read.set(root, (read = { version, byStore: checkpointsIn(root) }));
     return read.byStore.get(bytesKey(child)) ?? new Checkpoints();
+  }
+
+  /** Finds a checkpoint by the start of its name. Undefined stands for `START`. Throws `not-found`. */
+  named(store: Store, text: string): Checkpoint | undefined {
+    if (text === START) return undefined;
+    const found = this.of(store)
+      ?.all()
+      .findLast(({ name }) => text.length >= 4 && toHex(name).startsWith(text.toLowerCase()));
+    if (found !== undefined) return found;
+    throw new LatticeError(
+      "not-found",
+      `the store has no checkpoint ${text}; this node is on ${shortName(store.history.snapshot?.ref.name)}`,
+    );
   }
 
   /** The one that the store's log begins at. Undefined if there is none, or if the root lacks it. */

@@ -65,7 +65,10 @@ export class PruningLoader implements NodeFeature {
   }
 
   extend(session: SessionPort): SessionExtension[] {
-    return extendWithSnapshots(session);
+    return extendWithSnapshots(
+      session,
+      async (checkpoint, index) => await this.#loaded?.serveArchive(session, checkpoint, index),
+    );
   }
 
   onHello(): void {

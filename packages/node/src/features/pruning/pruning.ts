@@ -5,6 +5,7 @@ import {
   idTimestamp,
   LatticeError,
   reason,
+  reasonOf,
   withTimeout,
   type Hash,
   type PubKey,
@@ -12,13 +13,18 @@ import {
   type StoreId,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { copiedSnapshot, type Checkpoint } from "@lattice/kernel/internal/pruning";
+import { assertAdmin } from "@lattice/kernel/internal";
+import { copiedSnapshot, lineOf, replacedBy, type Checkpoint } from "@lattice/kernel/internal/pruning";
+import type { sync } from "@lattice/proto";
 import type { Storage } from "@lattice/storage";
-import type { SyncSession } from "@lattice/sync";
+import type { SessionPort, SyncSession } from "@lattice/sync";
 import type { Logged } from "../../error-log.ts";
-import type { Finding, NodeFeature } from "../../feature.ts";
+import type { NodeFeature } from "../../feature.ts";
 import { DIAL_WAIT_MS, TEND_MS_MAX, TENDS_PER_WINDOW } from "../../limits.ts";
 import { ArchiveKeeper, type ArchiveKeeperOptions } from "./archive-keeper.ts";
+import { ArchiveSources } from "./archive-sources.ts";
+import { Disputes, trustedBefore } from "./disputes.ts";
+import { GoingBack } from "./going-back.ts";
 import { Checkpointer, type CheckpointerOptions, type CheckpointRequest } from "./checkpointer.ts";
 import { KnownCheckpoints, shortName } from "./known-checkpoints.ts";
 import { membersApart, otherProblems, syncProblems, type FindingSources } from "./pruning-findings.ts";
@@ -26,14 +32,27 @@ import { audit } from "./snapshot-audit.ts";
 import { Switches, type SwitchesOptions } from "./switches.ts";
 import { Turns } from "../../turns.ts";
 
-type Own = "known" | "turns" | "switches" | "archives";
+type Own = "known" | "turns" | "switches" | "disputes";
 export type PruningOptions = Omit<SwitchesOptions & ArchiveKeeperOptions & CheckpointerOptions, Own> & {
   readonly logged: Logged;
 };
 
-export interface PruneRequest extends CheckpointRequest {
-  /** Whether to go on if no other member can be reached. */
+export interface PruneRequest extends Pick<CheckpointRequest, "isErasure" | "before" | "signal"> {
+  /** The start of the name of the checkpoint to build on, or `start`. Default: the one that the store is on. */
+  readonly from?: string | undefined;
+  /** The start of the name of a rival that gives way. */
+  readonly replace?: string | undefined;
+  /** Whether to go on if no other member can be reached, or if writes may be lost for good. */
   readonly force?: boolean | undefined;
+}
+
+/** A store after `undo`. */
+export interface Undone {
+  readonly store: Store;
+  /** Whether no checkpoint stands in the way of a revocation now. */
+  readonly isSound: boolean;
+  /** What was done, or what stays. */
+  readonly lines: Reason[];
 }
 
 /** A snapshot that does not come from a peer. */
@@ -63,36 +82,88 @@ export interface WindowStatus {
 export class Pruning implements NodeFeature {
   readonly #options: PruningOptions;
   readonly #parts: FindingSources;
+  readonly #sources: ArchiveSources;
+  readonly #goingBack: GoingBack;
   readonly #turns = new Turns();
   readonly #cancelTimers = new Map<Store, () => void>();
 
   constructor(options: PruningOptions) {
     const known = new KnownCheckpoints(options);
     const switches = new Switches({ ...options, known, turns: this.#turns });
-    const archives = new ArchiveKeeper({ ...options, known });
-    const checkpointer = new Checkpointer({ ...options, known, switches, archives });
+    const disputes = new Disputes({ ...options, known });
+    const archives = new ArchiveKeeper({ ...options, known, disputes });
+    const checkpointer = new Checkpointer({ ...options, known, switches, disputes });
+    const parts = { ...options, known, switches, disputes, archives, checkpointer };
+    const sources = (this.#sources = new ArchiveSources(parts));
     this.#options = options;
-    this.#parts = { ...options, known, switches, archives, checkpointer };
+    this.#parts = parts;
+    this.#goingBack = new GoingBack({ ...parts, sources, turns: this.#turns, open: (id) => this.#open(id) });
   }
 
   /** Writes a checkpoint now. Resolves with the store as it is open afterwards. */
   async prune(given: Store, request: PruneRequest = {}): Promise<Store> {
-    const { checkpointer } = this.#parts;
+    const { checkpointer, known, disputes } = this.#parts;
+    const { from, replace, force = false, signal } = request;
     assertWindow(given);
-    let store = await this.settled(given);
-    this.#options.connector.retryNow(store);
-    let isSynced = await this.#syncFirst(store, request.signal);
-    // The sync may have shown a later checkpoint.
-    for (let next = await this.settled(store); next !== store; next = await this.settled(store))
-      isSynced = await this.#syncFirst((store = next), request.signal);
-    if (!isSynced && request.force !== true)
+    const { store, isSynced } = await this.#sync(given, signal);
+    if (!isSynced && !force)
       throw new LatticeError(
         "unavailable",
         reason`no other member is reachable, and a checkpoint that misses a later one can split the team: connect to one, or ${advice("force", "force it")}`,
         { details: { alone: "true" } },
       );
-    await this.#turns.take(store.id, () => checkpointer.write(this.#open(store.id), request));
+    const [own, basis] = [known.own(store), from === undefined ? undefined : known.named(store, from)];
+    const rival = replace === undefined ? undefined : known.named(store, replace);
+    if (replace !== undefined && (rival === undefined || lineOf(own).includes(rival)))
+      throw new LatticeError(
+        "invalid-argument",
+        `${replace} is not a rival: this node's checkpoint builds on it`,
+      );
+    // Members on a later checkpoint that is cut may need to hear that somebody has its writes.
+    const isReturn =
+      basis !== own || (disputes.of(store) === undefined && disputes.stray(store) !== undefined);
+    if (from !== undefined && isReturn) {
+      await this.#goingBack.run(store, { basis, accepts: force ? "any" : "own", signal });
+      await this.#goingBack.finish(store, signal);
+    } else
+      await this.#turns.take(store.id, () =>
+        checkpointer.write(this.#open(store.id), { ...request, rival, accepts: from !== undefined }),
+      );
     return await this.settled(store);
+  }
+
+  /** After a revocation, goes back as far as that needs and whole archives allow. Does not throw if it cannot. */
+  async undo(first: Store, signal?: AbortSignal): Promise<Undone> {
+    const { disputes, known } = this.#parts;
+    const isDue = (store: Store): boolean => (disputes.of(store) ?? disputes.stray(store)) !== undefined;
+    if (!first.isOpen || !isDue(first)) return { store: first, isSound: true, lines: [] };
+    const lines: Reason[] = [];
+    try {
+      assertAdmin(first, "go back to an earlier checkpoint");
+      let { store } = await this.#sync(first, signal);
+      for (let count = known.of(store)!.all().length; count > 0 && isDue(store); count--) {
+        const basis = (disputes.of(store) ?? { earlier: trustedBefore(disputes.stray(store)!) }).earlier;
+        // This node has everything, and the members on the cut checkpoint follow its next one.
+        if (!disputes.of(store) && (basis?.position ?? 0) < (known.own(store)?.position ?? 0)) break;
+        store = await this.#goingBack.run(store, { basis, accepts: "whole", signal });
+        lines[0] = `it has gone back to checkpoint ${shortName(basis?.name)}, so that the cut applies`;
+      }
+      await this.#goingBack.finish(store, signal);
+    } catch (error) {
+      lines.push(reason`it cannot go back now: ${reasonOf(error)}`);
+    }
+    const store = this.#options.catalog.get(first.id)?.store ?? first;
+    if (!store.isOpen) return { store, isSound: false, lines };
+    return { store, isSound: disputes.of(store) === undefined, lines: [...this.findings(store), ...lines] };
+  }
+
+  /** See `ArchiveServer`. */
+  serveArchive(
+    session: SessionPort,
+    checkpoint: Uint8Array,
+    index: number,
+  ): Promise<sync.SnapshotPart | undefined> {
+    return this.#turns.take(session.store.id, () => this.#sources.serve(session, checkpoint, index));
   }
 
   /** Waits for a switch that is due or under way. Resolves with the store as it is open then. */
@@ -131,8 +202,10 @@ export class Pruning implements NodeFeature {
       const store = this.#open(id);
       const checkpoint = offered.choose(store);
       if (checkpoint === undefined) return;
-      await this.#parts.switches.run(store, (signal) =>
-        copiedSnapshot(checkpoint, (index) => offered.get(index, signal)),
+      await this.#parts.switches.run(
+        store,
+        (signal) => copiedSnapshot(checkpoint, (index) => offered.get(index, signal)),
+        { replaces: replacedBy(checkpoint) },
       );
       await this.#parts.archives.review(this.#open(id));
     });
@@ -222,11 +295,9 @@ export class Pruning implements NodeFeature {
       this.#inTurn(store, () => archives.offerLacked(store));
   }
 
-  findings(store: Store): Finding[] {
+  findings(store: Store): Reason[] {
     if (store.history.windowMs === undefined) return [];
-    return [syncProblems, membersApart, otherProblems]
-      .flatMap((find) => find(store, this.#parts))
-      .map((line) => ({ reason: line }));
+    return [syncProblems, membersApart, otherProblems].flatMap((find) => find(store, this.#parts));
   }
 
   warnings(store: Store): Reason[] {
@@ -249,6 +320,17 @@ export class Pruning implements NodeFeature {
     const isDue = (await mayWrite()) && (await checkpointer.syncFirst(store)) && (await mayWrite());
     if (isDue) await checkpointer.write(store, {});
     else switches.follow(store).catch(this.#options.logged("follow a checkpoint"));
+  }
+
+  /** Resolves with the store as it is open after the switches that a sync has brought. */
+  async #sync(given: Store, signal: AbortSignal | undefined): Promise<{ store: Store; isSynced: boolean }> {
+    for (let store = await this.settled(given); ;) {
+      this.#options.connector.retryNow(store);
+      const isSynced = await this.#syncFirst(store, signal);
+      const next = await this.settled(store);
+      if (next === store) return { store, isSynced };
+      store = next;
+    }
   }
 
   /** Also waits for a first session, because the node may just have started. */

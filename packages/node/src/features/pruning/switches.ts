@@ -18,6 +18,7 @@ import type { Store } from "@lattice/kernel";
 import {
   copiedSnapshot,
   isBetter,
+  replacedBy,
   switchStore,
   type Checkpoint,
   type SnapshotSource,
@@ -103,14 +104,14 @@ export class Switches {
   async run(
     store: Store,
     source: (signal: AbortSignal) => SnapshotSource,
-    signal?: AbortSignal,
+    { signal, replaces }: { signal?: AbortSignal | undefined; replaces: readonly Uint8Array[] },
   ): Promise<void> {
     const { self, rebuilds, upkeep } = this.#options;
     if (!this.#isReady(store))
       throw new LatticeError("unavailable", "the store is being rebuilt: try again when that has ended");
     await upkeep.run({ kind: "rebuild", storeId: store.id, signal }, (watched) =>
       rebuilds.replace(store.id, watched, (place, random, options) =>
-        switchStore(place, random, { ...options, self, source: source(watched.signal!) }),
+        switchStore(place, random, { ...options, self, replaces, source: source(watched.signal!) }),
       ),
     );
   }
@@ -142,24 +143,16 @@ export class Switches {
     { session, checkpoint }: { session: SessionPort; checkpoint: Checkpoint },
   ): Promise<void> {
     const { clock } = this.#options;
-    const extension = snapshotsOf(session);
-    const get = (index: number, signal: AbortSignal): Promise<Uint8Array> =>
-      withTimeout({ clock, timeoutMs: SYNC_WAIT_MS, signal }, (over) => {
-        const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
-        over.addEventListener("abort", () =>
-          reject(new LatticeError("timeout", "the peer did not send its snapshot in time")),
-        );
-        extension.fetch(index).then(resolve, reject);
-        return promise;
-      });
     let roomBytes = this.#options.keeping?.snapshotBytesMax(store) ?? Infinity;
     const take = async (index: number, signal: AbortSignal): Promise<Uint8Array> => {
-      const part = await get(index, signal);
+      const part = await fetchPart(session, index, { clock, signal });
       if ((roomBytes -= part.length) >= 0) return part;
       throw new LatticeError("resource-exhausted", "the snapshot does not fit into the quota");
     };
     try {
-      await this.run(store, (signal) => copiedSnapshot(checkpoint, (index) => take(index, signal)));
+      await this.run(store, (signal) => copiedSnapshot(checkpoint, (index) => take(index, signal)), {
+        replaces: replacedBy(checkpoint),
+      });
     } catch (error) {
       const { code, details } = LatticeError.from(error);
       if (session.isClosed && code === "unavailable") return;
@@ -172,6 +165,27 @@ export class Switches {
       this.#failures.set(store, failures.set(keyOf(checkpoint, peer), failed));
     }
   }
+}
+
+/** See `SnapshotExtension.fetch`. */
+export function fetchPart(
+  session: SessionPort,
+  index: number,
+  { clock, signal, archive }: { clock: Clock; signal: AbortSignal; archive?: Uint8Array },
+): Promise<Uint8Array> {
+  return withTimeout({ clock, timeoutMs: SYNC_WAIT_MS, signal }, (over) =>
+    untilAborted(snapshotsOf(session).fetch(index, archive), over),
+  );
+}
+
+export function untilAborted<T>(answer: Promise<T>, over: AbortSignal): Promise<T> {
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  const giveUp = (): void =>
+    reject(new LatticeError("timeout", "the peer did not send its snapshot in time"));
+  over.addEventListener("abort", giveUp);
+  if (over.aborted) giveUp();
+  answer.then(resolve, reject);
+  return promise;
 }
 
 function keyOf({ name }: Checkpoint, peer: PubKey | undefined): string {

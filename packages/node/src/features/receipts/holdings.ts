@@ -162,22 +162,38 @@ export class Holdings {
     return [...ownWrites(store), ...fitTips(store.history.durableTips()).filter(isOrphan)];
   }
 
-  /** Whether this node has just begun its copy of a child, and a member may have writes of it that have not arrived. */
-  isBehind(store: Store): boolean {
+  /** Whether this node has had the writes of a child at some time: it has created the store, or has got them from somebody. */
+  isFetched(store: Store): boolean {
     const { catalog, membership, receipts } = this.#options;
     const { history, author, parent } = store;
     const row = catalog.entryOf(store)?.row;
-    if (parent === undefined || row === undefined || history.local.summary().count > 1) return false;
-    const creator = history.genesis.intention.author;
-    const wasHere = row.isReturning === true || row.returnedMs !== undefined;
-    if (equalBytes(creator, author) && !wasHere) return false;
+    if (parent === undefined || row === undefined) return true;
+    // This node's own writes prove nothing, because it writes some unasked. A snapshot comes before the writes that follow it.
+    const isFromOthers = (tip: Tip): boolean =>
+      tip.seq > 0 && !equalBytes(tip.author, author) && !history.snapshot?.coverage.covers(tip);
+    if (history.local.tips().some(isFromOthers)) return true;
+    const creator =
+      catalog.parentOf(row)?.store?.system.child(row.genesisHash)?.addedBy ??
+      history.genesis.intention.author;
+    if (equalBytes(creator, author) && row.isReturning !== true && row.returnedMs === undefined) return true;
     const holders = membership.peersOf(store).filter((peer) => !receipts.isCertainlyAbsent(store, peer));
-    const isEmptyAt = (peer: PubKey): boolean =>
-      receipts.of(store, peer)?.tips.every(({ seq }) => seq === 0) === true;
-    const hasReceipt = (peer: PubKey): boolean => receipts.of(store, peer) !== undefined;
+    const isHeldHere = (peer: PubKey): boolean =>
+      receipts.of(store, peer)?.tips.every((tip) => history.holds(tip)) === true;
     // A member with an empty copy proves little, because it may be just as far behind. The store's creator proves more.
-    const isCreatorHeard = holders.some((peer) => equalBytes(peer, creator) && hasReceipt(peer));
-    return !holders.filter((peer) => !isCreatorHeard || hasReceipt(peer)).every(isEmptyAt);
+    const provesMore = (peer: PubKey): boolean =>
+      equalBytes(peer, creator) ||
+      receipts.of(store, peer)!.tips.some((tip) => tip.seq > 0 && !equalBytes(tip.author, peer));
+    const same = holders.filter(isHeldHere);
+    return same.length > 0 && (same.length === holders.length || same.some(provesMore));
+  }
+
+  /** Whether this node has just begun its copy of a child, and a member or keeper may have writes of it that have not arrived. */
+  isBehind(store: Store): boolean {
+    const { membership, receipts } = this.#options;
+    return (
+      !this.isFetched(store) &&
+      membership.peersOf(store).some((peer) => !receipts.isCertainlyAbsent(store, peer))
+    );
   }
 
   /** Whether this node has writes that no other member is known to hold. */
@@ -277,7 +293,8 @@ export class Holdings {
   #receipt(store: Store, member: PubKey): Receipt | undefined {
     const { receipts } = this.#options;
     const isVoid = this.#isOutdated(store, member) || receipts.isAbsent(store, member);
-    return isVoid ? undefined : receipts.of(store, member);
+    const receipt = isVoid ? undefined : receipts.of(store, member);
+    return receipt && receipts.isDoubted(receipt) ? undefined : receipt;
   }
 
   /** A member that went back to release 0.1 cannot replace its last receipt, so that one does not count. */

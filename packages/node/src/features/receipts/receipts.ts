@@ -55,6 +55,7 @@ export class Receipts implements NodeFeature {
   readonly #refusals = new WeakMap<Store, Map<string, number>>();
   /** The stores of each running `withdraw`. */
   readonly #withdrawals = new Set<ReadonlySet<Store>>();
+  readonly #doubted = new WeakSet<Receipt>();
   readonly #waiters = new Set<Waiter>();
 
   constructor(options: ReceiptsOptions) {
@@ -66,8 +67,21 @@ export class Receipts implements NodeFeature {
     return this.exchangeOf(session.store).extend(session);
   }
 
-  onHello({ store, peer }: SyncSession): void {
+  onHello({ store, peer, apart }: SyncSession): void {
     this.#noteAnswer(store, peer, "accepted");
+    const receipt = apart && this.of(store, peer);
+    if (receipt === undefined || isWithdrawal(receipt) || this.#doubted.has(receipt)) return;
+    this.#doubted.add(receipt);
+    this.#saved.remove(store.id, peer);
+    this.#options.holderChanges.note(store, "writes");
+  }
+
+  /**
+   * Whether its member has since shown up on another checkpoint. It may have been restored from a backup, and such a session brings no
+   * new receipt that would say so.
+   */
+  isDoubted(receipt: Receipt): boolean {
+    return this.#doubted.has(receipt);
   }
 
   /** A member that has deleted a store can only refuse. */

@@ -57,6 +57,11 @@ export class SavedReceipts {
     this.#cancelTimer ??= this.#clock.after(this.#delayMs, () => this.save());
   }
 
+  remove(store: StoreId, member: PubKey): void {
+    this.#unsaved.delete(bytesKey(store) + bytesKey(member));
+    this.#inventory.removeReceipt(store, member);
+  }
+
   /** When the receipt was signed. A member whose clock is ahead cannot date it after its arrival. */
   signedMs(receipt: Receipt): number {
     return Math.min(receipt.timeMs, this.#arrivedMs.get(receipt) ?? 0);

@@ -9,11 +9,11 @@
  *  3. if it is a child, for its first sync with a member that has just connected. The data directory may be an old copy,
  *     and news in the root must not overtake this node's own writes in the child.
  */
-import { bytesKey, steadyNow, type Clock, type PubKey } from "@lattice/model";
+import { bytesKey, steadyNow, type Clock, type PubKey, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { listNames } from "@lattice/kernel/internal";
 import type { SyncSession } from "@lattice/sync";
-import type { Features, Finding, NodeFeature } from "../../feature.ts";
+import type { Features, NodeFeature } from "../../feature.ts";
 import { CHILD_SYNC_WAIT_MS, IMPORT_PAUSE_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import type { Restore } from "../../stores/inventory.ts";
@@ -53,14 +53,15 @@ export class Restores implements NodeFeature {
   }
 
   /** The wait matters if a removal may need a cut in a child, and no member is there to confirm that child. */
-  findings(store: Store): Finding[] {
+  findings(store: Store): Reason[] {
     const { membership, connector } = this.#options;
     if (store.parent === undefined || !this.#isUnconfirmed(store)) return [];
     const names = this.#awaited(store).map((peer) => membership.labelOf(store, peer));
     if (names.length === 0 || connector.sessions(store).length > 0) return [];
     if (membership.of(store).formerMembers().length === 0) return [];
-    const reason = `it was restored, and this node applies no removal to it until a member has confirmed the copy: bring ${listNames(names)} online, or write to the store to go on without them`;
-    return [{ reason }];
+    return [
+      `it was restored, and this node applies no removal to it until a member has confirmed the copy: bring ${listNames(names)} online, or write to the store to go on without them`,
+    ];
   }
 
   /** Must be awaited before each batch of an import. `hasOwnWrites`: the file has writes of this node that the store lacks. */

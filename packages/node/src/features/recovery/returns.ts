@@ -20,7 +20,7 @@ import type { Receipts } from "../receipts/receipts.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Adoption } from "../../stores/adoption.ts";
 import type { Stores } from "../../stores/stores.ts";
-import type { Finding, NodeFeature } from "../../feature.ts";
+import type { NodeFeature } from "../../feature.ts";
 import type { RebuildHolds } from "./rebuild-holds.ts";
 import type { Logged } from "../../error-log.ts";
 
@@ -38,7 +38,7 @@ export interface ReturnsOptions {
 }
 
 const CLONED =
-  "another running node has written with this identity: stop one of the two, and let it join with an empty data directory and an invite";
+  "another running node or page has written with this identity: stop one of the two, and let it join with an empty data directory and an invite";
 
 export class Returns implements NodeFeature {
   readonly #options: ReturnsOptions;
@@ -56,9 +56,9 @@ export class Returns implements NodeFeature {
   }
 
   /** The problems of a restored or cloned identity. */
-  findings(store: Store): Finding[] {
+  findings(store: Store): Reason[] {
     const lines = [blockReason(this.#block(store)), store.ownChain.isCloned ? CLONED : ""];
-    return lines.filter((line) => line !== "").map((line) => ({ reason: line, check: "identity" }));
+    return lines.filter((line) => line !== "");
   }
 
   #block(store: Store): BlockOf<"returning"> | undefined {

@@ -66,10 +66,10 @@ export class Upgrades implements NodeFeature {
   plan(store: Store, { levelMax = STORE_LEVEL }: UpgradeLimit = {}): Upgrade {
     const { self } = this.#options;
     const schema = stepTo(store.system.schemaNow(), store.type.schema);
-    // Only a root has people, so a child would pause older members for nothing.
+    // Only a root has people, so a child would pause older members for nothing. So would a level above theirs, until it is needed.
     const level = stepTo(
       store.system.levelNow(),
-      Math.min(levelMax, store.parent === undefined ? STORE_LEVEL : this.fenceOf(store)),
+      Math.min(levelMax, store.parent === undefined ? PEOPLE_LEVEL : this.fenceOf(store)),
     );
     const others = store.roster.members().filter(({ key }) => !equalBytes(key, self));
     const readiness = (peer: PubKey) => this.#readiness(store, peer, { schema: schema.to, level: level.to });
@@ -148,11 +148,12 @@ export class Upgrades implements NodeFeature {
       if (!store.gate.check("automatic-write")) await this.followRoot(store);
   }
 
-  /** Raises a store to the level of its root, if this node is an admin. */
+  /** Raises a store to the level of its root, if this node is an admin. Level 4 changes nothing in a child. */
   async followRoot(store: Store): Promise<void> {
     const { self, membership } = this.#options;
     const level = membership.of(store).levelNow();
-    if (level <= STORE_LEVEL && store.roster.can(self, "admin")) await this.raiseLevel(store, level);
+    if (level <= STORE_LEVEL && store.roster.can(self, "admin"))
+      await this.raiseLevel(store, Math.min(level, PEOPLE_LEVEL));
   }
 
   /** Raises only the level, of a root store and all below it, so that older software pauses instead of ignoring revocations. */

@@ -137,6 +137,8 @@ async function announce(
     basis: basis?.name ?? new Uint8Array(0),
     isErasure: erased !== undefined,
     repeats: [],
+    replaces: [],
+    isReturn: false,
     nonce: random.bytes(16),
   };
   const [name, label] = [checkpointName(author.publicKey, given), `C${checkpoints.size + 1}`];

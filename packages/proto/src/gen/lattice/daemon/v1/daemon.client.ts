@@ -21,6 +21,8 @@ import type { SyncChildrenRequest } from "./daemon.ts";
 import type { DeleteStoreReply } from "./daemon.ts";
 import type { DeleteStoreRequest } from "./daemon.ts";
 import type { ArchiveReply } from "./daemon.ts";
+import type { KeepWritesReply } from "./daemon.ts";
+import type { KeepWritesRequest } from "./daemon.ts";
 import type { ReadmitRequest } from "./daemon.ts";
 import type { HandOverRequest } from "./daemon.ts";
 import type { RevokeDeviceRequest } from "./daemon.ts";
@@ -556,6 +558,10 @@ export interface IStoreServiceClient {
      */
     readmit(input: ReadmitRequest, options?: RpcOptions): UnaryCall<ReadmitRequest, RoleReply>;
     /**
+     * @generated from protobuf rpc: KeepWrites
+     */
+    keepWrites(input: KeepWritesRequest, options?: RpcOptions): UnaryCall<KeepWritesRequest, KeepWritesReply>;
+    /**
      * @generated from protobuf rpc: Leave
      */
     leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store>;
@@ -976,73 +982,80 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<ReadmitRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: KeepWrites
+     */
+    keepWrites(input: KeepWritesRequest, options?: RpcOptions): UnaryCall<KeepWritesRequest, KeepWritesReply> {
+        const method = this.methods[50], opt = this._transport.mergeOptions(options);
+        return stackIntercept<KeepWritesRequest, KeepWritesReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Leave
      */
     leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store> {
-        const method = this.methods[50], opt = this._transport.mergeOptions(options);
+        const method = this.methods[51], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Archive
      */
     archive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[51], opt = this._transport.mergeOptions(options);
+        const method = this.methods[52], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Unarchive
      */
     unarchive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[52], opt = this._transport.mergeOptions(options);
+        const method = this.methods[53], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Destroy
      */
     destroy(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[53], opt = this._transport.mergeOptions(options);
+        const method = this.methods[54], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Delete
      */
     delete(input: DeleteStoreRequest, options?: RpcOptions): UnaryCall<DeleteStoreRequest, DeleteStoreReply> {
-        const method = this.methods[54], opt = this._transport.mergeOptions(options);
+        const method = this.methods[55], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteStoreRequest, DeleteStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SyncChildren
      */
     syncChildren(input: SyncChildrenRequest, options?: RpcOptions): UnaryCall<SyncChildrenRequest, SyncChildrenReply> {
-        const method = this.methods[55], opt = this._transport.mergeOptions(options);
+        const method = this.methods[56], opt = this._transport.mergeOptions(options);
         return stackIntercept<SyncChildrenRequest, SyncChildrenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Link
      */
     link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply> {
-        const method = this.methods[56], opt = this._transport.mergeOptions(options);
+        const method = this.methods[57], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, LinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ResumeWrites
      */
     resumeWrites(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ResumeWritesReply> {
-        const method = this.methods[57], opt = this._transport.mergeOptions(options);
+        const method = this.methods[58], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ResumeWritesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[58], opt = this._transport.mergeOptions(options);
+        const method = this.methods[59], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[59], opt = this._transport.mergeOptions(options);
+        const method = this.methods[60], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1051,14 +1064,14 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: AddKeeper
      */
     addKeeper(input: AddKeeperRequest, options?: RpcOptions): UnaryCall<AddKeeperRequest, AddKeeperReply> {
-        const method = this.methods[60], opt = this._transport.mergeOptions(options);
+        const method = this.methods[61], opt = this._transport.mergeOptions(options);
         return stackIntercept<AddKeeperRequest, AddKeeperReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveKeeper
      */
     removeKeeper(input: RemoveKeeperRequest, options?: RpcOptions): UnaryCall<RemoveKeeperRequest, RemoveKeeperReply> {
-        const method = this.methods[61], opt = this._transport.mergeOptions(options);
+        const method = this.methods[62], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveKeeperRequest, RemoveKeeperReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1067,7 +1080,7 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: ListKeepers
      */
     listKeepers(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListKeepersReply> {
-        const method = this.methods[62], opt = this._transport.mergeOptions(options);
+        const method = this.methods[63], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ListKeepersReply>("unary", this._transport, method, opt, input);
     }
 }

@@ -965,11 +965,17 @@ export interface PruneRequest {
      */
     from: string;
     /**
-     * Go on even if no other member is reachable.
+     * Go on even if no other member is reachable, or if writes may be lost for good.
      *
      * @generated from protobuf field: bool force = 3
      */
     force: boolean;
+    /**
+     * The start of the name of a rival checkpoint. Its nodes switch, and give up the writes that only they have.
+     *
+     * @generated from protobuf field: optional string replace = 4
+     */
+    replace?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.EraseRequest
@@ -3097,6 +3103,60 @@ export interface ReadmitRequest {
     role: string;
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.KeepWritesRequest
+ */
+export interface KeepWritesRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * A present or former member or device, or the start of a key.
+     *
+     * @generated from protobuf field: string member = 2
+     */
+    member: string;
+    /**
+     * Only report what would happen.
+     *
+     * @generated from protobuf field: bool dry_run = 3
+     */
+    dryRun: boolean;
+    /**
+     * Keep the writes that are dated before this time; 0 for the time of the revocation.
+     *
+     * @generated from protobuf field: uint64 until_ms = 4
+     */
+    untilMs: bigint;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.KeepWritesReply
+ */
+export interface KeepWritesReply {
+    /**
+     * @generated from protobuf field: string name = 1
+     */
+    name: string;
+    /**
+     * The stores on this node that have cut writes of the member. Only `kept_count` and `cut_count` are set.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.StoreCut stores = 2
+     */
+    stores: StoreCut[];
+    /**
+     * The root will need a newer Lattice than 0.3. This cannot be undone.
+     *
+     * @generated from protobuf field: bool raises_level = 3
+     */
+    raisesLevel: boolean;
+    /**
+     * Members and keepers whose software is too old for that, or unknown.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness outdated = 4
+     */
+    outdated: MemberReadiness[];
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.RoleReply
  */
 export interface RoleReply {
@@ -3211,6 +3271,12 @@ export interface StoreCut {
      * @generated from protobuf field: uint64 only_member_count = 6
      */
     onlyMemberCount: bigint;
+    /**
+     * They should be cut, but a checkpoint covers them. They count until the store goes back to an archive.
+     *
+     * @generated from protobuf field: optional uint64 final_count = 7
+     */
+    finalCount?: bigint;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AdmittedMember
@@ -3452,7 +3518,7 @@ export interface MemberSteps {
  */
 export interface WhyStep {
     /**
-     * discovery, address, dial, identity, membership, frontier, parents, clock, projection or port mapping.
+     * discovery, address, dial, identity, membership, frontier, parents, clock, projection, copy or port mapping.
      *
      * @generated from protobuf field: string check = 1
      */
@@ -3683,6 +3749,18 @@ export interface MemberReceipt {
      * @generated from protobuf field: bool absent = 10
      */
     absent: boolean;
+    /**
+     * behind, unknown, unchecked, partial or complete. Only the last means that it has every write and file of every store.
+     *
+     * @generated from protobuf field: optional string verdict = 11
+     */
+    verdict?: string;
+    /**
+     * Files that it is not known to hold.
+     *
+     * @generated from protobuf field: optional uint32 lacked_file_count = 12
+     */
+    lackedFileCount?: number;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.WaitRequest
@@ -4019,6 +4097,18 @@ export interface Keeper {
      * @generated from protobuf field: lattice.daemon.v1.KeeperQuota quota = 7
      */
     quota?: KeeperQuota;
+    /**
+     * As in MemberReceipt. The counts leave out the stores that this node does not keep.
+     *
+     * @generated from protobuf field: optional string verdict = 8
+     */
+    verdict?: string;
+    /**
+     * One line to show to people, such as "lacks 3 writes and 1 file".
+     *
+     * @generated from protobuf field: optional string summary = 9
+     */
+    summary?: string;
 }
 /**
  * It covers all teams of one account.
@@ -4922,7 +5012,8 @@ class PruneRequest$Type extends MessageType<PruneRequest> {
         super("lattice.daemon.v1.PruneRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "from", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "replace", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -6094,6 +6185,36 @@ class ReadmitRequest$Type extends MessageType<ReadmitRequest> {
  */
 export const ReadmitRequest = /* @__PURE__ */ new ReadmitRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class KeepWritesRequest$Type extends MessageType<KeepWritesRequest> {
+    constructor() {
+        super("lattice.daemon.v1.KeepWritesRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "member", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "until_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.KeepWritesRequest
+ */
+export const KeepWritesRequest = /* @__PURE__ */ new KeepWritesRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KeepWritesReply$Type extends MessageType<KeepWritesReply> {
+    constructor() {
+        super("lattice.daemon.v1.KeepWritesReply", [
+            { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "stores", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => StoreCut },
+            { no: 3, name: "raises_level", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.KeepWritesReply
+ */
+export const KeepWritesReply = /* @__PURE__ */ new KeepWritesReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class RoleReply$Type extends MessageType<RoleReply> {
     constructor() {
         super("lattice.daemon.v1.RoleReply", [
@@ -6126,7 +6247,8 @@ class StoreCut$Type extends MessageType<StoreCut> {
             { no: 3, name: "kept_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 4, name: "cut_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 5, name: "elsewhere_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 6, name: "only_member_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 6, name: "only_member_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 7, name: "final_count", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
         ]);
     }
 }
@@ -6416,7 +6538,9 @@ class MemberReceipt$Type extends MessageType<MemberReceipt> {
             { no: 7, name: "active_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 8, name: "away", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 9, name: "lacked_stores", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 10, name: "absent", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 10, name: "absent", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 11, name: "verdict", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 12, name: "lacked_file_count", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
 }
@@ -6640,7 +6764,9 @@ class Keeper$Type extends MessageType<Keeper> {
             { no: 4, name: "live", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "lacked_count", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 6, name: "lacked_file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 7, name: "quota", kind: "message", T: () => KeeperQuota }
+            { no: 7, name: "quota", kind: "message", T: () => KeeperQuota },
+            { no: 8, name: "verdict", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 9, name: "summary", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -6906,6 +7032,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "RevokeDevice", options: { "lattice.options.v1.summary": "Remove one device, and the devices that it has added" }, I: RevokeDeviceRequest, O: RoleReply },
     { name: "HandOver", options: { "lattice.options.v1.summary": "Make a member the only owner, and all other owners admins" }, I: HandOverRequest, O: RoleReply },
     { name: "Readmit", options: { "lattice.options.v1.summary": "Let a former member back in" }, I: ReadmitRequest, O: RoleReply },
+    { name: "KeepWrites", options: { "lattice.options.v1.summary": "Keep the writes that a revocation has cut because its author had not seen them" }, I: KeepWritesRequest, O: KeepWritesReply },
     { name: "Leave", options: { "lattice.options.v1.summary": "Leave a root store; this node keeps its copy for 30 days" }, I: StoreRequest, O: Store },
     { name: "Archive", options: { "lattice.options.v1.summary": "Close a store and those below it for all members, and keep the data" }, I: StoreRequest, O: ArchiveReply },
     { name: "Unarchive", options: { "lattice.options.v1.summary": "Open an archived store again" }, I: StoreRequest, O: ArchiveReply },

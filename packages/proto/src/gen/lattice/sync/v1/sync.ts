@@ -286,6 +286,12 @@ export interface SnapshotRequest {
      * @generated from protobuf field: uint32 index = 1
      */
     index: number;
+    /**
+     * For admins: of this earlier checkpoint instead, from an archive. Empty for the one that begins at the genesis.
+     *
+     * @generated from protobuf field: optional bytes archive = 2
+     */
+    archive?: Uint8Array;
 }
 /**
  * Answers come in the order of the requests.
@@ -299,6 +305,29 @@ export interface SnapshotPart {
      * @generated from protobuf field: bytes part = 1
      */
     part: Uint8Array;
+    /**
+     * Set if the sender has the archive that was asked for.
+     *
+     * @generated from protobuf field: lattice.sync.v1.ArchiveOffer offer = 2
+     */
+    offer?: ArchiveOffer;
+}
+/**
+ * @generated from protobuf message lattice.sync.v1.ArchiveOffer
+ */
+export interface ArchiveOffer {
+    /**
+     * The checkpoints that the sender has been on since.
+     *
+     * @generated from protobuf field: repeated bytes passed = 1
+     */
+    passed: Uint8Array[];
+    /**
+     * Its archives have all writes that these cover.
+     *
+     * @generated from protobuf field: bool is_whole = 2
+     */
+    isWhole: boolean;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.Frontier
@@ -1633,7 +1662,8 @@ export const Quota = /* @__PURE__ */ new Quota$Type();
 class SnapshotRequest$Type extends MessageType<SnapshotRequest> {
     constructor() {
         super("lattice.sync.v1.SnapshotRequest", [
-            { no: 1, name: "index", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+            { no: 1, name: "index", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "archive", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<SnapshotRequest>): SnapshotRequest {
@@ -1651,6 +1681,9 @@ class SnapshotRequest$Type extends MessageType<SnapshotRequest> {
                 case /* uint32 index */ 1:
                     message.index = reader.uint32();
                     break;
+                case /* optional bytes archive */ 2:
+                    message.archive = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1666,6 +1699,9 @@ class SnapshotRequest$Type extends MessageType<SnapshotRequest> {
         /* uint32 index = 1; */
         if (message.index !== 0)
             writer.tag(1, WireType.Varint).uint32(message.index);
+        /* optional bytes archive = 2; */
+        if (message.archive !== undefined)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.archive);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1680,7 +1716,8 @@ export const SnapshotRequest = /* @__PURE__ */ new SnapshotRequest$Type();
 class SnapshotPart$Type extends MessageType<SnapshotPart> {
     constructor() {
         super("lattice.sync.v1.SnapshotPart", [
-            { no: 1, name: "part", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 1, name: "part", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "offer", kind: "message", T: () => ArchiveOffer }
         ]);
     }
     create(value?: PartialMessage<SnapshotPart>): SnapshotPart {
@@ -1698,6 +1735,9 @@ class SnapshotPart$Type extends MessageType<SnapshotPart> {
                 case /* bytes part */ 1:
                     message.part = reader.bytes();
                     break;
+                case /* lattice.sync.v1.ArchiveOffer offer */ 2:
+                    message.offer = ArchiveOffer.internalBinaryRead(reader, reader.uint32(), options, message.offer);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1713,6 +1753,9 @@ class SnapshotPart$Type extends MessageType<SnapshotPart> {
         /* bytes part = 1; */
         if (message.part.length)
             writer.tag(1, WireType.LengthDelimited).bytes(message.part);
+        /* lattice.sync.v1.ArchiveOffer offer = 2; */
+        if (message.offer)
+            ArchiveOffer.internalBinaryWrite(message.offer, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1723,6 +1766,61 @@ class SnapshotPart$Type extends MessageType<SnapshotPart> {
  * @generated MessageType for protobuf message lattice.sync.v1.SnapshotPart
  */
 export const SnapshotPart = /* @__PURE__ */ new SnapshotPart$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ArchiveOffer$Type extends MessageType<ArchiveOffer> {
+    constructor() {
+        super("lattice.sync.v1.ArchiveOffer", [
+            { no: 1, name: "passed", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "is_whole", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ArchiveOffer>): ArchiveOffer {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.passed = [];
+        message.isWhole = false;
+        if (value !== undefined)
+            reflectionMergePartial<ArchiveOffer>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ArchiveOffer): ArchiveOffer {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated bytes passed */ 1:
+                    message.passed.push(reader.bytes());
+                    break;
+                case /* bool is_whole */ 2:
+                    message.isWhole = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ArchiveOffer, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated bytes passed = 1; */
+        for (let i = 0; i < message.passed.length; i++)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.passed[i]);
+        /* bool is_whole = 2; */
+        if (message.isWhole !== false)
+            writer.tag(2, WireType.Varint).bool(message.isWhole);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.ArchiveOffer
+ */
+export const ArchiveOffer = /* @__PURE__ */ new ArchiveOffer$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Frontier$Type extends MessageType<Frontier> {
     constructor() {

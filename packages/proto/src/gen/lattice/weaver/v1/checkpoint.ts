@@ -61,6 +61,18 @@ export interface Checkpoint {
      * @generated from protobuf field: bytes nonce = 6
      */
     nonce: Uint8Array;
+    /**
+     * A node on one of these checkpoints switches even if it has no archive of what they cover.
+     *
+     * @generated from protobuf field: repeated bytes replaces = 7
+     */
+    replaces: Uint8Array[];
+    /**
+     * It repeats the snapshot of its basis, to undo later checkpoints.
+     *
+     * @generated from protobuf field: bool is_return = 8
+     */
+    isReturn: boolean;
 }
 /**
  * Part 0 of a snapshot.
@@ -180,7 +192,9 @@ class Checkpoint$Type extends MessageType<Checkpoint> {
             { no: 3, name: "basis", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "is_erasure", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "repeats", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
-            { no: 6, name: "nonce", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 6, name: "nonce", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 7, name: "replaces", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 8, name: "is_return", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Checkpoint>): Checkpoint {
@@ -191,6 +205,8 @@ class Checkpoint$Type extends MessageType<Checkpoint> {
         message.isErasure = false;
         message.repeats = [];
         message.nonce = new Uint8Array(0);
+        message.replaces = [];
+        message.isReturn = false;
         if (value !== undefined)
             reflectionMergePartial<Checkpoint>(this, message, value);
         return message;
@@ -217,6 +233,12 @@ class Checkpoint$Type extends MessageType<Checkpoint> {
                     break;
                 case /* bytes nonce */ 6:
                     message.nonce = reader.bytes();
+                    break;
+                case /* repeated bytes replaces */ 7:
+                    message.replaces.push(reader.bytes());
+                    break;
+                case /* bool is_return */ 8:
+                    message.isReturn = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -248,6 +270,12 @@ class Checkpoint$Type extends MessageType<Checkpoint> {
         /* bytes nonce = 6; */
         if (message.nonce.length)
             writer.tag(6, WireType.LengthDelimited).bytes(message.nonce);
+        /* repeated bytes replaces = 7; */
+        for (let i = 0; i < message.replaces.length; i++)
+            writer.tag(7, WireType.LengthDelimited).bytes(message.replaces[i]);
+        /* bool is_return = 8; */
+        if (message.isReturn !== false)
+            writer.tag(8, WireType.Varint).bool(message.isReturn);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

@@ -374,11 +374,17 @@ export interface Revoke {
      */
     isOfDevice?: boolean;
     /**
-     * From level 3 on, for child stores whose cuts the author cannot write. Admins extend their cuts to these writes.
+     * For child stores whose cuts the author cannot write. Admins extend their cuts to these writes.
      *
      * @generated from protobuf field: lattice.weaver.v1.SeenWrites seen = 9
      */
     seen?: SeenWrites;
+    /**
+     * Without since_ms, the time of the revocation by its author's clock, after all writes that it keeps. Its id can be later.
+     *
+     * @generated from protobuf field: optional uint64 at_ms = 10
+     */
+    atMs?: bigint;
 }
 /**
  * The member's last writes that the author of a revocation has.
@@ -430,7 +436,7 @@ export interface StepDown {
     signature: Uint8Array;
 }
 /**
- * The cut of a revocation in a child store.
+ * The cut of a revocation in a child store. From level 4 on, also in a root store, where it adds writes to the cut of the Revoke.
  *
  * @generated from protobuf message lattice.weaver.v1.Cut
  */
@@ -707,6 +713,12 @@ export interface CutRow {
      * @generated from protobuf field: optional bytes id = 3
      */
     id?: Uint8Array;
+    /**
+     * In a root store, the tips of its Cut ops. They keep writes, but no system operations.
+     *
+     * @generated from protobuf field: repeated bytes kept = 4
+     */
+    kept: Uint8Array[];
 }
 /**
  * @generated from protobuf message lattice.weaver.v1.StatusRow
@@ -1671,7 +1683,8 @@ class Revoke$Type extends MessageType<Revoke> {
             { no: 6, name: "children", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
             { no: 7, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 8, name: "is_of_device", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 9, name: "seen", kind: "message", T: () => SeenWrites }
+            { no: 9, name: "seen", kind: "message", T: () => SeenWrites },
+            { no: 10, name: "at_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
         ]);
     }
     create(value?: PartialMessage<Revoke>): Revoke {
@@ -1719,6 +1732,9 @@ class Revoke$Type extends MessageType<Revoke> {
                 case /* lattice.weaver.v1.SeenWrites seen */ 9:
                     message.seen = SeenWrites.internalBinaryRead(reader, reader.uint32(), options, message.seen);
                     break;
+                case /* optional uint64 at_ms */ 10:
+                    message.atMs = reader.uint64().toBigInt();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1758,6 +1774,9 @@ class Revoke$Type extends MessageType<Revoke> {
         /* lattice.weaver.v1.SeenWrites seen = 9; */
         if (message.seen)
             SeenWrites.internalBinaryWrite(message.seen, writer.tag(9, WireType.LengthDelimited).fork(), options).join();
+        /* optional uint64 at_ms = 10; */
+        if (message.atMs !== undefined)
+            writer.tag(10, WireType.Varint).uint64(message.atMs);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2642,13 +2661,15 @@ class CutRow$Type extends MessageType<CutRow> {
         super("lattice.weaver.v1.CutRow", [
             { no: 1, name: "tips", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "by", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "id", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+            { no: 3, name: "id", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "kept", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<CutRow>): CutRow {
         const message = globalThis.Object.create((this.messagePrototype!));
         message.tips = [];
         message.by = [];
+        message.kept = [];
         if (value !== undefined)
             reflectionMergePartial<CutRow>(this, message, value);
         return message;
@@ -2666,6 +2687,9 @@ class CutRow$Type extends MessageType<CutRow> {
                     break;
                 case /* optional bytes id */ 3:
                     message.id = reader.bytes();
+                    break;
+                case /* repeated bytes kept */ 4:
+                    message.kept.push(reader.bytes());
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -2688,6 +2712,9 @@ class CutRow$Type extends MessageType<CutRow> {
         /* optional bytes id = 3; */
         if (message.id !== undefined)
             writer.tag(3, WireType.LengthDelimited).bytes(message.id);
+        /* repeated bytes kept = 4; */
+        for (let i = 0; i < message.kept.length; i++)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.kept[i]);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

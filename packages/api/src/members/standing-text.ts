@@ -1,0 +1,65 @@
+/** Words for the standing of a member or a keeper. Each text completes a sentence that starts with its name. */
+import { counted, durationText } from "@lattice/model";
+import type { Standing } from "@lattice/node";
+
+const NAMED_STORE_COUNT_MAX = 3;
+
+/** Such as "lacks 12 writes, offline for 3 days". */
+export function standingText(standing: Standing, nowMs: number): string {
+  return [copyText(standing), ...(standing.isOnline ? [] : [offlineText(standing, nowMs)])].join(", ");
+}
+
+export function offlineText({ activeMs }: Standing, nowMs: number): string {
+  return activeMs === 0 ? "never seen" : `offline for ${durationText(Math.max(0, nowMs - activeMs))}`;
+}
+
+export function copyText(standing: Standing): string {
+  const { verdict, isAbsent, isOutdated, lackedCount, hasOwnWrites, lackedFileCount, apart } = standing;
+  if (verdict === "complete") return "has everything";
+  if (isAbsent) return "does not keep this store";
+  if (lackedCount === undefined && apart.length === 0)
+    return `cannot confirm (${isOutdated ? "older software" : "no receipt yet"})`;
+  const stores = [
+    ...listed("does not keep", standing.notKept),
+    ...listed("has not confirmed", standing.unconfirmed),
+  ];
+  const writes = lackedCount
+    ? [`lacks ${counted(lackedCount, "write")}`]
+    : stores.length + apart.length > 0
+      ? []
+      : // This node may have lost writes that the receipt names, so that it cannot tell which of its writes they follow.
+        [hasOwnWrites ? "has every write of this node's copy" : "has not confirmed your latest write"];
+  const files =
+    lackedFileCount > 0 && verdict !== "unknown" ? [`may lack ${counted(lackedFileCount, "file")}`] : [];
+  return [...writes, ...stores, ...files, ...obstacleTexts(standing)].join(", ");
+}
+
+/** For the list of keepers, which says what they lack of all stores. */
+export function keeperText(standing: Standing): string {
+  const { verdict, unheldCount, lackedFileCount, unchecked } = standing;
+  const lacked = [
+    ...(unheldCount > 0 ? [counted(unheldCount, "write")] : []),
+    ...(lackedFileCount > 0 ? [counted(lackedFileCount, "file")] : []),
+  ];
+  if (verdict === "unchecked") return `unknown: this node cannot check ${storesText(unchecked)}`;
+  if (lacked.length === 0) return copyText(standing);
+  return [`lacks ${lacked.join(" and ")}`, ...obstacleTexts({ ...standing, isFull: false })].join(", ");
+}
+
+function obstacleTexts({ verdict, apart, unchecked, isFull }: Standing): string[] {
+  return [
+    ...listed("is on another checkpoint of", apart),
+    ...(isFull && verdict === "behind" ? ["has a full quota"] : []),
+    ...listed("may lack", unchecked).map((text) => `${text}, which this node cannot check`),
+  ];
+}
+
+function listed(verb: string, paths: readonly string[]): string[] {
+  return paths.length === 0 ? [] : [`${verb} ${storesText(paths)}`];
+}
+
+function storesText(paths: readonly string[]): string {
+  return paths.length > NAMED_STORE_COUNT_MAX
+    ? `${paths.length} child stores`
+    : paths.map((path) => `"${path}"`).join(" and ");
+}

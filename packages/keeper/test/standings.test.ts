@@ -1,0 +1,144 @@
+/** What a node says about the copy of a keeper is true. */
+import { toHex, utf8 } from "@lattice/model";
+import { describe, expect, it } from "vitest";
+import { contentOf, join, put, putFile, readFile } from "../../../test/harness/nodes/client-steps.ts";
+import type { Device } from "../../../test/harness/nodes/device.ts";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { backUpKeeper, founded, NOTES, onKeeper, started, TEAM, warningsOf } from "./scene.ts";
+
+const WINDOW_MS = 20_000;
+const SLOW_MS = 90_000;
+const CONTENT = utf8("the content of a file");
+
+async function keeperTexts({ client }: Device): Promise<(string | undefined)[]> {
+  return (await client.store.listKeepers(TEAM)).keepers.map(({ summary }) => summary);
+}
+
+describe("an admin that keeps only some children", () => {
+  it.each([0, WINDOW_MS])(
+    "moves to another keeper without losing the others (window: %i)",
+    async (windowMs) => {
+      await using mesh = new Mesh();
+      const { ann, recover } = await founded(mesh, { windowMs });
+      const file = await putFile(ann, "photo", CONTENT);
+      if (windowMs > 0) await ann.client.store.erase(NOTES);
+      await onKeeper(ann);
+      await ann.client.store.syncChildren({ ...TEAM, pattern: "none" });
+      await ann.client.store.delete(NOTES);
+      mesh.keeper("new").start();
+      await ann.client.store.addKeeper({ ...TEAM, token: mesh.keeper("new").token() });
+      await mesh.pass(5_000);
+      expect(await keeperTexts(ann)).toEqual(Array(2).fill('unknown: this node cannot check "team/notes"'));
+
+      await ann.client.store.removeKeeper({ ...TEAM, keeper: toHex(mesh.keeper().self) });
+      await mesh.keeper().stop();
+      await onKeeper(ann);
+      const { link } = await ann.client.store.link(TEAM);
+      await ann.stop();
+      const tablet = await recover("tablet", link);
+      expect(await readFile(tablet, file)).toEqual(CONTENT);
+    },
+  );
+});
+
+describe("a restored keeper on a rival checkpoint", () => {
+  /** Ben was away. He and the keeper have gone on from the start, and Ann has no archive of that any more. */
+  async function split(mesh: Mesh) {
+    const { ann, invite } = await founded(mesh, { windowMs: WINDOW_MS });
+    const ben = await invite("ben", "admin");
+    const restore = await backUpKeeper(mesh);
+    await ben.stop();
+    await put(ann, "ann");
+    await mesh.pass(WINDOW_MS + 1_000);
+    await ann.client.store.prune(NOTES);
+    await put(ann, "latest");
+    await mesh.pass(SLOW_MS);
+    await onKeeper(ann);
+    await ann.stop();
+    await restore();
+    await ben.start();
+    await put(ben, "ben");
+    await mesh.pass(WINDOW_MS + 5_000);
+    await ben.client.store.prune(NOTES);
+    await mesh.pass(SLOW_MS);
+    await ben.stop();
+    await ann.start();
+    await mesh.until(() => warningsOf(ann).length > 0);
+    return { ann, ben };
+  }
+
+  it("does not count for the writes that it had confirmed", async () => {
+    await using mesh = new Mesh();
+    const { ann } = await split(mesh);
+    await expect(onKeeper(ann, 3_000n)).rejects.toThrow('is on another checkpoint of "team/notes"');
+    expect(await keeperTexts(ann)).toEqual([
+      expect.stringMatching(/^lacks \d+ writes, is on another checkpoint/),
+    ]);
+    await mesh.keeper().stop();
+    await ann.start();
+    await expect(onKeeper(ann, 3_000n)).rejects.toMatchObject({ code: "timeout" });
+  });
+
+  it("gives way when an admin follows the advice", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await split(mesh);
+    await ann.client.store.prune(NOTES);
+    await mesh.until(() =>
+      expect(warningsOf(ann)).toEqual([expect.stringContaining("must replace checkpoint")]),
+    );
+    await ann.client.store.prune({
+      ...NOTES,
+      replace: /replace checkpoint (\w+)/.exec(warningsOf(ann)[0]!)![1]!,
+    });
+    await onKeeper(ann);
+    expect([await keeperTexts(ann), warningsOf(ann)]).toEqual([["has everything"], []]);
+    await ann.stop();
+    await ben.start();
+    await mesh.until(async () => expect(await contentOf(ben)).toEqual({ ann: "v", latest: "v" }));
+    await mesh.until(() =>
+      expect(warningsOf(ben)).toEqual([expect.stringContaining("only in this node's archives")]),
+    );
+  });
+});
+
+describe("a full quota", () => {
+  it.each([false, true])("shows in the check of the root, also after a checkpoint: %s", async (isPruned) => {
+    await using mesh = new Mesh();
+    const { ann } = await founded(mesh, { windowMs: WINDOW_MS });
+    await onKeeper(ann);
+    await mesh.pass(10);
+    await ann.client.store.addKeeper({ ...TEAM, token: mesh.keeper().token({ quotaBytes: 1 }) });
+    for (let count = 0; count < 20; count++) await put(ann, `k${count}`, "v".repeat(50_000));
+    await mesh.pass(WINDOW_MS + 1_000);
+    if (isPruned) await ann.client.store.prune(NOTES);
+    await mesh.pass(5_000);
+
+    const { members } = await ann.client.store.why(TEAM);
+    expect(members[0]!.steps.at(-1)).toMatchObject({
+      verdict: "warning",
+      text: expect.stringContaining("full quota"),
+    });
+    const { concerns, inSync } = await ann.client.node.attention({});
+    expect(inSync).toBe(false);
+    expect(concerns).toContainEqual(
+      expect.objectContaining({
+        verdict: "warning",
+        text: expect.stringContaining("may exist only on this node"),
+      }),
+    );
+  });
+});
+
+it("names a slow clock at a join, which ends by itself once that is corrected", async () => {
+  await using mesh = new Mesh();
+  const { ann } = await founded(mesh);
+  await put(ann, "k");
+  const { token } = await ann.client.store.invite(TEAM);
+  const ben = await started(mesh, "ben");
+  ben.clock.jump(-600_000);
+  await expect(join(ben, token)).rejects.toThrow(
+    /cannot finish the join, because this computer's clock is .* behind/,
+  );
+  ben.clock.correct();
+  await mesh.until(async () => expect(await contentOf(ben)).toEqual({ k: "v" }), SLOW_MS);
+});
