@@ -54,6 +54,12 @@ export class SimBlobs {
     }
   }
 
+  /** The other disk must be off. */
+  copyFrom(other: SimBlobs): void {
+    for (const [key, { blobs, notes }] of other.#folders)
+      this.#folders.set(key, { blobs: new Map(blobs), unflushed: new Set(), notes });
+  }
+
   remove(id: StoreId): void {
     this.#folders.delete(formatStoreId(id));
   }

@@ -132,6 +132,11 @@ export class SimDisk {
     }
   }
 
+  /** Takes the files of a machine that is off, without the states, which a power failure may have garbled. */
+  copyFrom(other: SimDisk): void {
+    this.restore(new Map([...other.image()].filter(([name]) => !name.endsWith("/state"))));
+  }
+
   /** Flips one bit of a value. The machine must be off. Returns false if the table is empty. */
   rot(name: string, table: string, random: Prng): boolean {
     const file = this.#files.get(name);

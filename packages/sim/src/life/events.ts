@@ -32,14 +32,19 @@ const SIGNS: Readonly<Record<string, string | ((team: Team) => boolean)>> = {
 
 const COMMANDS =
   `put delete restore read createChild keepChildren dropFiles force leave archive destroy export copy join wait status
-  verify doctor prune archiveFor removeDevice removeStolen withPhrase handOver waitForPerson`.split(/\s+/);
+  verify doctor prune archiveFor removeDevice removeStolen withPhrase handOver waitForPerson
+  keepWrites goBack coverUp dismissKeeper`.split(/\s+/);
 
 const NEEDS_PEOPLE = ["keeper", "role change", "second device", "recovery", "thief", "leaked invite"];
 const NEEDS_KEEPER = ["dishonest keeper", "restored keeper", "damaged keeper", "full quota"];
 
 export const LIFE_EVENTS: Events = {
   names: Object.keys(SIGNS),
-  singles: COMMANDS.map((name) => `done ${name}`),
+  singles: [
+    ...COMMANDS.map((name) => `done ${name}`),
+    "read back from a member",
+    "read back from the keeper",
+  ],
   exclusive: [["keys", "rows"], ...[...NEEDS_PEOPLE, ...NEEDS_KEEPER].map((name) => ["no people", name])],
 };
 

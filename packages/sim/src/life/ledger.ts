@@ -41,6 +41,9 @@ export class Ledger {
   /** What must stay readable. */
   #items: Item[] = [];
 
+  /** See `miss`. */
+  #missed: Item[] = [];
+
   readonly everWritten: Item[] = [];
 
   constructor(holders: () => readonly Holder[]) {
@@ -61,6 +64,23 @@ export class Ledger {
   retire(isRetired: (item: Item) => boolean): void {
     const writes = new Set(this.#items.filter((item) => isRetired(item) && !item.file).map(({ id }) => id));
     this.#items = this.#items.filter((item) => !isRetired(item) && !writes.has(item.id));
+    this.#missed = this.#missed.filter((item) => !isRetired(item));
+  }
+
+  /** For writes that a revocation may have cut only because its author lacked them. An admin who gets them can keep them. */
+  miss(isMissed: (item: Item) => boolean): void {
+    const missed = this.#items.filter((item) => isMissed(item) && !item.file);
+    this.retire((item) => missed.includes(item));
+    this.#missed.push(...missed);
+  }
+
+  missed(): readonly Item[] {
+    return this.#missed;
+  }
+
+  /** Nodes stop asking about them after a week. */
+  forgetMissed(): void {
+    this.#missed = [];
   }
 
   holders(item: Item): Holder[] {

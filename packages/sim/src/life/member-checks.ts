@@ -44,8 +44,7 @@ export async function assertMembersAgree(team: Team): Promise<void> {
     for (const removal of team.removals.filter(({ id }) => view.root.log.has(id))) {
       assertOut(view, removal);
       for (const loot of removal.loot ?? [])
-        if (fellows.some((each) => mayCut(each, loot.write.store)))
-          await assertVoid(team, view.person, { loot, removal });
+        if (fellows.some((each) => mayCut(each, loot.write.store))) await assertVoid(team, view.person, loot);
     }
   }
 }

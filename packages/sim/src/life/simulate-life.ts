@@ -3,8 +3,8 @@
  *
  * Rules
  *  1. No acknowledged value or file becomes unreadable everywhere, unless a disk was lost, or somebody gave `--force`
- *     after a warning that named it (ledger.ts, commands/parting.ts, commands/removals.ts).
- *  2. What `wait`, `status`, `receipts` and `verify` say is true (commands/claims.ts).
+ *     after a warning that named it (ledger.ts, commands/parting.ts, commands/removals.ts, commands/repairs.ts).
+ *  2. What `wait`, `status`, `receipts` and `verify` say is true (commands/claims.ts, commands/read-back.ts).
  *  3. An export restores everything that it claims, on any node (commands/backups.ts).
  *  4. An erased value leaves the disk of each member, or its node warns (commands/pruning.ts).
  *  5. The members agree on who they are and on the data, removed devices are out, and no write of a thief counts (member-checks.ts).
@@ -27,8 +27,12 @@ import { calm } from "./commands/mishaps.ts";
 import { perform } from "./commands/perform.ts";
 import type { Person } from "./person.ts";
 import { assertErased } from "./commands/pruning.ts";
-import { about, allOf } from "./step.ts";
+import { readBack } from "./commands/read-back.ts";
+import { repair } from "./commands/repairs.ts";
+import { about, allOf, rootOf } from "./step.ts";
 import { Team } from "./team.ts";
+
+const REPAIRS_MAX = 2;
 
 export interface LifeFigures {
   readonly stepCount: number;
@@ -51,8 +55,12 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
     if (team.keeper !== undefined) await loadEncryption(team);
     await team.finish(found(team, plan));
     for (const command of plan.actions) await team.finish(perform(team, command));
+    await team.finish(repairAll(team));
     await team.finish(readEverything(team));
     await team.finish(assertMembersAgree(team));
+    await team.finish(
+      readBack({ team, person: team.owner, store: rootOf(team), pick: plan.actions.length, insists: false }),
+    );
     if (team.liar !== undefined) assertLiesAreVoid(team);
     assertNoWarnings(team);
     countEvents(team);
@@ -113,9 +121,15 @@ async function found(team: Team, { roles, people }: LifePlan): Promise<void> {
   team.isCalm = true;
 }
 
+/** Ends with a calm time. */
+async function repairAll(team: Team): Promise<void> {
+  await calm(team);
+  for (let pick = 0; pick < REPAIRS_MAX && (await repair({ team, pick, insists: false })); pick++)
+    await calm(team);
+}
+
 /** What is on a disk must also come out of the API. */
 async function readEverything(team: Team): Promise<void> {
-  await calm(team);
   team.ledger.assertNothingLost();
   // A removed member may get a later write from a liar, but not its key. A thief does not hear that its own revocation is void.
   const mayRead = (person: Person, item: Item): boolean =>

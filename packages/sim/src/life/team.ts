@@ -1,6 +1,6 @@
 /** The people of a simulated team, their network and their time. */
 import type { LatticeClient } from "@lattice/api";
-import { LatticeError, type IntentionId } from "@lattice/model";
+import { equalBytes, LatticeError, type IntentionId } from "@lattice/model";
 import type { Arena, Victim } from "../byzantine/arena.ts";
 import { SimNetwork } from "../network/sim-network.ts";
 import { Prng } from "../prng.ts";
@@ -163,12 +163,22 @@ export class Team implements Arena {
   }
 
   /** An empty node with a person's identity. It reaches nobody, so it does not disturb the original. */
-  async double({ name }: Person): Promise<Person> {
-    const { queue: scheduler, trace } = this;
-    const network = new SimNetwork({ scheduler, random: this.random.fork("no network"), trace });
+  async double({ name }: Person, network = this.otherNetwork()): Promise<Person> {
     const person = this.#newPerson(name, network);
     await person.start();
     return person;
+  }
+
+  /** No machine is attached to it. */
+  otherNetwork(): SimNetwork {
+    const { queue: scheduler, trace } = this;
+    return new SimNetwork({ scheduler, random: this.random.fork("no network"), trace });
+  }
+
+  /** Undefined for a key that a liar has admitted. */
+  holderOf(key: Uint8Array): Holder | undefined {
+    if (this.keeper !== undefined && equalBytes(this.keeper.signer.publicKey, key)) return this.keeper;
+    return [...this.people, ...this.discarded].find(({ machine }) => equalBytes(machine.key, key));
   }
 
   fail(error: unknown): void {

@@ -38,13 +38,8 @@ export async function exportRoot({ team, person, pick }: Step): Promise<void> {
   team.outsiders.delete(guest);
   if (guest.machine.stores().some(({ ownChain }) => ownChain.hasWritten))
     throw new Violation("fork", `${person.name} has written by itself during a restore`);
-  // The earlier file may not have the admission of this device, and then its snapshots stay locked.
-  const isStuck = !isWhole && earlier !== undefined;
-  if (isStuck && !team.outsiders.has(person))
-    team.trace.meetKnownFault(
-      "import needs a recovery",
-      `the identity of ${person.name} does not restore its own export`,
-    );
+  // A removed member does not get the keys of later snapshots.
+  const isStuck = !isWhole && team.outsiders.has(person);
   for (const item of backup.items.filter((each) => !isStuck && team.ledger.items().includes(each)))
     if (!(await isReadable(guest, item).catch(isClosedStore)))
       throw new Violation("export", `the restored export lacks ${labelOf(item)}`);
@@ -58,14 +53,16 @@ export async function importBackup({ team, person, pick }: Step): Promise<void> 
 
 /** Returns whether the node has taken all files. */
 export async function restore(team: Team, person: Person, { files, items }: Backup): Promise<boolean> {
+  // As the command does: a snapshot opens only with the keys in its root, which a later file may bring.
+  for (const file of files.length > 1 ? files : [])
+    await team.ask(person, "import the root", (client) =>
+      importExport(client, streamOf(file), { onlyRoot: true }),
+    );
   for (const file of files) {
-    const reply = await team.ask(person, "import", (client) => importExport(client, streamOf(file)));
+    const send = () => team.ask(person, "import", (client) => importExport(client, streamOf(file)));
+    const reply = await send().then((first) => (advises(first, "import-again") ? send() : first));
     const hasNoKeys = rootOn(team, person)?.gate.find("locked")?.authors.length === 0;
-    if (hasNoKeys && advises(reply, "recover")) return false;
-    if (reply instanceof LatticeError && reply.message.includes("became a member during the import")) {
-      team.trace.meetKnownFault("import needs a recovery", `${person.name} must import the file twice`);
-      return false;
-    }
+    if (hasNoKeys && advises(reply, "import-with-phrase")) return false;
     // A removed member must not get the keys of later snapshots.
     const isLocked = reply instanceof LatticeError && reply.message.includes("lacks the key of the snapshot");
     if (isLocked && team.outsiders.has(person)) return false;

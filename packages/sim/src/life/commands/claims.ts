@@ -8,10 +8,10 @@ import { equalBytes } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { Violation } from "../../violation.ts";
 import { holds, isWithin, labelOf, serves, type Item } from "../ledger.ts";
-import type { Holder } from "../holder.ts";
 import type { Person } from "../person.ts";
 import { about, picked, rootOn, type Step } from "../step.ts";
-import { isDone, type Team } from "../team.ts";
+import { isDone } from "../team.ts";
+import { checkVerdicts } from "./read-back.ts";
 
 const WAIT_MS = 4_000n;
 
@@ -68,6 +68,7 @@ export async function status(step: Step): Promise<void> {
   if (reply.summary.includes("all your writes") && reply.members.some(({ lackedCount }) => lackedCount))
     throw new Violation("contradiction", `"${reply.summary}", but a member lacks some`);
   if (team.isCalm) for (const member of reply.members) await checkMember(step, member, items);
+  checkVerdicts(step, reply.members);
   await checkFileList(step);
 }
 
@@ -76,7 +77,7 @@ async function checkMember(
   { peer, summary, lackedCount, lackedStores, absent, hasOwnWrites, live }: daemon.MemberReceipt,
   items: readonly Item[],
 ): Promise<void> {
-  const member = holderOf(team, peer);
+  const member = team.holderOf(peer);
   if (member === undefined || team.outsiders.has(member as Person)) return;
   if (team.outsiders.has(person) || person.isLeaving) return;
   const hasEverything = lackedCount === 0n && lackedStores.length === 0 && !absent;
@@ -141,10 +142,4 @@ function heldBy({ team, person, store }: Step): Item[] {
 function isNameOf(device: Person, name: string): boolean {
   const { user } = device;
   return name === `${user.name} (${device.name})` || (name === user.name && user.devices[0] === device);
-}
-
-/** Undefined for a key that a liar has admitted. */
-function holderOf({ people, discarded, keeper }: Team, key: Uint8Array): Holder | undefined {
-  if (keeper !== undefined && equalBytes(keeper.signer.publicKey, key)) return keeper;
-  return [...people, ...discarded].find(({ machine }) => equalBytes(machine.key, key));
 }

@@ -101,6 +101,7 @@ export async function passDays({ team, pick }: Step): Promise<void> {
   const running = team.people.filter(({ client }) => client !== undefined);
   await Promise.all(running.map((person) => person.stop()));
   await team.keeper?.stop();
+  team.ledger.forgetMissed();
   team.skipTime(dayCount * DAY_MS);
   team.keeper?.start();
   await Promise.all(running.map((person) => person.start()));

@@ -19,6 +19,8 @@ import {
 } from "./mishaps.ts";
 import { deleteCopy, destroy, dropFiles, leave } from "./parting.ts";
 import { archiveFor, erase, prune } from "./pruning.ts";
+import { readBack } from "./read-back.ts";
+import { repair } from "./repairs.ts";
 import { handOver, readmit, revoke, setRole } from "./roles.ts";
 import { about, picked, rootOf, type Step } from "../step.ts";
 import type { Team } from "../team.ts";
@@ -75,6 +77,8 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   copy,
   wait,
   status,
+  readBack,
+  repair,
   verify,
   stop: ({ team, person }) => {
     team.tell(person, "stops");

@@ -1,9 +1,10 @@
 /** The commands for stores with a window. Rule 4: an erased value leaves the disk of each member, or its node warns. */
 import { formatStoreId, utf8 } from "@lattice/model";
 import { Violation } from "../../violation.ts";
-import { cellText, deleteCell, type Cell } from "../cells.ts";
+import { cellText, deleteCell } from "../cells.ts";
 import { anyItem, giveUpRow } from "./data.ts";
 import { labelOf, type KnownStore } from "../ledger.ts";
+import type { Person } from "../person.ts";
 import { about, picked, rootOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
 
@@ -23,7 +24,7 @@ export async function erase(step: Step): Promise<void> {
     .items()
     .filter((each) => each === item || (team.hasRows && each.row === item.row));
   const isSeen = edits.every((each) => owner.hasWrite(each));
-  if (team.hasRows) forgetDeletedRows(team, giveUpRow(team, item));
+  if (team.hasRows) forgetDeletedRows(team, { ...giveUpRow(team, item), by: owner });
   else team.ledger.retire(({ key }) => key === item.key);
   const reply = await team.ask(owner, `erase ${cellText(item)}`, async (client) => {
     if (team.hasRows) await deleteCell(owner, item);
@@ -41,9 +42,12 @@ export async function erase(step: Step): Promise<void> {
 }
 
 /** An erasure is meant to empty all rows that its author sees as deleted, even if somebody restores one meanwhile. */
-function forgetDeletedRows({ deletedRows, ledger, owner }: Team, { store }: Cell): void {
+export function forgetDeletedRows(
+  { deletedRows, ledger }: Team,
+  { store, by }: { store: KnownStore; by: Person },
+): void {
   for (const [row, items] of deletedRows) if (items[0]?.store === store) deletedRows.set(row, []);
-  ledger.retire((item) => item.store === store && deletedRows.has(item.row!) && !owner.hasWrite(item));
+  ledger.retire((item) => item.store === store && deletedRows.has(item.row!) && !by.hasWrite(item));
 }
 
 export async function archiveFor(step: Step): Promise<void> {

@@ -45,19 +45,18 @@ export async function remove(step: Step, { what, devices, sinceMs, call }: Remov
   });
   for (const item of state.isRevoked ? atStake : []) {
     if (isElsewhere(item) || isNamed(item, warning ?? "")) continue;
-    const problem = `only the removed ${namesOf(devices)} has ${labelOf(item)}`;
     // The remover has its view from a member that lacks the write, or that takes the devices for removed already.
     const isMisled = storeOn(remover, item.store) !== undefined || areOut;
-    const isUnseen = isMisled && devices.includes(item.author) && !remover.hasWrite(item);
-    if (!isUnseen) throw new Violation("revocation", problem);
-    team.trace.meetKnownFault("unseen write cut", problem);
+    // Nobody has confirmed such a write. If it turns up, it can be kept.
+    if (isMisled && devices.includes(item.author) && !remover.hasWrite(item)) continue;
+    throw new Violation("revocation", `only the removed ${namesOf(devices)} has ${labelOf(item)}`);
   }
   if (state.mayBeRevoked) exclude();
   return state.isRevoked;
 }
 
 /**
- * Call this before a revocation, and the result once it may have been written. That retires what the remover had not seen of
+ * Call this before a revocation, and the result once it may have been written. That takes out what the remover had not seen of
  * these devices, and all of those whose role they have granted unseen.
  */
 export function cutBy(
@@ -65,7 +64,8 @@ export function cutBy(
   remover: Person,
   { devices, sinceMs = Infinity }: Pick<Removing, "devices" | "sinceMs">,
 ): () => void {
-  const isInTime = ({ id }: Pick<Item, "id">): boolean => hlcToMs(idTimestamp(id)) < sinceMs;
+  const untilMs = Math.min(sinceMs, remover.machine.clock?.now() ?? 0);
+  const isInTime = ({ id }: Pick<Item, "id">, ms = sinceMs): boolean => hlcToMs(idTimestamp(id)) < ms;
   const kept = new Set(team.ledger.items().filter((item) => remover.hasWrite(item) && isInTime(item)));
   const isCut = (by: Person, { id }: Pick<Item, "id">): boolean =>
     devices.includes(by) && !(rootOn(team, remover)?.log.has(id) === true && isInTime({ id }));
@@ -78,9 +78,9 @@ export function cutBy(
       team.suspects.add(device);
       if (team.people.includes(device)) team.outsiders.add(device);
     }
-    team.ledger.retire(
-      (item) => doubtful.has(item.author) || (devices.includes(item.author) && !kept.has(item)),
-    );
+    const isUnkept = (item: Item): boolean => devices.includes(item.author) && !kept.has(item);
+    team.ledger.retire((item) => doubtful.has(item.author) || (isUnkept(item) && !isInTime(item, untilMs)));
+    team.ledger.miss(isUnkept);
     for (const [item, { by }] of team.erasures)
       if (devices.includes(by) || doubtful.has(by)) team.erasures.delete(item);
     team.removals = team.removals.filter((each) => !isCut(each.by, each) && !doubtful.has(each.by));

@@ -5,6 +5,7 @@ import { newCell } from "./data.ts";
 import { addDevice, afterLastWrite, MACHINES_MAX, recovered, removeOf, withOffspring } from "./devices.ts";
 import type { Loot } from "../member-change.ts";
 import type { Person } from "../person.ts";
+import { forgetDeletedRows } from "./pruning.ts";
 import { cutBy } from "./removals.ts";
 import { removePerson } from "./roles.ts";
 import { about, allOf, picked, rootOf, rootOn, storeOn, type Step } from "../step.ts";
@@ -37,6 +38,8 @@ async function stealNow(step: Step): Promise<void> {
     pick,
   );
   const loot = await plunder(step);
+  if (team.hasWindows && pick % 4 < 2) await coverUp(step);
+  if (team.keeper !== undefined && pick % 5 > 2) await dismissKeeper(step);
   const accomplice = pick % 3 === 0 ? await addDevice(step) : undefined;
   if (accomplice !== undefined) loot.push(...(await plunder({ ...step, person: accomplice })));
   const lockOut = spare !== undefined && pick % 5 < 2 ? await strike(step, spare) : undefined;
@@ -99,6 +102,22 @@ async function plunder(step: Step): Promise<Loot[]> {
   // A cut of the thief's own user could take the old value too.
   const overwritten = isAlone && old?.author.user !== person.user ? old : undefined;
   return [{ write: { ...cell, author: person, content, ...written }, overwritten }];
+}
+
+/** The thief makes its write final. */
+async function coverUp({ team, person, store }: Step): Promise<void> {
+  if (store.hasWindow !== true) return;
+  if (team.hasRows) forgetDeletedRows(team, { store, by: person });
+  await team.ask(person, `coverUp ${store.path}`, (client) =>
+    client.store.erase({ ...about(store), force: true }),
+  );
+}
+
+async function dismissKeeper({ team, person }: Step): Promise<void> {
+  const keeper = toHex(team.keeper!.signer.publicKey);
+  await team.ask(person, "dismissKeeper", (client) =>
+    client.store.removeKeeper({ ...about(rootOf(team)), keeper, force: true }),
+  );
 }
 
 /** The thief removes another device of its user. Returns what the model must do if that stays. */

@@ -115,6 +115,18 @@ export class SimKeeper implements Holder {
     this.#record = this.#backup.record;
   }
 
+  /** Both run afterwards. */
+  copyAfterPowerFailure(network: SimKeeperOptions["network"]): SimKeeper {
+    const copy = new SimKeeper({ ...this.#options, network });
+    this.losePower();
+    copy.disk.copyFrom(this.disk);
+    copy.blobs.copyFrom(this.blobs);
+    copy.#record = this.#record;
+    copy.clockError.skippedMs = this.clockError.skippedMs;
+    for (const each of [this, copy]) each.start();
+    return copy;
+  }
+
   hasWrite(write: Written): boolean {
     return isInLog(this.disk, `${formatStoreId(write.store.id)}/log`, write);
   }
