@@ -5,7 +5,7 @@ import type { Files, StoreFiles } from "@lattice/files";
 import type { DialAttempt } from "@lattice/net";
 import type { StoreType } from "@lattice/store";
 import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
-import { loadSessionCode } from "#session-code";
+import { loadSessionCode, sessionCode } from "#session-code";
 import type { Custody } from "./features/custody/custody.ts";
 import { familyOf, type Family } from "./features/custody/family.ts";
 import type { Risk } from "./features/custody/risk.ts";
@@ -13,9 +13,9 @@ import type { FetchModes } from "./features/files/fetch-modes.ts";
 import { filesToWrite } from "./features/files/files-feature.ts";
 import type { NodeEvents } from "./events.ts";
 import { entryWarnings } from "./features/diagnosis/warnings.ts";
-import { redialByLink } from "./features/joining/follow-link.ts";
+import { redialByLink } from "./features/joining/redial-by-link.ts";
 import type { MadeInvite, NewInvite } from "./features/joining/invites.ts";
-import { joinStore, type JoinChoices, type JoinParts, type JoinStep } from "./features/joining/joining.ts";
+import type { JoinChoices, JoinParts, JoinStep } from "./features/joining/joining.ts";
 import type { Lifecycle } from "./features/lifecycle/lifecycle.ts";
 import type { Departures } from "./features/members/departures.ts";
 import type { Keepers } from "./features/keepers/keepers.ts";
@@ -250,7 +250,17 @@ export class NodeCore implements AsyncDisposable {
   join(tokenText: string, { signal, name, sparesInvite, phrase }: JoinChoices = {}): AsyncIterable<JoinStep> {
     if (name !== undefined) checkName(name, "node");
     const parts: JoinParts = this.#parts;
-    return joinStore(tokenText, { ...parts, nodeName: name ?? this.name, sparesInvite, phrase, signal });
+    const options = { ...parts, nodeName: name ?? this.name, sparesInvite, phrase, signal };
+    return (async function* () {
+      await loadSessionCode()?.catch((cause: unknown) => {
+        throw new LatticeError(
+          "unavailable",
+          "cannot join: the page cannot load its code for connections; try again when it is online",
+          { cause },
+        );
+      });
+      yield* sessionCode().joinStore(tokenText, options);
+    })();
   }
 
   /** Returns the store of an invite or a link if this node has it. Throws `invite-invalid` if the token is damaged. */

@@ -17,7 +17,6 @@ import { attemptsText, UnreachableError } from "@lattice/net";
 import { SYNC_PROTOCOL } from "@lattice/sync";
 import { sessionCode } from "#session-code";
 import type { StoreLink } from "@lattice/systemstore";
-import type { Connector } from "../../sessions/connector.ts";
 import { DIAL_WAIT_MS, SIMULTANEOUS_MS } from "../../limits.ts";
 import type { Dialler, Named } from "../../reach/dialler.ts";
 
@@ -68,26 +67,6 @@ export function otherMembers(link: StoreLink, self: PubKey): Named[] {
       reason`the link names no other member: ask one to ${advice("make-link", "make a link")}, or ${advice("import", "import an export")}`,
     );
   return members;
-}
-
-/** For a node that has the store. It sends no hello, which would replace a session that works. Never rejects. */
-export async function redialByLink(
-  { members }: StoreLink,
-  dialler: Dialler,
-  connector: Connector,
-): Promise<void> {
-  // The transport ends a dial when it takes too long, and when it closes.
-  const { signal } = new AbortController();
-  const find = async (member: Named): Promise<void> => {
-    const channel = await dialler.openInvited({ ...member, nameScope: "machine" }, SYNC_PROTOCOL, {
-      relays: [],
-      signal,
-    });
-    channel.abort();
-    connector.redial(member.peer, { hasNewRoute: true });
-  };
-  // The addresses in a link may be old. The usual dials go on, and keep their errors.
-  await Promise.allSettled(members.map(find));
 }
 
 function whyFailed(error: unknown): Reason {

@@ -1,4 +1,4 @@
-/** The code that runs only on an open channel. The rest of the node gets it from `#session-code`, so that a page can load it later. */
+/** The code that runs only on an open channel, or to open the first one. The rest of the node gets it from `#session-code`, so that a page can load it later. */
 export {
   addresses,
   makeAppeal,
@@ -12,3 +12,4 @@ export {
   verifyAppeal,
 } from "@lattice/sync";
 export { grantJoin } from "../../features/joining/grant-join.ts";
+export { joinStore } from "../../features/joining/joining.ts";
