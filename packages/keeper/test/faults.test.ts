@@ -167,7 +167,12 @@ describe("a keeper that is no longer named", () => {
       () => readRecords(mesh.keeper().directory, () => {})[0]!.releasedMs !== undefined,
       IDLE_WAIT_MS,
     );
-    await mesh.until(() => again.figures().sessionCount === 0);
+    await mesh.pass(5_000);
+    const store = back.open(formatStoreId(root.id));
+    await put(store, "later", "v");
+    await mesh.pass(IDLE_WAIT_MS);
+    // The node still listens, in case a thief has removed the keeper. It sends nothing.
+    expect([again.figures().sessionCount, back.isInSync(store, mesh.keeper().self)]).toEqual([1, false]);
     await back.close();
     await expect(redeem(await mesh.node("ben"), token)).rejects.toThrow(
       /the keeper does not know this invite/,

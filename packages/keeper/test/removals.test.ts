@@ -1,9 +1,10 @@
 /** A removal ends access at once, and loses no write that its author meant to keep. */
-import { toHex, utf8 } from "@lattice/model";
+import { idText, toHex, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
-import { contentOf, join, put } from "../../../test/harness/nodes/client-steps.ts";
+import { contentOf, exportOf, importInto, join, put } from "../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { allOf } from "../../../test/harness/nodes/steps.ts";
 import { DAY_MS } from "./kept-team.ts";
 import { founded, moment, NOTES, onKeeper, started, TEAM, warningsOf } from "./scene.ts";
 
@@ -19,7 +20,7 @@ function checkpointIn(text: string | undefined): string {
 }
 
 describe("after a thief has removed the keeper", () => {
-  async function robbed(mesh: Mesh, { windowMs = 0, erases = false } = {}) {
+  async function robbed(mesh: Mesh, { windowMs = 0, erases = false, replaces = true } = {}) {
     const { ann, phrase, recover } = await founded(mesh, { windowMs });
     await put(ann, "plan", "sail");
     await onKeeper(ann);
@@ -27,8 +28,10 @@ describe("after a thief has removed the keeper", () => {
     await put(ann, "debt", "1000");
     if (erases) await ann.client.store.erase({ ...NOTES, key: utf8("plan") });
     await onKeeper(ann);
+    mesh.keeper("other").start();
+    if (replaces) await ann.client.store.addKeeper({ ...TEAM, token: mesh.keeper("other").token() });
     await ann.client.store.removeKeeper({ ...TEAM, keeper: toHex(mesh.keeper().self) });
-    await ann.stop();
+    await Promise.all([ann.stop(), mesh.keeper("other").stop()]);
     const tablet = await recover();
     return { tablet, sinceMs, removal: { ...TEAM, device: "laptop", force: true, phrase } };
   }
@@ -43,10 +46,46 @@ describe("after a thief has removed the keeper", () => {
       expect(plan.uncutChildren).toEqual(["notes"]);
       await tablet.client.store.revokeDevice({ ...removal, sinceMs });
       await expectShown(mesh, tablet, { plan: "sail" });
-      const open = (): string[] => warningsOf(tablet).filter((line) => !line.includes("the history grows"));
-      await mesh.until(() => expect(open()).toEqual([]), SLOW_MS);
+      const left = [expect.stringContaining("has cut the addition of keeper")];
+      await mesh.until(() => expect(warningsOf(tablet)).toEqual(left), SLOW_MS);
     },
   );
+
+  it.each(["only the keeper", "only the new device"])(
+    "a member that has seen that returns through %s",
+    async (way) => {
+      await using mesh = new Mesh();
+      const { ann, phrase, invite, recover } = await founded(mesh);
+      const ben = await invite("ben");
+      const sinceMs = await moment(mesh);
+      await put(ann, "debt", "1000");
+      await ann.client.store.removeKeeper({ ...TEAM, keeper: toHex(mesh.keeper().self) });
+      await mesh.pass(5_000);
+      const { link } = await ben.client.store.link(TEAM);
+      await Promise.all([ann.stop(), ben.stop()]);
+      const tablet = await recover();
+      await tablet.client.store.revokeDevice({ ...TEAM, device: "laptop", force: true, phrase, sinceMs });
+      await mesh.pass(5_000);
+      mesh.cut(ben, way === "only the keeper" ? tablet : mesh.keeper());
+      await ben.start();
+      await join(tablet, link).catch(() => undefined);
+      await expectShown(mesh, ben, {});
+      expect(ben.node.keepersOf(ben.node.open("team"))).toHaveLength(1);
+    },
+  );
+
+  it("a recovered device fetches the children from it, if there is no other", async () => {
+    await using mesh = new Mesh();
+    const { tablet } = await robbed(mesh, { replaces: false });
+    await expectShown(mesh, tablet, { plan: "sail", debt: "1000" });
+  });
+
+  it("a child that was not fetched does not pass for empty", async () => {
+    await using mesh = new Mesh();
+    const { tablet } = await robbed(mesh);
+    const { warnings } = await tablet.client.store.status(NOTES);
+    expect(warnings).toEqual([expect.stringContaining("has not fetched its writes")]);
+  });
 
   it("the child waits for its cut until the keeper is added again", async () => {
     await using mesh = new Mesh();
@@ -305,4 +344,60 @@ describe("a promotion beside a removal", () => {
       SLOW_MS,
     );
   });
+});
+
+describe("a recovery from an export", () => {
+  async function restored(mesh: Mesh) {
+    const { ann, phrase, invite } = await founded(mesh, { windowMs: 20_000 });
+    await invite("ben");
+    const file = await exportOf(ann, TEAM);
+    const recover = async (): Promise<{ tablet: Device; warnings: string[] }> => {
+      await ann.stop();
+      const tablet = await started(mesh, "tablet");
+      const { store } = await importInto(tablet, file);
+      const { link: token } = await tablet.client.store.link({ store: idText(store.id) });
+      const steps = await allOf(tablet.client.node.join({ token, phrase }));
+      return { tablet, warnings: steps.at(-1)!.warnings };
+    };
+    return { ann, recover, removal: { ...TEAM, device: "laptop", force: true, phrase } };
+  }
+
+  it("enrols with the keeper that the export names", async () => {
+    await using mesh = new Mesh();
+    const { recover } = await restored(mesh);
+    expect((await recover()).warnings).toEqual([]);
+  });
+
+  it("tells its admin of a later keeper that a forced removal has cut", async () => {
+    await using mesh = new Mesh();
+    const { ann, recover, removal } = await restored(mesh);
+    const ben = mesh.device("ben");
+    mesh.keeper("new").start();
+    await ann.client.store.addKeeper({ ...TEAM, token: mesh.keeper("new").token() });
+    await mesh.pass(5_000);
+    const { link } = await ben.client.store.link(TEAM);
+    await Promise.all([mesh.keeper().stop(), ben.stop()]);
+    const { tablet } = await recover();
+    await tablet.client.store.revokeDevice(removal);
+    await ben.start();
+    await join(tablet, link).catch(() => undefined);
+    const warning = expect.stringContaining("has cut the addition of keeper");
+    await mesh.until(() => expect(warningsOf(tablet)).toContainEqual(warning), SLOW_MS);
+    expect(warningsOf(ben)).not.toContainEqual(warning);
+  });
+});
+
+it("the admin with the highest rank writes the checkpoints after their author's removal", async () => {
+  await using mesh = new Mesh({ pruningLimits: { checkpointBytesMin: 1 } });
+  const { ann, phrase, recover, invite } = await founded(mesh, { windowMs: 20_000 });
+  const ben = await invite("ben", "admin");
+  await ann.stop();
+  const tablet = await recover();
+  await tablet.client.store.revokeDevice({ ...TEAM, device: "laptop", force: true, phrase });
+  await mesh.keeper().stop();
+  await put(ben, "k", "v".repeat(5_000));
+  await mesh.pass(SLOW_MS);
+  const { window } = await ben.client.store.status(NOTES);
+  expect([window!.checkpoint === "start", window!.checkpointerName]).toEqual([false, "ann (tablet)"]);
+  expect([tablet, ben].flatMap(warningsOf)).toEqual([]);
 });

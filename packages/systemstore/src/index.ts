@@ -55,6 +55,7 @@ export {
   isOfDevice,
   leadingTerm,
   rankOf,
+  type Rank,
   remainingRole,
   RevocationKind,
   roleOfSystemOp,

@@ -24,7 +24,7 @@ export function roleChangeLines(reply: daemon.RoleReply, options: RoleChangeOpti
     ...(options.isDone ? { fetched: reply.atRisk.map(oneLine) } : { "at risk": riskTexts(reply) }),
     "no cut": reply.uncutChildren.map(
       (child) =>
-        `${oneLine(child)}: writes of ${name} count until an admin has fetched this store and cut them`,
+        `${oneLine(child)}: writes of ${name} count until an admin's node has fetched this store, and then lose their effect`,
     ),
     admitted: reply.admitted.map((member) => admittedText(member, options)),
     invites:

@@ -69,8 +69,9 @@ async function recover(
   if ((await client.store.listPeers({ store }, { signal })).peers.some(({ self }) => self)) return;
   context.progress("recovering with the phrase");
   const { link: token } = await client.store.link({ store }, { signal });
-  for await (const { warnings } of client.node.join({ token, phrase }, { signal }))
-    for (const text of warnings) output.warn(text);
+  let warnings: readonly string[] = [];
+  for await (const step of client.node.join({ token, phrase }, { signal })) ({ warnings } = step);
+  for (const text of warnings) output.warn(text);
   output.note('this node is one of your devices now; "device list" shows the others');
 }
 

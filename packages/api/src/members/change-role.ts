@@ -1,6 +1,6 @@
 /** Changes the role of a member that a request names. Pages do that too; see `internal.ts`. */
 import type { Store } from "@lattice/kernel";
-import { advice, LatticeError, reason, type PubKey } from "@lattice/model";
+import { advice, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
 import { hasGoneAlone, RoleChanges, type Kept, type NodeCore, type RoleOutcome } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { Role, type SystemState } from "@lattice/systemstore";
@@ -51,7 +51,12 @@ export async function keepWrites(
   const store = node.open(request.store);
   const system = node.membersOf(store);
   const all = [...system.formerMembers(), ...system.members()];
-  const found = findDevices(member, namedIn(system, all), "keep the writes of");
+  const isOwnDevice = ({ key }: Named): boolean =>
+    system.deviceName(key) === member && equalBytes(system.personOf(key), system.personOf(node.self));
+  const named = namedIn(system, all).map((each) =>
+    isOwnDevice(each) ? { ...each, fullName: member } : each,
+  );
+  const found = findDevices(member, named, "keep the writes of");
   const keeping = { devices: found.map(({ key }) => key), untilMs: Number(untilMs) || undefined, isDryRun };
   const name = found.length > 1 ? found[0].personName : memberLabel(found[0]);
   return { store, name, kept: await node.service(RoleChanges).keep(store, keeping) };

@@ -1,5 +1,5 @@
 /**
- * One-way sessions with refused members whose appeal shows that this node has missed a change of the members (weaver.md §7).
+ * One-way sessions with refused members and unknown devices whose appeal shows that this node has missed a change of the members (weaver.md §7).
  *
  * The peer gets nothing but the frontier. If it is a member after all, an ordinary session follows.
  */
@@ -23,7 +23,7 @@ export interface Greeted {
 
 export interface AppealOptions {
   readonly clock: Clock;
-  /** See `Keeping`. */
+  /** Set on a keeper; see `Keeping`. */
   readonly hearsStrangers?: (() => boolean) | undefined;
 }
 
@@ -41,9 +41,14 @@ export class AppealSessions {
   begin(store: Store, { channel, hello, frames, first }: Greeted): boolean {
     const key = peeringKey(store, channel.peer);
     if (hello.appeal === undefined || this.#open.has(key)) return false;
-    const isHeard = store.system.isFormerMember(channel.peer) || this.#hearsStrangers?.() === true;
-    if (store.parent !== undefined || !isHeard) return false;
-    const counts = (author: PubKey): boolean => isInForce(store, author, this.#clock.now());
+    const isKnown = store.system.isFormerMember(channel.peer);
+    if (store.parent !== undefined || !(isKnown || (this.#hearsStrangers?.() ?? store.system.hasPeople())))
+      return false;
+    // Only a keeper can have lost the one other copy of an enrolment.
+    const takesInvites = isKnown || this.#hearsStrangers !== undefined;
+    const counts = (author: PubKey): boolean =>
+      store.system.kindOf(author) !== KeyKind.INVITE ||
+      (takesInvites && isOpen(store, author, this.#clock.now()));
     if (!sessionCode().verifyAppeal(store, hello.appeal, counts)) return false;
     const clock = this.#clock;
     const extend = (port: SessionPort) => [
@@ -69,8 +74,7 @@ export class AppealSessions {
 }
 
 /** The key of an invite keeps its role until it is closed. An appeal must not get around what a join checks. */
-function isInForce({ system }: Store, key: PubKey, nowMs: number): boolean {
-  if (system.kindOf(key) !== KeyKind.INVITE) return true;
+function isOpen({ system }: Store, key: PubKey, nowMs: number): boolean {
   const invite = system.invite(keyInviteId(key));
   return invite?.revoked === false && invite.usedBy.length === 0 && Number(invite.expiresMs) > nowMs;
 }

@@ -44,7 +44,6 @@ import type { Features } from "../feature.ts";
 export interface SyncPolicy extends PeeringsOptions, AcceptPolicy {
   /** See `SessionOptions.mayRead`. */
   readonly mayRead?: (store: Store, peer: PubKey) => boolean;
-  readonly isKeeper?: (store: Store, peer: PubKey) => boolean;
 }
 
 export interface ConnectorOptions extends SyncPolicy {
@@ -316,9 +315,9 @@ export class Connector {
 
   /** A keeper that was restored from a backup may have forgotten this node's enrolment, which nobody else has. */
   #appeals(peering: Peering): boolean {
-    const { store, peer, failure } = peering;
+    const { store, failure } = peering;
     if (store.parent !== undefined || failure?.kind !== "refused") return false;
-    return failure.code === REMOVED || this.#options.isKeeper?.(store, peer) === true;
+    return failure.code === REMOVED || store.system.hasPeople();
   }
 
   #dialChildren(inRoot: Peering): void {

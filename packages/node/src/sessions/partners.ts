@@ -32,7 +32,7 @@ export function partnersOf({
 }: PartnersOptions): SyncPolicy & RootStores {
   const peersOf = (store: Store): PubKey[] => {
     try {
-      return membership.peersOf(store).concat(membership.partingFrom(store));
+      return membership.peersOf(store).concat(membership.partingFrom(store), membership.listeningTo(store));
     } catch (error) {
       // The store is damaged. Closing it leaves the other stores unaffected.
       void stores.fail(store, LatticeError.from(error)).catch(logged("close a store"));
@@ -46,8 +46,7 @@ export function partnersOf({
     rootOf: (store) => store.parent && catalog.rootOf(store)?.store,
     below: (root) => catalog.below(root),
     mayRead: (store, peer) => membership.mayRead(store, peer),
-    isKeeper: (store, peer) => membership.isKeeper(store, peer),
-    hearsStrangers: () => keeping?.hearsStrangers() === true,
+    hearsStrangers: keeping && (() => keeping.hearsStrangers()),
     whyRemoved: (store, peer) => membership.whyRemoved(store, peer),
     whenOpen: (genesisHash, peer) => {
       const entry = catalog.byGenesis(genesisHash);

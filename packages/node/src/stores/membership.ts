@@ -22,6 +22,7 @@ interface MembershipOptions {
 interface KeeperSource {
   identitiesOf(store: Store): PubKey[];
   partingFrom(store: Store): PubKey[];
+  listeningTo(store: Store): PubKey[];
   isFormer(root: Store, key: PubKey): boolean;
 }
 
@@ -53,6 +54,11 @@ export class Membership {
   /** Former keepers that get one more session about a root. They count for nothing. */
   partingFrom(store: Store): readonly PubKey[] {
     return this.#encryption?.loaded?.keepers.partingFrom(store) ?? [];
+  }
+
+  /** Former keepers that get sessions, but no writes. */
+  listeningTo(store: Store): readonly PubKey[] {
+    return this.#encryption?.loaded?.keepers.listeningTo(store) ?? [];
   }
 
   isKeeper(store: Store, peer: PubKey): boolean {

@@ -54,6 +54,7 @@ export const keeperCommands: readonly Command[] = [
         .removeKeeper(request, { signal })
         .catch(explainOldNode);
       output.show("RemoveKeeperReply", reply, () => [`removed ${reply.name}`]);
+      output.note('a saved link may lead only to this keeper: save a new one from "peer link"');
       if (reply.told) output.note("it deletes its copy in 30 days");
       else
         output.warn(

@@ -133,7 +133,8 @@ function dialAdmins(
 function nobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeError>): LatticeError {
   const reasons = [...failures].map(([admin, failure]) => {
     const why = failure instanceof UnreachableError ? attemptsText(failure.attempts) : reasonOf(failure);
-    return reason`${admin === token.inviter ? "inviter" : isAdmin(token, admin) ? "admin" : "member"} ${toHex(admin).slice(0, 8)}: ${why}`;
+    const role = admin === token.inviter ? "inviter " : isAdmin(token, admin) ? "admin " : "member ";
+    return reason`${token.inviteId === undefined ? "" : role}${toHex(admin).slice(0, 8)}: ${why}`;
   });
   const attempts = [...failures.values()].flatMap((each) =>
     each instanceof UnreachableError ? each.attempts : [],
@@ -150,6 +151,6 @@ function nobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeErro
   const remedy = reason`try again when one is online; if it is behind a router, forward its port, or ${advice("connect-back", "let it connect to")} the address of this node`;
   return new LatticeError(
     "unavailable",
-    reason`cannot join, because no ${token.inviteId === undefined ? "member" : "admin"} is available: ${remedy}. Tried ${joinReasons(reasons, "; ")}`,
+    reason`cannot join, because no ${token.inviteId === undefined ? "member or keeper in the link" : "admin"} is available: ${remedy}. Tried ${joinReasons(reasons, "; ")}`,
   );
 }

@@ -209,7 +209,7 @@ async function byCopy(
   if (!(await recoverFromCopy(entry.store, phrase, { ...newcomer, clock }))) throw error;
   await expectKeys(entry.store, options)?.();
   await people.adopt(entry.store, phrase);
-  const warning = reason`no member was reachable, so only this copy knows this node: if one comes back, ${advice("make-link", "make a link")} there, and recover again with it`;
+  const warning = reason`no member has answered, so this node has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
   return {
     stage: "done",
     entry,

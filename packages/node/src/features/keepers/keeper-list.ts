@@ -1,7 +1,7 @@
 /** The keepers that the log of an encrypted root names (encryption.md §6). */
 import type { Store } from "@lattice/kernel";
 import { isByAdmin, keySourceOf, type KeySource } from "@lattice/kernel/internal";
-import { bytesKey, isIdentityKey, type PubKey } from "@lattice/model";
+import { bytesFromKey, bytesKey, isIdentityKey, type PubKey } from "@lattice/model";
 import { keepers, weaver } from "@lattice/proto";
 import { ADDRESS_CHARS_MAX } from "@lattice/sync";
 import { TOKEN_ADDRESSES_MAX } from "@lattice/systemstore";
@@ -18,8 +18,8 @@ type Change = NamedKeeper & { readonly isPresent: boolean };
 interface Read {
   readonly version: number | undefined;
   readonly named: ReadonlyMap<string, NamedKeeper>;
-  /** Whether one of its ops counts. */
-  readonly ever: ReadonlyMap<string, boolean>;
+  /** True if one of its ops counts, and otherwise the author of the last. */
+  readonly ever: ReadonlyMap<string, true | PubKey>;
   readonly present: readonly NamedKeeper[];
 }
 
@@ -54,7 +54,18 @@ export class KeeperList {
 
   /** Whether no op of an admin has ever named it, so that only a revocation can have ended it. */
   isCut(key: PubKey): boolean {
-    return this.#catchUp().ever.get(bytesKey(key)) === false;
+    return (this.#catchUp().ever.get(bytesKey(key)) ?? true) !== true;
+  }
+
+  /** Those whose every addition a revocation has cut, with the time at which the latest revocation of its author has arrived. */
+  cut(): { identity: PubKey; arrivedMs: number }[] {
+    const { system, history } = this.#root;
+    return [...this.#catchUp().ever].flatMap(([name, author]) => {
+      const change =
+        author !== true && system.isFormerMember(author) ? system.lastChangeOf(author) : undefined;
+      const arrivedMs = change && history.local.get(change.id)?.wallMs;
+      return arrivedMs === undefined ? [] : { identity: bytesFromKey(name) as PubKey, arrivedMs };
+    });
   }
 
   #catchUp(): Read {
@@ -63,14 +74,14 @@ export class KeeperList {
     const version = this.#source.version();
     if (version !== undefined && version === this.#read?.version) return this.#read;
     const { system, roster } = this.#root;
-    const [named, ever] = [new Map<string, NamedKeeper>(), new Map<string, boolean>()];
+    const [named, ever] = [new Map<string, NamedKeeper>(), new Map<string, true | PubKey>()];
     for (const at of system.ops()) {
       if (at.op.op.oneofKind !== undefined) continue;
       if (!this.#decoded.has(bytesKey(at.id))) this.#decoded.set(bytesKey(at.id), changeIn(at.op));
       const change = this.#decoded.get(bytesKey(at.id));
       if (change === undefined) continue;
       const [name, counts] = [bytesKey(change.identity), isByAdmin(this.#root, at)];
-      ever.set(name, counts || ever.get(name) === true);
+      ever.set(name, counts || ever.get(name) === true || (at.author.slice() as PubKey));
       if (counts && change.isPresent) named.set(name, change);
       else if (counts) named.delete(name);
     }

@@ -18,7 +18,7 @@ import {
 } from "@lattice/model";
 import type { SyncSession } from "@lattice/sync";
 import type { NodeFeature } from "../../feature.ts";
-import { KEEPER_WAIT_MS, KEEPERS_MAX } from "../../limits.ts";
+import { CUT_WARNING_MS, KEEPER_WAIT_MS, KEEPERS_MAX } from "../../limits.ts";
 import { syncWithPeer } from "../../sessions/peer-sync.ts";
 import { Rescue, type RescueOptions } from "../custody/rescue.ts";
 import { risksText } from "../custody/risk.ts";
@@ -66,6 +66,16 @@ export class Keepers implements NodeFeature {
         ?.partings.recent()
         .flatMap(({ identity, isTold }) => (isTold ? [] : [identity])) ?? []
     );
+  }
+
+  /**
+   * Former keepers that a root without another one still listens to, although they get nothing. If a thief has removed the keeper, the
+   * owner recovers there, and this node may know no other way to hear of that.
+   */
+  listeningTo(store: Store): PubKey[] {
+    const kept = this.#kept.get(store);
+    const isAlone = kept !== undefined && this.#present(kept).length === 0;
+    return isAlone ? kept.partings.recent().flatMap(({ identity, isTold }) => (isTold ? identity : [])) : [];
   }
 
   isFormer(root: Store, key: PubKey): boolean {
@@ -177,16 +187,16 @@ export class Keepers implements NodeFeature {
   }
 
   findings(store: Store): Reason[] {
-    const { receipts, membership } = this.#options;
+    const { clock, receipts, membership } = this.#options;
     const lost = (this.#kept.get(store)?.list.present() ?? [])
       .filter(({ identity }) => receipts.isAbsent(store, identity))
       .map(
         ({ identity }) =>
           reason`${membership.labelOf(store, identity)} does not have the store, or does not know this node: ${RESTORED_KEEPER_ADVICE}`,
       );
-    const { list, partings } = this.#kept.get(store) ?? {};
-    const cut = (partings?.recent() ?? [])
-      .filter(({ identity }) => list!.isCut(identity))
+    const isAdmin = store.roster.can(store.author, "admin");
+    const cut = ((isAdmin && this.#kept.get(store)?.list.cut()) || [])
+      .filter(({ arrivedMs }) => clock.now() - arrivedMs < CUT_WARNING_MS)
       .map(
         ({ identity }) =>
           reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${advice("add-keeper", "add it again")}`,
@@ -194,11 +204,15 @@ export class Keepers implements NodeFeature {
     return [...lost, ...cut, ...this.#leftBehind(store), ...this.quotas.warnings(store)];
   }
 
-  /** A thief may have removed the keeper, which then gives a recovered device only the root. */
+  warnings(store: Store): Reason[] {
+    return this.#leftBehind(store);
+  }
+
+  /** A thief may have replaced the keeper, which then gives a recovered device only the root. */
   #leftBehind(store: Store): Reason[] {
-    const { holdings, membership } = this.#options;
+    const { connector, holdings, membership } = this.#options;
     const [former] = this.#of(store)?.partings.recent() ?? [];
-    if (former === undefined || this.identitiesOf(store).length > 0 || holdings.isFetched(store)) return [];
+    if (former === undefined || connector.sessions(store).length > 0 || holdings.isFetched(store)) return [];
     return [
       reason`this node has not fetched its writes, and the removed keeper ${membership.labelOf(store, former.identity)} holds them for 30 days: if a thief has removed it, remove the thief as of before that, or ${advice("add-keeper", "add it again")}`,
     ];

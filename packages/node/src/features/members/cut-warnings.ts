@@ -48,6 +48,6 @@ export function unseenWarnings(
   const [holders, names] = [namesOf(away.toReversed()), namesOf(writers)];
   const keep = advice("keep-writes", "keep them", toHex(writers[0]!).slice(0, 8));
   return [
-    reason`not connected: ${holders}; writes of ${names} that have reached only them are cut. If such writes turn up, this node warns, and you can ${keep}`,
+    reason`not connected: ${holders}; writes of ${names} that have reached only them are cut, even those from before the removal or its time. If such earlier ones turn up, this node warns, and you can ${keep}`,
   ];
 }

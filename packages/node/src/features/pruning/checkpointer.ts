@@ -28,6 +28,7 @@ import {
   type Checkpoint,
   type SnapshotSource,
 } from "@lattice/kernel/internal/pruning";
+import { compareRanks, rankOf, type Rank } from "@lattice/systemstore";
 import { CHECKPOINT_BYTES_MIN, FIRST_SYNCS_MAX, SYNC_WAIT_MS } from "../../limits.ts";
 import type { Connector } from "../../sessions/connector.ts";
 import { syncWithPeer } from "../../sessions/peer-sync.ts";
@@ -87,12 +88,23 @@ export class Checkpointer {
     this.#options = options;
   }
 
-  /** The member that writes checkpoints unasked: the author of the present one, or else the store's creator. */
+  /**
+   * The member that writes checkpoints unasked: the author of the present one, or else the store's creator. If that is no longer an
+   * admin, it is the admin with the highest rank that keeps the store.
+   */
   of(store: Store): PubKey | undefined {
-    const { known, catalog } = this.#options;
-    if (store.history.snapshot !== undefined) return known.own(store)?.author;
+    const { known, catalog, membership, receipts } = this.#options;
     const parent = catalog.parentOf(catalog.entryOf(store)!.row)?.store;
-    return parent?.system.child(store.genesisHash)?.addedBy as PubKey | undefined;
+    const last = store.history.snapshot
+      ? known.own(store)?.author
+      : (parent?.system.child(store.genesisHash)?.addedBy as PubKey | undefined);
+    if (last === undefined || store.roster.can(last, "admin")) return last;
+    const members = membership.of(store);
+    const rank = (key: PubKey): Rank => rankOf(members.standingOf(key)!);
+    const heirs = members
+      .memberKeys()
+      .filter((key) => store.roster.can(key, "admin") && !receipts.isAbsent(store, key));
+    return heirs.sort((a, b) => compareRanks(rank(b), rank(a)))[0] ?? last;
   }
 
   /** Syncs the root and the store with the connected members. Returns whether one has answered, or there is none. */

@@ -108,9 +108,7 @@ export function otherProblems(store: Store, sources: FindingSources): Reason[] {
       );
   }
   if (author !== undefined && own?.counts !== false && !store.roster.can(author, "admin"))
-    problems.push(
-      reason`the history grows, because ${membership.labelOf(store, author)} is no longer an admin: to take over, an admin must ${advice("prune", "prune the store")}`,
-    );
+    problems.push(reason`the history grows, because no admin keeps the store: an admin must fetch it`);
   return problems;
 }
 

@@ -146,7 +146,8 @@ export class Pruning implements NodeFeature {
         // This node has everything, and the members on the cut checkpoint follow its next one.
         if (!disputes.of(store) && (basis?.position ?? 0) < (known.own(store)?.position ?? 0)) break;
         store = await this.#goingBack.run(store, { basis, accepts: "whole", signal });
-        lines[0] = `it has gone back to checkpoint ${shortName(basis?.name)}, so that the cut applies`;
+        lines[0] =
+          "it has gone back to before a checkpoint that stood in the way of the cut, and has all other writes again";
       }
       await this.#goingBack.finish(store, signal);
     } catch (error) {

@@ -1,6 +1,6 @@
 /** Admins do what their nodes advise after a removal. A part of rule 1: a cut write that was meant to stay comes back. */
 import { PoisonReason } from "@lattice/kernel";
-import { adviceIn, say, toHex, type Advice } from "@lattice/model";
+import { adviceIn, toHex, type Advice } from "@lattice/model";
 import { Violation } from "../../violation.ts";
 import { isReadable } from "../cells.ts";
 import { labelOf, type Item, type KnownStore } from "../ledger.ts";
@@ -65,7 +65,6 @@ function adviceOn(person: Person, store: KnownStore, { mayReplace }: { mayReplac
   const opened = storeOn(person, store);
   const findings = opened?.isOpen === true ? person.machine.node!.pruning.findings(opened) : [];
   return findings
-    .filter((line) => !say(line).includes("the history grows"))
     .flatMap(adviceIn)
     .filter(({ kind }) => kind === "prune" || (mayReplace && kind === "replace-checkpoint"));
 }
