@@ -1,6 +1,6 @@
 /** What the model expects of a revocation, whether it concerns a person or a device. */
 import type { LatticeClient } from "@lattice/api";
-import { advises, hlcToMs, idTimestamp, LatticeError } from "@lattice/model";
+import { advises, formatStoreId, hlcToMs, idTimestamp, LatticeError } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
 import { holds, isNamed, labelOf, type Item } from "../ledger.ts";
@@ -45,8 +45,11 @@ export async function remove(step: Step, { what, devices, sinceMs, call }: Remov
   });
   for (const item of state.isRevoked ? atStake : []) {
     if (isElsewhere(item) || isNamed(item, warning ?? "")) continue;
-    // The remover has its view from a member that lacks the write, or that takes the devices for removed already.
-    const isMisled = storeOn(remover, item.store) !== undefined || areOut;
+    // The remover has its view from a holder that lacks the write, or that takes the devices for removed already.
+    const isMisled =
+      [remover, ...staying].some((each) => storeOn(each, item.store) !== undefined) ||
+      team.keeper?.disk.has(`${formatStoreId(item.store.id)}/log`) === true ||
+      areOut;
     // Nobody has confirmed such a write. If it turns up, it can be kept.
     if (isMisled && devices.includes(item.author) && !remover.hasWrite(item)) continue;
     throw new Violation("revocation", `only the removed ${namesOf(devices)} has ${labelOf(item)}`);
