@@ -13,12 +13,11 @@ export const REPLAYS: Attacks = {
 
   "what belongs to another store": async (liar) => {
     const others = liar.machine.stores().filter((store) => store !== liar.store);
+    // Read before anything waits: the liar's machine may lose power meanwhile.
+    const records = others.flatMap(({ log }) => [...log.records({ from: 1 })].slice(0, 20));
     const talk = await liar.live();
-    for (const store of others) {
-      const records = [...store.log.records({ from: 1 })].slice(0, 20);
-      for (const { intention, signature } of records) {
-        await talk?.say(toBatchFrame([{ body: intention.body, signature }]));
-      }
+    for (const { intention, signature } of records) {
+      await talk?.say(toBatchFrame([{ body: intention.body, signature }]));
     }
     const strange = liar.forger.forge({
       storeId: others[0]?.id ?? (liar.random.bytes(16) as Liar["storeId"]),
