@@ -171,9 +171,9 @@ export class StoreCatalog {
     return hashes.some((hash) => members.statusOf(hash)?.status === weaver.Status.DESTROYED);
   }
 
-  /** A store and all below it, parents before their children. */
+  /** A store and all below it, parents before their children. A switch may have outdated `top`. */
   subtree(top: Entry): Entry[] {
-    return this.#descendants(bytesKey(top.row.genesisHash), [top]);
+    return this.#descendants(bytesKey(top.row.genesisHash), [this.get(top.row.id) ?? top]);
   }
 
   directlyBelow({ row }: Entry): Entry[] {

@@ -169,3 +169,13 @@ windowScene(
     expect(Object.keys(await contentOf(guest, "below"))).toEqual(["k"]);
   },
 );
+
+windowScene("a deletion closes the store that a switch has opened meanwhile", [], async (mesh, ann) => {
+  const entry = ann.node.resolve("notes");
+  await put(ann, "a", "1");
+  await pruneAll(mesh, ann);
+  const switched = ann.node.open("notes");
+  await ann.client.store.syncChildren({ ...TEAM, pattern: "none" });
+  await ann.node.lifecycle.delete(entry, { force: true });
+  expect([switched === entry.store, switched.isOpen]).toEqual([false, false]);
+});
