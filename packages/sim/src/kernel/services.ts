@@ -7,6 +7,7 @@ import {
   type RoleChangesOptions,
 } from "@lattice/node/internal/people";
 import { PEOPLE_LEVEL, REVOCATION_LEVEL } from "@lattice/systemstore";
+import { checkpointsAt } from "./archives.ts";
 import type { Turn } from "./cast.ts";
 import { namesOf, type Key } from "./key.ts";
 
@@ -46,8 +47,19 @@ export async function withServices<T>(
       entryOf: () => undefined,
       byGenesis: () => undefined,
       nameOf: () => "",
+      pathOf: () => "",
     },
-    connector: { sessions: () => [{ isSame: true }], retryNow: () => undefined },
+    connector: {
+      sessions: () => [{ isSame: true, isLive: true }],
+      session: () => undefined,
+      retryNow: () => undefined,
+    },
+    holdings: { isFetched: () => true },
+    // Deeds of their own go back to an earlier checkpoint.
+    windows: {
+      loaded: { checkpoint: (_: Store, name: Uint8Array | undefined) => checkpointsAt(site).get(name) },
+      load: async () => ({ undo: async (store: Store) => ({ store, isSound: false, lines: [] }) }),
+    },
     membership: {
       of: () => root.system,
       labelOf: (_: Store, key: Uint8Array) => cast.key(key).name,
