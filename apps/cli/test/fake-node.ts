@@ -207,6 +207,7 @@ export class FakeNode {
       },
       handOver: async () => ({}),
       readmit: async () => ({}),
+      keepWrites: async () => ({}),
       leave: async () => ({}),
       archive: async ({ store }: daemon.StoreRequest) => ({ store: this.#find(store).info }),
       unarchive: async ({ store }: daemon.StoreRequest) => ({ store: this.#find(store).info }),

@@ -66,7 +66,7 @@ describe("the level of a store", () => {
     const fenced = fence(STORE_LEVEL + 1, admitAlice);
     const bob = signerNamed("bob");
     made.ingest([admitAlice, ...fenced, world.admit(bob, Role.WRITER, fenced[1]!.intention)]);
-    expect(made.projection.paused).toMatch(/level 4, this node has 3\): update/);
+    expect(made.projection.paused).toMatch(/level 5, this node has 4\): update/);
     expect(made.system.roleNow(bob.publicKey)).toBe(Role.WRITER);
   });
 

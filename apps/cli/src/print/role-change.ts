@@ -68,7 +68,7 @@ function writeTexts(reply: daemon.RoleReply, { isDone, sinceMs }: RoleChangeOpti
     ].flatMap((text) => (text === false ? [] : `${oneLine(cut.name) || shortHex(cut.storeId)}: ${text}`)),
   );
   const mayWrite = reply.roleTo !== "" && reply.roleTo !== "reader";
-  const rest = mayWrite ? `count with the role ${reply.roleTo}` : "are cut";
+  const rest = mayWrite ? `have the role ${reply.roleTo}` : "are cut";
   const isLimited = reply.uncutChildren.length > 0 || reply.cuts.some(({ finalCount }) => finalCount);
   return [
     ...texts,

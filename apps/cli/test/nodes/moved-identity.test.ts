@@ -82,6 +82,6 @@ it("a node says so if the old one with its identity still writes", async () => {
   await until(async () => expect(await ann.answer("get", "a")).toBe("1"));
   await ann.answer("put", "b", "2");
   await until(async () =>
-    expect(await clone.answer("node", "status")).toContain("another running node has written"),
+    expect(await clone.answer("node", "status")).toContain("another running node or page has written"),
   );
 });
