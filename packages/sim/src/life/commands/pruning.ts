@@ -1,7 +1,7 @@
 /** The commands for stores with a window. Rule 4: an erased value leaves the disk of each member, or its node warns. */
 import { formatStoreId, utf8 } from "@lattice/model";
 import { Violation } from "../../violation.ts";
-import { cellText, deleteCell } from "../cells.ts";
+import { cellText, deleteCell, versionsOf } from "../cells.ts";
 import { anyItem, giveUpRow } from "./data.ts";
 import { labelOf, type KnownStore } from "../ledger.ts";
 import type { Person } from "../person.ts";
@@ -28,16 +28,21 @@ export async function erase(step: Step): Promise<void> {
   else team.ledger.retire(({ key }) => key === item.key);
   const reply = await team.ask(owner, `erase ${cellText(item)}`, async (client) => {
     if (team.hasRows) await deleteCell(owner, item);
-    return await client.store.erase({
-      ...about(store),
-      force,
-      ...(!team.hasRows && { key: utf8(item.key) }),
-    });
+    await client.store.erase({ ...about(store), force, ...(!team.hasRows && { key: utf8(item.key) }) });
+    // The ledger lacks the edits of a liar.
+    return { isBack: team.hasRows && team.liar !== undefined && (await versionsOf(owner, item)).length > 0 };
   });
   // A restored version has the same value as the write that it repeats.
   const isRestorable = !team.hasRows && team.replaced.some(({ key }) => key === item.key);
   const root = rootOn(team, owner);
-  if (isDone(reply) && isSeen && !isRestorable && root !== undefined && !team.outsiders.has(owner))
+  if (
+    isDone(reply) &&
+    !reply.isBack &&
+    isSeen &&
+    !isRestorable &&
+    root !== undefined &&
+    !team.outsiders.has(owner)
+  )
     team.erasures.set(item, { by: owner, id: root.ownChain.tip().id });
 }
 
