@@ -9,7 +9,7 @@ import { forgetDeletedRows } from "./pruning.ts";
 import { cutBy } from "./removals.ts";
 import { removePerson } from "./roles.ts";
 import { about, allOf, picked, rootOf, rootOn, storeOn, type Step } from "../step.ts";
-import { isDone } from "../team.ts";
+import { isDone, type Team } from "../team.ts";
 
 /** One in this many thieves deletes a value. */
 const DELETE_EVERY = 4;
@@ -93,6 +93,7 @@ async function plunder(step: Step): Promise<Loot[]> {
   const isAlone = team.ledger.items().filter((item) => item.key === key && !item.file).length === 1;
   const isDeletion = old !== undefined && pick % DELETE_EVERY === 3;
   team.ledger.retire((item) => item.key === key || (isDeletion && row !== undefined && item.row === row));
+  if (isDeletion && row !== undefined) forgetLootIn(team, row);
   const written = await team.ask(
     person,
     `plunder ${cellText(cell)}${isDeletion ? ", deleting it" : ""}`,
@@ -102,6 +103,12 @@ async function plunder(step: Step): Promise<Loot[]> {
   // A cut of the thief's own user could take the old value too.
   const overwritten = isAlone && old?.author.user !== person.user ? old : undefined;
   return [{ write: { ...cell, author: person, content, ...written }, overwritten }];
+}
+
+/** The deletion of a row also hides what the removal of an earlier thief has brought back there. */
+function forgetLootIn(team: Team, row: string): void {
+  const forget = (loot: Loot): Loot => (loot.write.row === row ? { ...loot, overwritten: undefined } : loot);
+  team.removals = team.removals.map((removal) => ({ ...removal, loot: removal.loot?.map(forget) }));
 }
 
 /** The thief makes its write final. */
