@@ -1,6 +1,6 @@
 /** What the model expects of a revocation, whether it concerns a person or a device. */
 import type { LatticeClient } from "@lattice/api";
-import { advises, formatStoreId, hlcToMs, idTimestamp, LatticeError } from "@lattice/model";
+import { advises, equalBytes, formatStoreId, hlcToMs, idTimestamp, LatticeError } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
 import { holds, isNamed, labelOf, type Item } from "../ledger.ts";
@@ -69,7 +69,8 @@ export function cutBy(
 ): () => void {
   const untilMs = Math.min(sinceMs, remover.machine.clock?.now() ?? 0);
   const isInTime = ({ id }: Pick<Item, "id">, ms = sinceMs): boolean => hlcToMs(idTimestamp(id)) < ms;
-  const kept = new Set(team.ledger.items().filter((item) => remover.hasWrite(item) && isInTime(item)));
+  const hasSeen = (item: Item): boolean => remover.hasWrite(item) && !isCoveredBy(devices, { remover, item });
+  const kept = new Set(team.ledger.items().filter((item) => hasSeen(item) && isInTime(item)));
   const isCut = (by: Person, { id }: Pick<Item, "id">): boolean =>
     devices.includes(by) && !(rootOn(team, remover)?.log.has(id) === true && isInTime({ id }));
   const doubtful = new Set<Person>();
@@ -88,6 +89,18 @@ export function cutBy(
       if (devices.includes(by) || doubtful.has(by)) team.erasures.delete(item);
     team.removals = team.removals.filter((each) => !isCut(each.by, each) && !doubtful.has(each.by));
   };
+}
+
+/** A thief may have invented what its own checkpoint covers, so its removal cannot name those writes. They count as missed. */
+function isCoveredBy(
+  devices: readonly Person[],
+  { remover, item }: { remover: Person; item: Item },
+): boolean {
+  const store = storeOn(remover, item.store);
+  const name = store?.isOpen === true ? store.history.snapshot?.ref.name : undefined;
+  if (name === undefined || store!.history.local.get(item.id) !== undefined) return false;
+  const author = remover.machine.node!.pruning.checkpoint(store!, name)?.author;
+  return devices.some(({ machine }) => author !== undefined && equalBytes(machine.key, author));
 }
 
 /** The change that a device has just written. None if its node is down. */
