@@ -401,3 +401,23 @@ it("the admin with the highest rank writes the checkpoints after their author's 
   expect([window!.checkpoint === "start", window!.checkpointerName]).toEqual([false, "ann (tablet)"]);
   expect([tablet, ben].flatMap(warningsOf)).toEqual([]);
 });
+
+it("a removal that has missed one by its target says that this member is back", async () => {
+  await using mesh = new Mesh();
+  const { ann, invite } = await founded(mesh);
+  const [ben] = [await invite("ben", "admin"), await invite("cara"), await invite("dan")];
+  await ann.stop();
+  await ben.client.store.revoke({ ...TEAM, member: "cara" });
+  const sinceMs = await moment(mesh);
+  await ben.client.store.revoke({ ...TEAM, member: "dan" });
+  await onKeeper(ben);
+  await Promise.all([ben, mesh.device("cara"), mesh.device("dan"), mesh.keeper()].map((each) => each.stop()));
+  await ann.start();
+  await ann.client.store.revoke({ ...TEAM, member: "ben", sinceMs, force: true });
+  mesh.keeper().start();
+  await ann.start();
+  const lines = [expect.stringContaining("has cut an earlier one of cara, which has its role again")];
+  await mesh.until(() => expect(warningsOf(ann)).toEqual(lines), SLOW_MS);
+  await ann.client.store.revoke({ ...TEAM, member: "cara", force: true });
+  expect(warningsOf(ann)).toEqual([]);
+});

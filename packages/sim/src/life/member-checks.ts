@@ -42,6 +42,7 @@ export async function assertMembersAgree(team: Team): Promise<void> {
     // A node that is out hears of no more removals and cuts.
     if (isToldOut(view)) continue;
     for (const removal of team.removals.filter(({ id }) => view.root.log.has(id))) {
+      if (isMissed(views, removal)) continue;
       assertOut(view, removal);
       for (const loot of removal.loot ?? [])
         if (fellows.some((each) => mayCut(each, loot.write.store))) await assertVoid(team, view.person, loot);
@@ -89,6 +90,15 @@ async function assertSameData(team: Team, one: Person, other: Person): Promise<v
 /** Its log may lack the removal, but it has heard of it, and says so. */
 function isToldOut({ person }: View): boolean {
   return person.warnsOf("its new writes do not count");
+}
+
+/** A later removal has not seen this one, and has cut it. An admin is told that the member is back. */
+function isMissed(views: readonly View[], { devices }: Removal): boolean {
+  return views.some(({ person, root }) =>
+    devices.some(({ machine }) =>
+      person.warnsOf(`has cut an earlier one of ${root.system.memberName(machine.key)}`),
+    ),
+  );
 }
 
 function assertOut({ person, root }: View, { user, devices }: Removal): void {

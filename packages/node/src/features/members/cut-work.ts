@@ -1,4 +1,4 @@
-/** Tells a member what a revocation has cut: its own writes if it is back or has a lower role, and admissions and unseen writes if it is an admin. */
+/** Tells a member what a revocation has cut: its own writes if it is back or has a lower role, and admissions, removals and unseen writes if it is an admin. */
 import type { Store } from "@lattice/kernel";
 import {
   advice,
@@ -17,6 +17,7 @@ import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { NodeFeature } from "../../feature.ts";
 import type { Membership } from "../../stores/membership.ts";
 import { blindGrants } from "./blind-grants.ts";
+import { missedRemovals } from "./missed-removals.ts";
 import { recentlyMissed } from "./missed-writes.ts";
 
 interface CutSummary {
@@ -52,6 +53,7 @@ export class CutWork implements NodeFeature {
     return [
       ...missed,
       ...this.#cutAdmissionsOf(store),
+      ...this.#missedRemovalsOf(store),
       ...this.#blindGrantsOf(store),
       ...this.#cutWritesOf(store, { isBrief: false }),
     ];
@@ -87,6 +89,15 @@ export class CutWork implements NodeFeature {
       if (equalBytes(member, store.author) || !(isAdmin || isOwnPerson)) return [];
       const keep = advice("keep-writes", "keep the writes of this member", toHex(member).slice(0, 8));
       return reason`a revocation has cut ${counted(count, "earlier write")} of ${this.#membership.labelOf(store, member)} that its author had not seen, although a member or keeper had confirmed ${count === 1 ? "it" : "them"}: unless you distrust the dates, an admin should ${keep} within seven days`;
+    });
+  }
+
+  #missedRemovalsOf(root: Store): Reason[] {
+    if (!root.roster.can(root.author, "admin")) return [];
+    return missedRemovals(root).flatMap(({ id, member }) => {
+      if (this.#clock.now() - root.history.local.get(id)!.wallMs >= CUT_WARNING_MS) return [];
+      const name = this.#membership.labelOf(root, member);
+      return reason`a revocation has cut an earlier one of ${name}, which has its role again: if you do not trust it, ${advice("revoke", "remove it", name)}`;
     });
   }
 
