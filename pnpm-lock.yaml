@@ -1059,6 +1059,9 @@ importers:
         specifier: workspace:*
         version: link:../sync
     devDependencies:
+      '@lattice/keyring':
+        specifier: workspace:*
+        version: link:../keyring
       '@lattice/kvstore':
         specifier: workspace:*
         version: link:../kvstore

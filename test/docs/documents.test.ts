@@ -31,3 +31,16 @@ it.each(documents)("%s names only paths that exist", (file) => {
     .filter((path) => bases.every((base) => globSync(path, { cwd: join(root, base) }).length === 0));
   expect(missing).toEqual([]);
 });
+
+it("each guarantee in docs/security.md names a test, and each named test exists", () => {
+  const text = readFileSync(join(root, "docs/security.md"), "utf8");
+  const guarantees = /## Guarantees\n([^]*?)\n## /.exec(text)![1]!.split("\n- ").slice(1);
+  expect(guarantees.filter((each) => !each.includes("[test]["))).toEqual([]);
+  const named = [...text.matchAll(/^\[(\d+)\]: (\S+) "(.*)"$/gm)];
+  const used = Array.from(text.matchAll(/\[test\]\[(\d+)\]/g), ([, label]) => label!);
+  expect(used.sort()).toEqual(named.map(([, label]) => label!).sort());
+  const missing = named.filter(
+    ([, , path, title]) => !readFileSync(join(root, "docs", path!), "utf8").includes(title!),
+  );
+  expect(missing.map(([line]) => line)).toEqual([]);
+});

@@ -102,8 +102,8 @@ export class SystemScript {
         nonce: `${label}${label === text ? this.steps.length : ""}`,
         ...Object.fromEntries(pairs),
       };
-      const op = this.#opOf(author, words, options);
       const timeMs = options.before ? this.#find(options.before).timeMs - 1 : this.#nowMs;
+      const op = this.#opOf(author, words, { dated: String(timeMs), ...options });
       const step = this.add(
         author,
         { schema: 1, op },
@@ -146,7 +146,7 @@ export class SystemScript {
     return this.#labels.get(label) ?? this.#root!.#find(label);
   }
 
-  /** `signer=` forges a consent, a proof or a notice. */
+  /** `signer=` forges a consent, a proof or a notice, and `dated=` the date that a use has signed. */
   #opOf(author: string, [verb, name = "", roleName]: readonly string[], options: Options): Op {
     const { genesisHash } = this;
     const [member, role, signer] = [keyOf(name), roleOf(roleName), signerOf(options["signer"] ?? name)];
@@ -154,16 +154,36 @@ export class SystemScript {
     const after = concatBytes(...(options["after"]?.split(",").map((each) => this.revocationOf(each)) ?? []));
     const secretHash = options["invite"] === undefined ? NOTHING : inviteIdOf(options["invite"]);
     switch (verb) {
-      case "admit": {
-        const { person, kind = "device" } = options;
+      case "admit":
+      case "use": {
+        const { person, kind = "device", uses, expires = "7", device, dated } = options;
         const given = person && { person: keyOf(person), kind: KINDS[kind as keyof typeof KINDS] };
-        const consent = given && systemstore.signConsent(signer, genesisHash, given);
-        const admit = { member, role, secretHash, name: options["name"] ?? name, after, expiresMs: 7n };
-        return { oneofKind: "admit", admit: { ...admit, ...(consent && { consent }) } };
+        const signature =
+          device && options["standing"] !== "no" && systemstore.signStandingConsent(signer, keyOf(device));
+        const standing = device && { device: keyOf(device), ...(signature && { signature }) };
+        const consent = given && { ...systemstore.signConsent(signer, genesisHash, given), ...standing };
+        const fields = {
+          member,
+          role,
+          secretHash,
+          name: options["name"] ?? name,
+          after,
+          expiresMs: BigInt(expires),
+        };
+        const admit = { ...fields, ...(consent && { consent }), ...(uses && { uses: Number(uses) }) };
+        const place = { genesisHash, ticket: keyOf(author), timestamp: hlcFromMs(Number(dated)) };
+        return {
+          oneofKind: "admit",
+          admit: verb === "use" ? systemstore.signUse(signer, admit, place) : admit,
+        };
       }
-      case "revoke": {
-        const tips = this.#tipsOf(member, options);
-        return { oneofKind: "revoke", revoke: weaver.Revoke.create({ member, role, nonce, after, tips }) };
+      case "revoke":
+      case "close": {
+        const revoke = { member, role, nonce, after, tips: this.#tipsOf(member, options) };
+        return {
+          oneofKind: "revoke",
+          revoke: weaver.Revoke.create({ ...revoke, ...(verb === "close" && { isClosing: true }) }),
+        };
       }
       case "cut": {
         const cut = { revocation: this.revocationOf(roleName!), tips: this.#tipsOf(member, options) };

@@ -33,12 +33,8 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
     "of $founder meets $others through a keeper of $keeper",
     async (releases) => {
       const keeper = newKeeper(KEEPERS[releases.keeper]);
-      const [ann, ben] = await Promise.all([
-        startNode(NODES[releases.founder]),
-        startNode(NODES[releases.others]),
-        keeper.start(),
-      ]);
-      await found(ann, await keeper.token());
+      const [ben] = await Promise.all([startNode(NODES[releases.others]), keeper.start()]);
+      const ann = await founder(releases.founder, await keeper.token());
       const invite = await teamAt(ann).answer("peer invite");
       await teamAt(ann).answer("store wait keeper");
       await ann.stop();
@@ -59,13 +55,8 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
     { admin: "today", others: "0.3" },
   ] as const)("of $admin adds a device of $others, and locks out a member of $others", async (releases) => {
     const [keeper, others] = [newKeeper(), NODES[releases.others]];
-    const [ann, phone, ben] = await Promise.all([
-      startNode(NODES[releases.admin]),
-      startNode(others),
-      startNode(others),
-      keeper.start(),
-    ]);
-    await found(ann, await keeper.token());
+    const [phone, ben] = await Promise.all([startNode(others), startNode(others), keeper.start()]);
+    const ann = await founder(releases.admin, await keeper.token());
     await ben.answer("node", "set-name", "ben");
     await phone.answer("join", await teamAt(ann).answer("device add"));
     await teamAt(ann).admit(teamAt(ben));
@@ -87,15 +78,10 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
     await teamAt(phone).answer("store verify");
   });
 
-  it("keeps missed writes, which pauses a member and a keeper of 0.3 in the root until their update", async () => {
+  it("keeps missed writes, which pauses a member of 0.3 until their update", async () => {
     const keeper = newKeeper({ release: "0.3" });
-    const [ann, ben, cara] = await Promise.all([
-      startNode(IN_PROCESS),
-      startNode(IN_PROCESS),
-      startNode(NODES["0.3"]),
-      keeper.start(),
-    ]);
-    await found(ann, await keeper.token());
+    const [ben, cara] = await Promise.all([startNode(IN_PROCESS), startNode(NODES["0.3"]), keeper.start()]);
+    const ann = await founder("today", await keeper.token());
     await ben.answer("node", "set-name", "ben");
     for (const guest of [ben, cara]) await teamAt(ann).admit(teamAt(guest));
     await Promise.all([ben, cara].map(expectWhole));
@@ -116,23 +102,47 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
       "team: 1 write of ben kept\ntables: 1 write of ben kept",
     );
     await teamAt(ann).answer("put later 2 --wait keeper");
-    await tablesAt(cara).shows("count issues title=before", /^1$/);
     await until(async () => expect((await teamAt(cara).run("store status")).out).toMatch(/newer|update/));
     await Promise.all([ann.stop(), cara.stop()]);
     const updated = await startNode({ ...IN_PROCESS, directory: cara.dataDirectory });
     await teamAt(updated).shows("list", /before +1\n.*later +2/);
+    await tablesAt(updated).shows("count issues title=before", /^1$/);
     await teamAt(updated).answer("store verify");
+  });
+
+  it("at level 4 names the keeper and the newcomer of 0.3 that must update", async () => {
+    const keeper = newKeeper({ release: "0.3" });
+    const [ben, old] = await Promise.all([startNode(IN_PROCESS), startNode(NODES["0.3"]), keeper.start()]);
+    const ann = await founder("today", await keeper.token());
+    await teamAt(ann).answer("store sync");
+    expect(await teamAt(ann).answer("store upgrade --dry-run")).toMatch(/keeper \w+ +must update first/);
+    await teamAt(ann).answer("store upgrade --yes");
+    expect((await ann.run(["node", "doctor"])).out).toMatch(
+      /keeper \w+ runs an older Lattice.*must update it/,
+    );
+    const invite = await teamAt(ann).answer("peer invite --uses 2");
+    expect(await old.run(["join", invite])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining("needs a newer Lattice"),
+    });
+    await ann.stop();
+    await until(async () => expect((await ben.run(["join", invite])).err).toMatch(/error: .*update/));
+
+    await keeper.stop();
+    await Promise.all([
+      newKeeper({ directory: keeper.dataDirectory, port: keeper.port }).start(),
+      ann.start(),
+    ]);
+    await teamAt(ann).answer("store wait keeper");
+    await ann.stop();
+    await ben.answer("join", invite);
+    await expectWhole(ben);
   });
 
   it("undoes a thief's erasure, and a member and a keeper of 0.3 follow", async () => {
     const keeper = newKeeper({ release: "0.3" });
-    const [ann, ben, cara] = await Promise.all([
-      startNode(IN_PROCESS),
-      startNode(IN_PROCESS),
-      startNode(NODES["0.3"]),
-      keeper.start(),
-    ]);
-    await found(ann, await keeper.token());
+    const [ben, cara] = await Promise.all([startNode(IN_PROCESS), startNode(NODES["0.3"]), keeper.start()]);
+    const ann = await founder("today", await keeper.token());
     await ben.answer("node", "set-name", "ben");
     await teamAt(ann).admit(teamAt(ben), "admin");
     await teamAt(ann).admit(teamAt(cara));
@@ -178,6 +188,15 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
 
 const teamAt = (node: Daemon): SharedStore => new SharedStore(node, "team");
 const tablesAt = (node: Daemon): SharedStore => new SharedStore(node, "tables");
+
+/** Release 0.3 creates the team, so that it is at level 3. Its founder may then be updated. */
+async function founder(release: keyof typeof NODES, keeperToken: string): Promise<Daemon> {
+  const old = await startNode(NODES["0.3"]);
+  await found(old, keeperToken);
+  if (release === "0.3") return old;
+  await old.stop();
+  return await startNode({ ...IN_PROCESS, directory: old.dataDirectory });
+}
 
 /** One row is only in a checkpoint, and the other in the log after it. Returns the file with the recovery phrase. */
 async function found(node: Daemon, keeperToken: string): Promise<string> {

@@ -116,11 +116,11 @@ describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
     }
   });
 
-  it("go on together after an upgrade, if the older node has release 0.3", async () => {
+  it("go on together after an upgrade to level 3, if the older node has release 0.3", async () => {
     const [ann, eve] = await Promise.all([startNode(IN_PROCESS), startNode({ release: "0.3" })]);
     await eve.answer("store", "create", "--root");
     await eve.admit(ann, "--role", "admin");
-    await ann.answer("store", "upgrade");
+    await ann.answer("store", "upgrade", "--level", "3");
     await ann.answer("put", "a", "1", "--wait", "all");
     await eve.answer("put", "b", "2", "--wait", "all");
     expect(await eve.answer("list")).toBe("KEY  VALUE\na    1\nb    2");

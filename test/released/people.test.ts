@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { expectRefusal, IN_PROCESS, isReleasedMissing, newNode } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
 
-describe.skipIf(isReleasedMissing)("a store at level 3", () => {
+describe.skipIf(isReleasedMissing)("a store with people", () => {
   it("pauses on both releases, which say so, and is right after their update", async () => {
     const [ann, phone] = [newNode(IN_PROCESS), newNode(IN_PROCESS)];
     const old = [newNode({ release: "0.1" }), newNode({ release: "0.2" })];
@@ -21,9 +21,9 @@ describe.skipIf(isReleasedMissing)("a store at level 3", () => {
     expectRefusal(await ann.run(["device", "add"]), "store upgrade");
     expectRefusal(await newNode({ directory: old[1]!.dataDirectory }).run(["device", "add"]), "too old");
     expect(await ann.answer("store", "upgrade", "--dry-run")).toMatch(
-      /level +0 -> 3\nbrings [^]*(\nold\d +must update first.*){2}/,
+      /level +0 -> 4\nbrings [^]*(\nold\d +must update first.*){2}/,
     );
-    expect((await ann.run(["store", "upgrade"])).err).toMatch(/at level 3, old\d, old\d may not .*--level 1/);
+    expect((await ann.run(["store", "upgrade"])).err).toMatch(/at level 4, old\d, old\d may not .*--level 1/);
     expect((await ann.run(["store", "upgrade", "--level", "1"])).err).toContain("at level 1, old0 may not");
     await ann.answer("store", "upgrade", "--level", "1", "--yes");
     await ann.answer("put", "before", "1");

@@ -133,6 +133,7 @@ export class FakeNode {
         this.phrases.push(phrase);
         return { name, hasPhrase: true };
       },
+      replacePhrase: async () => ({}),
       renamePerson: async ({ name }: daemon.RenamePersonRequest) => ({ name }),
       clusterStatus: async () => ({}),
       searchCluster: async () => ({}),
@@ -209,6 +210,7 @@ export class FakeNode {
       readmit: async () => ({}),
       keepWrites: async () => ({}),
       leave: async () => ({}),
+      leaveAsPerson: async () => ({}),
       archive: async ({ store }: daemon.StoreRequest) => ({ store: this.#find(store).info }),
       unarchive: async ({ store }: daemon.StoreRequest) => ({ store: this.#find(store).info }),
       destroy: async ({ store }: daemon.StoreRequest) => ({ store: this.#find(store).info }),

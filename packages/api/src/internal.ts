@@ -10,4 +10,5 @@ export { callAt, restoreStore } from "./calls/past-handlers.ts";
 export { filesOf, freeFiles, putChunk, putFile, readFile } from "./files/content-handlers.ts";
 export { storeSummary as toStore } from "./stores/store-summary.ts";
 export { changeRole, keepWrites } from "./members/change-role.ts";
-export { handOver, revokeDevice } from "./members/devices.ts";
+export { handOver, leaveAsPerson, revokeDevice } from "./members/devices.ts";
+export { listInvites, uninvite } from "./members/invites.ts";

@@ -28,3 +28,5 @@ export const ACTIVITY = {
 export const LONG_HISTORY_BYTES_MIN = 64 << 20;
 export const LONG_HISTORY_RATIO_MIN = 10;
 export const LONG_HISTORY_IDLE_MS = 30 * 24 * 3_600_000;
+/** An error about an ambiguous prefix names so many. */
+export const CANDIDATES_MAX = 8;

@@ -1,7 +1,7 @@
 /** Implements `NodeService`. */
 import { advice, concatBytes, LatticeError, readSeqBe, reason, u64be, type Reason } from "@lattice/model";
 import { daemon, NodeServiceClient } from "@lattice/proto";
-import type { Entry, Node, NodeEvent, NodeEventKind } from "@lattice/node";
+import { PhraseReplacement, type Entry, type Node, type NodeEvent, type NodeEventKind } from "@lattice/node";
 import { implementService, type ClusterView, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
 import { Attention } from "./attention/attention.ts";
 import { ownPerson } from "./members/devices.ts";
@@ -66,6 +66,7 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
       await node.people.create(request);
       return ownPerson(node);
     },
+    replacePhrase: async (request) => ({ warnings: await node.service(PhraseReplacement).run(request) }),
     renamePerson: async ({ name }) => {
       await node.people.rename(name);
       return ownPerson(node);
@@ -73,7 +74,7 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
     listTypes: async () => ({ types: node.types.map(({ type, schema }) => ({ type, schema })) }),
     events: ({ resume }, { signal }) =>
       toEvents(node, node.events.subscribe(signal, resumedSeq(node, resume))),
-    join: ({ token, phrase }, { signal }) => toProgress(node, node.join(token, { signal, phrase })),
+    join: ({ token, ...choices }, { signal }) => toProgress(node, node.join(token, { ...choices, signal })),
     connectPeer: ({ address }, { signal }) => connectPeer(node, address, signal),
     webLink: async () => ({ link: ofWebPage(facts.webLink?.()) }),
     pairDevice: async () => ofWebPage(facts.devices?.()).pairDevice(),

@@ -1,5 +1,6 @@
 /** What an app has after it has joined: the tables of one store, and the people who share them. */
 import type {
+  InviteInfo,
   InviteOptions,
   PhraseOptions,
   RemoveDeviceOptions,
@@ -80,6 +81,11 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly setPresence: (state: PresenceOf<Schema, "input"> | undefined) => void;
   /** In a page, the result is a link to that page. */
   readonly invite: (options?: InviteOptions & SignalOptions) => Promise<string>;
+  readonly invites: () => Promise<InviteInfo[]>;
+  /** Withdraws an invite. Those whose join has reached this device stay. */
+  readonly uninvite: (invite: InviteInfo | string) => Promise<void>;
+  /** Adds a recovery phrase, or replaces the present one. See `StoreHandle`. */
+  readonly setPhrase: StoreHandle<RowsClient>["setPhrase"];
   /** Acts on all devices of the person, and so does `remove`. */
   readonly setRole: (member: Person | string, role: Role, options?: PhraseOptions) => Promise<void>;
   readonly remove: (

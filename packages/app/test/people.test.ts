@@ -54,6 +54,43 @@ it("an owner returns with the phrase, and hands the team over", async () => {
   await Promise.all([ann.close(), ben.close()]);
 });
 
+it("a group joins with one link, which its admin lists and withdraws", async () => {
+  await using network = memoryDevices(["ann", "ben", "cara", "dan"], { types: [rows] });
+  const [first, ...others] = network.devices;
+  const ann = await tracker.create("team", {
+    device: first,
+    phrase: await tracker.newPhrase({ device: first }),
+  });
+  const link = await ann.invite({ uses: 5, page: "https://example.org/app" });
+  const teams = await Promise.all(others.slice(0, 2).map((device) => tracker.join(link, { device })));
+  const invites = await ann.invites();
+  expect(invites).toMatchObject([{ role: "writer", state: "open", uses: 5, usedCount: 2 }]);
+  await ann.uninvite(invites[0]!);
+  await network.settled();
+  await expect(tracker.join(link, { device: others[2] })).rejects.toThrow("withdrawn");
+  expect([(await ann.invites())[0]!.state, (await ann.members.ready()).length]).toEqual(["withdrawn", 3]);
+  await Promise.all([ann, ...teams].map((team) => team.close()));
+});
+
+it("a member adds a phrase after its join, and leaves with all devices", async () => {
+  await using network = memoryDevices(["ann", "ben", "tablet"], { types: [rows] });
+  const [first, laptop, tablet] = network.devices;
+  const ann = await tracker.create("team", {
+    device: first,
+    phrase: await tracker.newPhrase({ device: first }),
+  });
+  const ben = await tracker.join(await ann.invite(), { device: laptop });
+  const phrase = await tracker.newPhrase({ device: laptop });
+  expect(await ben.setPhrase(phrase)).toEqual([]);
+  await network.settled();
+  const second = await tracker.join(await ann.link(), { device: tablet, phrase });
+  expect((await second.me.ready()).devices).toHaveLength(2);
+  await network.settled();
+  await ben.store.leave({ person: true });
+  await until(async () => expect((await ann.members.ready()).map(({ name }) => name)).toEqual(["ann"]));
+  await Promise.all([ann, ben, second].map((team) => team.close()));
+});
+
 it("a device in memory needs an earlier member as its person", async () => {
   await expect(inMemory(tracker, "ann", { name: "phone", deviceOf: "ben" })).rejects.toThrow(
     /earlier member/,

@@ -8,6 +8,7 @@ import type { FileRef } from "@lattice/model/file-ref";
 import type {
   Holding,
   JoinProgress,
+  InviteInfo,
   KeeperInfo,
   MemberInfo,
   PruneOptions,
@@ -50,6 +51,14 @@ export interface Handlers {
   members(store: string): Promise<MemberInfo[]>;
   watchMembers(store: string, signal: AbortSignal): AsyncIterable<MemberInfo[]>;
   invite(request: InviteRequest, signal: AbortSignal): Promise<string>;
+  inviteGroup: Handlers["invite"];
+  invites(request: { store: string }): Promise<InviteInfo[]>;
+  uninvite(request: { store: string; id: string }): Promise<void>;
+  setPhrase(request: { store: string; phrase: string; oldPhrase: string | undefined }): Promise<string[]>;
+  leaveAsPerson(
+    request: { store: string; phrase: string | undefined; force: boolean },
+    signal: AbortSignal,
+  ): Promise<void>;
   setRole(request: MemberRequest & { role: Role }, signal: AbortSignal): Promise<void>;
   remove(request: MemberRequest & { force: boolean }, signal: AbortSignal): Promise<void>;
   setRoleWithPhrase: Handlers["setRole"];
@@ -204,5 +213,7 @@ export interface InviteRequest {
   readonly role: Role;
   /** 0 means the default. */
   readonly expiresMs: number;
+  /** Only `inviteGroup` passes it. */
+  readonly uses?: number | undefined;
   readonly isForPage: boolean;
 }

@@ -3,7 +3,9 @@ import type { FileRef } from "@lattice/model/file-ref";
 import type { Methods } from "@lattice/store";
 import type {
   Holding,
+  InviteInfo,
   InviteOptions,
+  LeaveOptions,
   JoinProgress,
   KeeperInfo,
   KeeperOptions,
@@ -158,6 +160,17 @@ export interface StoreHandle<Client> extends AsyncDisposable {
    * device of a team that has a keeper.
    */
   invite(options?: InviteOptions & SignalOptions): Promise<string>;
+  invites(options?: SignalOptions): Promise<InviteInfo[]>;
+  /** Withdraws an invite. Those whose join has reached this device stay. */
+  uninvite(id: string, options?: SignalOptions): Promise<void>;
+  /**
+   * Makes this the person's only recovery phrase, in all stores of this device. A phrase from before this device ends only with
+   * `oldPhrase`. Resolves with warnings that say where an old one still works.
+   */
+  setPhrase(
+    phrase: string,
+    options?: SignalOptions & { readonly oldPhrase?: string | undefined },
+  ): Promise<string[]>;
   /** Acts on all devices of a person. `member` is the person's name, or the key of one device, or the start of that. */
   setRole(member: string, role: Role, options?: PhraseOptions): Promise<void>;
   /** Removes a person. Without `force`, first fetches what only their devices hold, and throws `failed-precondition` if it cannot. */
@@ -200,7 +213,7 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   removeKeeper(keeper: string, options?: ForceOptions): Promise<void>;
 
   /** Ends this device's membership as soon as another member has its writes and files. The copy stays; see `forget`. */
-  leave(options?: SignalOptions): Promise<void>;
+  leave(options?: LeaveOptions): Promise<void>;
   /**
    * Deletes the copy of this root store and of its children, and closes it. The device stays a member; see `signOut`.
    * Without `force`, throws `failed-precondition` unless members confirm now that they hold all writes and files.

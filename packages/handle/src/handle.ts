@@ -16,7 +16,9 @@ import { storeClient } from "./store-client.ts";
 import { checkedFile, download, upload } from "./transfer.ts";
 import type {
   Holding,
+  InviteInfo,
   InviteOptions,
+  LeaveOptions,
   KeeperInfo,
   KeeperOptions,
   MemberInfo,
@@ -167,14 +169,46 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   async invite(options: InviteOptions & SignalOptions = {}): Promise<string> {
-    checkOptions("invite", options, { role: "string?", expiresMs: "number?", page: "string?" });
-    const { role = "writer", expiresMs, page, signal } = options;
+    checkOptions("invite", options, {
+      role: "string?",
+      expiresMs: "number?",
+      page: "string?",
+      uses: "number?",
+    });
+    const { role = "writer", expiresMs, page, uses = 1, signal } = options;
     if (expiresMs !== undefined && !(expiresMs > 0))
       throw new LatticeError("invalid-argument", "invite: expiresMs must be more than 0");
     const start = page === undefined ? "" : linkStart(page);
     const request = { store: this.id, role, expiresMs: expiresMs ?? 0, isForPage: page !== undefined };
     // This may run twice, because an invite whose secret nobody has got admits nobody.
-    return start + (await this.#read("invite", request, signal));
+    return (
+      start +
+      (await (uses === 1
+        ? this.#read("invite", request, signal)
+        : this.#read("inviteGroup", { ...request, uses }, signal)))
+    );
+  }
+
+  async invites({ signal }: SignalOptions = {}): Promise<InviteInfo[]> {
+    return await this.#read("invites", { store: this.id }, signal);
+  }
+
+  async uninvite(id: string, { signal }: SignalOptions = {}): Promise<void> {
+    checkText("the id of the invite", id);
+    await this.#write("uninvite", { store: this.id, id }, signal);
+  }
+
+  async setPhrase(
+    phrase: string,
+    options: SignalOptions & { readonly oldPhrase?: string | undefined } = {},
+  ): Promise<string[]> {
+    checkText("the phrase", phrase);
+    checkOptions("setPhrase", options, { oldPhrase: "string?" });
+    return await this.#write(
+      "setPhrase",
+      { store: this.id, phrase, oldPhrase: options.oldPhrase },
+      options.signal,
+    );
   }
 
   async setRole(member: string, role: Role, options: PhraseOptions = {}): Promise<void> {
@@ -261,8 +295,11 @@ export class Handle<Client> implements StoreHandle<Client> {
     await this.#read("upgrade", this.id, signal);
   }
 
-  async leave({ signal }: SignalOptions = {}): Promise<void> {
-    await this.#read("leave", this.id, signal);
+  async leave(options: LeaveOptions = {}): Promise<void> {
+    checkOptions("leave", options, { person: "boolean?", phrase: "string?", force: "boolean?" });
+    const { person, phrase, force = false, signal } = options;
+    if (person === true) await this.#write("leaveAsPerson", { store: this.id, phrase, force }, signal);
+    else await this.#read("leave", this.id, signal);
   }
 
   async forget({ force = false }: { readonly force?: boolean } = {}): Promise<void> {

@@ -13,7 +13,9 @@ export type {
 export type { CalledType, StoreService } from "./store-service.ts";
 export type {
   Holding,
+  InviteInfo,
   InviteOptions,
+  LeaveOptions,
   JoinProgress,
   KeeperInfo,
   KeeperOptions,

@@ -123,6 +123,28 @@ export interface InviteOptions {
   readonly expiresMs?: number | undefined;
   /** The address of a page. The result is then a link to it. */
   readonly page?: string | undefined;
+  /** How many readers or writers it admits, up to 100. It ends early if anybody is removed. Default: 1. */
+  readonly uses?: number | undefined;
+}
+
+export interface InviteInfo {
+  /** For `uninvite`. */
+  readonly id: string;
+  readonly role: Role;
+  readonly state: "open" | "used" | "withdrawn" | "expired";
+  readonly expiresMs: number;
+  /** The key of the device that has made it. */
+  readonly inviter: string;
+  readonly uses: number;
+  readonly usedCount: number;
+  readonly isForDevice: boolean;
+}
+
+export interface LeaveOptions extends PhraseOptions {
+  /** Takes the person's other devices and its phrase out too. That needs `phrase`, unless this is the oldest device of a person without one. */
+  readonly person?: boolean | undefined;
+  /** With `person`: does not fetch what only the other devices hold. */
+  readonly force?: boolean | undefined;
 }
 
 export interface PhraseOptions extends SignalOptions {

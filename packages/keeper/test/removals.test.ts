@@ -123,7 +123,7 @@ describe("writes that only an unreachable keeper has confirmed", () => {
   }
 
   it("are reported when they turn up, and one call keeps them for everybody", async () => {
-    await using mesh = new Mesh();
+    await using mesh = new Mesh({ firstLevel: 3 });
     const { ann, invite } = await missed(mesh);
     for (const line of warningsOf(ann)) expect(line).toContain("has cut 1 earlier write of ben");
     expect(await contentOf(ann, "team")).toEqual({});

@@ -45,6 +45,33 @@ export async function started(mesh: Mesh, name: string): Promise<Device> {
   return mesh.device(name);
 }
 
+export async function withPhrase(mesh: Mesh, name: string): Promise<[Device, string]> {
+  const device = await started(mesh, name);
+  const { phrase } = await device.client.node.newPhrase({});
+  await device.client.node.createPerson({ phrase, name });
+  return [device, phrase];
+}
+
+export async function recovered(
+  mesh: Mesh,
+  name: string,
+  request: { token: string; phrase: string; force?: boolean },
+): Promise<Device> {
+  const device = await started(mesh, name);
+  await allOf(device.client.node.join(request));
+  return device;
+}
+
+/** Of the devices that are members. */
+export async function namesOn({ client }: Device): Promise<string[]> {
+  return (await client.store.listPeers(TEAM)).peers.map(({ name }) => name).sort();
+}
+
+/** What `doctor` and apps show for the team. */
+export function findingsOn({ node }: Device): string[] {
+  return node.warningsOf(node.resolve("team")).map((each) => say(each));
+}
+
 export function onKeeper({ client }: Device, timeoutMs = 20_000n): Promise<unknown> {
   return client.store.wait({ ...TEAM, members: ["keeper"], timeoutMs });
 }

@@ -8,7 +8,7 @@ export { cipherOf, ENCRYPTED_PREFIX, SEALED_EXTRA_BYTES, type Cipher, type Origi
 export { FILES_PART } from "./base/tables.ts";
 export { joinTypeName, splitTypeName } from "./base/window.ts";
 export { checkpointIn } from "./prune/checkpoint-in.ts";
-export { cutTipIds, isWithinCut, revocationOp } from "./driver/revoke.ts";
+export { cutTipIds, isWithinCut, revocationOp, tipsBefore } from "./driver/revoke.ts";
 export type { SharedStore } from "./driver/shared-store.ts";
 export { stateOf } from "./driver/state.ts";
 export { blockError, blockReason, listNames } from "./gate/block-error.ts";

@@ -24,22 +24,32 @@ export function basisOf(ids: readonly IntentionId[]): Uint8Array {
   return sha256All(ids);
 }
 
-/** The present devices, recovery keys and open invites, sorted. */
-export function recipientsOf(system: SystemState): PubKey[] {
+/** The times at which the open invites expire. Empty below level 4, where release 0.3 expects their wraps until they are withdrawn. */
+export function expiriesIn(system: SystemState): number[] {
+  const invites = system.hasTickets() ? system.invites() : [];
+  return invites.flatMap(({ key, expiresMs }) =>
+    key && isOpen(system, key as PubKey, 0) ? Number(expiresMs) : [],
+  );
+}
+
+/** The present devices, recovery keys and open invites, sorted. It leaves out invites that expire at `cutoffMs` or before. */
+export function recipientsOf(system: SystemState, cutoffMs = 0): PubKey[] {
   const invites = system
     .allKeys()
-    .filter((key) => system.kindOf(key) === KeyKind.INVITE && isOpen(system, key))
+    .filter((key) => system.kindOf(key) === KeyKind.INVITE && isOpen(system, key, cutoffMs))
     .sort((a, b) => compareBytes(system.admissionOf(a)!, system.admissionOf(b)!));
   const byPerson = Map.groupBy(invites, (key) => bytesKey(system.personOf(key)));
   const all = [
     ...system.memberKeys(),
-    ...system.recoveryKeys(),
+    ...system.servedRecoveryKeys(),
     ...byPerson.values().flatMap((keys) => keys.slice(0, INVITES_MAX)),
   ];
   return [...new Map(all.map((key) => [bytesKey(key), key])).values()].sort(compareBytes);
 }
 
-/** An inviter that has left still knows the token. An expired invite stays until it is closed, because clocks differ. */
-function isOpen(system: SystemState, key: PubKey): boolean {
-  return system.roleNow(key) !== Role.UNSPECIFIED && system.invite(keyInviteId(key))?.revoked === false;
+/** An inviter that has left still knows the token. An older invite steps down when it is used, and a ticket does not. */
+function isOpen(system: SystemState, key: PubKey, cutoffMs: number): boolean {
+  const invite = system.roleNow(key) === Role.UNSPECIFIED ? undefined : system.invite(keyInviteId(key));
+  if (invite?.revoked !== false || (cutoffMs > 0 && invite.expiresMs <= cutoffMs)) return false;
+  return invite.uses === undefined || invite.usedBy.length === 0;
 }

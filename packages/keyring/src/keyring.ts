@@ -11,16 +11,21 @@
  */
 import {
   bytesKey,
+  compareBytes,
   concatBytes,
   equalBytes,
+  hlcToMs,
+  idTimestamp,
+  systemClock,
+  u64be,
+  type Clock,
   type IntentionId,
   type PubKey,
   type Random,
 } from "@lattice/model";
 import type { KeySource } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
-import { Role } from "@lattice/systemstore";
-import { basisOf, isAboutMembers, recipientsOf } from "./audience.ts";
+import { basisOf, expiriesIn, isAboutMembers, recipientsOf } from "./audience.ts";
 import { HeldKeys } from "./held-keys.ts";
 import { toSystemOp } from "./key-op.ts";
 import { KEY_BYTES, OLDER_COUNT_MAX } from "./limits.ts";
@@ -31,7 +36,10 @@ import { wrap, WRAP_BYTES, type Recipient } from "./wraps.ts";
 /** What is known for one basis. */
 interface Epoch {
   readonly basis: Uint8Array;
-  recipients?: readonly PubKey[];
+  /** By the cutoff. */
+  readonly recipients: Map<number | undefined, readonly PubKey[]>;
+  /** Undefined below level 4. */
+  readonly expiries: readonly number[] | undefined;
   /** Those that were found to be good. */
   readonly exact: WeakSet<Offer>;
   /** The wraps of the keys that this device has made, by id. */
@@ -40,7 +48,15 @@ interface Epoch {
   readonly cheats: Set<string>;
 }
 
+export interface KeyringOptions {
+  /** Says which invites have expired. */
+  readonly clock?: Pick<Clock, "now">;
+  /** A simulation passes one that remembers its results. */
+  readonly wrap?: typeof wrap;
+}
+
 export class Keyring {
+  readonly #clock: Pick<Clock, "now">;
   readonly #self: Recipient;
   readonly #wrap: typeof wrap;
   #source: KeySource;
@@ -53,10 +69,10 @@ export class Keyring {
   #offers: readonly Offer[] = [];
   #epoch: Epoch | undefined;
   #version: number | undefined;
-  #writingKey: StoreKey | undefined;
+  #writing: Offer | undefined;
 
-  /** A simulation passes a `wrap` that remembers its results. */
-  constructor(source: KeySource, self: Recipient, options: { readonly wrap?: typeof wrap } = {}) {
+  constructor(source: KeySource, self: Recipient, options: KeyringOptions = {}) {
+    this.#clock = options.clock ?? systemClock;
     this.#source = source;
     this.#self = self;
     this.#wrap = options.wrap ?? wrap;
@@ -109,10 +125,10 @@ export class Keyring {
     };
   }
 
-  /** The key that the creator has made. Later members cannot date one before it, so all agree on it. */
+  /** The key that the creator has made. Later members cannot date one before it, and a removed one's is cut, so all agree on it. */
   firstKey(): StoreKey | undefined {
     const first = this.#firstOffer();
-    return first && this.#held.get(first.keyId);
+    return first && (this.#held.get(first.keyId) ?? this.#firstHeldOfCreator());
   }
 
   /** Such a device can read nothing that others have written. */
@@ -129,9 +145,9 @@ export class Keyring {
   writingKey(): StoreKey | undefined {
     if (this.#source.isBehind()) return undefined;
     this.#read();
-    if (this.#writingKey !== undefined) return this.#writingKey;
-    const offer = this.#offers.find((each) => this.#isGood(each) && this.#source.isOnDisk(each.opId));
-    return (this.#writingKey = offer && this.#held.get(offer.keyId));
+    if (this.#writing === undefined || !this.#isCurrent(this.#writing))
+      this.#writing = this.#offers.find((each) => this.#isGood(each) && this.#source.isOnDisk(each.opId));
+    return this.#writing && this.#held.get(this.#writing.keyId);
   }
 
   /** Whether this device holds a key that some member may lack. */
@@ -144,16 +160,31 @@ export class Keyring {
   makeKey(random: Random): weaver.SystemOp {
     const epoch = this.#read();
     const key = new StoreKey(random.bytes(KEY_BYTES), this.#source.genesisHash);
-    const wraps = concatBytes(...this.#recipients().map((identity) => this.#wrap(key, identity)));
+    const cutoffMs = this.#cutoffMs;
+    const wraps = concatBytes(...this.#recipients(cutoffMs).map((identity) => this.#wrap(key, identity)));
     epoch.own.set(bytesKey(key.id), wraps);
     const older = key.enclose(this.#unshared().slice(0, OLDER_COUNT_MAX), random);
-    return toSystemOp({ id: key.id, basis: epoch.basis, wraps, older });
+    // Release 0.3 takes a longer basis for malformed. Otherwise it and this release would pass each other's keys on without end.
+    const basis = cutoffMs === undefined ? epoch.basis : concatBytes(epoch.basis, u64be(BigInt(cutoffMs)));
+    return toSystemOp({ id: key.id, basis, wraps, older });
   }
 
   #firstOffer(): Offer | undefined {
     this.#read();
+    return this.#offers.findLast(({ author, opId: id }) => this.#source.isUncut({ author, id }));
+  }
+
+  /** A thief of the first device can date back a key that it gives to nobody. That device's own keys all lead to the true first. */
+  #firstHeldOfCreator(): StoreKey | undefined {
     const { system } = this.#source;
-    return this.#offers.findLast(({ author, opId }) => system.roleAt(author, opId) > Role.UNSPECIFIED);
+    const offers = this.#offers.filter(({ author, opId: id }) => this.#source.isUncut({ author, id }));
+    const creator = offers
+      .map(({ author }) => author)
+      .reduce((a, b) => (compareBytes(system.admissionOf(a)!, system.admissionOf(b)!) < 0 ? a : b));
+    const offer = offers.findLast(
+      ({ author, keyId }) => equalBytes(author, creator) && this.#held.get(keyId),
+    );
+    return offer && this.#held.get(offer.keyId);
   }
 
   /** The keys that no good key leads to, without those that the others lead to. */
@@ -174,28 +205,45 @@ export class Keyring {
   #isGood(offer: Offer): boolean {
     const { basis, exact, own, cheats } = this.#epoch!;
     const { author, keyId } = offer;
+    if (!equalBytes(offer.basis, basis) || !this.#isCurrent(offer)) return false;
     if (exact.has(offer)) return true;
-    if (!equalBytes(offer.basis, basis)) return false;
     // A thief may cheat with this device's identity, and its own keys must still be good.
     if (cheats.has(bytesKey(author)) && !own.has(bytesKey(keyId))) return false;
     const key = this.#held.get(keyId);
     if (key === undefined || !this.#source.system.isMember(author)) return false;
-    if (this.#areExact(offer.read().wraps, key)) exact.add(offer);
+    if (this.#areExact(offer, key)) exact.add(offer);
     else cheats.add(bytesKey(author));
     return exact.has(offer);
   }
 
-  #areExact(wraps: Uint8Array, key: StoreKey): boolean {
+  /** Whether it leaves out the invites that have expired by this clock, and none that was open at its own date. */
+  #isCurrent({ cutoffMs, opId }: Offer): boolean {
+    const own = this.#cutoffMs;
+    if (own === undefined || cutoffMs === undefined) return own === cutoffMs;
+    return own <= cutoffMs && cutoffMs <= hlcToMs(idTimestamp(opId));
+  }
+
+  /** The latest expiry that has passed, or 0. Undefined below level 4. */
+  get #cutoffMs(): number | undefined {
+    const { expiries } = this.#epoch!;
+    const nowMs = expiries?.length ? this.#clock.now() : 0;
+    return expiries?.reduce((latest, ms) => (ms <= nowMs ? Math.max(latest, ms) : latest), 0);
+  }
+
+  #areExact(offer: Offer, key: StoreKey): boolean {
+    const { wraps } = offer.read();
     const own = this.#epoch!.own.get(bytesKey(key.id));
     if (own !== undefined) return equalBytes(wraps, own);
-    const recipients = this.#recipients();
+    const recipients = this.#recipients(offer.cutoffMs);
     const isRight = (identity: PubKey, at: number): boolean =>
       equalBytes(wraps.subarray(at * WRAP_BYTES, (at + 1) * WRAP_BYTES), this.#wrap(key, identity));
     return wraps.length === recipients.length * WRAP_BYTES && recipients.every(isRight);
   }
 
-  #recipients(): readonly PubKey[] {
-    return (this.#epoch!.recipients ??= recipientsOf(this.#source.system));
+  #recipients(cutoffMs: number | undefined): readonly PubKey[] {
+    const { recipients } = this.#epoch!;
+    if (!recipients.has(cutoffMs)) recipients.set(cutoffMs, recipientsOf(this.#source.system, cutoffMs));
+    return recipients.get(cutoffMs)!;
   }
 
   /** Catches up with the root. If that throws, the next call starts over. */
@@ -216,11 +264,13 @@ export class Keyring {
     const offers = [...known.values()].filter((offer) => offer !== undefined).reverse();
     // The newest key mostly encloses all others, which then need no unwrapping.
     for (const offer of offers) if (!this.#known.has(bytesKey(offer.opId))) this.#held.add(offer);
-    [this.#known, this.#offers, this.#writingKey, this.#version] = [known, offers, undefined, version];
+    [this.#known, this.#offers, this.#writing, this.#version] = [known, offers, undefined, version];
     const basis = basisOf(ids);
-    if (this.#epoch === undefined || !equalBytes(basis, this.#epoch.basis))
-      this.#epoch = { basis, exact: new WeakSet(), own: new Map(), cheats: new Set() };
-    return this.#epoch;
+    if (this.#epoch !== undefined && equalBytes(basis, this.#epoch.basis)) return this.#epoch;
+    const { system } = this.#source;
+    const expiries = system.hasTickets() ? expiriesIn(system) : undefined;
+    const fresh = { recipients: new Map(), exact: new WeakSet(), own: new Map(), cheats: new Set<string>() };
+    return (this.#epoch = { basis, expiries, ...fresh });
   }
 
   readonly #find = (id: IntentionId): weaver.SystemOp => this.#source.system.op(id)!.op!;

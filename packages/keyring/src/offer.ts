@@ -1,5 +1,5 @@
 /** A key op in the root's log. Core. */
-import type { IntentionId, PubKey } from "@lattice/model";
+import { readU64be, type IntentionId, type PubKey } from "@lattice/model";
 import type { keys, weaver } from "@lattice/proto";
 import type { SystemOpAt } from "@lattice/systemstore";
 import { keyIn } from "./key-op.ts";
@@ -11,17 +11,24 @@ export interface Offer {
   readonly author: PubKey;
   readonly keyId: Uint8Array;
   readonly basis: Uint8Array;
+  /** From level 4 on: it has no wraps for invites that expire at this time or before. */
+  readonly cutoffMs: number | undefined;
   read(): keys.Key;
 }
 
 /** Undefined if the op is of another kind, or malformed. `find` must return it for as long as the offer is used. */
 export function offerIn(at: SystemOpAt, find: (id: IntentionId) => weaver.SystemOp): Offer | undefined {
   const key = keyIn(at.op);
-  if (key?.id.length !== KEY_BYTES || key.basis.length !== KEY_BYTES) return undefined;
-  const [opId, author, keyId, basis] = [at.id, at.author, key.id, key.basis].map(
+  if (key?.id.length !== KEY_BYTES || ![KEY_BYTES, KEY_BYTES + 8].includes(key.basis.length))
+    return undefined;
+  const cutoffMs = key.basis.length > KEY_BYTES ? Number(readU64be(key.basis, KEY_BYTES)) : undefined;
+  const [opId, author, keyId, basis] = [at.id, at.author, key.id, key.basis.subarray(0, KEY_BYTES)].map(
     (bytes) => new Uint8Array(bytes),
   );
-  return toOffer({ opId: opId as IntentionId, author: author as PubKey, keyId: keyId!, basis: basis! }, find);
+  return toOffer(
+    { opId: opId as IntentionId, author: author as PubKey, keyId: keyId!, basis: basis!, cutoffMs },
+    find,
+  );
 }
 
 /** The closure must not reach the op. */

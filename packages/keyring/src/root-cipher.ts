@@ -5,22 +5,20 @@ import { keySourceOf, type Cipher, type Origin } from "@lattice/kernel/internal"
 import type { weaver } from "@lattice/proto";
 import type { Presence, StoreType } from "@lattice/store";
 import { hiddenPresence } from "./hidden-presence.ts";
-import { Keyring } from "./keyring.ts";
+import { Keyring, type KeyringOptions } from "./keyring.ts";
 import { NAMES_CACHED_MAX } from "./limits.ts";
 import { hasName, hideNames, openName } from "./names.ts";
 import { noncePool } from "./nonce-pool.ts";
 import { isSameOrigin, keyIdIn, type StoreKey } from "./store-key.ts";
-import type { Recipient, wrap } from "./wraps.ts";
+import type { Recipient } from "./wraps.ts";
 
-export interface RootCipherOptions {
+export interface RootCipherOptions extends KeyringOptions {
   readonly self: Recipient;
   readonly random: Random;
   /** Adds an op to the root's log at once, and resolves when it is on disk. */
   readonly write: (op: weaver.SystemOp) => Promise<unknown>;
   /** Whether a key may be written although no user has asked for a write. Default: always. */
   readonly mayWriteUnasked?: () => boolean;
-  /** See `Keyring`. */
-  readonly wrap?: typeof wrap;
 }
 
 export class RootCipher implements Cipher {
@@ -101,6 +99,10 @@ export class RootCipher implements Cipher {
 
   isLocked(sealed: Uint8Array): boolean {
     return keyIdIn(sealed) !== undefined && this.#keyOf(sealed) === undefined;
+  }
+
+  hasKeys(): boolean {
+    return !this.keyring.lacksFirstKey();
   }
 
   hideNames(op: weaver.SystemOp["op"]): weaver.SystemOp["op"] | Promise<void> {

@@ -1,11 +1,11 @@
-import { decodeOps, directoryPlace, openStoreAt, verifyStore } from "@lattice/kernel";
+import { decodeOps, directoryPlace, openStoreAt, revoke, verifyStore } from "@lattice/kernel";
 import { lockedWrites, MissingType } from "@lattice/kernel/internal";
 import { kvstore } from "@lattice/kvstore";
 import { hlcFromMs, isIdentityKey, sha256, storeIdOf, utf8 } from "@lattice/model";
 import { type StoreType } from "@lattice/store";
 import { Role } from "@lattice/systemstore";
 import { FakeRandom, signerNamed } from "@lattice/testkit";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { SEED } from "../../../test/harness/effort.ts";
 import { Device } from "../../../test/harness/stores/device.ts";
 import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
@@ -217,4 +217,32 @@ it("opens its latest write only for its own author, store and purpose, and never
   ] as const;
   for (const other of others) expect(cipher.open(all.at(-1)!, { ...origin, ...other })).toBeUndefined();
   expect(cipher.open(all.at(-1)!, origin)).toEqual(utf8("same"));
+});
+
+it("cuts a write under a withheld key, so that the key changes nothing after a removal, and keeps the writes before it", async () => {
+  const ann = await found();
+  const mal = await ann.admit("mal");
+  const fork = await new Device("mal", mal).open(ann.all()[0]);
+  await ann.put("k", "true");
+  await Promise.all([mal.pull(ann), fork.pull(ann)]);
+  const key = new StoreKey(random.bytes(32), ann.root.genesisHash);
+  const writeLocked = async ({ root, cipher }: Device): Promise<void> => {
+    vi.spyOn(cipher.keyring, "writingKey").mockReturnValue(key);
+    await root.submit({ writes: [{ key: utf8("k"), value: utf8("false"), supersedes: [] }] });
+  };
+  await writeLocked(fork);
+  await mal.put("earlier", "stays");
+  await writeLocked(mal);
+  for (const each of [fork, mal]) await ann.pull(each);
+  expect([...lockedWrites(ann.root)]).toHaveLength(2);
+  await revoke(ann.root, mal.signer.publicKey);
+  const wraps = wrap(key, ann.signer.publicKey);
+  await ann.root.submitNote(toSystemOp({ id: key.id, basis: basisOf([]), wraps, older: new Uint8Array() }));
+  await ann.root.reproject();
+  await ann.root.state!.rebuilt();
+  expect([ann.cipher.keyring.get(key.id)?.id, await ann.get("k"), await ann.get("earlier")]).toEqual([
+    key.id,
+    "true",
+    "stays",
+  ]);
 });

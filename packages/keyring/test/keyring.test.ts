@@ -3,6 +3,7 @@ import { compareBytes, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { keyOf, seedOf } from "../../../test/harness/system-script.ts";
 import { keyIn, recipientOf } from "../src/index.ts";
+import { toSystemOp } from "../src/key-op.ts";
 import { ScriptedRoot } from "./scripted-root.ts";
 
 const sorted = (...names: string[]): string[] => names.sort((a, b) => compareBytes(keyOf(a), keyOf(b)));
@@ -176,4 +177,59 @@ it.each([{ id: utf8("short") }, { basis: utf8("short") }])("a malformed key is i
   root.forgeKey("ann", ["ben"], change);
   root.add("ann", { schema: 1, op: { oneofKind: undefined } });
   expect([root.keyringOf("ben").all(), root.keyringOf("ben").lacksFirstKey()]).toEqual([[], false]);
+});
+
+describe("an invite that expires", () => {
+  const opens = (root: ScriptedRoot, id: Uint8Array): boolean =>
+    root.keyringOf("token").get(id) !== undefined;
+  const TICKET = "ann admit token writer person=token kind=invite uses=1 expires=45";
+
+  it("ends the key at level 4, although nobody writes an op", () => {
+    const root = new ScriptedRoot(`ann raise 4; ${TICKET}`);
+    const [ann, ben] = [root.keyringOf("ann"), root.keyringOf("ben")];
+    const first = root.writeKey("ann", ann);
+    expect([ben.writingKey()?.id, opens(root, first)]).toEqual([first, true]);
+    root.nowMs = 45;
+    expect([ben.writingKey(), ben.isKeyDue()]).toEqual([undefined, true]);
+    const second = root.writeKey("ben", ben);
+    expect([ben.writingKey()?.id, opens(root, second)]).toEqual([second, false]);
+    root.nowMs = 0;
+    expect(ann.writingKey()?.id).toEqual(second);
+  });
+
+  it("cannot be left out of a key that is dated before that", () => {
+    const root = new ScriptedRoot(`ann raise 4; ${TICKET.replace("45", "9000")}`);
+    root.nowMs = 9_000;
+    root.writeKey("ben");
+    root.nowMs = 0;
+    expect(root.keyringOf("ann").hasGoodKey()).toBe(false);
+  });
+
+  it("gets no key once it is used up", () => {
+    const root = new ScriptedRoot(`ann raise 4; ${TICKET}; token use cy writer person=cy`);
+    expect(opens(root, root.writeKey("ben"))).toBe(false);
+  });
+});
+
+it("a key that a removed device has dated back is not the first", () => {
+  const root = new ScriptedRoot("ann name-store x; ann name-store y");
+  const [ann, ben] = [root.keyringOf("ann"), root.keyringOf("ben")];
+  const first = root.writeKey("ann", ann);
+  root.play("ann revoke ben none keeps=nothing");
+  const { op } = root.add("ben", ben.makeKey(root.random), { timeMs: 25 });
+  expect([ann.get(keyIn(op)!.id) !== undefined, ann.firstKey()?.id]).toEqual([true, first]);
+});
+
+it("a key that the first device has dated back and given to nobody is not the first", () => {
+  const root = new ScriptedRoot("ann name-store x; ann name-store y");
+  const [ann, ben] = [root.keyringOf("ann"), root.keyringOf("ben")];
+  const first = root.writeKey("ann", ann);
+  const made = keyIn(root.keyringOf("ann").makeKey(root.random))!;
+  const op = toSystemOp({ ...made, wraps: new Uint8Array(made.wraps.length) });
+  root.add("ann", op, { timeMs: 25 });
+  expect([ben.get(keyIn(op)!.id), ben.firstKey()?.id, ben.lacksFirstKey()]).toEqual([
+    undefined,
+    first,
+    false,
+  ]);
 });

@@ -2,6 +2,7 @@
 import type { KeySource } from "@lattice/kernel/internal";
 import { bytesKey, concatBytes, type IntentionId } from "@lattice/model";
 import type { keys } from "@lattice/proto";
+import { isUncut } from "@lattice/systemstore";
 import { FakeRandom } from "@lattice/testkit";
 import { SEED } from "../../../test/harness/effort.ts";
 import { keyOf, seedOf, SystemScript } from "../../../test/harness/system-script.ts";
@@ -14,12 +15,15 @@ export class ScriptedRoot extends SystemScript {
   readonly unsaved = new Set<IntentionId>();
   isBehind = false;
   wrapCount = 0;
+  nowMs = 0;
   readonly source: KeySource = {
     genesisHash: this.genesisHash,
     system: this.system,
     version: () => this.version,
     isBehind: () => this.isBehind,
     isOnDisk: (id) => !this.unsaved.values().some((each) => bytesKey(each) === bytesKey(id)),
+    isUncut: ({ author, id }) =>
+      isUncut(this.system.standingOf(author), this.context.ancestry.positionOf(id)),
     settle: async () => {
       await Promise.resolve();
       this.isBehind = false;
@@ -38,7 +42,10 @@ export class ScriptedRoot extends SystemScript {
       this.wrapCount += 1;
       return wrap(key, identity);
     };
-    return new Keyring(this.source, recipientOf(seedOf(name)), { wrap: counted });
+    return new Keyring(this.source, recipientOf(seedOf(name)), {
+      wrap: counted,
+      clock: { now: () => this.nowMs },
+    });
   }
 
   /** Returns the id of the key. */

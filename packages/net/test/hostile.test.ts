@@ -242,3 +242,24 @@ describe("a broken network", () => {
     expect(again.closed).toBe(false);
   });
 });
+
+it("an observer of a connection sees neither the protocol nor a frame", async () => {
+  const [near, far] = [await open(), await open()];
+  const port = Number(/\/tcp\/(\d+)/.exec(far.addresses().join())![1]);
+  const seen: Buffer[] = [];
+  const observer = createServer((socket) => {
+    const onward = connectSocket(port, "127.0.0.1");
+    for (const each of [socket, onward])
+      each.on("data", (bytes: Buffer) => seen.push(bytes)).on("error", () => undefined);
+    socket.pipe(onward).pipe(socket);
+  }).listen(0, "127.0.0.1");
+  closers.push(() => observer.close());
+  await once(observer, "listening");
+  const accepted = accept(far);
+  const addresses = [`/ip4/127.0.0.1/tcp/${(observer.address() as { port: number }).port}`];
+  await (await near.open(far.self, PROTOCOL, { addresses })).send(Buffer.from("a secret frame"));
+  const { value } = await (await accepted).frames[Symbol.asyncIterator]().next();
+  const all = Buffer.concat(seen);
+  expect([Buffer.from(value).toString(), all.includes("/noise")]).toEqual(["a secret frame", true]);
+  expect([all.includes("a secret frame"), all.includes(PROTOCOL)]).toEqual([false, false]);
+});

@@ -15,13 +15,8 @@ export type {
   StoreFigures,
 } from "./features/diagnosis/figures.ts";
 export { Inventory, INVENTORY_TABLES, type StoreRow } from "./stores/inventory.ts";
-export {
-  conditionOf,
-  whyInviteAdmitsNobody,
-  type InviteCondition,
-  type MadeInvite,
-  type NewInvite,
-} from "./features/joining/invites.ts";
+export { conditionOf, whyInviteAdmitsNobody, type InviteCondition } from "./features/joining/invites.ts";
+export type { MadeInvite, NewInvite } from "./features/joining/create-invite.ts";
 export type { JoinStep } from "./features/joining/joining.ts";
 export type { KeeperChoice } from "./features/keepers/ask-keeper.ts";
 export type { KeeperStatus } from "./features/keepers/keeper-status.ts";
@@ -30,6 +25,7 @@ export type { Kept } from "./features/members/keep-writes.ts";
 export type { CutPreview, StoreCut } from "./features/members/preview-cut.ts";
 export { RoleChanges, type RoleOutcome, type RoleRequest } from "./features/members/role-changes.ts";
 export { hasGoneAlone } from "./features/people/has-gone-alone.ts";
+export { PhraseReplacement } from "./features/people/phrase-replacement.ts";
 export { isForDevice } from "./features/people/key-invites.ts";
 export { Node } from "./node.ts";
 export { NodeCore } from "./node-core.ts";

@@ -9,6 +9,8 @@ export interface Keeping {
   mayAdopt(): boolean;
   /** Whether it takes the appeal of an unknown device. A backup may lack an enrolment that only the keeper had. */
   hearsStrangers(): boolean;
+  /** Throws `resource-exhausted` if the quota is full, because each new device gets an allowance beyond it. */
+  assertRoomForGroup(): void;
   /** The size of the largest snapshot that the store may switch to now. */
   snapshotBytesMax(store: Store): number;
 }

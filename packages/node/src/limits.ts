@@ -150,3 +150,5 @@ export const KEEPER_WAIT_MS = 5_000;
 
 /** The port of a keeper whose address names none. */
 export const KEEPER_PORT = 7420;
+/** An admin that is online withdraws an expired invite well before this. */
+export const EXPIRED_INVITE_WARNING_MS = 3_600_000;

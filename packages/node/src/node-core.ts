@@ -14,7 +14,7 @@ import { filesToWrite } from "./features/files/files-feature.ts";
 import type { NodeEvents } from "./events.ts";
 import { entryWarnings } from "./features/diagnosis/warnings.ts";
 import { redialByLink } from "./features/joining/redial-by-link.ts";
-import type { MadeInvite, NewInvite } from "./features/joining/invites.ts";
+import type { MadeInvite, NewInvite } from "./features/joining/create-invite.ts";
 import type { JoinChoices, JoinParts, JoinStep } from "./features/joining/joining.ts";
 import type { Lifecycle } from "./features/lifecycle/lifecycle.ts";
 import type { Departures } from "./features/members/departures.ts";
@@ -247,10 +247,13 @@ export class NodeCore implements AsyncDisposable {
    * Redeems an invite or follows a link, creates the store here and syncs it. Yields each stage when it begins.
    * Can be repeated after an error.
    */
-  join(tokenText: string, { signal, name, sparesInvite, phrase }: JoinChoices = {}): AsyncIterable<JoinStep> {
+  join(
+    tokenText: string,
+    { signal, name, sparesInvite, phrase, force }: JoinChoices = {},
+  ): AsyncIterable<JoinStep> {
     if (name !== undefined) checkName(name, "node");
     const parts: JoinParts = this.#parts;
-    const options = { ...parts, nodeName: name ?? this.name, sparesInvite, phrase, signal };
+    const options = { ...parts, nodeName: name ?? this.name, sparesInvite, phrase, force, signal };
     return (async function* () {
       await loadSessionCode()?.catch((cause: unknown) => {
         throw new LatticeError(

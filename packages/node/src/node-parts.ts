@@ -90,6 +90,8 @@ export interface NodeOptions {
   /** Gets the errors of work that nobody waits for. */
   readonly log?: Log | undefined;
   readonly pruningLimits?: PruningLimits | undefined;
+  /** The level at which a root with people starts. Tests and simulations lower it, to make what release 0.3 has made. */
+  readonly firstLevel?: number | undefined;
   readonly keeping?: Keeping | undefined;
   /** Puts more features at the end of the list, for a keeper, a test or an experiment. */
   readonly lastFeature?: ((parts: NodeParts) => NodeFeature | NodeFeature[]) | undefined;
@@ -109,6 +111,7 @@ class NodePorts {
   readonly seed: Uint8Array | undefined;
   readonly keeping: Keeping | undefined;
   readonly pruningLimits: PruningLimits | undefined;
+  readonly firstLevel: number | undefined;
   readonly logged: Logged;
 
   constructor(options: NodeOptions) {
@@ -125,6 +128,7 @@ class NodePorts {
     this.seed = options.seed;
     this.keeping = options.keeping;
     this.pruningLimits = options.pruningLimits;
+    this.firstLevel = options.firstLevel;
   }
 }
 

@@ -4,9 +4,11 @@ import type {
   ChildOptions,
   ForceOptions,
   Holding,
+  InviteInfo,
   InviteOptions,
   KeeperInfo,
   KeeperOptions,
+  LeaveOptions,
   MemberInfo,
   NewChildOptions,
   PersonWithDevices,
@@ -95,6 +97,21 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
    */
   invite(options?: InviteOptions & SignalOptions): Promise<string> {
     return this.#handle.invite(options);
+  }
+
+  invites(options?: SignalOptions): Promise<InviteInfo[]> {
+    return this.#handle.invites(options);
+  }
+
+  uninvite(id: string, options?: SignalOptions): Promise<void> {
+    return this.#handle.uninvite(id, options);
+  }
+
+  setPhrase(
+    phrase: string,
+    options?: SignalOptions & { readonly oldPhrase?: string | undefined },
+  ): Promise<string[]> {
+    return this.#handle.setPhrase(phrase, options);
   }
 
   at(time: Date | number): Methods<KvStoreClient> {
@@ -225,7 +242,7 @@ export class SharedMap extends KvMap implements StoreHandle<KvStoreClient> {
     return this.#handle.upgrade(options);
   }
 
-  leave(options?: SignalOptions): Promise<void> {
+  leave(options?: LeaveOptions): Promise<void> {
     return this.#handle.leave(options);
   }
 

@@ -65,6 +65,18 @@ async function open(directory = dataDirectory(), remote: Partial<Remote> = {}) {
   return { runtime, node, directory, origin, port, addresses, fingerprint, send, status, enter, pair };
 }
 
+test("a new data directory is private", async () => {
+  const directory = join(dataDirectory(), "new");
+  await using _runtime = await openRuntime({ dataDirectory: directory, listen: [], serve: false });
+  expect(statSync(directory).mode & 0o777).toBe(0o700);
+});
+
+test("plain HTTP gets no page", async () => {
+  const socket = connect((await open()).port, "127.0.0.1");
+  socket.write("GET / HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: close\r\n\r\n");
+  expect(await text(socket).catch(() => "")).not.toContain("the page");
+});
+
 test("by default there is no listener, no certificate and no code", async () => {
   const directory = dataDirectory();
   const { node } = (await start(directory)).client;
@@ -156,7 +168,12 @@ describe("a paired device", () => {
     const { send, status, pair } = await open();
     const ask = { ...JSON_BODY, cookie: await pair() };
     for (const prefix of ["/api/", "/lattice.daemon.v1."]) {
-      for (const method of ["NodeService/NewPhrase", "NodeService/CreatePerson", "StoreService/AddDevice"])
+      for (const method of [
+        "NodeService/NewPhrase",
+        "NodeService/CreatePerson",
+        "NodeService/ReplacePhrase",
+        "StoreService/AddDevice",
+      ])
         expect(await status(prefix + method, ask), method).toBe(403);
       const body = JSON.stringify({ store: "nowhere", device: "laptop" });
       expect(await status(`${prefix}StoreService/RevokeDevice`, { ...ask, body })).toBe(404);

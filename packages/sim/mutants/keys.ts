@@ -56,22 +56,22 @@ export const keysMutants: readonly Mutant[] = [
   {
     name: "recovery-keys-get-no-key",
     file: AUDIENCE,
-    find: "...system.recoveryKeys(),",
+    find: "...system.servedRecoveryKeys(),",
     replace: "",
     about: "a phrase opens nothing",
   },
   {
     name: "closed-invites-get-keys",
     file: AUDIENCE,
-    find: " && isOpen(system, key)",
+    find: " && isOpen(system, key, cutoffMs)",
     replace: "",
     about: "a used token opens every later key",
   },
   {
     name: "invite-outlasts-inviter",
     file: AUDIENCE,
-    find: " && system.invite(keyInviteId(key))?.revoked === false",
-    replace: "",
+    find: "invite?.revoked !== false",
+    replace: "invite === undefined",
     about: "a member that has left reads on with a token that it has made",
   },
   {
@@ -84,7 +84,7 @@ export const keysMutants: readonly Mutant[] = [
   {
     name: "basis-unchecked",
     file: KEYRING,
-    find: "if (!equalBytes(offer.basis, basis)) return false;",
+    find: "!equalBytes(offer.basis, basis) || ",
     replace: "",
     about: "a key is good whenever its wraps fit the members",
   },

@@ -11,7 +11,8 @@ const PLAN = `${NODE}/members/revocation-plan.ts`;
 const CHANGES = `${NODE}/members/role-changes.ts`;
 const REVOKER = `${NODE}/members/revoker.ts`;
 const GRANTS = `${NODE}/people/grants.ts`;
-const INVITES = `${NODE}/people/key-invites.ts`;
+const SIGN_ENROLMENT = `${NODE}/joining/sign-enrolment.ts`;
+const INVITES = `${NODE}/people/closings.ts`;
 const ENROLMENT = `${NODE}/people/enrolment.ts`;
 const JOIN = `${NODE}/joining/grant-join.ts`;
 const STANDING = `${SYSTEM}/standing.ts`;
@@ -57,7 +58,7 @@ export const peopleMutants: readonly Mutant[] = [
   {
     name: "consent-unchecked",
     file: AFFILIATIONS,
-    find: "!verifyConsent(member, idHash(this.#creator.id), consent)",
+    find: "!this.#hasConsented(member, consent)",
     replace: "false",
     about: "a member claims a key with a false consent",
   },
@@ -71,7 +72,7 @@ export const peopleMutants: readonly Mutant[] = [
   {
     name: "admin-slips-key",
     file: AFFILIATIONS,
-    find: "isByAdmin && this.has(member, consent.person)",
+    find: "isByAdmin && this.isConfirmed(member, consent.person)",
     replace: "isByAdmin",
     about: "an admin puts its own key into another person",
   },
@@ -92,8 +93,8 @@ export const peopleMutants: readonly Mutant[] = [
   {
     name: "hidden-recovery-key",
     file: PEOPLE,
-    find: "isHiding ? KeyKind.UNSPECIFIED : kind",
-    replace: "kind",
+    find: "isHiding || isDeviceToo",
+    replace: "isDeviceToo",
     about: "a thief's key passes for a recovery key",
   },
   {
@@ -147,7 +148,7 @@ export const peopleMutants: readonly Mutant[] = [
   },
   {
     name: "invite-keeps-role",
-    file: ENROLMENT,
+    file: SIGN_ENROLMENT,
     find: 'steps.push(systemStep({ oneofKind: "stepDown", stepDown }))',
     replace: "void stepDown",
     about: "an invite keeps its role after its use",
@@ -169,8 +170,8 @@ export const peopleMutants: readonly Mutant[] = [
   {
     name: "closed-once",
     file: INVITES,
-    find: "system.standingOf(key)!.terms.some(",
-    replace: "system.standingOf(key)!.terms.slice(0, 1).some(",
+    find: "return terms.some(",
+    replace: "return terms.slice(0, 1).some(",
     about: "an invite that a thief has granted a role again counts as closed",
   },
   {
@@ -182,7 +183,7 @@ export const peopleMutants: readonly Mutant[] = [
   },
   {
     name: "recovery-key-last",
-    file: ENROLMENT,
+    file: SIGN_ENROLMENT,
     find: "steps.unshift(recoveryAdmission(recovery, seat, phraseKey))",
     replace: "steps.push(recoveryAdmission(recovery, seat, phraseKey))",
     about: "the first device outranks the recovery key",

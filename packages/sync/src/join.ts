@@ -3,6 +3,7 @@
  * authenticates the newcomer, and the secret proves that it was invited.
  */
 import {
+  concatBytes,
   ID_BYTES,
   isErrorCode,
   LatticeError,
@@ -11,6 +12,7 @@ import {
   say,
   type Clock,
   type Hash,
+  type IntentionId,
 } from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
 import { STORE_LEVEL, verifyGenesis, type Offered } from "@lattice/kernel";
@@ -51,8 +53,13 @@ export interface JoinRequestOptions {
   readonly proof?: sync.InviteProof | undefined;
   /** Sent instead of an invite. */
   readonly recoveryTag?: Uint8Array | undefined;
+  /** See `JoinRequest` for these two. */
+  readonly phraseTag?: Uint8Array | undefined;
+  readonly heads?: readonly Uint8Array[] | undefined;
   /** Signs an enrolment, if the member asks for one. Undefined if the offer is forged. */
-  readonly enrol?: ((offer: sync.Enrol) => Promise<readonly Offered[] | undefined>) | undefined;
+  readonly enrol?:
+    | ((offer: sync.Enrol & { genesisId: IntentionId }) => Promise<readonly Offered[] | undefined>)
+    | undefined;
   /** See `JoinRequest`. */
   readonly sparesInvite?: boolean | undefined;
   readonly nodeName: string;
@@ -88,13 +95,18 @@ export async function requestJoin(channel: SyncChannel, options: JoinRequestOpti
       addresses: shortAddresses(addresses),
       level: STORE_LEVEL,
       ...(recoveryTag && { recoveryTag }),
+      ...(options.phraseTag && { phraseTag: options.phraseTag }),
+      ...(options.heads?.length && { heads: concatBytes(...options.heads) }),
     };
     const talk = { channel, frames: channel.frames[Symbol.asyncIterator]() };
     for (let skip = 0; ; skip++) {
       const asking = { ...request, ...(skip > 0 && { recoverySkip: skip }) };
       const first = await ask(talk, asking, options);
       if (first.enrol === undefined) return first;
-      const enrolment = await signEnrolment(first.enrol, options);
+      const enrolment = await signEnrolment(
+        { ...first.enrol, genesisId: verifyGenesis(first.genesis, genesisHash).id },
+        options,
+      );
       if (enrolment === undefined && recoveryTag !== undefined) continue;
       const grant = enrolment && (await ask(talk, { ...asking, enrolment }, options));
       if (grant === undefined || grant.enrol !== undefined)
@@ -131,7 +143,7 @@ async function ask(
 
 /** Throws `unavailable` if the offer is of no use. */
 async function signEnrolment(
-  offer: sync.Enrol,
+  offer: sync.Enrol & { genesisId: IntentionId },
   { enrol }: JoinRequestOptions,
 ): Promise<sync.Enrolment | undefined> {
   const { end, person } = offer;

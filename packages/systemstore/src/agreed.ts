@@ -20,12 +20,12 @@ export const LEVEL_BASE = 2 ** 30;
  *   1  ops name the schema they need; schema and level are two numbers; roles can be revoked
  *   2  not used
  *   3  a person has several keys, and an invite is a key
- *   4  an admin can add writes to a cut in the root
+ *   4  an invite is a ticket; a device can add a recovery key; an admin can add writes to a cut in the root
  */
 export const STORE_LEVEL = 4;
 export const REVOCATION_LEVEL = 1;
 export const PEOPLE_LEVEL = 3;
-export const KEEP_LEVEL = 4;
+export const TICKET_LEVEL = 4;
 
 type Raise = weaver.SchemaRaise;
 
@@ -33,8 +33,9 @@ export function isLevel(schema: number): boolean {
   return schema >= LEVEL_BASE;
 }
 
-export function isPeopleRaise({ op }: weaver.SystemOp): boolean {
-  return op.oneofKind === "setSchema" && op.setSchema.schema >= LEVEL_BASE + PEOPLE_LEVEL;
+/** With `level`, whether it raises the store to that or higher. */
+export function isPeopleRaise({ op }: weaver.SystemOp, level = PEOPLE_LEVEL): boolean {
+  return op.oneofKind === "setSchema" && op.setSchema.schema >= LEVEL_BASE + level;
 }
 
 /** Returns the schema or level that is agreed for an op with this `schema` and id. */

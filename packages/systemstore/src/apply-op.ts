@@ -52,7 +52,17 @@ export interface Authority {
   /** The person of the author, if the rules for people hold for the op. */
   readonly person?: Uint8Array | undefined;
   /** For an admission to a person, which is settled beforehand. */
-  readonly affiliation?: { readonly kind: weaver.KeyKind; readonly counts: boolean } | undefined;
+  readonly affiliation?: Affiliation | undefined;
+}
+
+interface Affiliation {
+  readonly kind: weaver.KeyKind;
+  readonly counts: boolean;
+  /** Whether it makes a ticket, or uses one. */
+  readonly isTicket: boolean | undefined;
+  readonly isUse: boolean | undefined;
+  /** Whether it admits an invite that another admission stands for; see `inviteTerm`. */
+  readonly isRival: boolean;
 }
 
 const NEEDED_ROLES: Readonly<Record<string, Role>> = { setMemberName: Role.READER, redeem: Role.WRITER };
@@ -106,6 +116,7 @@ function applyInvite(table: Rows, at: SystemOpAt, invite: weaver.Invite, role: R
     inviter: at.author,
     usedBy: new Uint8Array(),
     revoked: false,
+    users: [],
   };
   table.put(key, weaver.InviteRow.toBinary(row));
   return "";
@@ -140,7 +151,8 @@ function applyAdmit(table: Rows, at: SystemOpAt, admit: weaver.Admit, author: Au
     table.put(key, weaver.MemberRow.toBinary(row));
   }
   if (!(affiliation?.counts ?? faultOfAdmit(admit, author.role) === "")) return VoidReason.cut;
-  if (affiliation?.kind === weaver.KeyKind.INVITE) putKeyInvite(table, at, admit);
+  if (affiliation?.kind === weaver.KeyKind.INVITE) putKeyInvite(table, at, admit, affiliation);
+  else if (affiliation?.isUse === true) markUsed(table, { ...admit, secretHash: keyInviteId(at.author) });
   // Every member knows the ids of all invites.
   else if (mayAdminister(author.role) || equalBytes(admit.secretHash, keyInviteId(at.author)))
     markUsed(table, admit);
@@ -148,11 +160,17 @@ function applyAdmit(table: Rows, at: SystemOpAt, admit: weaver.Admit, author: Au
   return before >= admit.role && !table.has(LEVEL_OPS_KEY) ? VoidReason.admitMember : "";
 }
 
-function putKeyInvite(table: Rows, { author }: SystemOpAt, admit: weaver.Admit): void {
+function putKeyInvite(
+  table: Rows,
+  { author }: SystemOpAt,
+  admit: weaver.Admit,
+  { isTicket, isRival }: Affiliation,
+): void {
   const { member, role, expiresMs = 0n } = admit;
   const key = concatBytes(INVITE, keyInviteId(member));
   const row = { role, expiresMs, inviter: author, usedBy: new Uint8Array(), revoked: false, key: member };
-  if (!table.has(key)) table.put(key, weaver.InviteRow.toBinary(row));
+  const uses = isTicket === true && { uses: admit.uses! };
+  if (!isRival && !table.has(key)) table.put(key, weaver.InviteRow.toBinary({ ...row, ...uses, users: [] }));
 }
 
 /** With `isByOwn`, the member joins the person of the author. */
@@ -182,8 +200,9 @@ function markUsed(table: Rows, admit: weaver.Admit | weaver.Redeem): void {
   const stored = table.get(key);
   if (stored === undefined) return;
   const row = parse(weaver.InviteRow, stored);
-  if (row.usedBy.length > 0) return;
-  table.put(key, weaver.InviteRow.toBinary({ ...row, usedBy: admit.member }));
+  if (row.usedBy.length > 0 || row.users.some((each) => equalBytes(each, admit.member))) return;
+  const use = row.uses === undefined ? { usedBy: admit.member } : { users: [...row.users, admit.member] };
+  table.put(key, weaver.InviteRow.toBinary({ ...row, ...use }));
 }
 
 function applyChildAdd(table: Rows, at: SystemOpAt, child: weaver.ChildAdd, role: Role): VoidReason | "" {

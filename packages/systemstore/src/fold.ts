@@ -45,6 +45,7 @@ import {
   prefixRange,
   SCHEMA_KEY,
   STANDING,
+  TICKETS_KEY,
   type Rows,
 } from "./rows.ts";
 import { settleCuts } from "./settle-cuts.ts";
@@ -184,6 +185,7 @@ function settle(
     draft.put(PEOPLE_KEY, people.sinceId);
     draft.put(LEVEL_OPS_KEY, NOTHING);
   }
+  if (people?.ticketsSinceId !== undefined) draft.put(TICKETS_KEY, people.ticketsSinceId);
   if (!draft.has(LEVEL_OPS_KEY)) return undefined;
   if (roles !== undefined) {
     const { cuts, verdicts } = settleCuts(settling, roles, ancestry);

@@ -2,14 +2,14 @@ export { decodeInviteToken, encodeInviteToken, type InviteHelper, type InviteTok
 export {
   agreedAt,
   isLevel,
-  KEEP_LEVEL,
   LEVEL_BASE,
   PEOPLE_LEVEL,
   REVOCATION_LEVEL,
   STORE_LEVEL,
+  TICKET_LEVEL,
 } from "./agreed.ts";
 export type { Ancestry } from "./ancestry.ts";
-export type { SystemOpAt } from "./apply-op.ts";
+export { faultOfAdmit, type SystemOpAt } from "./apply-op.ts";
 export {
   foldAgain,
   foldGenesis,
@@ -21,7 +21,6 @@ export {
   type Folded,
   type GenesisAt,
 } from "./fold.ts";
-export { hasMisplacedCuts } from "./compat/misplaced-cuts.ts";
 export { hasSkippedOps } from "./compat/skipped-ops.ts";
 export {
   inviteId,
@@ -32,7 +31,8 @@ export {
   proveInvite,
   verifyInviteProof,
 } from "./invite-proof.ts";
-export { KeyKind, signConsent, verifyConsent } from "./people/consent.ts";
+export { KeyKind, signConsent, signStandingConsent, verifyConsent } from "./people/consent.ts";
+export { signUse, verifyUse } from "./people/ticket-use.ts";
 export { mayEndGrant, mayRevoke } from "./may-revoke.ts";
 export { Newcomers } from "./people/newcomers.ts";
 export { decodeStoreLink, encodeStoreLink, type StoreLink } from "./store-link.ts";
@@ -54,6 +54,7 @@ export {
   compareRanks,
   isOfDevice,
   leadingTerm,
+  isUncut,
   rankOf,
   type Rank,
   remainingRole,

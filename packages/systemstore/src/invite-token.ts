@@ -31,6 +31,10 @@ export interface InviteToken {
   /** Whether the invite is a key with which the newcomer admits itself (people.md §3). */
   readonly isKey?: boolean;
   readonly isEncrypted?: boolean;
+  /** Set for a ticket. */
+  readonly uses?: number;
+  /** The person to which it adds a device; empty if it founds one. Invites of older releases do not say. */
+  readonly person?: Uint8Array;
 }
 
 export interface InviteHelper {
@@ -70,6 +74,8 @@ function encodeToken(token: InviteToken, addresses: string[], helpers: readonly 
     ...(token.membersAdmit === true && { membersAdmit: true }),
     ...(token.isKey === true && { isKey: true }),
     ...(token.isEncrypted === true && { isEncrypted: true }),
+    ...(token.uses && { uses: token.uses }),
+    ...(token.person && { person: token.person }),
   });
   return tokenText(token.isEncrypted === true ? ENCRYPTED_HEAD : HEAD, message);
 }
@@ -115,5 +121,7 @@ function checkFields(token: sync.InviteToken, damaged: LatticeError): InviteToke
     ...(token.membersAdmit === true && { membersAdmit: true }),
     ...(token.isKey === true && { isKey: true }),
     ...(token.isEncrypted === true && { isEncrypted: true }),
+    ...(token.uses && { uses: token.uses }),
+    ...(token.person && { person: token.person }),
   };
 }

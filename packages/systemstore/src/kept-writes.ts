@@ -6,7 +6,7 @@
  */
 import { bytesKey } from "@lattice/model";
 import { weaver } from "@lattice/proto";
-import { agreedNow, KEEP_LEVEL, LEVEL_BASE } from "./agreed.ts";
+import { agreedNow, TICKET_LEVEL, LEVEL_BASE } from "./agreed.ts";
 import type { Ancestry } from "./ancestry.ts";
 import type { SystemOpAt } from "./apply-op.ts";
 import { parse, SCHEMA_KEY, type Rows } from "./rows.ts";
@@ -28,7 +28,7 @@ export class KeptWrites {
   take({ id, author, op: { op } }: SystemOpAt, table: Rows): boolean {
     if (op.oneofKind !== "cut") return false;
     const { raises } = parse(weaver.SchemaRow, table.get(SCHEMA_KEY)!);
-    if (agreedNow(raises, LEVEL_BASE) < LEVEL_BASE + KEEP_LEVEL) return false;
+    if (agreedNow(raises, LEVEL_BASE) < LEVEL_BASE + TICKET_LEVEL) return false;
     if (!countsAsCut({ ...op.cut, id }, this.#standingOf(author), this.#ancestry)) return false;
     const name = bytesKey(op.cut.revocation);
     this.#tips.set(name, distinct([...(this.#tips.get(name) ?? []), ...op.cut.tips]));

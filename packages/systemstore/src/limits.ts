@@ -19,3 +19,7 @@ export const DEVICES_MAX = 32;
 export const DEVICE_INVITE_MS = 10 * 60 * 1000;
 /** How many verdicts on consents a process remembers. */
 export const CONSENT_VERDICTS_MAX = 1 << 16;
+/** A link names the latest change of the members by so many authors. */
+export const LINK_HEADS_MAX = 4;
+/** Each user of a ticket enlarges every later key of an encrypted store. */
+export const TICKET_USES_MAX = 100;

@@ -13,6 +13,8 @@ export const SCHEMA_KEY = utf8("schema");
 export const LEVEL_OPS_KEY = utf8("level-ops");
 /** Exists if a root store has people. Its value is the id from which their rules hold. */
 export const PEOPLE_KEY = utf8("people");
+/** Like `PEOPLE_KEY`, for the rules of level 4. */
+export const TICKETS_KEY = utf8("tickets");
 /** Followed by the first key of a person. */
 export const PERSON_NAME = utf8("person/");
 /** Followed by a member's key. */

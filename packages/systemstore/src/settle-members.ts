@@ -10,7 +10,8 @@
  *
  * Bob's ops are judged before Cy's, so his revocation counts. Cy's lies beyond Bob's cut, and has no effect on any node.
  *
- * With people, writers and readers admit and revoke too, but only the later keys of their own person (people.md §2).
+ * With people, writers and readers admit and revoke too, but only the later keys of their own person (people.md §2). Under a
+ * ticket, only its uses count (people.md §3).
  *
  * Invariants
  *  1. A grant ranks below the one that it was made under, because its role is not higher and its id is greater.
@@ -38,7 +39,15 @@ import { KeyKind } from "./people/consent.ts";
 import { isAimedAt, topOf, type Revoker } from "./may-revoke.ts";
 import { isNamedIn, revocationName, verifyNotice } from "./revocation.ts";
 import { mayAdminister, mayWrite, Role } from "./roles.ts";
-import { holds, remainingRole, RevocationKind, roleOfSystemOp, type Standing } from "./standing.ts";
+import {
+  holds,
+  inviteTerm,
+  keepsUse,
+  remainingRole,
+  RevocationKind,
+  roleOfSystemOp,
+  type Standing,
+} from "./standing.ts";
 import { VoidReason } from "./void-reasons.ts";
 
 export interface Creator {
@@ -87,6 +96,8 @@ interface Grant extends weaver.Grant {
 /** A revocation before it is matched with the member's grants. */
 interface Ending extends Omit<weaver.Revocation, "top">, Revoker {
   readonly member: Uint8Array;
+  /** Any holder can give a ticket's key other grants, and any member can make its own key a ticket. So each sort ends on its own. */
+  readonly isClosing: boolean;
 }
 
 const NOTHING = new Uint8Array(0);
@@ -143,7 +154,13 @@ class Settlement implements SettledMembers {
 
   affiliationOf(id: IntentionId): Authority["affiliation"] {
     const consent = this.#people?.consentIn(id);
-    return consent && { kind: consent.kind, counts: this.#grants.has(bytesKey(id)) };
+    const [isTicket, isUse] = [this.#people?.isTicket(id), this.#people?.isUse(id)];
+    const grant = this.#grants.get(bytesKey(id));
+    const isRival =
+      grant?.kind === KeyKind.INVITE &&
+      this.#people!.ticketsSinceId !== undefined &&
+      !equalBytes(inviteTerm(this.standingOf(grant.member))!.id, id);
+    return consent && { kind: consent.kind, counts: grant !== undefined, isTicket, isUse, isRival };
   }
 
   standingOf(member: Uint8Array): Standing {
@@ -158,7 +175,7 @@ class Settlement implements SettledMembers {
   /** If no owner is left, returns the steps down of the one that went last. */
   ownerThatMustStay(): weaver.Revocation[] | undefined {
     const terms = [...this.#grants.values()]
-      .filter(({ role }) => role === Role.OWNER)
+      .filter(({ role, id }) => role === Role.OWNER && this.#people?.isTicket(id) !== true)
       .map((each) => this.#termOf(each));
     if (terms.some((term) => remainingRole(term) === Role.OWNER)) return undefined;
     // Nobody outranks the creator, so there is at least one.
@@ -173,6 +190,7 @@ class Settlement implements SettledMembers {
     if (ops === undefined) return;
     const term = this.#termOf(grant);
     const under = { ...grant, role };
+    if (term.isTicket === true) return this.#judgeUses(ops, term, under);
     for (const at of ops) {
       const { op } = at.op;
       if (this.#grants.has(bytesKey(at.id)) || !holds(term, role, this.#ancestry.positionOf(at.id))) continue;
@@ -181,6 +199,28 @@ class Settlement implements SettledMembers {
       else if (compareBytes(at.id, grant.id) < 0) continue;
       else if (op.oneofKind === "admit") this.#judgeAdmission(at, op.admit, under);
       else if (op.oneofKind === "invite" && mayAdminister(role)) this.#noteInvite(at, op.invite);
+    }
+  }
+
+  #judgeUses(ops: readonly SystemOpAt[], ticket: weaver.Term, under: Grant): void {
+    for (const {
+      id,
+      author,
+      op: { op },
+    } of ops) {
+      if (op.oneofKind !== "admit" || !this.#people!.isUse(id) || this.#grants.has(bytesKey(id))) continue;
+      const [{ member, role }, { person, kind }] = [op.admit, this.#people!.consentIn(id)!];
+      const isRight = equalBytes(person, equalBytes(under.person, author) ? member : under.person);
+      if (isRight && compareBytes(id, under.id) > 0 && keepsUse(ticket, under.role, id))
+        this.#addGrant({
+          id,
+          role: Math.min(role, under.role),
+          by: author,
+          member,
+          after: NOTHING,
+          person,
+          kind,
+        });
     }
   }
 
@@ -197,6 +237,8 @@ class Settlement implements SettledMembers {
     const { person = member, kind } = this.#people?.consentIn(id) ?? {};
     const isByOwn = kind !== undefined && equalBytes(person, under.person);
     if (!isByOwn && faultOfAdmit(admit, under.role) !== "") return;
+    // The author may be an admin that has got into the person only by a use that is cut.
+    if (!isByOwn && this.#people?.isConfirmed(member, person) === false) return;
     // Only admins lift revocations.
     const after = (mayAdminister(under.role) && admit.after) || NOTHING;
     this.#addGrant({ id, role: Math.min(admit.role, under.role), by: author, member, after, person, kind });
@@ -240,6 +282,7 @@ class Settlement implements SettledMembers {
         member,
         after,
         ownRanks: [],
+        isClosing: revoke.isClosing === true && compareBytes(id, this.#people?.ticketsSinceId ?? id) > 0,
       });
     }
     return this.#endings.get(bytesKey(id));
@@ -265,7 +308,11 @@ class Settlement implements SettledMembers {
 
   #termOf(grant: Grant): weaver.Term {
     const revocations: weaver.Revocation[] = [];
-    for (const ending of this.#endingsByMember.get(bytesKey(grant.member)) ?? []) {
+    const isTicket = this.#people?.isTicket(grant.id) === true;
+    const all =
+      this.#endingsByMember.get(bytesKey(grant.member))?.filter(({ isClosing }) => isClosing === isTicket) ??
+      [];
+    for (const ending of isTicket ? closingsOf(grant, all) : all) {
       if (isNamedIn(grant.after, ending.name)) continue;
       const top = ending.kind === RevocationKind.UNSPECIFIED ? topOf(ending, grant, revocations) : grant.role;
       const { kind, name, id, by, role, cut } = ending;
@@ -275,13 +322,21 @@ class Settlement implements SettledMembers {
     revocations.sort((a, b) => compareBytes(a.id, b.id));
     const { id, role, by, after, member, person, kind } = grant;
     const term = { id, role, by, isReturn: after.length > 0, revocations };
-    return { ...term, ...(!equalBytes(person, member) && { person }), ...(kind && { kind }) };
+    const isUnconfirmed = !isTicket && this.#people?.isConfirmed(member, person) === false;
+    return {
+      ...term,
+      ...(!equalBytes(person, member) && { person }),
+      ...(kind && { kind }),
+      ...(isTicket && { isTicket }),
+      ...(isUnconfirmed && { isUnconfirmed }),
+    };
   }
 
   #noteOutranked(ending: Ending): void {
     if (ending.kind !== RevocationKind.UNSPECIFIED) return;
     const isOutranked = (this.#grantsByMember.get(bytesKey(ending.member)) ?? []).some(
       (grant) =>
+        ending.isClosing === (this.#people?.isTicket(grant.id) === true) &&
         isAimedAt(ending, grant) &&
         !isNamedIn(grant.after, ending.name) &&
         topOf(ending, grant, this.#termOf(grant).revocations) === undefined,
@@ -301,6 +356,15 @@ class Settlement implements SettledMembers {
   }
 }
 
+/** The closings by a ticket's own person override all others, or an admin that has seen the token could add a device to that person. */
+function closingsOf(ticket: Grant, all: Ending[]): Ending[] {
+  const own = all.filter(
+    (each) =>
+      each.role === Role.UNSPECIFIED && topOf({ ...each, rank: undefined }, ticket, []) === ticket.role,
+  );
+  return own.length > 0 ? own : all;
+}
+
 function stepDownOf({ id, author, op: { op } }: SystemOpAt, creator: Creator): Ending | undefined {
   if (op.oneofKind !== "stepDown" || !isLowering(op.stepDown)) return undefined;
   const { member, role, nonce } = op.stepDown;
@@ -316,6 +380,7 @@ function stepDownOf({ id, author, op: { op } }: SystemOpAt, creator: Creator): E
     member,
     after: NOTHING,
     ownRanks: [],
+    isClosing: false,
   };
 }
 

@@ -76,7 +76,7 @@ export function remainingRole({ role, revocations }: Pick<weaver.Term, "role" | 
  * steps down count only if there are none, or a removed member could erase its past with a back-dated one.
  */
 export function holds(term: weaver.Term, role: Role, position: ChainPosition): boolean {
-  if (role > term.role) return false;
+  if (role > term.role || term.isTicket === true) return false;
   if (term.revocations.length === 0) return true;
   const ending = term.revocations.filter((each) => ends(each, role));
   const cuts = ending.flatMap(({ cut }) => cut ?? []);
@@ -84,6 +84,27 @@ export function holds(term: weaver.Term, role: Role, position: ChainPosition): b
   return ending.every(
     ({ kind, id }) => kind !== RevocationKind.STEP_DOWN || compareBytes(position.id, id) < 0,
   );
+}
+
+/** Whether a system op has a role if steps down are left aside. */
+export function isUncut(standing: Standing | undefined, position: ChainPosition): boolean {
+  const terms = standing?.terms.map((term) => ({
+    ...term,
+    revocations: term.revocations.filter(({ cut }) => cut),
+  }));
+  return roleOfSystemOp({ revocations: [], terms: terms ?? [] }, position) !== Role.UNSPECIFIED;
+}
+
+/** The grant that makes a key an invite. Any member that holds it can admit it to its own person too, but only admins invite people. */
+export function inviteTerm({ terms }: Standing): weaver.Term | undefined {
+  const all = terms.filter(({ kind }) => kind === weaver.KeyKind.INVITE);
+  return all.find(({ person }) => person === undefined) ?? all[0];
+}
+
+/** Whether a ticket gives a use this role. Its closings keep exactly the uses that they name, and add up. */
+export function keepsUse(ticket: weaver.Term, role: Role, id: Uint8Array): boolean {
+  const closings = ticket.revocations.filter((each) => ends(each, role));
+  return closings.length === 0 || closings.some(({ cut }) => cut!.tips.some((tip) => equalBytes(tip, id)));
 }
 
 /**

@@ -5,6 +5,7 @@
 import {
   advice,
   decodeIntention,
+  ID_BYTES,
   isGenesis,
   isIdentityKey,
   LatticeError,
@@ -14,7 +15,7 @@ import {
   type PubKey,
 } from "@lattice/model";
 import { sync } from "@lattice/proto";
-import { TOKEN_ADDRESSES_MAX, TOKEN_CHARS_MAX, TOKEN_HELPERS_MAX } from "./limits.ts";
+import { LINK_HEADS_MAX, TOKEN_ADDRESSES_MAX, TOKEN_CHARS_MAX, TOKEN_HELPERS_MAX } from "./limits.ts";
 import { tokenBody, tokenMessage, tokenText } from "./token-text.ts";
 
 const HEAD = "latticelink1";
@@ -29,14 +30,21 @@ export interface StoreLink {
     readonly addresses: readonly string[];
     readonly isKeeper?: boolean;
   }[];
+  /** Ids of the latest changes of the members. Links of older releases have none. */
+  readonly heads?: readonly Uint8Array[];
 }
 
 /** Includes as many members and addresses as fit. */
-export function encodeStoreLink({ genesis, members: all }: StoreLink): string {
+export function encodeStoreLink({ genesis, members: all, heads = [] }: StoreLink): string {
   const members = all
     .slice(0, MEMBERS_MAX)
     .map((member) => ({ ...member, addresses: member.addresses.slice(0, TOKEN_ADDRESSES_MAX) }));
-  const message = { genesisBody: genesis.body, genesisSignature: genesis.signature, members };
+  const message = {
+    genesisBody: genesis.body,
+    genesisSignature: genesis.signature,
+    members,
+    heads: heads.slice(0, LINK_HEADS_MAX),
+  };
   for (;;) {
     const text = tokenText(HEAD, sync.StoreLink.toBinary(message));
     if (text.length <= TOKEN_CHARS_MAX || members.length === 0) return text;
@@ -54,7 +62,8 @@ export function decodeStoreLink(text: string): (StoreLink & { genesisHash: Hash 
   );
   const link = tokenMessage(sync.StoreLink, rest);
   if (link === undefined || link.members.length > MEMBERS_MAX) throw damaged;
-  const { genesisBody: body, genesisSignature: signature } = link;
+  const { genesisBody: body, genesisSignature: signature, heads } = link;
+  if (heads.length > LINK_HEADS_MAX || heads.some(({ length }) => length !== ID_BYTES)) throw damaged;
   const genesis = decodeIntention(body);
   if (typeof genesis === "string" || !isGenesis(genesis) || !isIdentityKey(genesis.author)) throw damaged;
   if (!verifyIntention(genesis.author, genesis.hash, signature)) throw damaged;
@@ -62,5 +71,10 @@ export function decodeStoreLink(text: string): (StoreLink & { genesisHash: Hash 
     if (!isIdentityKey(peer) || addresses.length > TOKEN_ADDRESSES_MAX) throw damaged;
     return { peer, addresses, ...(isKeeper && { isKeeper }) };
   });
-  return { genesis: { body, signature }, genesisHash: genesis.hash, members };
+  return {
+    genesis: { body, signature },
+    genesisHash: genesis.hash,
+    members,
+    ...(heads.length > 0 && { heads }),
+  };
 }

@@ -30,9 +30,10 @@ import {
   SCHEMA_KEY,
   STANDING,
   STATUS,
+  TICKETS_KEY,
   type RowType,
 } from "./rows.ts";
-import { leadingTerm, plainStanding, rankOf, type Standing } from "./standing.ts";
+import { inviteTerm, leadingTerm, plainStanding, rankOf, type Standing } from "./standing.ts";
 
 export interface Member {
   readonly key: PubKey;
@@ -71,6 +72,8 @@ export class SystemState implements RoleSource {
     keys?: readonly PubKey[];
     raises?: readonly weaver.SchemaRaise[];
     hasLevelOps?: boolean;
+    hasTickets?: boolean;
+    lastRemovalId?: Uint8Array;
     people?: People | false;
     invites?: readonly InviteState[];
     firstCuts?: readonly FirstCut[];
@@ -122,6 +125,21 @@ export class SystemState implements RoleSource {
     return this.#people !== undefined;
   }
 
+  /** Whether the rules of level 4 hold. Like `hasPeople`, a revocation does not undo that. */
+  hasTickets(): boolean {
+    return (this.#cache().hasTickets ??= this.#table.has(TICKETS_KEY));
+  }
+
+  isTicket(key: PubKey): boolean {
+    return this.inviteTermOf(key)?.isTicket === true;
+  }
+
+  /** Undefined unless the key has been admitted as an invite. */
+  inviteTermOf(key: PubKey): weaver.Term | undefined {
+    const standing = this.standingOf(key);
+    return standing && inviteTerm(standing);
+  }
+
   /** The first key of the person that a key belongs to. */
   personOf(key: PubKey): PubKey {
     return this.#people?.personOf(key) ?? key;
@@ -141,8 +159,19 @@ export class SystemState implements RoleSource {
     return this.#people?.devicesOf(key) ?? (this.roleNow(key) === Role.UNSPECIFIED ? [] : [key]);
   }
 
+  /** The first of `recoveryKeysOf`. */
   recoveryKeyOf(key: PubKey): PubKey | undefined {
-    return this.#people?.recoveryKeyOf(key);
+    return this.recoveryKeysOf(key)[0];
+  }
+
+  /** The present recovery keys of the key's person, oldest first. */
+  recoveryKeysOf(key: PubKey): readonly PubKey[] {
+    return this.#people?.recoveryKeysOf(key) ?? [];
+  }
+
+  /** Those that get the keys of an encrypted store. */
+  servedRecoveryKeys(): readonly PubKey[] {
+    return this.#people?.servedRecoveryKeys() ?? [];
   }
 
   /** The present recovery keys of all people, oldest first. */
@@ -194,7 +223,14 @@ export class SystemState implements RoleSource {
     if (known === undefined) return undefined;
     const { standing, grants } = known;
     const term = leadingTerm(standing);
-    if (term === undefined) return toChange(grants[0]!, "cut");
+    if (term === undefined) {
+      // A recovery key that has used a ticket is only a step of the device's enrolment.
+      const founder = this.#member(grants[0]!.by as PubKey);
+      const use = founder?.standing.terms.length === 0 ? founder.grants[0]! : undefined;
+      const isEnrolment =
+        use && this.isTicket(use.by as PubKey) && this.kindOf(founder!.key) === KeyKind.RECOVERY;
+      return toChange(isEnrolment ? use : grants[0]!, "cut");
+    }
     const revocation = term.revocations.find(({ role }) => role === known.role);
     return revocation === undefined ? toChange(term, "grant") : toChange(revocation, "revocation");
   }
@@ -321,6 +357,7 @@ export class SystemState implements RoleSource {
       this.#table.has(PEOPLE_KEY) &&
       new People({
         keys: this.allKeys().map((key) => this.#member(key)!),
+        ticketsSinceId: this.#table.get(TICKETS_KEY)?.slice(),
         nameOf: (person) => this.#text(concatBytes(PERSON_NAME, person)),
         openName: this.openName,
       });
@@ -332,12 +369,32 @@ export class SystemState implements RoleSource {
     return this.hasPeople() ? keys.filter((key) => this.kindOf(key) === KeyKind.UNSPECIFIED) : keys;
   }
 
-  /** An invite that is a key ends with its role, or with the membership of its inviter. */
-  #withClosing(row: weaver.InviteRow): weaver.InviteRow {
-    const { key, inviter, usedBy } = row;
-    if (key === undefined || usedBy.length > 0) return row;
-    const isOver = [key, inviter].some((each) => this.roleNow(each as PubKey) < row.role);
+  /**
+   * An invite that is a key ends with its role, or with the membership of its inviter. A ticket for a group also ends with any removal,
+   * because the removed could return under new keys. The `users` of a ticket are devices here, and `usedBy` is set once it is used up.
+   */
+  #withClosing(stored: weaver.InviteRow): weaver.InviteRow {
+    const { key, inviter, uses = 0, role } = stored;
+    const users = stored.users.map((user) => this.#firstDeviceOf(user as PubKey));
+    const row = { ...stored, users, ...(uses > 0 && users.length >= uses && { usedBy: users[0]! }) };
+    if (key === undefined || row.usedBy.length > 0) return row;
+    const isOver =
+      [key, inviter].some((each) => this.roleNow(each as PubKey) < role) ||
+      (uses > 1 && compareBytes(this.#lastRemovalId, this.inviteTermOf(key as PubKey)!.id) > 0);
     return isOver ? { ...row, revoked: true } : row;
+  }
+
+  /** A recovery key that has used a ticket stands for the device that it has brought. */
+  #firstDeviceOf(key: PubKey): PubKey {
+    const isDevice = (each: PubKey): boolean => this.kindOf(each) === KeyKind.UNSPECIFIED;
+    return isDevice(key) ? key : (this.keysOf(key).find(isDevice) ?? key);
+  }
+
+  get #lastRemovalId(): Uint8Array {
+    return (this.#cache().lastRemovalId ??= this.allKeys()
+      .flatMap((key) => this.standingOf(key)!.terms.filter(({ kind }) => kind !== KeyKind.INVITE))
+      .flatMap(({ revocations }) => revocations.filter(({ cut, role }) => cut && role === Role.UNSPECIFIED))
+      .reduce<Uint8Array>((last, { id }) => (compareBytes(id, last) > 0 ? id : last), new Uint8Array(0)));
   }
 
   #text(key: Uint8Array): string | undefined {

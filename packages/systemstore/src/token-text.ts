@@ -9,6 +9,8 @@ import { TOKEN_CHARS_MAX } from "./limits.ts";
 const CHECKSUM_BYTES = 4;
 /** Characters that mail programs and wrong encodings add: spaces, invisible marks and parts of a byte order mark. */
 const INVISIBLE = /[\s\p{Cf}\ufffd]+/gu;
+/** An app puts its invites after the address of its page. */
+const PAGE = /^https?:\/\/[^#]*#/;
 
 export function tokenText(head: string, message: Uint8Array): string {
   return head + base32.baseEncode(concatBytes(message, checksumOf(message)));
@@ -16,7 +18,7 @@ export function tokenText(head: string, message: Uint8Array): string {
 
 /** Returns what follows the head; undefined if the text has another head or is too long. */
 export function tokenBody(head: string, text: string): string | undefined {
-  const trimmed = text.replace(INVISIBLE, "").toLowerCase();
+  const trimmed = text.replace(INVISIBLE, "").toLowerCase().replace(PAGE, "");
   return trimmed.startsWith(head) && trimmed.length <= TOKEN_CHARS_MAX
     ? trimmed.slice(head.length)
     : undefined;

@@ -195,7 +195,7 @@ describe("in a root with people and the writer Ben", () => {
   ])("an invite %s", (_, steps, revoked, user) => {
     const { system } = play(`ann admit bob admin; bob admit token writer person=token kind=invite; ${steps}`);
     const [key, inviter, usedBy] = [keyOf("token"), keyOf("bob"), user ? keyOf(user) : new Uint8Array()];
-    const row = { role: Role.WRITER, expiresMs: 7n, key, inviter, usedBy, revoked };
+    const row = { role: Role.WRITER, expiresMs: 7n, key, inviter, users: [], usedBy, revoked };
     expect([system.invite(inviteIdOf("token")), system.invites()]).toEqual([row, [{ ...row, secretHash: inviteIdOf("token") }]]);
   });
 });

@@ -5,7 +5,6 @@ import { describe, expect, it } from "vitest";
 import { inviteIdOf, keyOf, nameOf, signerOf, SystemScript } from "../../../test/harness/system-script.ts";
 import {
   foldSystemOp,
-  hasMisplacedCuts,
   hasSkippedOps,
   needsRefold,
   refold,
@@ -273,6 +272,7 @@ describe("the system table", () => {
       expiresMs: 5n,
       inviter,
       usedBy,
+      users: [],
       revoked: false,
     });
     expect(["cy", "dan"].map((name) => system.memberName(keyOf(name)))).toEqual(["", "dan"]);
@@ -369,13 +369,5 @@ describe("a cut in a root", () => {
     ["cannot be written by its own member", "w: cy write → cut; r: ann revoke cy none keeps=nothing; ann admit cy admin after=r; ann raise 4; cy cut cy r keeps=w → misplaced"],
   ])("%s", (_title, steps) => {
     expect(outcomeOf(new SystemScript().play(ADMINS + steps))).toContain("bob:admin");
-  });
-
-  it("is found where an older release has given it no effect", () => {
-    const script = new SystemScript().play(`${ADMINS + REMOVAL} ann raise 4; k: ann cut dan r keeps=b`);
-    expect(hasMisplacedCuts(script.system)).toBe(false);
-    const row = { ...script.system.op(script.idOf("k"))!, void: VoidReason.misplaced };
-    script.tables.table("system-ops").put(script.idOf("k"), weaver.OpRow.toBinary(row));
-    expect(hasMisplacedCuts(script.system)).toBe(true);
   });
 });

@@ -32,7 +32,7 @@ interface KeeperHostOptions {
 
 export class KeeperHost {
   readonly #options: KeeperHostOptions;
-  readonly #signer: Signer;
+  readonly signer: Signer;
   readonly #tokenKey: Signer;
   readonly #wiretap: Wiretap;
   readonly #logged: string[] = [];
@@ -42,20 +42,20 @@ export class KeeperHost {
   constructor(options: KeeperHostOptions) {
     const { random } = options;
     this.#options = options;
-    this.#signer = signerFromSeed(random.fork("key").bytes(SEED_BYTES));
+    this.signer = signerFromSeed(random.fork("key").bytes(SEED_BYTES));
     this.#tokenKey = signerFromSeed(random.fork("token key").bytes(SEED_BYTES));
     this.#wiretap = new Wiretap(random.fork("wiretap"));
     this.directory = options.directory;
   }
 
   get self(): PubKey {
-    return this.#signer.publicKey;
+    return this.signer.publicKey;
   }
 
   /** The previous keeper must be closed. */
   start({ backupDirectory, ...given }: Partial<KeeperOptions> & { backupDirectory?: string } = {}): Keeper {
     const { directory, random, clock, connect, onWarning } = this.#options;
-    const { signer = this.#signer } = given;
+    const { signer = this.signer } = given;
     this.#keeper = new Keeper({
       disk: new KeeperDirectory({ directory, backupDirectory, random }),
       transport: this.#wiretap.around(connect(signer.publicKey)),

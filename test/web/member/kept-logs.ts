@@ -33,6 +33,7 @@ export async function readableWith(seed: Uint8Array, dataDirectory: string): Pro
           author: intention.author,
           keyId: key.id,
           basis: key.basis,
+          cutoffMs: undefined,
           read: () => key,
         });
     }

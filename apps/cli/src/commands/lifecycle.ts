@@ -4,6 +4,7 @@ import type { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import type { Flag } from "../line/flags.ts";
+import { phraseFlags, wantsPhrase } from "../people/phrase-flags.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
 import { shortHex } from "../print/value.ts";
@@ -24,7 +25,12 @@ export const lifecycleCommands: readonly Command[] = [
     group: "store",
     summary: "Leave a root store; this node keeps its copy for 30 days",
     positionals: STORE,
-    flags: [YES],
+    flags: [
+      YES,
+      { name: "person", help: "take your other devices and your recovery phrase out too" },
+      ...phraseFlags("with --person: act with your recovery phrase, which outranks your devices"),
+      { name: "force", help: "with --person: do not fetch what only your other devices hold" },
+    ],
     run: leave,
   },
   {
@@ -33,7 +39,10 @@ export const lifecycleCommands: readonly Command[] = [
     group: "store",
     summary: "Close the store and those below it for all members, and keep the data",
     positionals: STORE,
-    flags: WAIT_FLAGS,
+    flags: [
+      { name: "moved-to", value: "STORE", help: "tell the members that the team goes on in this root store" },
+      ...WAIT_FLAGS,
+    ],
     run: (context, args) => setStatus(context, args, "archive"),
   },
   {
@@ -79,18 +88,27 @@ export const lifecycleCommands: readonly Command[] = [
 async function leave(context: Context, args: CommandArguments): Promise<void> {
   const { output, signal } = context;
   const store = await namedStore(context, args);
+  const isPerson = args.has("person");
+  if (!isPerson && (wantsPhrase(args) || args.has("force")))
+    throw new UsageError("--phrase and --force need --person");
   // The node refuses a child store, and a second call only repeats the first.
   if (store.parentId.length === 0 && store.status !== "leaving" && store.status !== "left")
     await confirm(context, args, {
       store,
-      effect: (name) => `this node will leave ${name}, and only an admin can let it back in`,
+      effect: (name) =>
+        `${isPerson ? "all your devices" : "this node"} will leave ${name}, and only an admin can let ${isPerson ? "you" : "it"} back in`,
     });
+  const phrase =
+    wantsPhrase(args) && (await (await import("../people/read-phrase.ts")).readPhrase(context, args));
   context.progress("telling the other members");
-  const left = await (
-    await context.client()
-  ).store
-    .leave({ store: storeKey(store) }, { signal })
-    .catch(explainOldNode);
+  const [client, request] = [await context.client(), { store: storeKey(store) }];
+  const leaving = isPerson
+    ? client.store.leaveAsPerson(
+        { ...request, force: args.has("force"), ...(phrase && { phrase }) },
+        { signal },
+      )
+    : client.store.leave(request, { signal });
+  const left = await leaving.catch(explainOldNode);
   output.show("Store", left, () => [oneLine(left.statusText)]);
 }
 
@@ -107,9 +125,13 @@ async function setStatus(
       effect: (name) => `no member will be able to read or write ${name} again, and this cannot be undone`,
     });
   await writeToRoot(context, { store, args }, async () => {
-    const reply = await (
-      await context.client()
-    ).store[verb]({ store: storeKey(store) }, { signal }).catch(explainOldNode);
+    const [client, request] = [await context.client(), { store: storeKey(store) }];
+    const to = verb === "archive" ? args.value("moved-to") : undefined;
+    const changing =
+      to === undefined
+        ? client.store[verb](request, { signal })
+        : client.store.announceMove({ ...request, to }, { signal });
+    const reply = await changing.catch(explainOldNode);
     const was = store.status === reply.store!.status ? "was already" : "is";
     output.show("ArchiveReply", reply, () => [`${labelOf(store)} ${was} ${reply.store!.status || "open"}`]);
     if (verb === "destroy") output.note('each member removes its own copy with "store delete"');

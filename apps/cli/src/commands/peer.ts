@@ -1,9 +1,13 @@
+import { UsageError } from "../errors.ts";
+import { LatticeError } from "@lattice/model/errors";
 import { parseDurationMs } from "../line/duration.ts";
 import { PAGE_FLAG, showInvite } from "../people/show-invite.ts";
 import { storeKey } from "../session/store-key.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import type { Command } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
+
+const USES_MAX = 100;
 
 export const peerCommands: readonly Command[] = [
   {
@@ -17,7 +21,7 @@ export const peerCommands: readonly Command[] = [
       const reply = await (await context.client()).store.listPeers(request, { signal: context.signal });
       const { output } = context;
       if (output.json) return output.show("ListPeersReply", reply);
-      const { memberLines } = await import("../people/member-lines.ts");
+      const { memberLines, phraseLines } = await import("../people/member-lines.ts");
       const rowsOf = (peers: typeof reply.peers) =>
         peers.map(({ problem: _, ...row }) => (output.verbose ? row : { ...row, addresses: [] }));
       output.lines(memberLines("peers", rowsOf(reply.peers), output));
@@ -26,6 +30,12 @@ export const peerCommands: readonly Command[] = [
           "",
           output.paint("title", "keepers:"),
           ...memberLines("peers", rowsOf(reply.keepers), output),
+        ]);
+      if (reply.phrases !== undefined)
+        output.lines([
+          "",
+          output.paint("title", "recovery phrases:"),
+          ...phraseLines(reply.phrases.phrases, output),
         ]);
       if (reply.former.length > 0)
         output.lines([
@@ -64,7 +74,7 @@ export const peerCommands: readonly Command[] = [
     path: ["peer", "invite"],
     json: "InviteReply",
     group: "peer",
-    summary: "Invite one node to the store, and print the invite",
+    summary: "Invite a person or a group to the store, and print the invite",
     writes: true,
     flags: [
       {
@@ -74,6 +84,11 @@ export const peerCommands: readonly Command[] = [
         completes: "role",
       },
       { name: "expires", value: "SPAN", help: "lifetime, such as 12h or 7d (7d)" },
+      {
+        name: "uses",
+        value: "N",
+        help: "admit up to N readers or writers, as for a group chat; at most 100 (1)",
+      },
       { name: "qr", help: "also show a QR code, on stderr" },
       PAGE_FLAG,
     ],
@@ -81,11 +96,23 @@ export const peerCommands: readonly Command[] = [
       const expires = args.value("expires");
       const expiresInMs = expires === undefined ? 0n : BigInt(parseDurationMs(expires));
       const role = args.value("role") ?? "";
+      const uses = Number(args.value("uses") ?? 1);
+      if (!Number.isInteger(uses) || uses < 1 || uses > USES_MAX)
+        throw new UsageError(`--uses must be a number from 1 to ${USES_MAX}`);
       const { client, signal } = context;
       return showInvite(context, {
         args,
         hasQrCode: args.has("qr"),
-        create: async (store) => (await client()).store.invite({ store, role, expiresInMs }, { signal }),
+        create: async (store) => {
+          const reply = await (
+            await client()
+          ).store.invite({ store, role, expiresInMs, ...(uses > 1 && { uses }) }, { signal });
+          if (uses === (reply.uses ?? 1)) return reply;
+          throw new LatticeError(
+            "unimplemented",
+            "the running node is too old for --uses, and has made an invite for one: restart it",
+          );
+        },
       });
     },
   },
@@ -112,9 +139,10 @@ export const peerCommands: readonly Command[] = [
     async run(context) {
       const request = { store: storeKey(await context.store()) };
       const reply = await (await context.client()).store.listInvites(request, { signal: context.signal });
-      const invites = reply.invites.map(({ forDevice, ...row }) =>
-        forDevice === true ? { ...row, state: `${row.state} (for a device)` } : row,
-      );
+      const invites = reply.invites.map(({ forDevice, uses, usedCount, ...row }) => {
+        const remark = forDevice === true ? "for a device" : uses && `${usedCount!} of ${uses} have joined`;
+        return remark ? { ...row, state: `${row.state} (${remark})` } : row;
+      });
       context.output.show("ListInvitesReply", context.output.json ? reply : { ...reply, invites });
     },
   },

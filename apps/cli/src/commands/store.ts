@@ -169,6 +169,7 @@ export const storeCommands: readonly Command[] = [
       const store = await (await context.client()).store.copy(request, { signal });
       for (const text of store.warnings) output.warn(text);
       output.show("Store", store, () => [storeKey(store)]);
+      if (parent === undefined) await adviseMove(context, store);
     },
   },
   {
@@ -311,4 +312,18 @@ async function verifyStore(context: Context): Promise<void> {
   const { verifyProblem } = await import("../print/store-status.ts");
   const problem = verifyProblem(reply);
   if (problem !== undefined) throw problem;
+}
+
+/** The other members of the original would write on there. */
+async function adviseMove(context: Context, copy: daemon.Store): Promise<void> {
+  const original = await context.store();
+  if (original.parentId.length > 0) return;
+  const { peers } = await (
+    await context.client()
+  ).store.listPeers({ store: storeKey(original) }, { signal: context.signal });
+  const [from, to] = [original, copy].map((each) => storeKey(each).slice(0, 8));
+  if (peers.length > 1)
+    context.output.note(
+      `if the team moves, invite the others to the copy, and tell them with "store archive ${from!} --moved-to ${to!}"`,
+    );
 }

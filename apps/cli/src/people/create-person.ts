@@ -1,4 +1,4 @@
-/** Implements `person create`. The node uses a new phrase only after the user has a copy of it. */
+/** Implements `person create` and `person replace-phrase`. The node uses a new phrase only after the user has a copy of it. */
 import { LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import { explainOldNode } from "../compat/old-node.ts";
@@ -14,7 +14,9 @@ export async function createPerson(context: Context, args: CommandArguments): Pr
   const { output, signal } = context;
   if (wantsPhrase(args) && args.value("save-phrase") !== undefined)
     throw new UsageError("--save-phrase is for a new phrase: leave out --phrase and --phrase-file");
-  const phrase = await (wantsPhrase(args) ? readPhrase(context, args) : newPhrase(context, args));
+  const phrase = await (wantsPhrase(args)
+    ? readPhrase(context, args)
+    : newPhrase(context, args, { replaces: args.has("force") }));
   const request = { phrase, name: args.maybeText("name") ?? "", force: args.has("force") };
   const person = await (
     await context.client()
@@ -26,22 +28,47 @@ export async function createPerson(context: Context, args: CommandArguments): Pr
       return explainOldNode(error);
     });
   output.show("Person", person, () => []);
-  output.note("the recovery phrase covers the stores that this node creates or joins from now on");
+  output.note(
+    "the recovery phrase covers the stores that this node creates or joins from now on, and those here without one",
+  );
   if (person.uncovered.length > 0)
     output.warn(
-      `it does not cover the stores that are here already: ${oneLine(person.uncovered.join(", "))}`,
+      `it covers these stores only after an admin has run "store upgrade": ${oneLine(person.uncovered.join(", "))}`,
     );
 }
 
-async function newPhrase(context: Context, args: CommandArguments): Promise<string> {
+export async function replacePhrase(context: Context, args: CommandArguments): Promise<void> {
+  const { output, signal } = context;
+  const old = wantsPhrase(args) && { oldPhrase: await readPhrase(context, args) };
+  const phrase = await newPhrase(context, args, { replaces: true });
+  const reply = await (
+    await context.client()
+  ).node
+    .replacePhrase({ phrase, ...old }, { signal })
+    .catch((error: unknown) => {
+      output.note("the new phrase may not be in use: keep the old one");
+      return explainOldNode(error);
+    });
+  output.show("ReplacePhraseReply", reply, () => []);
+  for (const text of reply.warnings) output.warn(text);
+  output.note(
+    'if the old phrase has leaked, check "device list" in each store, and run "person create --phrase --force" on your other devices',
+  );
+}
+
+async function newPhrase(
+  context: Context,
+  args: CommandArguments,
+  { replaces }: { replaces: boolean },
+): Promise<string> {
   const { signal } = context;
   const deliver = deliveryOf(context, args.value("save-phrase"));
   const { node } = await context.client();
   // The node would refuse too, but only after the user has copied the words.
-  if (!args.has("force") && (await node.getStatus({}, { signal })).person?.hasPhrase === true)
+  if (!replaces && (await node.getStatus({}, { signal })).person?.hasPhrase === true)
     throw new LatticeError(
       "already-exists",
-      "this node has a recovery phrase already; --force makes another one, but existing stores keep the old one",
+      'this node has a recovery phrase already; "person replace-phrase" replaces it, and --force makes another for new stores',
     );
   const { phrase } = await node.newPhrase({}, { signal }).catch(explainOldNode);
   await deliver(phrase);

@@ -47,8 +47,22 @@ export function memberLines(
   return [head, ...lines];
 }
 
+export function phraseLines(phrases: readonly daemon.Phrase[], options: RenderOptions): string[] {
+  return alignRows(
+    phrases.map(({ key, name, person, role, sinceMs }) => [
+      keyText(key, options),
+      escapeText(name) || shortHex(person),
+      role,
+      formatTime(sinceMs, "ms"),
+    ]),
+  );
+}
+
 /** The devices of one person, and then the former ones. */
-export function deviceLines({ peers, former }: daemon.ListPeersReply, options: RenderOptions): string[] {
+export function deviceLines(
+  { peers, former, phrases }: daemon.ListPeersReply,
+  options: RenderOptions,
+): string[] {
   const { paint = plainPaint } = options;
   const start = ({ peer, name, person }: Member): string[] => [
     keyText(peer, options),
@@ -57,6 +71,13 @@ export function deviceLines({ peers, former }: daemon.ListPeersReply, options: R
   return alignRows([
     ["PEER", "DEVICE", "ROLE", "SEEN"].map((label) => paint("title", label)),
     ...oldestFirst(peers).map((device) => [...start(device), device.role, seenText(device), markOf(device)]),
+    ...(phrases?.phrases ?? []).map(({ key, role, other }) => [
+      keyText(key, options),
+      "-",
+      role,
+      "-",
+      other === true ? "(a recovery phrase, but not the one of this node)" : "(a recovery phrase)",
+    ]),
     ...oldestFirst(former).map((device) => [...start(device), "-", "-", `(${device.reason})`]),
   ]);
 }

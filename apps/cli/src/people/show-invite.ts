@@ -36,6 +36,10 @@ export async function showInvite(context: Context, { args, hasQrCode, create }: 
     ? "; it works only within this network, unless you forward a port and use --announce"
     : "";
   output.note(`invite ${invite}, valid until ${new Date(Number(reply.expiresMs)).toISOString()}${limit}`);
+  if (reply.uses !== undefined)
+    output.note(
+      `it admits ${reply.uses} people, and ends early if anybody is removed; "peer uninvite ${invite}" withdraws it`,
+    );
   if (reply.throughKeeper === true)
     output.note("the keeper lets the newcomer in, even while all members are offline");
   if (reply.reach === "machine")

@@ -71,6 +71,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "list-devices": '"device list" shows them',
   "remove-device": (name) => `run "device remove ${quoteWord(name)}"`,
   "create-phrase": 'run "person create"',
+  "give-old-phrase": 'run "person replace-phrase --phrase" with it',
   "give-phrase": 'add "--phrase"',
   recover: 'run "person recover" with the phrase of a member',
   "copy-encrypted": 'run "store copy NAME --encrypt"',

@@ -80,3 +80,14 @@ test("a saved export of level 4 shows the write that was kept after a removal, a
   expect(await reader.answer("list")).toBe("KEY     VALUE\nbefore  1");
   await reader.answer("store verify");
 });
+
+test("a saved export with tickets has the users that their closing has kept, and opens with a phrase that was added later", async () => {
+  const reader = await RealNode.serving("reader");
+  await reader.answer(`store import ${join(import.meta.dirname, "../exports/tickets.lattice")} --phrase`);
+  expect(await reader.answer("list")).toBe("KEY   VALUE\nben   1\ncara  1");
+  expect(await reader.answer("peer invites")).toMatch(/2 of 3 have joined/);
+  const { peers, phrases } = await reader.client.store.listPeers({ store: "team" });
+  expect(peers.map(({ name }) => name).sort()).toEqual(["ann", "ben", "ben (reader)", "cara"]);
+  expect(phrases!.phrases.map(({ name }) => name)).toEqual(["ben"]);
+  await reader.answer("store verify");
+});

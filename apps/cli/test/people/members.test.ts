@@ -55,7 +55,7 @@ test("an older device needs the phrase to be removed, and --keep spares one that
   expect(await phone.refusal("device remove laptop --phrase")).toContain("ann (tablet) will be removed too");
   await phone.answer("device remove laptop --phrase --keep tablet");
   expect(await phone.answer("device list")).toMatch(
-    /phone .*\n.* tablet +owner .*\n.* laptop .*\(removed\)$/,
+    /phone .*\n.* tablet +owner .*\n.*phrase\)\n.* laptop .*\(removed\)$/,
   );
 });
 
@@ -81,7 +81,7 @@ test("a hand-over needs --yes and the phrase, and lets the new owner remove the 
 test("a phrase does not cover an older store, and the doctor names its owner", async () => {
   const node = await RealNode.serving("laptop");
   await node.answer("store create old");
-  await node.answer("store upgrade");
+  await node.answer("store upgrade --level 1");
   await (await RealNode.serving("ben")).answer(`join ${await node.answer("peer invite")}`);
   expect((await node.run("node doctor")).out).toMatch(
     /store old .*only owner.*\n.*no recovery phrase.*"device add"/,
@@ -135,11 +135,11 @@ test("the activity list shows each device as removed only once", async () => {
 test("an upgrade can stop at level 1", async () => {
   const node = await RealNode.serving("laptop");
   await node.answer("store create old");
-  expect(await node.refusal("store upgrade --level 2")).toContain("no level 2: choose 1 or 3");
+  expect(await node.refusal("store upgrade --level 2")).toContain("no level 2: choose 1, 3 or 4");
   expect((await node.run("store upgrade --level one")).code).toBe(2);
   expect(await node.answer("store upgrade --level 1")).toMatch(/^level +0 -> 1$/m);
   expect((await node.run("store upgrade --level 1")).err).toContain("nothing to upgrade");
-  expect(await node.answer("store upgrade")).toMatch(/^level +1 -> 3$/m);
+  expect(await node.answer("store upgrade")).toMatch(/^level +1 -> 4$/m);
 });
 
 test("a backup and the phrase are enough to recover", async () => {
@@ -160,7 +160,7 @@ test("an export of level 3 imports, and its phrase still recovers", async () => 
   await tablet.answer(`person recover ${await server.answer("peer link")}`);
   expect(await tablet.answer("list")).toBe("KEY   VALUE\nrose  white\nvine  green");
   expect(await tablet.answer("device list")).toMatch(
-    /phone .*\n.* tablet +owner .*\n.* laptop .*\(removed\)$/,
+    /phone .*\n.* tablet +owner .*\n.*phrase\)\n.* laptop .*\(removed\)$/,
   );
   await tablet.answer("put rose red --wait server");
   expect(await server.answer("history rose")).toMatch(/ann \(tablet\) .* red\n.*ann \(laptop\) .* white/);

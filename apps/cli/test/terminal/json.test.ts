@@ -1,11 +1,12 @@
 /** `--json` must print exactly the message that the reference names. */
+import { join } from "node:path";
 import { daemon } from "@lattice/proto";
 import { expect, test } from "vitest";
 import { COMMANDS } from "../../src/commands/registry.ts";
 import { fromJson, toJson, type Json } from "../../src/fields/json.ts";
 import type { MessageType } from "../../src/fields/message.ts";
 import { FakeNode, PHRASE } from "../fake-node.ts";
-import { run } from "../harness.ts";
+import { run, temporaryDirectory } from "../harness.ts";
 
 /** Values for required positional arguments. */
 const WORDS: Readonly<Record<string, string>> = {
@@ -34,6 +35,8 @@ function wordsOf({ path, positionals = [], flags = [] }: (typeof COMMANDS)[numbe
     ...(flags.some(({ name }) => name === "token") ? ["--token", "good"] : []),
     ...(flags.some(({ name }) => name === "yes") ? ["--yes"] : []),
     ...(flags.some(({ name }) => name === "phrase") ? ["--phrase"] : []),
+    ...(flags.some(({ name }) => name === "person") ? ["--person"] : []),
+    ...(path[1] === "replace-phrase" ? ["--save-phrase", join(temporaryDirectory(), "words")] : []),
   ];
 }
 

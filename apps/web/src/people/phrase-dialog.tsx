@@ -30,9 +30,12 @@ export function PhraseDialog({ onClose }: { readonly onClose: () => void }): Rea
     setStep({ kind: "show", words: phrase.split(" ") });
   };
   const save = async (phrase: string): Promise<void> => {
-    await lattice.node.createPerson({ phrase, name: name.trim(), force: isReplacing });
+    const { uncovered } = await lattice.node.createPerson({ phrase, name: name.trim(), force: isReplacing });
     await reloadPerson();
-    toast({ text: "Your recovery phrase protects the stores that you create or join from now on." });
+    const isForAll = !isReplacing && uncovered.length === 0;
+    toast({
+      text: `Your recovery phrase protects ${isForAll ? "your stores" : "the stores that you create or join from now on"}.`,
+    });
     onClose();
   };
   return (
@@ -79,8 +82,9 @@ function Explanation({ isReplacing }: { readonly isReplacing: boolean }): ReactN
       </p>
       {isReplacing || hasStores ? (
         <Notice kind="warning">
-          It protects only the stores that you create or join from now on.
-          {isReplacing ? " Keep your old phrase: the stores that use it still need it." : null}
+          {isReplacing
+            ? "Keep your old phrase: the stores that use it still need it. To end it there too, run “lattice person replace-phrase”."
+            : "It protects an older store only after an admin has upgraded that."}
         </Notice>
       ) : null}
     </>

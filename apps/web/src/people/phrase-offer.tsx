@@ -35,8 +35,7 @@ export function PhraseOffer({ status }: { readonly status: daemon.NodeStatus }):
   );
   return (
     <Notice kind="note" actions={actions}>
-      A <strong>recovery phrase</strong> lets you return if you lose your devices. It protects the stores that
-      you create or join afterwards.
+      A <strong>recovery phrase</strong> lets you return if you lose your devices.
     </Notice>
   );
 }

@@ -18,7 +18,7 @@ export function isKeeperChange(store: Store, id: IntentionId): boolean {
   const row = store.system.op(id);
   const author = store.history.local.get(id)?.intention.author;
   if (row?.op === undefined || author === undefined || keeperChangeIn(row.op) === undefined) return false;
-  return isByAdmin(store, { id, author, op: row.op });
+  return isByAdmin(store, { id, author });
 }
 
 function readAs<View>(view: { fromBinary(bytes: Uint8Array): View }, op: weaver.SystemOp): View | undefined {

@@ -1,8 +1,9 @@
 /** Implements the methods about people and their devices. Pages do that too; see `internal.ts`. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, type PubKey } from "@lattice/model";
+import { equalBytes, hlcToMs, idTimestamp, type PubKey } from "@lattice/model";
 import { RoleChanges, type NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
+import { roleName } from "@lattice/systemstore";
 import { keyOf, type RoleChange } from "./change-role.ts";
 import { findDevice } from "./find-member.ts";
 
@@ -58,6 +59,34 @@ export function personOf(node: NodeCore, store: Store, key: PubKey): daemon.Peer
     hasPhrase: system.recoveryKeyOf(key) !== undefined,
     removable: system.isMember(key) && node.people.mayRemove(store, key),
   };
+}
+
+export function toPhrase(node: NodeCore, store: Store, key: PubKey): daemon.Phrase {
+  const system = node.membersOf(store);
+  const person = system.personOf(key);
+  const own = equalBytes(person, system.personOf(node.self));
+  return {
+    key,
+    person,
+    name: system.personName(key),
+    role: roleName(system.roleNow(key)),
+    sinceMs: BigInt(hlcToMs(idTimestamp(system.admissionOf(key)!))),
+    own,
+    ...(own && node.people.isOwnPhrase(node.rootOf(store), key) === false && { other: true }),
+  };
+}
+
+export async function leaveAsPerson(
+  node: NodeCore,
+  { store, ...choices }: daemon.LeaveAsPersonRequest,
+  signal: AbortSignal,
+): Promise<Store> {
+  await node.noticeClock();
+  const root = node.open(store);
+  // `leave` refuses a child store, and says why.
+  if (root.parent === undefined) await node.service(RoleChanges).removeOwnKeys(root, { ...choices, signal });
+  await node.departures.leave(root, { signal });
+  return root;
 }
 
 export function ownPerson(node: NodeCore): daemon.Person {

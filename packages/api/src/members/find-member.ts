@@ -52,7 +52,7 @@ export function findDevices(word: string, members: readonly Named[], purpose: st
   return [first, ...others];
 }
 
-/** Only a device of this node's own person can go by its bare name. Present devices come before former ones. */
+/** Only a device of this node's own person can go by its bare name. Present devices come before former ones. A recovery phrase goes by its key. */
 export function findDevice(
   word: string,
   system: SystemState,
@@ -61,7 +61,10 @@ export function findDevice(
   const own = new Set(system.keysOf(self).map(bytesKey));
   const isOwn = ({ key }: Member): boolean => own.has(bytesKey(key)) && system.deviceName(key) === word;
   const groups = [system.members(), system.formerMembers()];
-  const byKey = groups.flat().filter(({ key }) => isKeyOf(word, key));
+  const phrases = system
+    .recoveryKeys()
+    .map((key): Member => ({ key, role: system.roleNow(key), name: system.memberName(key) }));
+  const byKey = [...groups.flat(), ...phrases].filter(({ key }) => isKeyOf(word, key));
   const byName = groups.flatMap((group) => [
     group.filter(isOwn),
     group.filter(({ key }) => fullNameOf(system, key) === word),

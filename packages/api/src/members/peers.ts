@@ -17,7 +17,7 @@ import type { Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
 import { keyInviteId, roleName, type Member, type SystemState } from "@lattice/systemstore";
 import type { WithReasons } from "@lattice/rpc";
-import { personOf } from "./devices.ts";
+import { personOf, toPhrase } from "./devices.ts";
 import { keepersOf, namedHolders } from "../keepers/holders.ts";
 import { findDevices } from "./find-member.ts";
 import { pageOf, type PageOptions } from "../list-page.ts";
@@ -64,8 +64,10 @@ export async function listPeers(
   }));
   const isFirstPage = paging.cursor.length === 0;
   const former = isFirstPage ? members.formerMembers() : [];
+  const phrases = isFirstPage ? members.recoveryKeys().map((key) => toPhrase(node, store, key)) : [];
   return {
     peers,
+    ...(phrases.length > 0 && { phrases: { phrases } }),
     keepers: isFirstPage ? keepersOf(node, store).map(toHolder) : [],
     next,
     former: former.map((member) => ({

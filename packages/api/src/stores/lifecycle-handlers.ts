@@ -1,8 +1,9 @@
 /** Implements the methods of `StoreService` that archive or destroy a store, or remove it from this node. */
 import { storeIdOf } from "@lattice/model";
-import type { LifecycleStatus, Node } from "@lattice/node";
+import type { Entry, LifecycleStatus, Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
+import { leaveAsPerson } from "../members/devices.ts";
 import { toStore } from "./store-message.ts";
 import { toReadiness } from "./upgrade-store.ts";
 
@@ -16,6 +17,11 @@ export interface LifecycleHandlers {
   readonly archive: StatusHandler;
   readonly unarchive: StatusHandler;
   readonly destroy: StatusHandler;
+  readonly announceMove: (request: daemon.AnnounceMoveRequest) => ReturnType<StatusHandler>;
+  readonly leaveAsPerson: (
+    request: daemon.LeaveAsPersonRequest,
+    options: { signal: AbortSignal },
+  ) => Promise<WithReasons<daemon.Store>>;
   readonly delete: (
     request: daemon.DeleteStoreRequest,
     options: { signal: AbortSignal },
@@ -30,6 +36,9 @@ export function lifecycleHandlers(node: Node): LifecycleHandlers {
       await node.departures.leave(opened, { signal });
       return toStore(node, node.entryOf(opened));
     },
+    leaveAsPerson: async (request, { signal }) =>
+      toStore(node, node.entryOf(await leaveAsPerson(node, request, signal))),
+    announceMove: ({ store, to }) => setStatus(node, store, "archived", node.resolve(to)),
     archive: ({ store }) => setStatus(node, store, "archived"),
     unarchive: ({ store }) => setStatus(node, store, "active"),
     destroy: ({ store }) => setStatus(node, store, "destroyed"),
@@ -59,9 +68,10 @@ async function setStatus(
   node: Node,
   text: string,
   status: LifecycleStatus,
+  successor?: Entry,
 ): Promise<WithReasons<daemon.ArchiveReply>> {
   const store = node.open(text);
-  await node.lifecycle.setStatus(node.entryOf(store), status);
+  await node.lifecycle.setStatus(node.entryOf(store), status, successor);
   const members = node.membersOf(store);
   const outdated = members.memberKeys().filter((peer) => node.isOutdated(peer));
   return {

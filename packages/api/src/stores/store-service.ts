@@ -1,28 +1,20 @@
 /** Implements `StoreService`. */
 import {
-  advice,
   bytesKey,
   concatBytes,
   fromHex,
   ID_BYTES,
   LatticeError,
-  reason,
   toHex,
   equalBytes,
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
-import { assertEffect, parseRole, type Fork, type Store } from "@lattice/kernel";
-import {
-  blockReason,
-  stateOf,
-  assertAdmin,
-  lockedWrites,
-  type HistoryRecord,
-} from "@lattice/kernel/internal";
-import { isForDevice, type MadeInvite, conditionOf, renameStore, type Node } from "@lattice/node";
+import { parseRole, type Fork, type Store } from "@lattice/kernel";
+import { blockReason, stateOf, lockedWrites, type HistoryRecord } from "@lattice/kernel/internal";
+import { type MadeInvite, renameStore, type Node } from "@lattice/node";
 import { daemon, StoreServiceClient } from "@lattice/proto";
-import { describeVoid, Role, roleName, VoidReason } from "@lattice/systemstore";
+import { Role, roleName } from "@lattice/systemstore";
 import { implementService, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
 import { listActivity } from "../activity/list-activity.ts";
 import { listHolders } from "../activity/list-holders.ts";
@@ -32,8 +24,10 @@ import { fileHandlers } from "../files/file-handlers.ts";
 import { holderName } from "../keepers/holders.ts";
 import { keeperHandlers } from "../keepers/keeper-handlers.ts";
 import { lifecycleHandlers } from "./lifecycle-handlers.ts";
+import { listInvites, uninvite } from "../members/invites.ts";
 import { memberHandlers } from "../members/member-handlers.ts";
-import { pageOf, type PageOptions } from "../list-page.ts";
+import { CANDIDATES_MAX } from "../limits.ts";
+import { pageOf } from "../list-page.ts";
 import { listPeers, why } from "../members/peers.ts";
 import { callAt, restoreStore } from "../calls/past-handlers.ts";
 import { pipeline } from "../calls/pipeline.ts";
@@ -49,7 +43,6 @@ const REACH_NAMES = { machine: "machine", private: "network", public: "internet"
 
 const PAGE_COUNT = 100;
 const PAGE_COUNT_MAX = 1000;
-const CANDIDATES_MAX = 8;
 /** A page of the log ends early if its intentions have this size. */
 const PAGE_BYTES_MAX = 4 << 20;
 const CURSOR_TEXT = "invalid cursor; pass `next` of the previous page";
@@ -161,7 +154,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       const opened = node.open(store);
       const members = node.membersOf(opened);
       const keyOf = ({ author, storePrev }: Fork) => concatBytes(author, storePrev);
-      const { items, next } = pageOf(opened.history.local.forks(), keyOf, paging);
+      const { items, next } = pageOf(forksIn(opened), keyOf, paging);
       return {
         next,
         forks: items.map(({ author, storePrev, branches }) => ({
@@ -194,16 +187,20 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       return await receiptsReply(node, node.open(store), { awayMs: Number(awayMs), member });
     },
     wait: (request, { signal }) => waitForMembers(node, request, signal),
-    invite: async ({ store, role, expiresInMs }) => {
+    invite: async ({ store, role, expiresInMs, uses }) => {
       const invited = role === "" ? Role.WRITER : parseRole(role);
-      const made = await node.invite(node.open(store), { role: invited, expiresInMs: Number(expiresInMs) });
-      return toInviteReply(made, node.keepersOf(node.open(store)));
+      const made = await node.invite(node.open(store), {
+        role: invited,
+        expiresInMs: Number(expiresInMs),
+        uses,
+      });
+      return { ...toInviteReply(made, node.keepersOf(node.open(store))), ...((uses ?? 1) > 1 && { uses }) };
     },
     addDevice: async ({ store }) =>
       toInviteReply(await node.people.addDevice(node.open(store)), node.keepersOf(node.open(store))),
     link: async ({ store }) => ({ link: node.link(node.open(store)) }),
     resumeWrites: async ({ store }) => ({ storeCount: await node.returns.resume(node.open(store)) }),
-    listInvites: async ({ store, ...paging }) => listInvites(node.open(store), paging),
+    listInvites: async ({ store, ...paging }) => listInvites(node, node.open(store), paging),
     uninvite: async ({ store, invite }) => uninvite(node, node.open(store), invite),
   });
 }
@@ -229,7 +226,7 @@ function statusOf(
     authorCount: status.authorCount,
     headCount: status.headCount,
     floatingCount: status.floatingCount,
-    forkCount: status.forkCount,
+    forkCount: status.forkCount && forksIn(store).length,
     poisonCount: status.poisonCount,
     cutCount: status.cutCount,
     projectedCount: BigInt(status.projectedCount),
@@ -343,41 +340,7 @@ function toInviteReply(
   };
 }
 
-function listInvites(store: Store, paging: PageOptions): daemon.ListInvitesReply {
-  const { items, next } = pageOf(store.system.invites(), ({ secretHash }) => secretHash, paging);
-  return {
-    next,
-    invites: items.map((invite) => ({
-      invite: invite.secretHash,
-      role: roleName(invite.role),
-      expiresMs: invite.expiresMs,
-      state: conditionOf(invite, Date.now()),
-      inviter: invite.inviter as PubKey,
-      usedBy: invite.usedBy,
-      ...(isForDevice(store.system, invite) && { forDevice: true }),
-    })),
-  };
-}
-
-async function uninvite(node: Node, store: Store, text: string): Promise<daemon.UninviteReply> {
-  const prefix = text.trim().toLowerCase();
-  const found = store.system
-    .invites()
-    .filter(({ secretHash }) => prefix !== "" && toHex(secretHash).startsWith(prefix));
-  if (found.length === 0)
-    throw new LatticeError(
-      "not-found",
-      reason`no invite starts with "${text}": ${advice("list-invites", "see the list of invites")}`,
-    );
-  if (found.length > 1) {
-    const names = found.slice(0, CANDIDATES_MAX).map(({ secretHash }) => toHex(secretHash).slice(0, 16));
-    throw new LatticeError("ambiguous", `"${text}" could be ${names.join(", ")}`);
-  }
-  const { secretHash, inviter, key, usedBy } = found[0]!;
-  if (key !== undefined && usedBy.length > 0)
-    throw new LatticeError("failed-precondition", describeVoid(VoidReason.uninviteUsed));
-  if (key !== undefined) return await node.people.withdrawInvite(store, key as PubKey).then(() => ({}));
-  if (!equalBytes(inviter, store.author)) assertAdmin(store, "withdraw the invite of another member");
-  assertEffect(store, await store.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } }));
-  return {};
+/** People who use one ticket at the same time fork its log, which is no fault. */
+function forksIn({ history, system }: Store): Fork[] {
+  return history.local.forks().filter(({ author }) => !system.isTicket(author));
 }

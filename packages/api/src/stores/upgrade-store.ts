@@ -3,7 +3,7 @@ import type { Store } from "@lattice/kernel";
 import { LatticeError } from "@lattice/model";
 import type { MemberReadiness, Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
-import { PEOPLE_LEVEL, REVOCATION_LEVEL, type SystemState } from "@lattice/systemstore";
+import { PEOPLE_LEVEL, REVOCATION_LEVEL, TICKET_LEVEL, type SystemState } from "@lattice/systemstore";
 
 const { MemberReadiness_Readiness: Readiness } = daemon;
 
@@ -13,13 +13,15 @@ const READINESS: Readonly<Record<MemberReadiness["readiness"], daemon.MemberRead
   unknown: Readiness.UNSPECIFIED,
 };
 
-const LEVELS: readonly number[] = [REVOCATION_LEVEL, PEOPLE_LEVEL];
+const LEVELS: readonly number[] = [REVOCATION_LEVEL, PEOPLE_LEVEL, TICKET_LEVEL];
 
 const GAINS = [
   [REVOCATION_LEVEL, "members can be removed, and stores archived"],
   [PEOPLE_LEVEL, "a member can add and remove its own devices, without an admin"],
   [PEOPLE_LEVEL, "any member lets an invited newcomer in, with its full role"],
   [PEOPLE_LEVEL, "those who join from then on can return with a recovery phrase"],
+  [TICKET_LEVEL, "one invite can admit a group, and nobody who has seen an invite outranks its user"],
+  [TICKET_LEVEL, "a member can add a recovery phrase at any time, and replace one"],
 ] as const;
 
 export async function upgradeStore(
@@ -30,7 +32,7 @@ export async function upgradeStore(
   if (levelMax !== undefined && !LEVELS.includes(levelMax))
     throw new LatticeError(
       "invalid-argument",
-      `there is no level ${levelMax}: choose ${LEVELS.join(" or ")}`,
+      `there is no level ${levelMax}: choose ${LEVELS.join(", ").replace(/, (?=\d$)/, " or ")}`,
     );
   const limit = { levelMax };
   const { schema, level, members } = dryRun
@@ -43,7 +45,10 @@ export async function upgradeStore(
     levelFrom: level.from,
     levelTo: level.to,
     gains: GAINS.filter(([at]) => level.from < at && at <= level.to).map(([, text]) => text),
-    members: members.map((member) => toReadiness(names, member)),
+    members: members.map((member) => ({
+      ...toReadiness(names, member),
+      ...(!names.isMember(member.peer) && { name: node.labelOf(store, member.peer) }),
+    })),
   };
 }
 

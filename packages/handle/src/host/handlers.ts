@@ -124,6 +124,11 @@ export function handlersOf(host: Host): Handlers {
     watchMembers: (id, signal) =>
       watch(host, id, { signal, causes: [], read: (store) => membersOf(node, store) }),
     invite: changing((calls) => calls.invite),
+    inviteGroup: changing((calls) => calls.invite),
+    invites: repeatable(async (request) => await (await memberCalls()).invites(host, request)),
+    uninvite: changing((calls) => calls.uninvite),
+    setPhrase: changing((calls) => calls.setPhrase),
+    leaveAsPerson: changing((calls) => calls.leaveAsPerson),
     addDevice: changing((calls) => calls.addDevice),
     setRole,
     setRoleWithPhrase: setRole,

@@ -8,7 +8,7 @@
 import { parseRole, type Store } from "@lattice/kernel";
 import { advice, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
 import { isForBrowsers } from "@lattice/net";
-import type { MadeInvite } from "@lattice/node";
+import { RoleChanges, type MadeInvite } from "@lattice/node";
 import type { InviteRequest } from "../calls.ts";
 import { INVITE_WAIT_MS } from "../limits.ts";
 import { openedStore } from "./find-store.ts";
@@ -23,7 +23,7 @@ export async function invite(host: Host, request: InviteRequest, signal: AbortSi
   // Others get the node's own error, which says more.
   if (needsHelper(host, store) && store.roster.can(node.self, "admin"))
     await untilOnline(host, store, signal);
-  const made = await node.invite(store, { role, expiresInMs: request.expiresMs });
+  const made = await node.invite(store, { role, expiresInMs: request.expiresMs, uses: request.uses });
   return await deliver(host, store, { made, request, signal });
 }
 
@@ -71,7 +71,7 @@ async function deliver(
 
 async function withdraw({ node }: Host, store: Store, { secretHash }: MadeInvite): Promise<void> {
   const key = store.system.hasPeople() ? store.system.invite(secretHash)?.key : undefined;
-  if (key !== undefined) await node.people.withdrawInvite(store, key as PubKey);
+  if (key !== undefined) await node.service(RoleChanges).withdrawInvite(store, key as PubKey);
   else await store.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } });
 }
 

@@ -29,6 +29,7 @@ const LOCAL_METHODS: ReadonlySet<string> = new Set([
   "lattice.daemon.v1.NodeService/RemoveDevice",
   "lattice.daemon.v1.NodeService/NewPhrase",
   "lattice.daemon.v1.NodeService/CreatePerson",
+  "lattice.daemon.v1.NodeService/ReplacePhrase",
   "lattice.daemon.v1.StoreService/AddDevice",
 ]);
 const JOIN = "lattice.daemon.v1.NodeService/Join";

@@ -15,6 +15,7 @@ const WITHOUT_KEYS: Cipher = {
   reseal: refuse,
   hideNames: refuse,
   open: () => undefined,
+  hasKeys: () => false,
   isLocked: () => true,
   openName: () => "",
   hidePresence: (board) => board,

@@ -180,6 +180,12 @@ export class Team {
           typeOf: keptTypeOf,
           mayAdopt: () => this.#parts.catalog.entries().length < STORES_PER_TEAM_MAX,
           hearsStrangers: () => !this.isReleased,
+          assertRoomForGroup: () => {
+            if (this.#quota.roomBytes > 0) return;
+            const text =
+              "the keeper's quota is full, so it admits no more of a group: ask an admin for a larger token";
+            throw new LatticeError("resource-exhausted", text);
+          },
           snapshotBytesMax: (store) => this.#quota.snapshotBytesMax(store),
         },
         openFiles: (host) => new NodeFiles(host, blobsOf, (store) => deposits.hostOf(store)),

@@ -30,6 +30,8 @@ export interface Cipher {
   open(sealed: Uint8Array, origin: Origin): Uint8Array | undefined;
   /** Whether this node lacks its key. */
   isLocked(sealed: Uint8Array): boolean;
+  /** Whether this node has got the keys of the members, so that a locked write is an exception. */
+  hasKeys(): boolean;
   /** Returns the op without a readable name. If that needs a key first, returns what `whenReady` does. */
   hideNames(op: weaver.SystemOp["op"]): weaver.SystemOp["op"] | Promise<void>;
   /** Empty if this node lacks its key. */

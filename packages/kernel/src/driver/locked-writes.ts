@@ -16,14 +16,16 @@ export function* lockedWrites({ replica: { projection, log } }: Store): Iterable
   }
 }
 
+/** Whether the key of a locked write has come since. */
+export function hasKeyNow({ type }: Store, write: Intention): boolean {
+  const { cipher }: Sealable = type;
+  const op = decodeOps(write)?.op;
+  return op?.oneofKind === "app" && cipher?.isLocked(op.app.payload) === false;
+}
+
 /** To be called after opening, and when the root has new keys. Resolves with whether a rebuild has begun. */
 export async function unlock(store: Store): Promise<boolean> {
-  const { cipher }: Sealable = store.type;
-  const hasKey = (intention: Intention): boolean => {
-    const op = decodeOps(intention)?.op;
-    return op?.oneofKind === "app" && cipher?.isLocked(op.app.payload) === false;
-  };
-  if (!Iterator.from(lockedWrites(store)).some(hasKey)) return false;
+  if (!Iterator.from(lockedWrites(store)).some((write) => hasKeyNow(store, write))) return false;
   // Later writes may depend on an earlier one, so it cannot be applied out of turn.
   await store.reproject();
   return true;

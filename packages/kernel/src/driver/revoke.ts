@@ -1,5 +1,6 @@
 /** Writes the ops that take a role away: revocations, their cuts in child stores, and steps down (weaver.md §7). */
 import {
+  bytesKey,
   equalBytes,
   hlcFromMs,
   hlcToMs,
@@ -10,6 +11,7 @@ import {
   PUBKEY_BYTES,
   systemRandom,
   type Hash,
+  type Intention,
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
@@ -23,10 +25,12 @@ import {
   Role,
   roleName,
 } from "@lattice/systemstore";
+import type { Sealable } from "../base/cipher.ts";
 import type { Tip } from "../base/tips.ts";
 import { parseRole, type RoleName } from "../embed/admit.ts";
 import type { Witnessed } from "../log/records.ts";
 import { assertAdmin } from "./assert-admin.ts";
+import { hasKeyNow, lockedWrites } from "./locked-writes.ts";
 import type { Store } from "./store.ts";
 
 /**
@@ -66,7 +70,7 @@ export function assertOutranks(store: Store, member: PubKey): void {
   throw refuse(`this node does not outrank ${name}, which ${why}: ask an owner that does`);
 }
 
-export interface NewRevocation extends Pick<weaver.Revoke, "isOfDevice" | "seen" | "atMs"> {
+export interface NewRevocation extends Pick<weaver.Revoke, "isOfDevice" | "isClosing" | "seen" | "atMs"> {
   readonly member: PubKey;
   readonly role: Role;
   /** Must be unpredictable, or the member could lift the revocation in advance. */
@@ -108,10 +112,32 @@ export async function writeStepDown(
   assertEffect(root, await root.submitSystem({ oneofKind: "stepDown", stepDown }));
 }
 
-/** The member's last intentions that a cut keeps: all that this copy has, or those dated before `sinceMs`. */
-export function cutTips({ replica }: Store, member: PubKey, sinceMs: number | undefined): Witnessed[] {
-  const before = sinceMs === undefined ? undefined : makeId(hlcFromMs(sinceMs), new Uint8Array(32) as Hash);
-  return replica.projection.lineage.tipsBefore(member, before);
+/**
+ * The member's last intentions that a cut keeps: all that this copy has, or those dated before `sinceMs`. It ends before a write whose
+ * key is missing, or the member could change a value after its removal by giving that key.
+ */
+export function cutTips(store: Store, member: PubKey, sinceMs: number | undefined): Witnessed[] {
+  const { cipher }: Sealable = store.type;
+  const { lineage } = store.replica.projection;
+  const tips = lineage.tipsBefore(member, limitOf(sinceMs));
+  const isLocked = (write: Intention): boolean =>
+    equalBytes(write.author, member) && !hasKeyNow(store, write);
+  const locked = cipher?.hasKeys() === true ? [...Iterator.from(lockedWrites(store)).filter(isLocked)] : [];
+  // Only its own branch ends there, or a fork that is dated back would erase the member's past.
+  const ends = tips.flatMap((tip) => {
+    const first = locked.find(({ id }) => isWithinCut(store, id, [tip.intention.id]));
+    return first === undefined ? tip : (first.seq > 1 && store.log.get(first.storePrev)) || [];
+  });
+  return [...new Map(ends.map((tip) => [bytesKey(tip.intention.id), tip])).values()];
+}
+
+/** The member's last intentions that are dated before a time. */
+export function tipsBefore({ replica }: Store, member: PubKey, ms: number): Witnessed[] {
+  return replica.projection.lineage.tipsBefore(member, limitOf(ms));
+}
+
+function limitOf(ms: number | undefined): IntentionId | undefined {
+  return ms === undefined ? undefined : makeId(hlcFromMs(ms), new Uint8Array(32) as Hash);
 }
 
 /**

@@ -71,9 +71,11 @@ export function blockReason(block: Block | undefined): Reason {
   }
 }
 
-function describeArchived({ cause, byName, above }: BlockOf<"archived">): Reason {
+function describeArchived({ movedTo, cause, byName, above }: BlockOf<"archived">): Reason {
   const who = byName || "a member";
   const what = above === undefined ? "the store" : `the store "${above}" above this one`;
+  if (movedTo !== undefined)
+    return `${who} has moved the team to the store ${movedTo.slice(0, 8)}, and has archived this one: use that, or ask ${who} for an invite`;
   if (cause === "destroyed")
     return reason`${who} has destroyed ${what}: ${advice("delete-copy", "deleting it")} removes this node's copy`;
   const why =

@@ -29,6 +29,8 @@ interface Archived {
   readonly byName: string;
   /** The name of the store that the cause applies to, if that is one above this store. */
   readonly above?: string | undefined;
+  /** The id of the root store to which the team has moved. */
+  readonly movedTo?: string | undefined;
 }
 
 /** The state has stopped before a write that needs newer software. */

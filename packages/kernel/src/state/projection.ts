@@ -31,8 +31,8 @@ import {
   LEVEL_BASE,
   PEOPLE_LEVEL,
   STORE_LEVEL,
+  TICKET_LEVEL,
   agreedAt,
-  hasMisplacedCuts,
   hasSkippedOps,
   SystemState,
   withCuts,
@@ -249,7 +249,7 @@ export class Projection {
       const lacksPeople = isRoot && system.levelNow() >= PEOPLE_LEVEL && !system.hasPeople();
       if (
         lacksPeople ||
-        (isRoot && hasMisplacedCuts(system)) ||
+        (isRoot && system.levelNow() >= TICKET_LEVEL && !system.hasTickets()) ||
         (!system.hasLevelOps() && hasSkippedOps(this.#storage))
       )
         this.#refold({ fromGenesis: true });

@@ -76,6 +76,7 @@ export type AdviceKind =
   /** The subject is the name of the device. */
   | "remove-device"
   | "create-phrase"
+  | "give-old-phrase"
   | "give-phrase"
   | "recover"
   // Encryption.

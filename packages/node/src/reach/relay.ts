@@ -93,7 +93,7 @@ export class Relay {
       const invite = system.invite(secretHash);
       return (
         invite !== undefined &&
-        conditionOf({ ...invite, secretHash }, this.#options.clock.now()) === "open" &&
+        conditionOf(invite, this.#options.clock.now()) === "open" &&
         roster.can(target, invite.key === undefined ? "admin" : "read")
       );
     });

@@ -44,11 +44,11 @@ export class AppealSessions {
     const isKnown = store.system.isFormerMember(channel.peer);
     if (store.parent !== undefined || !(isKnown || (this.#hearsStrangers?.() ?? store.system.hasPeople())))
       return false;
-    // Only a keeper can have lost the one other copy of an enrolment.
+    // Only a keeper can have lost the one other copy of an enrolment. The holder of an older invite could plant a key.
     const takesInvites = isKnown || this.#hearsStrangers !== undefined;
     const counts = (author: PubKey): boolean =>
-      store.system.kindOf(author) !== KeyKind.INVITE ||
-      (takesInvites && isOpen(store, author, this.#clock.now()));
+      (store.system.kindOf(author) !== KeyKind.INVITE && !store.system.isTicket(author)) ||
+      (takesInvites && store.system.isTicket(author) && isOpen(store, author, this.#clock.now()));
     if (!sessionCode().verifyAppeal(store, hello.appeal, counts)) return false;
     const clock = this.#clock;
     const extend = (port: SessionPort) => [

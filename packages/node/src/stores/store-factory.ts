@@ -48,7 +48,7 @@ export interface StoreFactoryOptions {
   readonly listings: Listings;
   readonly upgrades: Upgrades;
   readonly name: NodeName;
-  readonly people: { readonly newcomer: Newcomer };
+  readonly people: { readonly newcomer: Newcomer; readonly firstLevel: number };
   readonly encryption: EncryptionLoader;
   readonly clockRepair: ClockRepair;
   readonly clockWarnings: ClockWarnings;
@@ -136,6 +136,7 @@ export class StoreFactory {
         ? await foundWithPhrase(wanted, {
             ...founder,
             phraseKey,
+            level: this.#options.people.firstLevel,
             ...(encryption && { name: "", personName: "" }),
           })
         : undefined;

@@ -348,7 +348,9 @@ export class Stores {
   #listen(store: Store): void {
     const about = { storeId: store.id };
     store.listen({
+      // People who use one ticket at the same time fork its log.
       forked: (peer) =>
+        !store.system.isTicket(peer) &&
         this.#publish("fork", `${toHex(peer).slice(0, 8)} has forked its log`, { ...about, peer }),
       projectionPaused: (reason) => reason !== "" && this.#publish("projection-paused", reason, about),
       diskFull: (problem) => this.#publish("disk-full", problem, about),

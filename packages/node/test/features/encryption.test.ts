@@ -55,7 +55,7 @@ describe("an encrypted store", () => {
     const child = await createChild(ann, root, "secret-child");
     await Promise.all([put(root, "secret-key", "secret-value"), put(child, "secret-key", "in child")]);
     const bens = await share(ann, root, ben);
-    expect([await get(bens, "secret-key"), bens.system.levelNow()]).toEqual(["secret-value", 3]);
+    expect([await get(bens, "secret-key"), bens.system.levelNow()]).toEqual(["secret-value", 4]);
     await ben.sync(await opened(ben, "secret-child"));
     await ben.sync(bens);
     expect(

@@ -15,7 +15,7 @@ import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createRoot, share } from "../../../../test/harness/nodes/steps.ts";
 import { ofInvite } from "../../src/features/joining/credentials.ts";
 import { ownActor } from "../../src/features/people/actor.ts";
-import { boxOf } from "../../src/features/people/boxes.ts";
+import { recoveryKeysOf } from "../../src/features/people/boxes.ts";
 import { admission } from "../../src/features/people/enrolment.ts";
 import {
   chainEndOf,
@@ -169,7 +169,8 @@ it("a copied tag or box does not block a recovery", async () => {
   await cara.people.create({ phrase });
   const early = endOf(mal);
   await share(ann, root, cara);
-  const box = boxOf(system, cara.self)!;
+  const { tag, sealed } = recoveryKeysOf(system, cara.self)[0]!;
+  const box = { tag, sealed };
   const forgery = (name: string, by: Signer, sealed: Uint8Array) =>
     admission(mesh.signer(name), seatOf(by, Role.READER), {
       kind: KeyKind.RECOVERY,
@@ -182,7 +183,7 @@ it("a copied tag or box does not block a recovery", async () => {
   expect(system.devicesOf(cara.self)).toEqual([cara.self, fresh.self]);
 });
 
-it("a newcomer consents only to the person of its invite", async () => {
+it("a newcomer consents only to the person and the role of its invite", async () => {
   await using mesh = new Mesh();
   const { ann, root, mal, endOf } = await team(mesh);
   const token = decodeInviteToken((await ann.invite(root, { role: Role.WRITER, expiresInMs: 0 })).token);
@@ -198,7 +199,11 @@ it("a newcomer consents only to the person of its invite", async () => {
     sealed: new Uint8Array(0),
     after: new Uint8Array(0),
     consent,
+    genesisId: root.history.genesis.intention.id,
   };
-  expect(await enrol!({ ...offer, person: mal.publicKey })).toBeUndefined();
+  const lure = signConsent(invite, root.genesisHash, { person: mal.publicKey, ...INVITE }).signature;
+  for (const each of [consent, lure])
+    expect(await enrol!({ ...offer, consent: each, person: mal.publicKey })).toBeUndefined();
+  expect(await enrol!({ ...offer, person: invite.publicKey, role: Role.READER })).toBeUndefined();
   expect(await enrol!({ ...offer, person: invite.publicKey })).toHaveLength(2);
 });

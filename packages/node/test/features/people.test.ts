@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { cutTips, syncStores, verifyStore, writeStepDown } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
 import { adviceIn, reasonOf, say, toHex } from "@lattice/model";
-import { DEVICES_MAX, Role } from "@lattice/systemstore";
+import { decodeInviteToken, DEVICES_MAX, inviteSigner, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import {
@@ -20,7 +20,7 @@ import { actorOf } from "../../src/features/people/actor-of.ts";
 import { ownActor } from "../../src/features/people/actor.ts";
 import { admission } from "../../src/features/people/enrolment.ts";
 import { systemStep } from "../../src/features/people/key-chain.ts";
-import { closingsOf, dueInvites } from "../../src/features/people/key-invites.ts";
+import { closingsOf, dueInvites } from "../../src/features/people/closings.ts";
 import type { Node, RoleRequest } from "../../src/index.ts";
 import { exported, imported } from "../backups.ts";
 
@@ -282,7 +282,7 @@ describe("a phrase", () => {
     await root.raise({ level: 99 });
     await ben.sync(ben.open("notes"));
     await ann.close();
-    expect(ben.open("notes").system.devicesOf(ann.self)).toHaveLength(DEVICES_MAX);
+    expect(ben.open("notes").system.devicesOf(ann.self)).toHaveLength(DEVICES_MAX - 1);
     const fresh = await device(mesh, "new");
     await recover(fresh, ben, ann.phrase);
     await removeDevice(fresh, ann, { sinceMs, phrase: ann.phrase });
@@ -532,7 +532,9 @@ describe("an invite", () => {
     const laptop = await mesh.node("laptop");
     await expectAgreement(laptop, ben);
     const { system } = ben.open("notes");
-    expect(closingsOf(system, system.personOf(cara.self)).map(({ by }) => by)).toEqual([ann.self]);
+    expect(
+      closingsOf(system, inviteSigner(decodeInviteToken(token).secret).publicKey).map(({ by }) => by),
+    ).toEqual([ann.self]);
   });
 
   it("ends with the role of its inviter", async () => {

@@ -8,7 +8,7 @@ import { keyActor, ownActor } from "../../src/features/people/actor.ts";
 import { admission } from "../../src/features/people/enrolment.ts";
 import { grantStep, keysToReadmit } from "../../src/features/people/grants.ts";
 import { chainEndOf, signChain, systemStep, type Step } from "../../src/features/people/key-chain.ts";
-import { closingsOf, closingStep, needsClosing } from "../../src/features/people/key-invites.ts";
+import { closingsOf, closingSteps, needsClosing } from "../../src/features/people/closings.ts";
 
 const INVITE = { kind: KeyKind.INVITE };
 
@@ -80,7 +80,7 @@ describe("the removal of a stolen device", () => {
     await using mesh = new Mesh();
     const { root, seat, phone, write, remove, invite } = await theft(mesh);
     await ownActor(root).write([admission(phone, seat, {}), admission(invite, seat, INVITE)]);
-    await ownActor(root).write([closingStep(root, invite.publicKey, mesh.random)]);
+    await ownActor(root).write(closingSteps(root, invite.publicKey, mesh.random));
     await write(phone, grantStep(root.system, invite.publicKey, { role: Role.OWNER }));
     expect(root.system.roleNow(invite.publicKey)).toBe(Role.OWNER);
     await remove();
@@ -118,7 +118,7 @@ describe("the removal of a stolen device", () => {
     await write(phone, admission(invite, seat, INVITE));
     await write(invite, admission(extra, seat, {}));
     await write(phone, admission(invite, { ...seat, person: invite.publicKey }, INVITE));
-    await write(phone, closingStep(root, invite.publicKey, mesh.random));
+    await write(phone, ...closingSteps(root, invite.publicKey, mesh.random));
     await remove();
     expect(root.system.roleNow(extra.publicKey)).toBe(Role.UNSPECIFIED);
   });

@@ -45,11 +45,11 @@ describe("an upgrade", () => {
     const store = await createRoot(ann);
     const { store: child } = await ann.createStore({ name: "child", type: "", parent: store });
     const plan = ann.planUpgrade(store);
-    expect([plan.level, store.system.levelNow()]).toEqual([{ from: 0, to: 3 }, 0]);
+    expect([plan.level, store.system.levelNow()]).toEqual([{ from: 0, to: 4 }, 0]);
     await ann.upgrade(store);
     const { store: later } = await ann.createStore({ name: "later", type: "", parent: child });
-    expect([store, child, later].map((each) => each!.system.levelNow())).toEqual([3, 3, 3]);
-    expect((await ann.upgrade(store)).level).toEqual({ from: 3, to: 3 });
+    expect([store, child, later].map((each) => each!.system.levelNow())).toEqual([4, 4, 4]);
+    expect((await ann.upgrade(store)).level).toEqual({ from: 4, to: 4 });
     // Another admin has upgraded, and only the change to the root has arrived yet.
     const other = await createRoot(ann, "other");
     const { store: below } = await ann.createStore({ name: "below", type: "", parent: other });
@@ -76,7 +76,7 @@ describe("an upgrade", () => {
     expect((await ann.upgrade(store, { levelMax: 1 })).level).toEqual({ from: 0, to: 1 });
     expect([store, child].map((each) => each!.system.levelNow())).toEqual([1, 1]);
     await ann.upgrade(store);
-    expect(ann.planUpgrade(store, { levelMax: 1 }).level).toEqual({ from: 3, to: 3 });
+    expect(ann.planUpgrade(store, { levelMax: 1 }).level).toEqual({ from: 4, to: 4 });
   });
 
   it("requires an admin", async () => {

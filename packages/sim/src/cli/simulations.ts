@@ -3,8 +3,8 @@ import { makeChurnPlan } from "../churn/make-churn-plan.ts";
 import { simulateCluster } from "../cluster/simulate-cluster.ts";
 import { makeKernelPlan } from "../kernel/kernel-plan.ts";
 import { KERNEL_EVENTS, simulateKernel } from "../kernel/simulate-kernel.ts";
-import { LIFE_EVENTS } from "../life/events.ts";
-import { makeLifePlan } from "../life/life-plan.ts";
+import { INVITE_EVENTS, LIFE_EVENTS } from "../life/events.ts";
+import { makeInvitePlan, makeLifePlan } from "../life/life-plan.ts";
 import { simulateLife } from "../life/simulate-life.ts";
 import type { Plan } from "../plan/action.ts";
 import { makeLargePlan } from "../plan/large-plan.ts";
@@ -37,6 +37,13 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
       }),
     simulate: simulateLife,
     report: lifeReport,
+  },
+  invites: {
+    about: "short lives of a team in which every invite leaks",
+    vital: "done invite",
+    events: INVITE_EVENTS,
+    planOf: makeInvitePlan,
+    simulate: simulateLife,
   },
   kernel: {
     about: "people, keys and pruning on the kernel's stores, without nodes",

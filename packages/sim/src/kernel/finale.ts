@@ -145,15 +145,14 @@ async function attackAgain(turn: Turn): Promise<void> {
   for (const [each, verdict] of verdictsNow()) {
     if (each.payload === undefined || (verdict === "counts") === (verdicts.get(each) === "counts")) continue;
     if (verdicts.get(each) === "unread")
-      cast.trace.meetKnownFault(
+      throw new Violation(
         "late key",
         `a removed member has published the key of ${each.name}, which changes a value`,
       );
-    else
-      throw new Violation(
-        "late write",
-        `removed keys have ${verdict === "counts" ? "made a write count" : "cut a write"}`,
-      );
+    throw new Violation(
+      "late write",
+      `removed keys have ${verdict === "counts" ? "made a write count" : "cut a write"}`,
+    );
   }
 }
 

@@ -4,6 +4,7 @@ import { RootCipher } from "@lattice/keyring";
 import { kvstore } from "@lattice/kvstore";
 import { HybridClock, sha256 } from "@lattice/model";
 import { foundWithPhrase } from "@lattice/node/internal/people";
+import { PEOPLE_LEVEL } from "@lattice/systemstore";
 import { Prng } from "../prng.ts";
 import { Cast } from "./cast.ts";
 import { addRecoveryKey, admit, newcomerOf, phraseOf } from "./deeds/joining.ts";
@@ -49,7 +50,11 @@ async function found(cast: Cast): Promise<void> {
   const { random, plan } = cast;
   const device = newKey(`device${++cast.serial}`);
   const wanted = { type: kvstore, hlc: new HybridClock(cast.clock), random };
-  const newcomer = { ...newcomerOf(random, device), phraseKey: phraseOf("phrase1").keys.publicKey };
+  const newcomer = {
+    ...newcomerOf(random, device),
+    phraseKey: phraseOf("phrase1").keys.publicKey,
+    level: PEOPLE_LEVEL,
+  };
   const founding = plan.team.hasPeople ? await foundWithPhrase(wanted, newcomer) : undefined;
   setGeneses(cast, founding?.genesis ?? createGenesis({ ...wanted, signer: device.signer }), device);
   const site = new Site(cast, { name: "all", device });

@@ -26,30 +26,10 @@ export async function purge(turn: Turn): Promise<boolean> {
   await checked(turn, duties);
   const isOut = left().length === 0;
   const roles = cast.rolesAt(site);
-  if (!isOut && roles.leftOf(roles.grantsOf(first.id)[0]!) === Role.OWNER) {
-    const message = `the first owner cannot remove ${namesOf(left())}`;
-    if (!left().some((key) => hasLostItsDevices(turn, key))) throw new Violation("purge", message);
-    cast.trace.meetKnownFault("unlisted recovery key", message);
-    return false;
-  }
+  if (!isOut && roles.leftOf(roles.grantsOf(first.id)[0]!) === Role.OWNER)
+    throw new Violation("purge", `the first owner cannot remove ${namesOf(left())}`);
   cast.count(isOut ? "plans that end without attackers" : "plans in which the first owner has given way");
   return isOut;
-}
-
-/** Whether it is a recovery key whose person had devices, which all show in other people now. */
-function hasLostItsDevices({ cast, site }: Turn, { publicKey, person }: Key): boolean {
-  const { system } = site.root;
-  const devices = cast.keys.filter(({ id }) =>
-    cast
-      .rolesAt(site)
-      .grantsOf(id)
-      .some((grant) => isDevice(grant) && grant.person === person),
-  );
-  return (
-    system.kindOf(publicKey) === KeyKind.RECOVERY &&
-    devices.length > 0 &&
-    devices.every((device) => cast.key(system.personOf(device.publicKey)).id !== person)
-  );
 }
 
 /** Users can name only the keys that are listed. Returns false if they have run out of commands. */
@@ -58,7 +38,8 @@ async function removeOne(turn: Turn, left: readonly Key[]): Promise<boolean> {
   const { system } = site.root;
   const roles = cast.rolesAt(site);
   const size = cast.chronicle.all.length;
-  const listed = new Set([...system.members(), ...system.formerMembers()].map(({ key }) => cast.key(key)));
+  const devices = [...system.members(), ...system.formerMembers()].map(({ key }) => key);
+  const listed = new Set([...devices, ...system.recoveryKeys()].map((key) => cast.key(key)));
   const lastingOf = ({ publicKey }: Key): Key[] =>
     system.keysOf(publicKey).flatMap((key) => (system.kindOf(key) === KeyKind.INVITE ? [] : cast.key(key)));
   for (const target of cast.keys.filter((key) => listed.has(key))) {

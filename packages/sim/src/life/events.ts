@@ -42,10 +42,23 @@ export const LIFE_EVENTS: Events = {
   names: Object.keys(SIGNS),
   singles: [
     ...COMMANDS.map((name) => `done ${name}`),
+    "abused invites",
     "read back from a member",
     "read back from the keeper",
   ],
   exclusive: [["keys", "rows"], ...[...NEEDS_PEOPLE, ...NEEDS_KEEPER].map((name) => ["no people", name])],
+};
+
+export const INVITE_EVENTS: Events = {
+  names: [],
+  singles: [
+    ...["open", "used", "expired", "revoked"].flatMap((state) => [
+      `abused ${state} tickets`,
+      `abused ${state} older invites`,
+    ]),
+    "abused invites from before the upgrade",
+    ...["useInvite", "withdrawInvite", "expel", "replacePhrase"].map((name) => `done ${name}`),
+  ],
 };
 
 /** Call this while the nodes still run. */

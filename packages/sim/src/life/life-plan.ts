@@ -73,7 +73,47 @@ const KEEPER_WEIGHTS = {
   damageKeeper: 1,
 } as const;
 
-/** So do plans with a liar. */
+/** Plans with people get one or two of these stories. The invite is first left open, used, withdrawn or left to expire. */
+const INVITE_STORIES: readonly (readonly InviteKind[])[] = [
+  ["invite", "abuseInvite", "useInvite"],
+  ["invite", "useInvite", "abuseInvite", "useInvite"],
+  ["invite", "useInvite", "useInvite", "abuseInvite"],
+  ["invite", "withdrawInvite", "abuseInvite", "useInvite"],
+  ["invite", "useInvite", "withdrawInvite", "abuseInvite"],
+  ["invite", "days", "abuseInvite", "useInvite"],
+  ["invite", "upgradeToTickets", "abuseInvite", "useInvite"],
+  ["invite", "useInvite", "upgradeToTickets", "abuseInvite"],
+  ["upgradeToTickets", "replacePhrase"],
+];
+type InviteKind =
+  | "invite"
+  | "useInvite"
+  | "withdrawInvite"
+  | "abuseInvite"
+  | "replacePhrase"
+  | "upgradeToTickets"
+  | "days";
+const STORY_CHANCE = 0.4;
+
+/** What else happens in a short plan that is only about invites. */
+const BESIDE_INVITES: readonly CommandKind[] = [
+  "put",
+  "stop",
+  "kill",
+  "start",
+  "start",
+  "disconnect",
+  "reconnect",
+  "revoke",
+  "readmit",
+  "setRole",
+  "removeDevice",
+  "recover",
+  "setClock",
+];
+const BESIDE_KEEPER: readonly CommandKind[] = ["separate", "restartKeeper", "rollBackKeeper", "fillQuota"];
+
+/** Plans with a liar also have these. */
 const LIAR_WEIGHTS = { lie: 14, revoke: 1 } as const;
 
 /** Each plan gets some of these in addition, all equally often, so that rare events meet each other too. */
@@ -103,7 +143,8 @@ export type CommandKind =
   | keyof typeof PRUNING_WEIGHTS
   | keyof typeof PEOPLE_WEIGHTS
   | keyof typeof KEEPER_WEIGHTS
-  | keyof typeof LIAR_WEIGHTS;
+  | keyof typeof LIAR_WEIGHTS
+  | InviteKind;
 
 export interface Command {
   /** Only orders the commands. Each starts when the one before has ended. */
@@ -139,10 +180,12 @@ export interface LifePlan {
   readonly hasLiar?: boolean;
   /** Set if users have phrases and several devices. */
   readonly people?: {
-    /** Who makes a phrase first, beginning with the owner. With hers, the store starts at level 3. */
+    /** Who makes a phrase first, beginning with the owner. With hers, the store has people from the start. */
     readonly phrases: readonly boolean[];
     /** Otherwise, whether she upgrades it before the others join. */
     readonly upgradesFirst: boolean;
+    /** The level that it gets then. Default: 3. */
+    readonly level?: number;
   };
   readonly actions: readonly Command[];
   readonly untilMs: number;
@@ -173,7 +216,36 @@ export function makeLifePlan(seed: string, forced: Pick<LifePlan, "hasRows" | "i
   const actions = drawKinds(random, features).map((kind, at) => drawCommand(random, kind, at));
   // The owner creates the first child, and it has a window if the plan has any. The first writes go there too.
   for (const at of [0, 1, 2]) actions[at] = { ...actions[at]!, store: at && 1, ...(at === 0 && { pick: 1 }) };
-  return { seed, ...features, actions, untilMs: 0 };
+  if (features.people === undefined) return { seed, ...features, actions, untilMs: 0 };
+  const other = random.fork("invites");
+  const people = { ...features.people, level: other.pick([3, 4, 4]) };
+  const told = other.chance(STORY_CHANCE) ? withStory(other, actions, OPENING.length + 1) : actions;
+  return { seed, ...features, people, actions: told, untilMs: 0 };
+}
+
+/** A small team whose life is short, and all about invites. */
+export function makeInvitePlan(seed: string): LifePlan {
+  const random = new Prng(BigInt(`0x${seed}`)).fork("invites");
+  const roles = Array.from({ length: random.between(1, 2) }, () => random.pick(["writer", "admin"]));
+  const phrases = [...roles, "owner"].map(() => random.chance(0.5));
+  const people = { phrases, upgradesFirst: true, level: random.pick([3, 4]) };
+  const isEncrypted = random.chance(0.3);
+  const kinds = [...BESIDE_INVITES, ...(isEncrypted ? BESIDE_KEEPER : [])];
+  let actions = Array.from({ length: random.between(0, 5) }, (_, at) =>
+    drawCommand(random, random.pick(kinds), at),
+  );
+  for (let count = random.between(1, 2); count > 0; count--) actions = withStory(random, actions, 0);
+  return { seed, roles, isEncrypted, people, actions, untilMs: 0 };
+}
+
+function withStory(random: Prng, given: readonly Command[], first: number): Command[] {
+  const actions = [...given];
+  let at = random.between(first, actions.length);
+  for (const kind of random.pick(INVITE_STORIES)) {
+    actions.splice(at, 0, drawCommand(random, kind, at));
+    at += random.between(1, 2);
+  }
+  return actions.map((command, index) => ({ ...command, atMs: index * 1_000 }));
 }
 
 function drawFeatures(random: Prng, forced: Pick<LifePlan, "hasRows" | "isEncrypted">): Features {

@@ -15,7 +15,7 @@ import { isInArchive, isInLog, tipOf, type Holder, type Written } from "./holder
 export interface User {
   /** As the members see it. */
   readonly name: string;
-  readonly phrase: string | undefined;
+  phrase: string | undefined;
   /** All that the user has ever had, oldest first. */
   readonly devices: Person[];
 }
@@ -34,7 +34,13 @@ export class Person implements Holder {
   /** The stores that the node had when it last ran. */
   #lastRows: readonly StoreRow[] = [];
 
-  constructor(options: Pick<MachineOptions, "name" | "scheduler" | "network" | "random">) {
+  readonly #firstLevel: number;
+
+  constructor({
+    firstLevel,
+    ...options
+  }: Pick<MachineOptions, "name" | "scheduler" | "network" | "random"> & { firstLevel: number }) {
+    this.#firstLevel = firstLevel;
     this.name = options.name;
     this.user = { name: options.name, phrase: undefined, devices: [this] };
     this.machine = new Machine({
@@ -54,7 +60,7 @@ export class Person implements Holder {
   }
 
   async start(): Promise<void> {
-    const node = await this.machine.start();
+    const node = await this.machine.start((usual) => ({ ...usual, firstLevel: this.#firstLevel }));
     if (node === undefined) return;
     this.death = Promise.withResolvers();
     this.client = inProcessClient(nodeHandlers(node, { dataDirectory: "", version: "", pid: 0 }));

@@ -10,8 +10,10 @@
  *  5. The members agree on who they are and on the data, removed devices are out, and no write of a thief counts (member-checks.ts).
  *  6. A keeper gets nothing that it can read (commands/keeper.ts).
  *  7. What a liar may not write has no effect (commands/lies.ts).
+ *  8. A leaked invite gives no more than it says, and nothing once it is dead (invites/).
  */
 import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
+import { loadPhraseCode } from "@lattice/node/internal/people";
 import { settled } from "../scheduler.ts";
 import type { TimelineEntry } from "../trace.ts";
 import { Violation } from "../violation.ts";
@@ -19,6 +21,7 @@ import { isClosedStore } from "./commands/backups.ts";
 import { isReadable } from "./cells.ts";
 import { countEvents } from "./events.ts";
 import { assertNothingLeaked, mendKeeper } from "./commands/keeper.ts";
+import { assertInvitesHold } from "./invites/checks.ts";
 import { labelOf, serves, type Item } from "./ledger.ts";
 import { assertLiesAreVoid } from "./commands/lies.ts";
 import type { LifePlan } from "./life-plan.ts";
@@ -58,6 +61,7 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
     await team.finish(repairAll(team));
     await team.finish(readEverything(team));
     await team.finish(assertMembersAgree(team));
+    assertInvitesHold(team);
     await team.finish(
       readBack({ team, person: team.owner, store: rootOf(team), pick: plan.actions.length, insists: false }),
     );
@@ -81,9 +85,10 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
 }
 
 async function drawPhrases(team: Team, { people }: LifePlan): Promise<void> {
+  // The first phrase loads code, which takes real time. Simulated time must not pass meanwhile.
+  if (people !== undefined) await loadPhraseCode();
   for (const person of team.people.filter((_, at) => people?.phrases[at])) {
     await team.finish(person.start());
-    // The first phrase loads code, which takes real time. Simulated time must not pass meanwhile.
     const { phrase } = await person.client!.node.newPhrase({});
     person.user = { ...person.user, name: person.name.toUpperCase(), phrase };
   }
@@ -112,7 +117,8 @@ async function found(team: Team, { roles, people }: LifePlan): Promise<void> {
   const root = { id: id as StoreId, path: "team", parent: undefined };
   team.ledger.stores.push(root);
   if (team.keeper !== undefined) await mendKeeper(team);
-  if (people?.upgradesFirst === true) await owner.client!.store.upgrade(about(root));
+  if (people?.upgradesFirst === true)
+    await owner.client!.store.upgrade({ ...about(root), level: team.firstLevel });
   for (const [at, { client }] of others.entries()) {
     const { token } = await owner.client!.store.invite({ ...about(root), role: roles[at]! });
     await allOf(client!.node.join({ token }));

@@ -1,6 +1,7 @@
 /** The people of a simulated team, their network and their time. */
 import type { LatticeClient } from "@lattice/api";
 import { equalBytes, LatticeError, type IntentionId } from "@lattice/model";
+import { PEOPLE_LEVEL } from "@lattice/systemstore";
 import type { Arena, Victim } from "../byzantine/arena.ts";
 import { SimNetwork } from "../network/sim-network.ts";
 import { Prng } from "../prng.ts";
@@ -8,6 +9,7 @@ import { EventQueue, settled } from "../scheduler.ts";
 import { EPOCH_MS } from "../sim-clock.ts";
 import { Trace } from "../trace.ts";
 import { Violation } from "../violation.ts";
+import type { KnownInvite } from "./invites/known-invite.ts";
 import type { Holder } from "./holder.ts";
 import { SimKeeper } from "./keeper/sim-keeper.ts";
 import { Ledger, type Item, type KnownStore } from "./ledger.ts";
@@ -46,6 +48,9 @@ export class Team implements Arena {
   readonly discarded: Person[] = [];
   /** Whether users have phrases and several devices. */
   readonly hasPeople: boolean;
+  /** The level at which the root gets its people. */
+  readonly firstLevel: number;
+  readonly invites: KnownInvite[] = [];
   /** Promotions and readmissions. They are undone if a revocation cuts them. */
   readonly grants: MemberChange[] = [];
   /** Those that were acknowledged, and that nothing has undone. */
@@ -80,6 +85,7 @@ export class Team implements Arena {
 
   constructor(plan: LifePlan, options: { keepsTimeline: boolean }) {
     this.trace = new Trace(options);
+    this.firstLevel = plan.people?.level ?? PEOPLE_LEVEL;
     this.random = new Prng(BigInt(`0x${plan.seed}`));
     const { queue: scheduler, trace } = this;
     this.network = new SimNetwork({ scheduler, random: this.random.fork("network"), trace });
@@ -246,7 +252,13 @@ export class Team implements Arena {
 
   #newPerson(name: string, network = this.network): Person {
     const { queue: scheduler } = this;
-    const person = new Person({ name, scheduler, network, random: this.random.fork(name) });
+    const person = new Person({
+      name,
+      scheduler,
+      network,
+      firstLevel: this.firstLevel,
+      random: this.random.fork(name),
+    });
     person.machine.clockError.skippedMs = this.#skippedMs;
     return person;
   }

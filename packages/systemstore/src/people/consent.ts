@@ -3,26 +3,22 @@
  * own removal would take that device along.
  */
 import {
-  bytesKey,
   concatBytes,
-  isIdentityKey,
   PUBKEY_BYTES,
   sha256Parts,
-  SIGNATURE_BYTES,
   utf8,
-  verifySignature,
   type Hash,
+  type PubKey,
   type Signer,
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
-import { CONSENT_VERDICTS_MAX } from "../limits.ts";
+import { isSignedBy } from "./is-signed-by.ts";
 
 export const KeyKind = weaver.KeyKind;
 export type KeyKind = weaver.KeyKind;
 
 const CONTEXT = utf8("lattice/consent/1");
-/** Each change of the members folds all admissions again. A verdict depends only on its key here. */
-const verdicts = new Map<string, boolean>();
+const STANDING_CONTEXT = utf8("lattice/standing-consent/1");
 
 export function signConsent(
   signer: Signer,
@@ -34,17 +30,23 @@ export function signConsent(
 
 export function verifyConsent(member: Uint8Array, genesisHash: Hash, consent: weaver.Consent): boolean {
   const { person, kind, signature } = consent;
+  const isWellFormed = person.length === PUBKEY_BYTES && kind in KeyKind;
+  return isWellFormed && isSignedBy(member, signedBytes(genesisHash, consent), signature);
+}
+
+/** Lets any key of a person that has `device` add the signer, in any store. Returns the signature of such a consent. */
+export function signStandingConsent(signer: Signer, device: PubKey): Uint8Array {
+  return signer.sign(concatBytes(STANDING_CONTEXT, device));
+}
+
+/** The caller must check that the person has the device. */
+export function verifyStandingConsent(
+  member: Uint8Array,
+  { person, kind, device, signature }: weaver.Consent,
+): boolean {
   const isWellFormed =
-    member.length === PUBKEY_BYTES && person.length === PUBKEY_BYTES && signature.length === SIGNATURE_BYTES;
-  if (!isWellFormed || !(kind in KeyKind)) return false;
-  const key = bytesKey(concatBytes(member, genesisHash, person, signature, Uint8Array.of(kind)));
-  let verdict = verdicts.get(key);
-  if (verdict === undefined) {
-    if (verdicts.size >= CONSENT_VERDICTS_MAX) verdicts.clear();
-    verdict = isIdentityKey(member) && verifySignature(member, signedBytes(genesisHash, consent), signature);
-    verdicts.set(key, verdict);
-  }
-  return verdict;
+    person.length === PUBKEY_BYTES && device?.length === PUBKEY_BYTES && kind === KeyKind.UNSPECIFIED;
+  return isWellFormed && isSignedBy(member, concatBytes(STANDING_CONTEXT, device), signature);
 }
 
 function signedBytes(genesisHash: Hash, { person, kind }: Omit<weaver.Consent, "signature">): Uint8Array {

@@ -14,6 +14,8 @@ export interface KnownKey extends weaver.MemberRow {
 
 interface PeopleSource {
   readonly keys: readonly KnownKey[];
+  /** The raise to the level of tickets. */
+  readonly ticketsSinceId: Uint8Array | undefined;
   /** The name that a person has given itself. */
   nameOf(person: PubKey): string | undefined;
   openName(name: string): string;
@@ -40,11 +42,12 @@ export class People {
   /** All keys that have a grant in a person, oldest first. */
   readonly #placesByPerson: ReadonlyMap<string, readonly Place[]>;
   readonly #devices = new Map<string, readonly PubKey[]>();
+  readonly #served = new Map<string, readonly Place[]>();
   readonly #names = new Map<string, string>();
 
   constructor(source: PeopleSource) {
     this.#source = source;
-    const placesByKey = source.keys.map(placesOf);
+    const placesByKey = source.keys.map((known) => placesOf(known, source));
     const devices = placesByKey.flat().filter(isDevice);
     const withDevices = new Set(devices.map(({ person }) => bytesKey(person)));
     const all = source.keys.flatMap((known, at) => {
@@ -84,32 +87,49 @@ export class People {
   /** The present devices of the key's person that get sessions, oldest first. */
   devicesOf(key: PubKey): readonly PubKey[] {
     const person = bytesKey(this.personOf(key));
-    let devices = this.#devices.get(person);
-    if (devices === undefined) {
-      const present = this.#group(key).filter((each) => isDevice(each) && each.isPresent);
-      // A thief's flood must not displace a device that the recovery key has admitted.
-      const ids = new Map(
-        present.length > DEVICES_MAX ? present.map((each) => [each, this.#admitterId(each)]) : [],
-      );
-      const byAdmitter =
-        ids.size === 0 ? present : present.toSorted((a, b) => compareBytes(ids.get(a)!, ids.get(b)!));
-      const chosen = new Set(byAdmitter.slice(0, DEVICES_MAX));
-      devices = present.filter((each) => chosen.has(each)).map(({ known }) => known.key);
-      this.#devices.set(person, devices);
-    }
-    return devices;
+    if (!this.#devices.has(person))
+      this.#devices.set(person, this.#servedIn(key).filter(isDevice).map(keyOf));
+    return this.#devices.get(person)!;
   }
 
-  /** Undefined unless the key's person has one that is present. */
-  recoveryKeyOf(key: PubKey): PubKey | undefined {
-    return this.#group(key).find((each) => each.kind === KeyKind.RECOVERY && each.isPresent)?.known.key;
+  /** The present recovery keys of the key's person, oldest first. */
+  recoveryKeysOf(key: PubKey): PubKey[] {
+    return this.#group(key).filter(isPresentRecoveryKey).map(keyOf);
   }
 
   /** Those of all people, oldest first. */
   recoveryKeys(): PubKey[] {
-    const isRecovery = ({ kind, isPresent }: Place): boolean => kind === KeyKind.RECOVERY && isPresent;
-    const places = [...this.#placesByPerson.values()].flatMap((group) => group.find(isRecovery) ?? []);
-    return places.sort((a, b) => compareBytes(a.sinceId, b.sinceId)).map(({ known }) => known.key);
+    const places = [...this.#placesByPerson.values()].flat().filter(isPresentRecoveryKey);
+    return places.sort((a, b) => compareBytes(a.sinceId, b.sinceId)).map(keyOf);
+  }
+
+  /** The recovery keys that get wraps. Release 0.3 expects only the first of each person. */
+  servedRecoveryKeys(): PubKey[] {
+    return [...this.#placesByPerson.values()].flatMap((group) =>
+      this.#source.ticketsSinceId === undefined
+        ? group.filter(isPresentRecoveryKey).slice(0, 1).map(keyOf)
+        : this.#servedIn(group[0]!.person, group).filter(isPresentRecoveryKey).map(keyOf),
+    );
+  }
+
+  /** The present devices within the limit, oldest first. With tickets, recovery keys are among them. */
+  #servedIn(key: PubKey, group = this.#group(key)): readonly Place[] {
+    const person = bytesKey(group[0]?.person ?? key);
+    if (this.#served.has(person)) return this.#served.get(person)!;
+    const hasTickets = this.#source.ticketsSinceId !== undefined;
+    const present = group.filter(
+      (each) => (isDevice(each) && each.isPresent) || (hasTickets && isPresentRecoveryKey(each)),
+    );
+    // A thief's flood must not displace a device that the recovery key has admitted.
+    const ids = new Map(
+      present.length > DEVICES_MAX ? present.map((each) => [each, this.#admitterId(each)]) : [],
+    );
+    const byAdmitter =
+      ids.size === 0 ? present : present.toSorted((a, b) => compareBytes(ids.get(a)!, ids.get(b)!));
+    const chosen = new Set(byAdmitter.slice(0, DEVICES_MAX));
+    const served = present.filter((each) => chosen.has(each));
+    this.#served.set(person, served);
+    return served;
   }
 
   /** A person without a name of its own has that of its first device. */
@@ -154,14 +174,19 @@ export class People {
 }
 
 /** One for each person in which the key has a grant. If none counts, it is on its own. */
-function placesOf(known: KnownKey): Place[] {
+function placesOf(known: KnownKey, { ticketsSinceId }: PeopleSource): Place[] {
   const places: Place[] = [];
   for (const { id, by, kind = KeyKind.UNSPECIFIED, person = known.key } of known.standing.terms) {
     if (places.some((each) => equalBytes(each.person, person))) continue;
-    // Only a person's first key admits its recovery key. Otherwise a thief could hide a key from the list of devices.
+    // Release 0.3 lists no recovery keys. So only a person's first key admits one there, or a thief could hide a key.
+    const isListed = ticketsSinceId !== undefined && compareBytes(id, ticketsSinceId) > 0;
     const isHiding =
-      kind === KeyKind.RECOVERY && ![by, known.grants[0]!.by].some((each) => equalBytes(each, person));
-    const terms = termsIn(known, person);
+      kind === KeyKind.RECOVERY &&
+      !isListed &&
+      ![by, known.grants[0]!.by].some((each) => equalBytes(each, person));
+    const all = termsIn(known, person);
+    const isDeviceToo = ticketsSinceId !== undefined && all.some((term) => term.kind === undefined);
+    const terms = all.filter(({ isTicket }) => !(isDeviceToo && isTicket));
     const isPresent = terms.some((term) => remainingRole(term) !== Role.UNSPECIFIED);
     const isUnbound = terms.some(
       ({ role, revocations }) =>
@@ -170,7 +195,7 @@ function placesOf(known: KnownKey): Place[] {
     places.push({
       known,
       person: person as PubKey,
-      kind: isHiding ? KeyKind.UNSPECIFIED : kind,
+      kind: isHiding || isDeviceToo ? KeyKind.UNSPECIFIED : kind,
       sinceId: id,
       by,
       isPresent,
@@ -205,4 +230,12 @@ function isAdmittedRecoveryKey({ kind, isUnbound, known }: Place): boolean {
 
 function isDevice({ kind }: Place): boolean {
   return kind === KeyKind.UNSPECIFIED;
+}
+
+function isPresentRecoveryKey({ kind, isPresent }: Place): boolean {
+  return kind === KeyKind.RECOVERY && isPresent;
+}
+
+function keyOf({ known }: Place): PubKey {
+  return known.key;
 }

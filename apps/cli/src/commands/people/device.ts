@@ -33,8 +33,10 @@ export const ownDeviceCommands: readonly Command[] = [
       const { output, signal } = context;
       const request = { store: storeKey(await context.store()) };
       const all = await (await context.client()).store.listPeers(request, { signal });
+      const own = all.phrases?.phrases.filter((each) => each.own) ?? [];
       const reply = {
         ...all,
+        ...(all.phrases && { phrases: { phrases: own } }),
         peers: all.peers.filter(({ self, person }) => self || person?.own === true),
         former: all.former.filter(({ person }) => person?.own === true),
       };

@@ -7,23 +7,34 @@ import { storeKey } from "../../session/store-key.ts";
 import type { Command } from "../command.ts";
 import { join } from "../join.ts";
 
+const SAVE_FLAG = {
+  name: "save-phrase",
+  value: "FILE",
+  help: "write the phrase to a new file instead of showing it; - prints it",
+};
+
 export const personCommands: readonly Command[] = [
   {
     path: ["person", "create"],
     json: "Person",
     group: "person",
-    summary: "Make a recovery phrase for the stores that this node creates or joins from now on",
+    summary: "Make a recovery phrase for your present and future stores",
     positionals: [{ name: "name", optional: true }],
     flags: [
-      {
-        name: "save-phrase",
-        value: "FILE",
-        help: "write the phrase to a new file instead of showing it; - prints it",
-      },
+      SAVE_FLAG,
       ...phraseFlags("use the phrase that you already have"),
       { name: "force", help: "replace this node's phrase; existing stores keep the old one" },
     ],
     run: async (context, args) => (await import("../../people/create-person.ts")).createPerson(context, args),
+  },
+  {
+    path: ["person", "replace-phrase"],
+    json: "ReplacePhraseReply",
+    group: "person",
+    summary: "Make a new recovery phrase, and end the old one in all stores of this node",
+    flags: [SAVE_FLAG, ...phraseFlags("give the old phrase, which is needed if it outranks this node")],
+    run: async (context, args) =>
+      (await import("../../people/create-person.ts")).replacePhrase(context, args),
   },
   {
     path: ["person", "rename"],
@@ -43,14 +54,17 @@ export const personCommands: readonly Command[] = [
     group: "person",
     summary: 'Return to a store with your recovery phrase, and a link from "peer link" or an imported backup',
     positionals: [{ name: "link", optional: true }],
-    flags: [PHRASE_FILE_FLAG],
+    flags: [
+      PHRASE_FILE_FLAG,
+      { name: "force", help: "accept a member or keeper that lacks changes which the link knows" },
+    ],
     secret: true,
     async run(context, args) {
       const token = args.maybeText("link") ?? (await linkOfCopy(context));
       if (!/latticelink1/i.test(token))
         throw new UsageError('LINK must start with "latticelink1": ask any member to run "peer link"');
       const { readPhrase } = await import("../../people/read-phrase.ts");
-      await join(context, { token, phrase: await readPhrase(context, args) });
+      await join(context, { token, phrase: await readPhrase(context, args), force: args.has("force") });
       context.output.note(
         'your other devices are still members: see "device list", and remove lost ones after a sync',
       );

@@ -14,11 +14,11 @@ import { cipherOf } from "@lattice/kernel/internal";
 import { recipientOf, RootCipher, type Recipient } from "@lattice/keyring";
 import { bytesKey, LatticeError, type Hash } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
-import { inviteSeed, PEOPLE_LEVEL } from "@lattice/systemstore";
+import { inviteSeed } from "@lattice/systemstore";
 import type { NodeFeature } from "../../feature.ts";
 import { Keepers, type KeepersOptions } from "../keepers/keepers.ts";
 import { TeamFounder, type TeamFounderOptions } from "../keepers/team-founder.ts";
-import { boxOf } from "../people/boxes.ts";
+import { recoveryKeysOf } from "../people/boxes.ts";
 import { loadPhraseCode } from "../people/load-phrase-code.ts";
 import { KeyDuties, mayWriteUnasked, type KeyDutiesOptions } from "./key-duties.ts";
 import { keyScreen } from "./key-screen.ts";
@@ -27,6 +27,7 @@ import { Locks, type LocksOptions } from "./locks.ts";
 export interface EncryptionOptions
   extends KeyDutiesOptions, LocksOptions, KeepersOptions, TeamFounderOptions {
   readonly seed: Uint8Array | undefined;
+  readonly people: { readonly firstLevel: number };
 }
 
 /** How a newcomer has got in. */
@@ -90,7 +91,8 @@ export class Encryption {
 
   /** Gives a new root its level and its first key. */
   async found(root: Store): Promise<void> {
-    if (root.system.levelNow() < PEOPLE_LEVEL) await root.raise({ level: PEOPLE_LEVEL });
+    const level = this.#options.people.firstLevel;
+    if (root.system.levelNow() < level) await root.raise({ level });
     await cipherOf(root)!.whenReady();
   }
 
@@ -125,11 +127,12 @@ export class Encryption {
   }
 
   #newCipher(root: Hash | undefined): RootCipher {
-    const { catalog, random } = this.#options;
+    const { catalog, random, clock } = this.#options;
     const open = (): Store => catalog.openRootAbove(catalog.byGenesis(root!)!.row);
     return new RootCipher({
       self: this.#self,
       random,
+      clock,
       write: (op) => open().submitNote(op),
       mayWriteUnasked: () => {
         const store = catalog.byGenesis(root!)?.store;
@@ -145,7 +148,9 @@ export class Encryption {
 
 async function openWithPhrase(root: Store, phrase: string): Promise<void> {
   const code = await loadPhraseCode();
-  const box = boxOf(root.system, root.author);
-  const seed = box && code.seedInBox(code.keysOfPhrase(phrase), box.sealed, root.genesisHash);
-  if (seed !== undefined) (cipherOf(root) as RootCipher).keyring.openWith(recipientOf(seed));
+  const keys = code.keysOfPhrase(phrase);
+  for (const { sealed } of recoveryKeysOf(root.system, root.author)) {
+    const seed = code.seedInBox(keys, sealed, root.genesisHash);
+    if (seed !== undefined) (cipherOf(root) as RootCipher).keyring.openWith(recipientOf(seed));
+  }
 }

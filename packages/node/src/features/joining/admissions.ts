@@ -1,6 +1,15 @@
 /** The members' side of joining: makes invites and links, and answers newcomers (weaver.md §7). Service. */
-import { type Clock, equalBytes, type PubKey, type Random, toHex, type Reason } from "@lattice/model";
+import {
+  bytesKey,
+  compareBytes,
+  equalBytes,
+  idTimestamp,
+  type PubKey,
+  type Random,
+  type Reason,
+} from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import { changesMembers } from "@lattice/kernel/internal";
 import {
   isForBrowsers,
   parseBrowserEndpoint,
@@ -9,48 +18,34 @@ import {
   type Channel,
   type Transport,
 } from "@lattice/net";
-import type { sync } from "@lattice/proto";
-import { JOIN_PROTOCOL, type JoinGrant } from "@lattice/sync";
-import { sessionCode } from "#session-code";
+import { JOIN_PROTOCOL } from "@lattice/sync";
+import { loadSessionCode, sessionCode } from "#session-code";
 import { encodeStoreLink } from "@lattice/systemstore";
-import type { NodeEvents } from "../../events.ts";
-import { InviteRateLimiter } from "./invite-rate-limiter.ts";
-import { createInvite, secondUses, type MadeInvite, type NewInvite } from "./invites.ts";
+import type { AnswerPorts } from "./answer-joins.ts";
+import type { MadeInvite, NewInvite } from "./create-invite.ts";
+import { secondUses } from "./invites.ts";
 import type { Membership } from "../../stores/membership.ts";
-import { sourceOf } from "../../reach/address-book.ts";
 import type { Named } from "../../reach/dialler.ts";
 import { INVITE_ADDRESSES_MAX, INVITE_BROWSER_ADDRESSES_MAX, INVITE_RELAYS_MAX } from "../../reach/limits.ts";
-import type { Reach } from "../../reach/reach.ts";
-import type { RootClocks } from "../clocks/root-clocks.ts";
-import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { LastSeen } from "../../sessions/last-seen.ts";
-import type { Features, NodeFeature } from "../../feature.ts";
+import type { NodeFeature } from "../../feature.ts";
 
-export interface AdmissionsOptions {
+export interface AdmissionsOptions extends AnswerPorts {
   readonly transport: Transport;
-  readonly clock: Clock;
   readonly random: Random;
-  readonly catalog: StoreCatalog;
-  readonly clocks: RootClocks;
   readonly membership: Membership;
-  readonly reach: Reach;
-  readonly events: NodeEvents;
-  readonly features: Features;
   readonly lastSeen: LastSeen;
 }
 
 export class Admissions implements NodeFeature {
   readonly #options: AdmissionsOptions;
-  readonly #limiter: InviteRateLimiter;
 
   constructor(options: AdmissionsOptions) {
-    const { transport, clock } = options;
     this.#options = options;
-    this.#limiter = new InviteRateLimiter(clock);
-    transport.handle(
+    let answer: ((channel: Channel) => Promise<void>) | undefined;
+    options.transport.handle(
       JOIN_PROTOCOL,
-      (channel) =>
-        void sessionCode().serveJoin(channel, { clock, grant: (request) => this.#grant(channel, request) }),
+      (channel) => void (answer ??= sessionCode().answerJoins(options))(channel),
     );
   }
 
@@ -59,13 +54,16 @@ export class Admissions implements NodeFeature {
       const names = [invite.usedBy as PubKey, member].map((key) =>
         this.#options.membership.labelOf(store, key),
       );
+      if ((invite.uses ?? 1) > 1)
+        return `${names[1]!} has joined with an invite that was used up; check that it belongs here`;
       return `${names.join(" and ")} have joined with the same invite; check that both belong here`;
     });
   }
 
-  invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
+  async invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
     const { transport, reach, features } = this.#options;
-    return createInvite(store, invite, {
+    await loadSessionCode();
+    return await sessionCode().createInvite(store, invite, {
       ...this.#options,
       contacts: async ({ membersAdmit }) => {
         await features.emit("onInvited", store);
@@ -94,6 +92,7 @@ export class Admissions implements NodeFeature {
     return encodeStoreLink({
       genesis: { body: intention.body, signature },
       members: [{ peer: root.author, addresses: reach.own.list() }, ...this.#contacts(root)],
+      heads: headsOf(root),
     });
   }
 
@@ -132,26 +131,27 @@ export class Admissions implements NodeFeature {
         };
       });
   }
+}
 
-  async #grant(channel: Channel, request: sync.JoinRequest): Promise<JoinGrant> {
-    const { catalog, clock, clocks, reach, events } = this.#options;
-    const { genesisHash, addresses, nodeName, timeMs } = request;
-    const { peer } = channel;
-    const store = catalog.open().find((candidate) => equalBytes(candidate.genesisHash, genesisHash));
-    const grant = await sessionCode().grantJoin(store, request, {
-      peer,
-      clock,
-      limiter: this.#limiter,
-      peers: () => reach.addressList(store!),
-    });
-    if (grant.enrol !== undefined) return grant;
-    await this.#options.features.emit("onAdmitted", store!, { peer, level: request.level });
-    reach.book.learn(peer, addresses, sourceOf(channel));
-    if (timeMs !== undefined) clocks.checkOf(store!)?.note(peer, timeMs - clock.now());
-    const text = `${nodeName || toHex(peer).slice(0, 8)} has joined`;
-    events.publish({ kind: "member-joined", text, storeId: store!.id, peer });
-    return grant;
+/** The latest change of the members by each author: first by those with the highest role that have removed somebody, then the newest. */
+function headsOf({ system, history, author: self }: Store): Uint8Array[] {
+  const latest = new Map<string, { id: Uint8Array; weight: number }>();
+  for (const { id, author, op, void: reason } of system.ops()) {
+    // A write from a clock that is ahead may still get another id.
+    if (
+      !changesMembers(op) ||
+      reason !== "" ||
+      (equalBytes(author, self) && history.unsent.waitMs(idTimestamp(id)) > 0)
+    )
+      continue;
+    const removes =
+      op.op.oneofKind === "revoke" && system.inviteTermOf(op.op.revoke.member as PubKey) === undefined;
+    const weight = removes ? system.highestRole(author) : (latest.get(bytesKey(author))?.weight ?? 0);
+    latest.set(bytesKey(author), { id: id.slice(), weight });
   }
+  return [...latest.values()]
+    .sort((a, b) => b.weight - a.weight || compareBytes(b.id, a.id))
+    .map(({ id }) => id);
 }
 
 /** An address for pages that does not expire, and is short. */

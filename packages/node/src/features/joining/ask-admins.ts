@@ -30,7 +30,10 @@ export interface AskOptions {
   readonly credentials: (member: { isAdmin: boolean }) => Credentials;
 }
 
-export type Credentials = Pick<JoinRequestOptions, "secret" | "proof" | "recoveryTag" | "enrol">;
+export type Credentials = Pick<
+  JoinRequestOptions,
+  "secret" | "proof" | "recoveryTag" | "phraseTag" | "heads" | "enrol"
+>;
 
 /** The members to ask. A relay lets a stranger through if it knows the invite. */
 export type Contacts = Pick<

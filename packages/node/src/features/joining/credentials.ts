@@ -1,20 +1,23 @@
 /** What a newcomer shows to a member: an invite, or that it has a recovery phrase. */
-import type { Hash, PubKey } from "@lattice/model";
+import { advice, equalBytes, LatticeError, reason, type Hash, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import {
   inviteId,
-  inviteKey,
+  inviteSigner,
   KeyKind,
   proveInvite,
   verifyConsent,
   type InviteToken,
+  type StoreLink,
 } from "@lattice/systemstore";
 import { boxTag } from "../people/boxes.ts";
-import { enrolByInvite, enrolByRecoveryKey, type Newcomer } from "../people/enrolment.ts";
+import type { Newcomer } from "../people/enrolment.ts";
 import { loadPhraseCode } from "../people/load-phrase-code.ts";
 import type { AskOptions, Credentials } from "./ask-admins.ts";
+import { enrolByInvite, enrolByRecoveryKey, enrolByTicket } from "./sign-enrolment.ts";
 
 const NOTHING = new Uint8Array(0);
+export const LACKS_HEADS = reason`it lacks changes of the members that the link knows, perhaps a removal: use a member that has them, or ${advice("force", "force it")} to accept its older state`;
 
 /** With the secret, a member could admit anybody. So only admins see it, and only if it is not the seed of a key. */
 export function ofInvite(token: InviteToken, newcomer: Newcomer): AskOptions["credentials"] {
@@ -23,18 +26,32 @@ export function ofInvite(token: InviteToken, newcomer: Newcomer): AskOptions["cr
   return ({ isAdmin }) => {
     if (isAdmin && token.isKey !== true) return { secret };
     const proof = { secretHash: inviteId(token), proof: proveInvite(secret, { genesisHash, member }) };
-    const enrol: Credentials["enrol"] = async (offer) =>
-      hasConsented(inviteKey(secret), { ...offer, genesisHash, kind: KeyKind.INVITE })
-        ? await enrolByInvite(secret, { ...offer, genesisHash }, newcomer)
-        : undefined;
-    return { secret, proof, enrol };
+    const enrol: Credentials["enrol"] = async (offer) => {
+      const invite = inviteSigner(secret);
+      if (token.uses !== undefined && offer.isTicket !== true)
+        throw new LatticeError(
+          "unavailable",
+          "it runs an older Lattice, and must be updated before it can let you in",
+        );
+      // Every holder of the invite can sign its consent to another person.
+      const { person = offer.person } = token;
+      if (!equalBytes(offer.person, person.length > 0 ? person : invite.publicKey)) return undefined;
+      if (
+        offer.role !== token.role ||
+        !hasConsented(invite.publicKey, { ...offer, genesisHash, kind: KeyKind.INVITE })
+      )
+        return undefined;
+      return await (token.uses === undefined ? enrolByInvite : enrolByTicket)(invite, offer, newcomer);
+    };
+    const { phraseKey } = newcomer;
+    return { secret, proof, enrol, phraseTag: phraseKey && boxTag(phraseKey, genesisHash) };
   };
 }
 
 /** Throws `invalid-argument` if the phrase is mistyped. */
 export async function ofPhrase(
   phrase: string,
-  genesisHash: Hash,
+  { genesisHash, heads = [] }: Pick<StoreLink, "heads"> & { readonly genesisHash: Hash },
   newcomer: Newcomer,
 ): Promise<AskOptions["credentials"]> {
   const code = await loadPhraseCode();
@@ -42,11 +59,13 @@ export async function ofPhrase(
   return () => ({
     secret: NOTHING,
     recoveryTag: boxTag(keys.publicKey, genesisHash),
+    heads,
     enrol: async (offer) => {
+      if (offer.lacksHeads === true) throw new LatticeError("unavailable", LACKS_HEADS);
       const recovery = code.openBox(keys, offer.sealed, genesisHash);
       const isTrue =
         recovery && hasConsented(recovery.publicKey, { ...offer, genesisHash, kind: KeyKind.RECOVERY });
-      return isTrue ? enrolByRecoveryKey(recovery, { ...offer, genesisHash }, newcomer) : undefined;
+      return isTrue ? enrolByRecoveryKey(recovery, { ...offer, heads }, newcomer) : undefined;
     },
   });
 }

@@ -1,37 +1,48 @@
 /** Decides whether a newcomer may join, and admits it (weaver.md §7, people.md §3, §4). */
-import { decodeOps, STORE_LEVEL, type Store } from "@lattice/kernel";
+import { STORE_LEVEL, type Store } from "@lattice/kernel";
 import { blockReason } from "@lattice/kernel/internal";
 import {
   advice,
   compareBytes,
-  decodeIntention,
   durationText,
   equalBytes,
   hlcToMs,
+  ID_BYTES,
   LatticeError,
   reason,
   type Clock,
+  type IntentionId,
   type PubKey,
 } from "@lattice/model";
 import type { sync, weaver } from "@lattice/proto";
 import { INVITE_WITHDRAWN, type JoinGrant } from "@lattice/sync";
-import { inviteId, verifyInviteProof, type InviteState, type SystemState } from "@lattice/systemstore";
-import { ENROLMENT_STEPS_MAX, NODE_NAME_CHARS_MAX, WAIT_MS_MAX } from "../../limits.ts";
+import {
+  inviteId,
+  KeyKind,
+  LINK_HEADS_MAX,
+  verifyInviteProof,
+  type InviteState,
+  type SystemState,
+} from "@lattice/systemstore";
+import { NODE_NAME_CHARS_MAX, WAIT_MS_MAX } from "../../limits.ts";
 import { redeem } from "../members/redeem.ts";
 import { ownActor } from "../people/actor.ts";
-import { recoveryKeysWith, type Recovery } from "../people/boxes.ts";
-import { grantStep, keysToReadmit, presentKeys } from "../people/grants.ts";
+import { recoveryKeysWith, recoveryOf, type Recovery } from "../people/boxes.ts";
+import { grantStep, isUnconfirmed, keysToReadmit, presentKeys } from "../people/grants.ts";
 import { hasGoneAlone } from "../people/has-gone-alone.ts";
 import { assertMayDateChain, chainEndOf, ingestChain } from "../people/key-chain.ts";
 import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { conditionOf, type InviteCondition } from "./invites.ts";
+import { isWholeEnrolment } from "./whole-enrolment.ts";
 
 interface GrantPorts {
   readonly peer: PubKey;
   readonly clock: Clock;
   readonly limiter: InviteRateLimiter;
   readonly peers: () => sync.PeerAddresses[];
+  /** See `Keeping`. */
+  readonly assertRoom?: (() => void) | undefined;
 }
 
 /** A request whose store is known. */
@@ -105,7 +116,7 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
   const block = store.gate.check("use");
   if (block !== undefined) throw new LatticeError("permission-denied", blockReason(block));
   const condition = conditionOf(invite, clock.now());
-  const isRetry = condition === "used" && equalBytes(invite.usedBy, peer);
+  const isRetry = [invite.usedBy, ...invite.users].some((user) => equalBytes(user, peer));
   if (!isRetry) assertAllowed(condition);
   if (system.isFormerMember(peer) && (isRetry || isRevokedSince(system, invite, peer)))
     throw new LatticeError(
@@ -113,6 +124,14 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
       "this node was removed after the invite was made: ask for a new one",
     );
   if (isRetry || (request.sparesInvite === true && roster.can(peer, "read"))) return undefined;
+  const isForGroup = (invite.uses ?? 1) > 1;
+  if (isForGroup && roster.can(peer, "read")) return undefined;
+  if (isForGroup && system.admissionOf(peer) !== undefined)
+    throw new LatticeError(
+      "permission-denied",
+      "an invite for a group lets no former member back in: ask for one of your own",
+    );
+  if (isForGroup) joining.assertRoom?.();
   if (invite.key !== undefined && system.admissionOf(peer) === undefined)
     return await enrol(joining, invite.key as PubKey, consentOfInvite(system, invite.key as PubKey));
   if (isForDevice(system, invite)) return assertSamePerson(joining, invite.inviter as PubKey);
@@ -151,41 +170,60 @@ async function byPhrase(
 
 /** Takes the enrolment of the request. If it has none, returns what the newcomer needs to sign one with this key. */
 async function enrol(
-  { store, request, clock }: Joining,
+  { store, request, clock, peer }: Joining,
   key: PubKey,
   { person, signature: consent }: weaver.Consent,
 ): Promise<sync.Enrol | undefined> {
-  const { system } = store;
+  const { system, history } = store;
   assertMayDateChain(store);
   const { intentions } = request.enrolment ?? {};
   if (intentions === undefined) {
-    const end = chainEndOf(store, key, clock.now());
-    return { person, consent, role: system.roleNow(key), end, sealed: NOTHING, after: NOTHING };
+    const isTicket = system.isTicket(key);
+    // Release 0.3 builds on this end, and would keep what another holder of the invite has written before.
+    const start = system.inviteTermOf(key) !== undefined &&
+      !isTicket && { prev: history.genesis.intention.id, prevSeq: 0 };
+    const end = { ...chainEndOf(store, key, clock.now()), ...start };
+    const lacksHeads = headsIn(request).some((id) => !history.has(id));
+    const flags = { ...(isTicket && { isTicket }), ...(lacksHeads && { lacksHeads }) };
+    return { person, consent, role: system.roleNow(key), end, sealed: NOTHING, after: NOTHING, ...flags };
   }
-  const isByKey = ({ body }: sync.SignedBody): boolean => {
-    const intention = decodeIntention(body);
-    return (
-      typeof intention !== "string" &&
-      equalBytes(intention.author, key) &&
-      decodeOps(intention)?.op.oneofKind === "system"
-    );
-  };
-  if (intentions.length > ENROLMENT_STEPS_MAX || !intentions.every(isByKey))
+  if (!isWholeEnrolment(store, intentions, { key, person, peer, nowMs: clock.now() }))
     throw new LatticeError("invite-invalid", "the enrolment is invalid");
   await ingestChain(store, intentions);
   return undefined;
 }
 
-/** A known member gets the role with its whole person. A device that has gone alone comes back as a person of its own. */
-async function admitAsAdmin({ store, peer }: Joining, invite: InviteState, name: string): Promise<void> {
+function headsIn({ heads = NOTHING }: sync.JoinRequest): IntentionId[] {
+  const length = Math.min(Math.floor(heads.length / ID_BYTES), LINK_HEADS_MAX);
+  return Array.from({ length }, (_, at) => heads.slice(at * ID_BYTES, (at + 1) * ID_BYTES) as IntentionId);
+}
+
+/**
+ * A known member gets the role with its whole person. A device that has gone alone comes back as a person of its own. So does one that
+ * no longer has its person's phrase, because that may have leaked, and brought the devices of a thief.
+ */
+async function admitAsAdmin(
+  { store, peer, request }: Joining,
+  invite: InviteState,
+  name: string,
+): Promise<void> {
   const { system, roster } = store;
   const { role, secretHash } = invite;
-  const keys = system.isFormerMember(peer) ? keysToReadmit(system, peer) : presentKeys(system, peer);
-  const steps = (keys.length === 0 ? [peer] : keys).flatMap((key) => {
+  const isFormer = system.isFormerMember(peer);
+  const all = isFormer ? keysToReadmit(system, peer) : presentKeys(system, peer);
+  const phrases = system
+    .keysOf(peer)
+    .flatMap((key) => (system.kindOf(key) === KeyKind.RECOVERY && recoveryOf(system, key)) || []);
+  const returning = phrases.filter(({ key }) => all.some((each) => equalBytes(each, key)));
+  const isOwn =
+    returning.length > 0 && returning.every(({ tag }) => equalBytes(tag, request.phraseTag ?? NOTHING));
+  const isAlone = hasGoneAlone(system, peer) || (isFormer && phrases.length > 0 && !isOwn);
+  const steps = (all.length === 0 || isAlone ? [peer] : all).flatMap((key) => {
     const isStale = isRevokedSince(system, invite, key);
     if (!equalBytes(key, peer))
-      return isStale || roster.hasRole(key, role) ? [] : grantStep(system, key, { role });
-    const isAlone = hasGoneAlone(system, key);
+      return isStale || roster.hasRole(key, role) || isUnconfirmed(system, key)
+        ? []
+        : grantStep(system, key, { role });
     return grantStep(system, key, { role, secretHash, name, isAlone, liftsNothing: isStale });
   });
   await ownActor(store).write(steps);

@@ -18,6 +18,7 @@ import {
   toHex,
   type Clock,
   type Hash,
+  type IntentionId,
   type PubKey,
   type Reason,
 } from "@lattice/model";
@@ -29,8 +30,9 @@ import {
   type InviteToken,
   type StoreLink,
 } from "@lattice/systemstore";
+import { arriveAsPerson } from "./arrive.ts";
 import { askAdmins, type AskOptions, type Contacts } from "./ask-admins.ts";
-import { ofInvite, ofPhrase } from "./credentials.ts";
+import { LACKS_HEADS, ofInvite, ofPhrase } from "./credentials.ts";
 import { recoverFromCopy } from "../people/recover-from-copy.ts";
 import type { People } from "../people/people.ts";
 import type { Connector } from "../../sessions/connector.ts";
@@ -68,6 +70,8 @@ export interface JoinChoices {
   readonly sparesInvite?: boolean;
   /** With a link: a recovery phrase, which makes this node a device of its person. */
   readonly phrase?: string | undefined;
+  /** With a phrase: accepts a member that lacks changes which the link knows. */
+  readonly force?: boolean | undefined;
 }
 
 export interface JoinParts {
@@ -93,6 +97,7 @@ interface GivenOptions extends JoinParts {
   readonly nodeName: string;
   readonly sparesInvite: boolean | undefined;
   readonly phrase: string | undefined;
+  readonly force: boolean | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -137,16 +142,19 @@ export async function* joinStore(text: string, given: GivenOptions): AsyncIterab
   if (arrive !== undefined && !store.roster.wasAdmitted(self)) await store.reproject({ after: syncing });
   yield* firstSync(syncing, { clock, now });
   if (arrive !== undefined) assertNotHeldBack(store, options);
+  const heads = "secret" in token || options.force === true ? [] : (token.heads ?? []);
+  const isWhole = (): boolean =>
+    store.roster.wasAdmitted(self) && heads.every((id) => store.history.has(id as IntentionId));
+  if (phrase !== undefined && store.isOpen && !isWhole())
+    throw new LatticeError(
+      "unavailable",
+      reason`cannot recover through ${toHex(contact).slice(0, 8)}: ${LACKS_HEADS}`,
+    );
   await arrive?.();
   const isReturn =
     entry.row.isReturning === true || catalog.subtree(entry).some(({ isDamaged }) => isDamaged);
   const caveats = isReturn ? await finishReturn(store, contact, options) : [];
-  await options.people.adopt(store, phrase);
-  const isUncovered = options.people.hasPhrase && store.system.recoveryKeyOf(self) === undefined;
-  if (isUncovered && "secret" in token)
-    caveats.push(
-      "the recovery phrase does not cover this store: only an invite for a new person at level 3 brings that",
-    );
+  caveats.push(...(await arriveAsPerson(store, { ...options, isInvited: "secret" in token })));
   const warnings = [...caveats, whyInviteAdmitsNobody(store, text)].filter((line) => line !== "");
   yield { stage: "done", ...now(), ...(warnings.length > 0 && { warnings }) };
 }
@@ -186,7 +194,11 @@ async function byPhrase(
   options: JoinOptions,
 ): Promise<Consent> {
   const { genesisHash } = link;
-  const credentials = await ofPhrase(phrase, genesisHash, options.newcomer);
+  const credentials = await ofPhrase(
+    phrase,
+    options.force === true ? { genesisHash } : link,
+    options.newcomer,
+  );
   const [first, ...others] = otherMembers(link, options.self);
   const helpers = others.map((member) => ({ ...member, admits: true }));
   return await askMembers(
@@ -198,7 +210,7 @@ async function byPhrase(
 
 /** Members come first, because they would not know a node that has admitted itself. Throws `error` if a copy does not help. */
 async function byCopy(
-  { genesisHash }: { genesisHash: Hash },
+  { genesisHash, heads = [] }: StoreLink & { genesisHash: Hash },
   error: unknown,
   options: JoinOptions,
 ): Promise<JoinStep> {
@@ -206,9 +218,16 @@ async function byCopy(
   const entry = catalog.byGenesis(genesisHash);
   const isAlone = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
   if (phrase === undefined || entry?.store === undefined || !isAlone) throw error;
+  const { history } = entry.store;
+  if (options.force !== true && !heads.every((id) => history.has(id as IntentionId)))
+    throw new LatticeError(
+      "unavailable",
+      reason`no member has let this node in, and its own copy does not help: ${LACKS_HEADS}`,
+      { cause: error },
+    );
   if (!(await recoverFromCopy(entry.store, phrase, { ...newcomer, clock }))) throw error;
   await expectKeys(entry.store, options)?.();
-  await people.adopt(entry.store, phrase);
+  await arriveAsPerson(entry.store, { people, clock, phrase, isInvited: false });
   const warning = reason`no member has answered, so this node has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
   return {
     stage: "done",

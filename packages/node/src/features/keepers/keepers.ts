@@ -23,6 +23,7 @@ import { syncWithPeer } from "../../sessions/peer-sync.ts";
 import { Rescue, type RescueOptions } from "../custody/rescue.ts";
 import { risksText } from "../custody/risk.ts";
 import { RESTORED_KEEPER_ADVICE } from "../diagnosis/connection-steps.ts";
+import type { Upgrades } from "../upgrade/upgrade.ts";
 import { askKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
 import { KeeperList, keeperOp, type NamedKeeper } from "./keeper-list.ts";
 import { keeperStatuses, type KeeperStatus, type KeeperStatusPorts } from "./keeper-status.ts";
@@ -30,7 +31,10 @@ import { Partings, type PartingsOptions } from "./partings.ts";
 import { Quotas } from "./quotas.ts";
 import { Renewals, type RenewalsOptions } from "./renewals.ts";
 
-export type KeepersOptions = RescueOptions & KeeperStatusPorts & PartingsOptions & RenewalsOptions;
+export type KeepersOptions = RescueOptions &
+  KeeperStatusPorts &
+  PartingsOptions &
+  RenewalsOptions & { readonly upgrades: Upgrades };
 
 interface Kept {
   readonly list: KeeperList;
@@ -104,6 +108,11 @@ export class Keepers implements NodeFeature {
     // With a larger token, files may fit that did not before.
     for (const each of [root, ...catalog.below(root)]) files?.wake(each, identity);
     const error = await this.#sync(root, identity, choice.signal);
+    if (this.#options.upgrades.levelOf(identity, root.system.levelNow()) === "waiting") {
+      const text =
+        "the keeper is added, but it runs an older Lattice, and lets no newcomer in: its operator must update it";
+      throw withOutcome(new LatticeError("failed-precondition", text), "written", text);
+    }
     if (error === "") return identity;
     const text = reason`the keeper is added, but the first sync has failed: ${error}; it continues automatically`;
     throw withOutcome(new LatticeError("unavailable", error), "written", text);
@@ -187,21 +196,29 @@ export class Keepers implements NodeFeature {
   }
 
   findings(store: Store): Reason[] {
-    const { clock, receipts, membership } = this.#options;
-    const lost = (this.#kept.get(store)?.list.present() ?? [])
+    const { clock, receipts, membership, upgrades } = this.#options;
+    const list = this.#kept.get(store)?.list;
+    const lost = (list?.present() ?? [])
       .filter(({ identity }) => receipts.isAbsent(store, identity))
       .map(
         ({ identity }) =>
           reason`${membership.labelOf(store, identity)} does not have the store, or does not know this node: ${RESTORED_KEEPER_ADVICE}`,
       );
     const isAdmin = store.roster.can(store.author, "admin");
-    const cut = ((isAdmin && this.#kept.get(store)?.list.cut()) || [])
+    const cut = ((isAdmin && list?.cut()) || [])
       .filter(({ arrivedMs }) => clock.now() - arrivedMs < CUT_WARNING_MS)
       .map(
         ({ identity }) =>
           reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${advice("add-keeper", "add it again")}`,
       );
-    return [...lost, ...cut, ...this.#leftBehind(store), ...this.quotas.warnings(store)];
+    const level = store.parent === undefined ? store.system.levelNow() : 0;
+    const outdated = (list?.present() ?? [])
+      .filter(({ identity }) => upgrades.levelOf(identity, level) === "waiting")
+      .map(
+        ({ identity }) =>
+          `${membership.labelOf(store, identity)} runs an older Lattice, and lets no newcomer in or sync: its operator must update it`,
+      );
+    return [...lost, ...cut, ...outdated, ...this.#leftBehind(store), ...this.quotas.warnings(store)];
   }
 
   warnings(store: Store): Reason[] {

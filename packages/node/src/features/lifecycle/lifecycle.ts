@@ -5,7 +5,17 @@
  * archived or destroyed store refuses all calls but still syncs. So members that were offline hear of it, and their last
  * writes are not lost.
  */
-import { reason, advice, LatticeError, type Hash, type PubKey } from "@lattice/model";
+import {
+  advice,
+  formatStoreId,
+  isHash,
+  LatticeError,
+  reason,
+  storeIdOf,
+  type Hash,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
 import { assertEffect, type Store } from "@lattice/kernel";
 import { blockError, type BlockOf } from "@lattice/kernel/internal";
 import { weaver } from "@lattice/proto";
@@ -93,7 +103,12 @@ export class Lifecycle implements NodeFeature {
     const { kind: cause, origin, by } = closure;
     const byName = catalog.rootAbove(entry.row)!.store!.system.memberName(by);
     const above = origin.row === entry.row ? undefined : catalog.nameOf(origin);
-    return { kind: "archived", cause, by, byName, above };
+    const { system } = catalog.rootAbove(entry.row)!.store!;
+    const id = cause === "archived" ? system.statusOf(origin.row.genesisHash)?.id : undefined;
+    const op = id && system.op(id as IntentionId)?.op?.op;
+    const successor = op?.oneofKind === "setStatus" ? op.setStatus.successor : undefined;
+    const movedTo = successor && isHash(successor) ? formatStoreId(storeIdOf(successor)) : undefined;
+    return { kind: "archived", cause, by, byName, above, ...(movedTo && { movedTo }) };
   }
 
   onMembersChanged(store: Store): void {
@@ -109,10 +124,15 @@ export class Lifecycle implements NodeFeature {
   }
 
   /** Changes the status of a store and those below it, for all members. Resolves when that is on disk. */
-  async setStatus(entry: Entry, status: LifecycleStatus): Promise<void> {
+  async setStatus(entry: Entry, status: LifecycleStatus, successor?: Entry): Promise<void> {
     const { catalog } = this.#options;
     const root = catalog.openRootAbove(entry.row);
     assertMaySet(root, status);
+    if (
+      successor &&
+      (successor.row.id === entry.row.id || [entry, successor].some(({ row }) => row.parentHash))
+    )
+      throw new LatticeError("invalid-argument", "a team moves from one root store to another root store");
     const closure = this.closureOf(entry);
     const isOwn = closure?.origin.row === entry.row;
     if (closure?.kind === "destroyed" && status === "destroyed") return;
@@ -120,8 +140,12 @@ export class Lifecycle implements NodeFeature {
       throw blockError(this.blockOf(entry)!);
     if (closure?.kind === "cut" && status === "active") await this.#addAgain(entry.row);
     const { genesisHash } = entry.row;
-    if ((root.system.statusOf(genesisHash)?.status ?? STATUS.active) === STATUS[status]) return;
-    const setStatus = { genesisHash, status: STATUS[status] };
+    if ((root.system.statusOf(genesisHash)?.status ?? STATUS.active) === STATUS[status] && !successor) return;
+    const setStatus = {
+      genesisHash,
+      status: STATUS[status],
+      ...(successor && { successor: successor.row.genesisHash }),
+    };
     assertEffect(root, await root.submitSystem({ oneofKind: "setStatus", setStatus }));
   }
 

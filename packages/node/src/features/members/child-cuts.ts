@@ -104,9 +104,9 @@ export class ChildCuts {
     // A former admin could still extend its cut, unless a present one repeats it.
     if (cut !== undefined) return await write(cut.tips.slice(0, CUT_TIPS_MAX) as IntentionId[]);
     // A recovery key has no node that would make up for a cut that a crash has lost. Its person's devices do that.
-    const own = [child.author, this.#options.membership.of(child).recoveryKeyOf(child.author)];
+    const own = [child.author, ...this.#options.membership.of(child).recoveryKeysOf(child.author)];
     const isInTransit =
-      !own.some((key) => key && equalBytes(key, by)) &&
+      !own.some((key) => equalBytes(key, by)) &&
       isAdmin(by) &&
       children.some((id) => equalBytes(id, child.id));
     if (!isInTransit && (isDue || this.mayCut(child, revocation)))

@@ -2,7 +2,7 @@
 import { assertEffect, writeCut, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
 import { equalBytes, LatticeError, type Clock, type PubKey } from "@lattice/model";
-import { KEEP_LEVEL } from "@lattice/systemstore";
+import { TICKET_LEVEL } from "@lattice/systemstore";
 import type { Membership } from "../../stores/membership.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { MemberReadiness, Upgrades } from "../upgrade/upgrade.ts";
@@ -53,12 +53,12 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
     return allCount === 0 ? [] : { store, name, keptCount, cutCount: allCount - keptCount };
   });
   const due = counts.filter(({ keptCount }) => keptCount > 0).map(({ store }) => store);
-  const raisesLevel = due.includes(root) && root.system.levelNow() < KEEP_LEVEL;
+  const raisesLevel = due.includes(root) && root.system.levelNow() < TICKET_LEVEL;
   const outdated = (raisesLevel ? membership.peersOf(root) : [])
-    .map((peer) => ({ peer, readiness: upgrades.levelOf(peer, KEEP_LEVEL) }))
+    .map((peer) => ({ peer, readiness: upgrades.levelOf(peer, TICKET_LEVEL) }))
     .filter(({ readiness }) => readiness !== "ready");
   if (isDryRun === true) return { stores: counts, raisesLevel, outdated };
-  if (raisesLevel) await upgrades.raiseLevel(root, KEEP_LEVEL);
+  if (raisesLevel) await upgrades.raiseFence(root, TICKET_LEVEL);
   for (const store of due) {
     for (const { member, cuts } of missedIn(store, untilMs))
       for (const cut of cuts) assertEffect(store, await writeCut(store, { ...cut, member }));

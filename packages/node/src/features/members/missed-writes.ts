@@ -1,6 +1,6 @@
 /** Finds the writes that a revocation has cut only because its author had not seen them (weaver.md §7). */
-import { cutTips, type Store } from "@lattice/kernel";
-import { isWithinCut, PoisonReason } from "@lattice/kernel/internal";
+import type { Store } from "@lattice/kernel";
+import { isWithinCut, PoisonReason, tipsBefore } from "@lattice/kernel/internal";
 import { bytesKey, compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import { tipsOfWrites, type SystemState } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../limits.ts";
@@ -75,7 +75,7 @@ function cutsFor(
     return isFound;
   };
   const limitMs = untilMs ?? Math.min(...revocations.map((each) => each.untilMs));
-  const tips = cutTips(store, member, limitMs)
+  const tips = tipsBefore(store, member, limitMs)
     .map(({ intention }) => intention.id)
     .filter(leadsToMissed);
   const short = new Set(tips.flatMap(cutsAgainst));

@@ -11,17 +11,18 @@ import {
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import {
+  keyInviteId,
   KeyKind,
   mayAdminister,
   NONCE_BYTES,
   revocationName,
   roleOfSystemOp,
-  type Role,
+  Role,
   type SystemState,
 } from "@lattice/systemstore";
 import { grantStep, lastingKeys } from "../people/grants.ts";
 import { systemStep, type Step } from "../people/key-chain.ts";
-import { closingsOf, closingStep, needsClosing } from "../people/key-invites.ts";
+import { closingsOf, closingSteps, needsClosing } from "../people/closings.ts";
 
 export interface RevocationRequest {
   /** The key that writes the revocations. */
@@ -137,7 +138,9 @@ export class RevocationPlan {
   }
 
   closings(random: Random): Step[] {
-    return this.#invitesToClose().map((key) => closingStep(this.#root, key, random, this.#request.spared));
+    return this.#invitesToClose().flatMap((key) =>
+      closingSteps(this.#root, key, random, this.#request.spared),
+    );
   }
 
   /** Devices that stay in the targets' own person are always admitted again. */
@@ -168,13 +171,18 @@ export class RevocationPlan {
       return [...(system.standingOf(key)?.terms.map(({ by }) => by) ?? []), ...(author ? [author] : [])];
     };
     const known = targets.flatMap((key) => [
+      key,
       ...admittersOf(key),
       ...(isOfDevice === true ? [] : system.keysOf(key)),
     ]);
     const own = new Set(known.map(bytesKey));
     return system.allKeys().filter((key) => {
-      if (system.kindOf(key) !== KeyKind.INVITE) return false;
-      const isKnown = own.has(bytesKey(key)) || admittersOf(key).some((by) => this.#tips.has(bytesKey(by)));
+      if (system.inviteTermOf(key) === undefined) return false;
+      // A removed member could return under new keys with any ticket for a group.
+      const isForGroup =
+        this.#request.role === Role.UNSPECIFIED && (system.invite(keyInviteId(key))?.uses ?? 1) > 1;
+      const isKnown =
+        isForGroup || own.has(bytesKey(key)) || admittersOf(key).some((by) => this.#tips.has(bytesKey(by)));
       const isConcerned = isKnown || closingsOf(system, key).some((each) => this.#isCut(each));
       return isConcerned && needsClosing(system, { key, closer: actor }, (each) => !this.#isCut(each));
     });
@@ -184,7 +192,8 @@ export class RevocationPlan {
   #sponsorOf(key: PubKey, term: weaver.Term): weaver.Term {
     const { system } = this.#root;
     const by = term.by as PubKey;
-    const isOwn = !equalBytes(by, key) && equalBytes(system.personOf(by), system.personOf(key));
+    const isOwn =
+      !equalBytes(by, key) && (system.isTicket(by) || equalBytes(system.personOf(by), system.personOf(key)));
     const above = isOwn && !this.#tips.has(bytesKey(by)) ? system.standingOf(by)?.terms[0] : undefined;
     return above === undefined || compareBytes(above.id, term.id) >= 0 ? term : this.#sponsorOf(by, above);
   }

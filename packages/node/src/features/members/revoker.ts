@@ -216,15 +216,15 @@ export class Revoker {
     const { system, roster, author } = root;
     if (roster.mayRevoke(actor.key, target)) return;
     const name = this.#options.membership.labelOf(root, target);
-    const recovery = system.recoveryKeyOf(author);
+    const phrases = system.recoveryKeysOf(author);
     const refuse = (why: Reason): LatticeError => new LatticeError("permission-denied", why);
     if (!equalBytes(actor.key, author))
       throw refuse(`the recovery phrase does not outrank ${name}: ask an owner that does`);
-    if (recovery !== undefined && equalBytes(recovery, target))
+    if (phrases.some((key) => equalBytes(key, target)))
       throw refuse(
         reason`this also changes the role of your recovery key: ${advice("give-phrase", "give the phrase")}`,
       );
-    if (recovery !== undefined && roster.mayRevoke(recovery, target))
+    if (phrases.some((key) => roster.mayRevoke(key, target)))
       throw refuse(
         reason`this node does not outrank ${name}, but its recovery phrase does: ${advice("give-phrase", "give the phrase")}`,
       );

@@ -3,19 +3,29 @@
  *
  * Raising a role is a grant, and lowering one's own is a step down. Lowering that of another key is a revocation; see `Revoker`.
  */
-import { advice, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
+import {
+  advice,
+  bytesKey,
+  equalBytes,
+  LatticeError,
+  reason,
+  toHex,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
 import { assertEffect, writeStepDown, type Store } from "@lattice/kernel";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
-import { Rescue, type RescueOptions } from "../custody/rescue.ts";
+import { KeyKind, mayEndGrant, NONCE_BYTES, Role } from "@lattice/systemstore";
+import { Rescue, type Rescued, type RescueOptions } from "../custody/rescue.ts";
 import { risksText, type Risk } from "../custody/risk.ts";
 import { oneOf } from "../joining/invites.ts";
 import { actorOf } from "../people/actor-of.ts";
-import type { Actor } from "../people/actor.ts";
+import { ownActor, type Actor } from "../people/actor.ts";
 import { cutDeviceOf } from "../people/cut-device.ts";
-import { grantStep, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
+import { grantStep, isUnconfirmed, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
 import { systemStep } from "../people/key-chain.ts";
-import { closingStep } from "../people/key-invites.ts";
+import { closingSteps, withdrawInvite } from "../people/closings.ts";
+import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/tickets.ts";
 import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";
 import { keysAbove } from "./keys-above.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
@@ -112,15 +122,16 @@ export class RoleChanges {
         "failed-precondition",
         reason`this copy comes from a backup, so the removal would cut all writes since then: sync with another member first, or ${advice("force", "force it")}`,
       );
-    const { fetched, risks } = await this.#rescue.run(root, { members, signal }, async () => {
+    const rescued = await this.#rescue.run(root, { members, signal }, async () => {
       outcome = await this.#change(root, request);
     });
-    if (risks.length === 0) return { ...outcome, atRisk: fetched };
-    const names = members.map((member) => membership.labelOf(root, member)).join(" and ");
-    throw new LatticeError(
-      "failed-precondition",
-      reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}`,
-    );
+    assertNoRisk(rescued, this.#namesOf(root, members));
+    return { ...outcome, atRisk: rescued.fetched };
+  }
+
+  /** Closes an invite that is a key. */
+  withdrawInvite(root: Store, key: PubKey): Promise<void> {
+    return withdrawInvite(root, key, this.#options.random);
   }
 
   /** See `keepWrites`. */
@@ -137,6 +148,8 @@ export class RoleChanges {
         "failed-precondition",
         reason`${system.memberName(member) || "it"} is a member already: ${advice("change-role", "change its role instead")}`,
       );
+    if (await this.#keepUse(root, member, role))
+      return { from: Role.UNSPECIFIED, to: roster.roleOf(member), devices: [member], ...NO_REVOCATION };
     const cut = cutDeviceOf(system, member);
     const consent = cut?.consent;
     // An admin can let a former owner back in, as an admin.
@@ -144,7 +157,8 @@ export class RoleChanges {
       roleOfPerson(root, (consent?.person as PubKey | undefined) ?? member) || roster.lastRoleOf(member);
     const to = role ?? (roster.can(root.author, "admin") ? roster.capped(last) : last);
     const actor = await actorOf(root, undefined, this.#options.clock);
-    const granted = await this.#grant(root, keysToReadmit(system, member), { actor, role: to, consent });
+    const keys = keysToReadmit(system, member);
+    const granted = await this.#grant(root, keys, { actor, role: to, consent });
     // A revocation by an older key of the person counts again as soon as that key is back.
     const warnings = granted
       .filter((key) => system.isFormerMember(key))
@@ -156,6 +170,10 @@ export class RoleChanges {
       warnings.push(
         `${system.memberName(member) || "the device"} returns as a person of its own: it stays if you remove the person that had added it`,
       );
+    if (keys.some((key) => system.recoveryKeys().some((each) => equalBytes(each, key))))
+      warnings.push(
+        "the old recovery phrase works again: if it has leaked, remove the person, and send an invite for a new phrase",
+      );
     const devices = granted.filter((key) => !system.isFormerMember(key));
     return {
       from: Role.UNSPECIFIED,
@@ -164,6 +182,54 @@ export class RoleChanges {
       ...NO_REVOCATION,
       ...(warnings.length > 0 && { warnings }),
     };
+  }
+
+  /** A closing that has not seen a use has cut it. Another one that names it brings the newcomer back with all its writes. */
+  async #keepUse(root: Store, member: PubKey, role: Role | undefined): Promise<boolean> {
+    const { system, author } = root;
+    const use = cutUseOf(system, member);
+    const ticket = use && system.inviteTermOf(use.ticket);
+    if (
+      use === undefined ||
+      (role ?? ticket!.role) !== ticket!.role ||
+      !mayEndGrant(system, author, use.ticket, ticket!)
+    )
+      return false;
+    const isOwn =
+      ticket!.person === undefined || isOwnPerson(root, use.ticket) || lacksOwnClosing(system, ticket!);
+    if (isOwn)
+      await ownActor(root).write(
+        closingThatKeeps(root, use.ticket, { ids: [use.id], random: this.#options.random }),
+      );
+    return system.isMember(member);
+  }
+
+  /** Takes out every key of this node's person except the node itself, which then leaves as usual. */
+  async removeOwnKeys(
+    store: Store,
+    request: Pick<RoleRequest, "phrase"> & { force: boolean; signal: AbortSignal },
+  ): Promise<void> {
+    const root = this.#options.catalog.openRootOf(store);
+    const { system, author } = root;
+    if (presentKeys(system, author).every((key) => equalBytes(key, author))) return;
+    const actor = await actorOf(root, request.phrase, this.#options.clock);
+    assertNotLastOwner(root, { isPerson: true });
+    const targets = presentKeys(system, author).filter(
+      (key) => !equalBytes(key, author) && !equalBytes(key, actor.key),
+    );
+    const revocation = { ...request, actor, targets, role: Role.UNSPECIFIED };
+    const remove = async (): Promise<void> => {
+      if (targets.length > 0) await this.#revoker.revoke(root, revocation);
+      if (!equalBytes(actor.key, author)) await this.#stepDownAs(root, actor, Role.UNSPECIFIED);
+    };
+    if (targets.length > 0) await this.#revoker.revoke(root, { ...revocation, isDryRun: true });
+    const members = devicesAmong(root, targets);
+    if (request.force || members.length === 0) return await remove();
+    assertNoRisk(await this.#rescue.run(root, { ...request, members }, remove), this.#namesOf(root, members));
+  }
+
+  #namesOf(root: Store, members: readonly PubKey[]): string {
+    return members.map((member) => this.#options.membership.labelOf(root, member)).join(" and ");
   }
 
   /** Makes a person the only owner. All other owners become admins, so that it outranks them. */
@@ -216,7 +282,7 @@ export class RoleChanges {
     const steps = system
       .allKeys()
       .filter(isDue)
-      .map((key) => closingStep(root, key, this.#options.random));
+      .flatMap((key) => closingSteps(root, key, this.#options.random));
     if (steps.length > 0) await actor.write(steps);
   }
 
@@ -246,31 +312,34 @@ export class RoleChanges {
       (key) => !roster.hasRole(key, role),
     );
     const due = from === Role.UNSPECIFIED && below.length === 0 && role > from ? [member] : below;
-    return {
-      from,
-      to: role,
-      devices: due.length === 0 ? [] : await this.#grant(root, due, request),
-      ...NO_REVOCATION,
-    };
+    const devices = due.length === 0 ? [] : await this.#grant(root, due, request);
+    const warnings = due
+      .filter((key) => isUnconfirmed(system, key) && !isOwnPerson(root, key))
+      .map(
+        (key) =>
+          `${system.memberName(key) || "a device"} keeps its role, because no other device of its person has confirmed it yet: repeat this later`,
+      );
+    return { from, to: role, devices, ...NO_REVOCATION, ...(warnings.length > 0 && { warnings }) };
   }
 
   async #removeDevice(root: Store, request: Acting, keep: readonly PubKey[]): Promise<RoleOutcome> {
     const { system, roster, author } = root;
     const { member } = request;
     if (equalBytes(member, author)) throw cannotRemoveItself();
-    const spared = [author, ...keep];
+    const spared = [author, request.actor.key, ...keep];
     const findTargets = () => deviceAndOffspring(system, member, spared);
     const targets = findTargets();
     const devices = devicesAmong(root, targets);
     const isLast =
-      system.recoveryKeyOf(member) !== undefined && system.devicesOf(member).length === devices.length;
+      system.recoveryKeysOf(member).some((key) => !targets.some((each) => equalBytes(each, key))) &&
+      system.devicesOf(member).length === devices.length;
     const warnings =
       isLast && !isOwnPerson(root, member)
         ? [
             `${system.personName(member) || "the person"} has no device left, but can return with a recovery phrase`,
           ]
         : [];
-    const from = roster.roleOf(member);
+    const [from, phrases] = [roster.roleOf(member), system.recoveryKeysOf(member).map(bytesKey)];
     const revoked = await this.#revoker.revoke(root, {
       ...request,
       targets,
@@ -278,6 +347,14 @@ export class RoleChanges {
       spared,
       isOfDevice: system.hasPeople(),
     });
+    for (const key of targets.filter((each) => phrases.includes(bytesKey(each)) && !equalBytes(each, member)))
+      warnings.push(
+        `the device has added the recovery phrase ${toHex(key).slice(0, 8)}, which goes with it: if that is yours, keep it, or add it again`,
+      );
+    if (phrases.includes(bytesKey(member)) && devices.length > 0)
+      warnings.push(
+        "the devices that the phrase has admitted go with it, because a thief can make its own look like the first: keep those that you know",
+      );
     const staying = request.isDryRun === true ? [] : targets.filter((key) => system.isMember(key));
     for (const key of staying)
       warnings.push(
@@ -289,11 +366,12 @@ export class RoleChanges {
   /** Returns the devices among the keys. */
   async #grant(
     root: Store,
-    keys: readonly PubKey[],
+    all: readonly PubKey[],
     request: Pick<Acting, "actor" | "role" | "isDryRun"> & { readonly consent?: weaver.Consent | undefined },
   ): Promise<PubKey[]> {
     const { system, roster } = root;
     const { actor, role, consent } = request;
+    const keys = all.filter((key) => !isUnconfirmed(system, key) || isOwnPerson(root, key));
     if (!roster.canGrant(actor.key, role)) {
       const who = role === Role.OWNER ? "an owner" : "an admin or an owner";
       throw new LatticeError(
@@ -333,6 +411,14 @@ export class RoleChanges {
     for (const id of await actor.write([systemStep({ oneofKind: "stepDown", stepDown })]))
       assertEffect(root, { id });
   }
+}
+
+function assertNoRisk({ risks }: Rescued, names: string): void {
+  if (risks.length > 0)
+    throw new LatticeError(
+      "failed-precondition",
+      reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}`,
+    );
 }
 
 function cannotRemoveItself(): LatticeError {

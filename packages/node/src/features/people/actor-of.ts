@@ -1,8 +1,8 @@
-/** Chooses the key for a change of roles. It has a file of its own, so that pages load it with the first such change. */
+/** Chooses the key for a change of roles. */
 import type { Store } from "@lattice/kernel";
-import { LatticeError, type Clock } from "@lattice/model";
+import { equalBytes, LatticeError, type Clock } from "@lattice/model";
 import { keyActor, ownActor, type Actor } from "./actor.ts";
-import { boxOf } from "./boxes.ts";
+import { recoveryKeysOf } from "./boxes.ts";
 import { loadPhraseCode } from "./load-phrase-code.ts";
 
 /** Throws `permission-denied` if the phrase is not that of this node's person. */
@@ -10,11 +10,12 @@ export async function actorOf(root: Store, phrase: string | undefined, clock: Cl
   if (phrase === undefined) return ownActor(root);
   const code = await loadPhraseCode();
   const keys = code.keysOfPhrase(phrase);
-  const box = boxOf(root.system, root.author);
-  if (box === undefined)
+  const all = recoveryKeysOf(root.system, root.author);
+  if (all.length === 0)
     throw new LatticeError("permission-denied", "this node's person has no recovery phrase in this store");
-  const signer = code.openBox(keys, box.sealed, root.genesisHash);
-  if (signer === undefined)
-    throw new LatticeError("permission-denied", "this is not the recovery phrase of this node's person");
-  return keyActor(root, signer, clock);
+  for (const { key, sealed } of all) {
+    const signer = code.openBox(keys, sealed, root.genesisHash);
+    if (signer !== undefined && equalBytes(signer.publicKey, key)) return keyActor(root, signer, clock);
+  }
+  throw new LatticeError("permission-denied", "this is not the recovery phrase of this node's person");
 }

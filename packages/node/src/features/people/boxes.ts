@@ -6,6 +6,7 @@ import { KeyKind, type SystemState } from "@lattice/systemstore";
 export interface Recovery {
   readonly key: PubKey;
   readonly consent: weaver.Consent;
+  readonly tag: Uint8Array;
   readonly sealed: Uint8Array;
 }
 
@@ -16,18 +17,21 @@ export function boxTag(phraseKey: Uint8Array, genesisHash: Hash): Uint8Array {
   return sha256Parts(TAG_CONTEXT, genesisHash, phraseKey);
 }
 
-/** The box of the key's person. Undefined unless its recovery key has a role. */
-export function boxOf(system: SystemState, key: PubKey): weaver.Box | undefined {
-  const recovery = system.recoveryKeyOf(key);
-  return recovery && admissionOf(system, recovery)?.box;
+/** The present ones of the key's person, oldest first. */
+export function recoveryKeysOf(system: SystemState, key: PubKey): Recovery[] {
+  return system.recoveryKeysOf(key).flatMap((each) => recoveryOf(system, each) ?? []);
 }
 
 /** Oldest first. Any member can copy a tag, so only the phrase shows which is the true one. */
 export function recoveryKeysWith(system: SystemState, tag: Uint8Array): Recovery[] {
-  return system.recoveryKeys().flatMap((key) => {
-    const { box, consent } = admissionOf(system, key) ?? {};
-    return box && consent && equalBytes(box.tag, tag) ? { key, consent, sealed: box.sealed } : [];
-  });
+  const all = system.recoveryKeys().flatMap((key) => recoveryOf(system, key) ?? []);
+  return all.filter((each) => equalBytes(each.tag, tag));
+}
+
+/** Undefined unless the key is a recovery key with a box. It need not be present. */
+export function recoveryOf(system: SystemState, key: PubKey): Recovery | undefined {
+  const { box, consent } = admissionOf(system, key) ?? {};
+  return box && consent && { key, consent, ...box };
 }
 
 /** The admission with the box need not count, if an admin has admitted the key again. */

@@ -18,6 +18,8 @@ export function cutDeviceOf(system: SystemState, key: PubKey): CutDevice | undef
   const [author, person] = [row.author as PubKey, consent.person as PubKey];
   const isByInvite = system.kindOf(author) === KeyKind.INVITE;
   if (isByInvite && equalBytes(author, person)) return undefined;
+  // No key of the person has vouched for it.
+  if (system.isTicket(author)) return equalBytes(person, key) ? undefined : { consent: undefined };
   // Anybody who has seen the token could have used a closed invite, or one that another device has used too.
   const isDoubtful = isByInvite && (hasGrant(system, author) || admissionCountOf(system, author) > 1);
   return { consent: hasGrant(system, person) && !isDoubtful ? consent : undefined };

@@ -64,3 +64,9 @@ function consentOf(system: SystemState, key: PubKey): weaver.Consent | undefined
   }
   return undefined;
 }
+
+/** Whether only its own person can give the key a role in that person. */
+export function isUnconfirmed(system: SystemState, key: PubKey): boolean {
+  const standing = system.standingOf(key);
+  return (standing && leadingTerm(standing))?.isUnconfirmed === true;
+}

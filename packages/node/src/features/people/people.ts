@@ -1,5 +1,6 @@
 /** The person that this node belongs to: its name, its phrase and its devices (people.md). Service. */
 import type { Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
   equalBytes,
@@ -14,19 +15,30 @@ import {
   type Reason,
 } from "@lattice/model";
 import type { SyncSession } from "@lattice/sync";
-import { DEVICE_INVITE_MS, DEVICES_MAX, PEOPLE_LEVEL } from "@lattice/systemstore";
+import {
+  DEVICE_INVITE_MS,
+  DEVICES_MAX,
+  KeyKind,
+  PEOPLE_LEVEL,
+  TICKET_LEVEL,
+  type InviteState,
+} from "@lattice/systemstore";
+import { hasSessionCode, sessionCode } from "#session-code";
 import type { NodeFeature } from "../../feature.ts";
-import { NODE_NAME_CHARS_MAX } from "../../limits.ts";
+import { EXPIRED_INVITE_WARNING_MS } from "../../limits.ts";
 import { checkName, type NodeName } from "../../node-name.ts";
 import type { Inventory } from "../../stores/inventory.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
 import type { Admissions } from "../joining/admissions.ts";
-import type { MadeInvite } from "../joining/invites.ts";
+import type { MadeInvite } from "../joining/create-invite.ts";
 import type { Upgrades } from "../upgrade/upgrade.ts";
 import { ownActor } from "./actor.ts";
 import type { Newcomer } from "./enrolment.ts";
-import { closingsOf, closingStep, dueInvites, needsClosing } from "./key-invites.ts";
+import { systemStep } from "./key-chain.ts";
+import { expiredInvites } from "./key-invites.ts";
 import { loadPhraseCode } from "./load-phrase-code.ts";
+import { addPhrase, UPGRADE, isKnownPhrase, keysOfPhrase, mayAddPhrase } from "./phrases.ts";
+import { strangeKeys } from "./strange-keys.ts";
 
 export interface PeopleOptions {
   readonly signer: Signer;
@@ -37,6 +49,8 @@ export interface PeopleOptions {
   readonly catalog: StoreCatalog;
   readonly admissions: Admissions;
   readonly upgrades: Upgrades;
+  /** See `NodeOptions`. */
+  readonly firstLevel?: number | undefined;
 }
 
 export interface NewPerson {
@@ -62,6 +76,11 @@ export class People implements NodeFeature {
     return this.#phraseKey !== undefined;
   }
 
+  /** The level at which a root with people starts. */
+  get firstLevel(): number {
+    return this.#options.firstLevel ?? TICKET_LEVEL;
+  }
+
   /** This node, as a store that it creates or joins gets to know it. */
   get newcomer(): Newcomer {
     const { signer, random, name } = this.#options;
@@ -72,7 +91,7 @@ export class People implements NodeFeature {
     return (await loadPhraseCode()).newPhrase(this.#options.random);
   }
 
-  /** Gives the stores that this node creates or joins from now on a recovery key. Keeps only the phrase's public key. */
+  /** Gives a recovery key to the stores that this node creates or joins from now on, and to those without one. Keeps only the phrase's public key. */
   async create({ phrase, name, force }: NewPerson): Promise<void> {
     if (name) checkName(name, "person");
     const { publicKey } = (await loadPhraseCode()).keysOfPhrase(phrase);
@@ -81,29 +100,47 @@ export class People implements NodeFeature {
         "failed-precondition",
         reason`this node has another recovery phrase, which its stores keep: ${advice("force", "force it")} to use the new one for new stores`,
       );
-    await this.#options.inventory.putSetting("phrase-key", toHex(publicKey));
+    await this.usePhrase(publicKey);
     if (name) await this.rename(name);
+    for (const root of this.uncovered()) await this.cover(root);
   }
 
-  /**
-   * After a join, takes the person's name and the phrase of a recovery, unless this node has its own. A link for a device brings
-   * no phrase, because its maker could then take over every store that this node creates.
-   */
-  async adopt({ system, author }: Store, phrase: string | undefined): Promise<void> {
-    if (phrase !== undefined && !this.hasPhrase) await this.create({ phrase });
-    const name = system.isPersonNamed(author) ? system.personName(author).slice(0, NODE_NAME_CHARS_MAX) : "";
-    if (this.name === "" && name !== "") await this.#options.inventory.putSetting("person", name);
+  /** Like `useName`, this changes no store. */
+  usePhrase(phraseKey: Uint8Array): Promise<void> {
+    return this.#options.inventory.putSetting("phrase-key", toHex(phraseKey));
+  }
+
+  useName(name: string): Promise<void> {
+    return this.#options.inventory.putSetting("person", name);
+  }
+
+  /** Adds this node's phrase to its person. Returns false if the store does not allow that. */
+  async cover(root: Store): Promise<boolean> {
+    if (!mayAddPhrase(root) || !root.system.isMember(root.author) || root.gate.check("device-write"))
+      return false;
+    await addPhrase(root, {
+      actor: ownActor(root),
+      phraseKey: this.#phraseKey!,
+      random: this.#options.random,
+    });
+    return true;
+  }
+
+  /** Whether this node has that recovery key's phrase. Undefined if it has none. */
+  isOwnPhrase(root: Store, key: PubKey): boolean | undefined {
+    const phraseKey = this.#phraseKey;
+    return phraseKey && keysOfPhrase(root, phraseKey).some((each) => equalBytes(each, key));
   }
 
   async rename(name: string): Promise<void> {
     checkName(name, "person");
-    await this.#options.inventory.putSetting("person", name);
-    for (const root of this.#roots()) await this.#publishName(root);
+    await this.useName(name);
+    for (const root of this.roots()) await this.#publishName(root);
   }
 
   /** The root stores in which a phrase cannot bring this person back. */
   uncovered(): Store[] {
-    return this.#roots().filter(({ system, author }) => system.recoveryKeyOf(author) === undefined);
+    return this.roots().filter(({ system, author }) => system.recoveryKeyOf(author) === undefined);
   }
 
   /** Makes an invite to this node's own person. */
@@ -123,7 +160,7 @@ export class People implements NodeFeature {
         "failed-precondition",
         reason`a person can have ${String(DEVICES_MAX)} devices: remove one first; ${advice("list-devices", "see the list of devices")}`,
       );
-    if (!system.hasPeople()) await upgrades.raiseFence(root, PEOPLE_LEVEL);
+    if (!system.hasPeople()) await upgrades.raiseFence(root, this.firstLevel);
     return await admissions.invite(root, {
       role: roster.roleOf(),
       expiresInMs: DEVICE_INVITE_MS,
@@ -136,21 +173,23 @@ export class People implements NodeFeature {
     return roster.mayRevoke(author, device);
   }
 
-  /** Closes an invite that is a key. */
-  async withdrawInvite(root: Store, key: PubKey): Promise<void> {
-    const isDue = needsClosing(root.system, { key, closer: root.author });
-    if (!isDue && closingsOf(root.system, key).length > 0) return;
-    if (!root.roster.mayRevoke(root.author, key))
-      throw new LatticeError(
-        "permission-denied",
-        "this node does not outrank the invite: ask its inviter or an owner",
-      );
-    await ownActor(root).write([closingStep(root, key, this.#options.random)]);
+  findings(root: Store): Reason[] {
+    if (!root.system.hasPeople()) return [];
+    const expired = this.#expiredInvites(root, this.#options.clock.now() - EXPIRED_INVITE_WARNING_MS);
+    return [
+      ...strangeKeys(root),
+      ...this.#lowerDevices(root),
+      ...(expired.length === 0
+        ? []
+        : [
+            reason`an expired invite still opens new writes, until an admin or its inviter is online: to end that, ${UPGRADE}`,
+          ]),
+    ];
   }
 
   /** A promotion misses a device that is added at the same time. That may be a thief's, so an admin decides. */
-  findings({ system, roster, author }: Store): Reason[] {
-    if (!system.hasPeople() || !roster.can(author, "admin")) return [];
+  #lowerDevices({ system, roster, author }: Store): Reason[] {
+    if (!roster.can(author, "admin")) return [];
     return system.members().flatMap(({ key, name, role }) => {
       if (roster.changeTo(system.devicesOf(key)[0]!, role) !== "lower") return [];
       const person = system.personName(key);
@@ -166,6 +205,39 @@ export class People implements NodeFeature {
     return this.#closeInvites(store, { isSynced: true });
   }
 
+  onStarted(): Promise<unknown> {
+    return this.onTick();
+  }
+
+  onTick(): Promise<unknown> {
+    return Promise.all(this.roots().map((root) => this.#withdrawExpired(root)));
+  }
+
+  /** This cuts nothing, so it needs no sync first. */
+  async #withdrawExpired(root: Store): Promise<unknown> {
+    const mayWithdraw = ({ inviter }: InviteState): boolean =>
+      root.roster.can(root.author, "admin") || equalBytes(inviter, root.author);
+    const due = this.#expiredInvites(root, this.#options.clock.now()).filter(mayWithdraw);
+    if (due.length === 0 || !this.#mayWriteUnasked(root)) return;
+    return await ownActor(root).write(
+      due.map(({ secretHash }) => systemStep({ oneofKind: "uninvite", uninvite: { secretHash } })),
+    );
+  }
+
+  #expiredInvites(root: Store, nowMs: number): InviteState[] {
+    return cipherOf(root) === undefined ? [] : expiredInvites(root.system, nowMs);
+  }
+
+  /** After an upgrade. */
+  #lacksPhrase(root: Store): boolean {
+    const [{ system, author }, phraseKey] = [root, this.#phraseKey];
+    if (!system.hasTickets() || phraseKey === undefined) return false;
+    return (
+      system.keysOf(author).every((key) => system.kindOf(key) !== KeyKind.RECOVERY) &&
+      !isKnownPhrase(root, phraseKey)
+    );
+  }
+
   /** A store lacks the name of this person if it had no people before, or if a revocation has cut it. */
   async onSystemChanged(store: Store): Promise<void> {
     const { system, author } = store;
@@ -173,6 +245,7 @@ export class People implements NodeFeature {
     const isUnnamed = !system.isPersonNamed(author);
     await Promise.all([
       isUnnamed && this.#publishName(store),
+      this.#lacksPhrase(store) && this.cover(store),
       this.#closeInvites(store, { isSynced: false }),
     ]);
   }
@@ -181,8 +254,12 @@ export class People implements NodeFeature {
   async #closeInvites(root: Store, { isSynced }: { isSynced: boolean }): Promise<unknown> {
     const { clock, random } = this.#options;
     if (!this.#mayWriteUnasked(root)) return;
+    // A page loads that code for its first session, and each session repeats this.
+    if (!hasSessionCode()) return;
+    const { bindRetiredPhrases, closingSteps, dueInvites } = sessionCode();
     const due = dueInvites(root, isSynced ? clock.now() : 0);
-    return await ownActor(root).write(due.map((key) => closingStep(root, key, random)));
+    const closing = ownActor(root).write(due.flatMap((key) => closingSteps(root, key, random)));
+    return await Promise.all([closing, isSynced && bindRetiredPhrases(root, random)]);
   }
 
   async #publishName(root: Store): Promise<void> {
@@ -204,7 +281,8 @@ export class People implements NodeFeature {
     );
   }
 
-  #roots(): Store[] {
+  /** The open root stores in which this node has a role. */
+  roots(): Store[] {
     const isMember = ({ parent, roster, author }: Store): boolean =>
       parent === undefined && roster.can(author, "read");
     return this.#options.catalog.open().filter(isMember);

@@ -2,7 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type Clock } from "@lattice/model";
 import { keyActor } from "./actor.ts";
-import { boxOf, boxTag, recoveryKeysWith } from "./boxes.ts";
+import { boxTag, recoveryKeysOf, recoveryKeysWith } from "./boxes.ts";
 import { admission, type Newcomer } from "./enrolment.ts";
 import { loadPhraseCode } from "./load-phrase-code.ts";
 
@@ -17,8 +17,8 @@ export async function recoverFromCopy(
   const keys = code.keysOfPhrase(phrase);
   if (system.admissionOf(root.author) !== undefined) {
     // A crash may have come before it has kept the keys.
-    const box = root.gate.find("locked") && boxOf(system, root.author);
-    return box !== undefined && code.openBox(keys, box.sealed, genesisHash) !== undefined;
+    const own = root.gate.find("locked") ? recoveryKeysOf(system, root.author) : [];
+    return own.some(({ sealed }) => code.openBox(keys, sealed, genesisHash) !== undefined);
   }
   for (const { key, consent, sealed } of recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash))) {
     const recovery = code.openBox(keys, sealed, genesisHash);

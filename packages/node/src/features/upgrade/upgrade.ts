@@ -5,7 +5,7 @@
 import { reason, advice, equalBytes, LatticeError, type PubKey } from "@lattice/model";
 import { assertMayUseSchema, STORE_LEVEL, type Store } from "@lattice/kernel";
 import { cipherOf, blockError, assertAdmin } from "@lattice/kernel/internal";
-import { PEOPLE_LEVEL, REVOCATION_LEVEL } from "@lattice/systemstore";
+import { PEOPLE_LEVEL, REVOCATION_LEVEL, TICKET_LEVEL } from "@lattice/systemstore";
 import type { Inventory } from "../../stores/inventory.ts";
 import type { Membership } from "../../stores/membership.ts";
 import type { StoreCatalog } from "../../stores/store-catalog.ts";
@@ -31,7 +31,7 @@ export interface MemberReadiness {
 export interface Upgrade {
   readonly schema: Step;
   readonly level: Step;
-  /** All members except this node. */
+  /** All members except this node, and the keepers. */
   readonly members: readonly MemberReadiness[];
 }
 
@@ -66,12 +66,12 @@ export class Upgrades implements NodeFeature {
   plan(store: Store, { levelMax = STORE_LEVEL }: UpgradeLimit = {}): Upgrade {
     const { self } = this.#options;
     const schema = stepTo(store.system.schemaNow(), store.type.schema);
-    // Only a root has people, so a child would pause older members for nothing. So would a level above theirs, until it is needed.
+    // Only a root has people, so a child would pause older members for nothing.
     const level = stepTo(
       store.system.levelNow(),
-      Math.min(levelMax, store.parent === undefined ? PEOPLE_LEVEL : this.fenceOf(store)),
+      Math.min(levelMax, store.parent === undefined ? STORE_LEVEL : this.fenceOf(store)),
     );
-    const others = store.roster.members().filter(({ key }) => !equalBytes(key, self));
+    const others = this.#options.membership.holdersOf(store).filter(({ key }) => !equalBytes(key, self));
     const readiness = (peer: PubKey) => this.#readiness(store, peer, { schema: schema.to, level: level.to });
     return { schema, level, members: others.map(({ key }) => ({ peer: key, readiness: readiness(key) })) };
   }
@@ -148,12 +148,11 @@ export class Upgrades implements NodeFeature {
       if (!store.gate.check("automatic-write")) await this.followRoot(store);
   }
 
-  /** Raises a store to the level of its root, if this node is an admin. Level 4 changes nothing in a child. */
+  /** Raises a store to the level of its root, if this node is an admin. */
   async followRoot(store: Store): Promise<void> {
     const { self, membership } = this.#options;
     const level = membership.of(store).levelNow();
-    if (level <= STORE_LEVEL && store.roster.can(self, "admin"))
-      await this.raiseLevel(store, Math.min(level, PEOPLE_LEVEL));
+    if (level <= STORE_LEVEL && store.roster.can(self, "admin")) await this.raiseLevel(store, level);
   }
 
   /** Raises only the level, of a root store and all below it, so that older software pauses instead of ignoring revocations. */
@@ -172,7 +171,8 @@ export class Upgrades implements NodeFeature {
 
   /** The level that a revocation in this store needs. */
   fenceOf(store: Store): number {
-    return this.#options.membership.of(store).hasPeople() ? PEOPLE_LEVEL : REVOCATION_LEVEL;
+    const members = this.#options.membership.of(store);
+    return members.hasTickets() ? TICKET_LEVEL : members.hasPeople() ? PEOPLE_LEVEL : REVOCATION_LEVEL;
   }
 
   /** Whether a peer's software is known to be too old for the store. */
@@ -191,7 +191,9 @@ export class Upgrades implements NodeFeature {
     peer: PubKey,
     needed: { schema: number; level: number },
   ): MemberReadiness["readiness"] {
-    if (this.#options.membership.isKeeper(store, peer)) return "ready";
+    // A keeper needs no store types, and every one has level 3.
+    if (this.#options.membership.isKeeper(store, peer))
+      return needed.level <= PEOPLE_LEVEL ? "ready" : this.levelOf(peer, needed.level);
     const software = this.#options.inventory.software(peer);
     if (software === undefined) return "unknown";
     if (software.level < needed.level) return "waiting";

@@ -14,3 +14,7 @@ export function sessionCode(): typeof code {
 export function loadSessionCode(): Promise<void> | undefined {
   return loaded === undefined ? load().then((module) => void (loaded = module)) : undefined;
 }
+
+export function hasSessionCode(): boolean {
+  return loaded !== undefined;
+}

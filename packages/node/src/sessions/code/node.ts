@@ -10,3 +10,7 @@ export function sessionCode(): typeof code {
 export function loadSessionCode(): Promise<void> | undefined {
   return undefined;
 }
+
+export function hasSessionCode(): boolean {
+  return true;
+}

@@ -1,4 +1,4 @@
-/** The code that runs only on an open channel, or to open the first one. The rest of the node gets it from `#session-code`, so that a page can load it later. */
+/** The code that runs only on an open channel, to open the first one, or to invite somebody. The rest of the node gets it from `#session-code`, so that a page can load it later. */
 export {
   addresses,
   makeAppeal,
@@ -6,10 +6,12 @@ export {
   probeMembership,
   PushTree,
   requestJoin,
-  serveJoin,
   SnapshotExtension,
   SyncSession,
   verifyAppeal,
 } from "@lattice/sync";
-export { grantJoin } from "../../features/joining/grant-join.ts";
+export { answerJoins } from "../../features/joining/answer-joins.ts";
+export { createInvite } from "../../features/joining/create-invite.ts";
 export { joinStore } from "../../features/joining/joining.ts";
+export { bindRetiredPhrases } from "../../features/people/bind-phrases.ts";
+export { closingSteps, dueInvites } from "../../features/people/closings.ts";

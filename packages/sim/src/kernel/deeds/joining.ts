@@ -1,9 +1,9 @@
 /** The honest deeds that bring keys into the store: invites, enrolments and recoveries. */
 import type { Offered } from "@lattice/kernel";
-import { bytesKey, equalBytes, sha256, utf8, type Hash, type Signer } from "@lattice/model";
+import { bytesKey, equalBytes, say, sha256, toHex, utf8, type Hash, type Signer } from "@lattice/model";
 import {
   boxTag,
-  closingStep,
+  closingSteps,
   dueInvites,
   enrolByInvite,
   enrolByRecoveryKey,
@@ -15,8 +15,10 @@ import {
   openBox,
   ownActor,
   seedInBox,
+  strangeKeys,
   systemStep,
   type Newcomer,
+  type Offer,
 } from "@lattice/node/internal/people";
 import { sync, type weaver } from "@lattice/proto";
 import {
@@ -129,7 +131,7 @@ export async function closeDue({ cast, random }: Turn, user: Key, nowMs: number)
   cast.tell(user, `closes ${due.map((key) => cast.key(key).name).join(" ")}`);
   cast.count("invites closed", due.length);
   const newcomers = due.flatMap((key) => firstNewcomers(cast, site, cast.key(key)));
-  await ownActor(root).write(due.map((key) => closingStep(root, key, random)));
+  await ownActor(root).write(due.flatMap((key) => closingSteps(root, key, random)));
   const lost = newcomers.filter(({ publicKey }) => root.system.roleNow(publicKey) === Role.UNSPECIFIED);
   if (lost.length > 0) throw new Violation("closing", `the first use of an invite has lost ${namesOf(lost)}`);
 }
@@ -168,7 +170,7 @@ export async function recoverWith(turn: Turn, recovery: Key, site: Site): Promis
   const isDue = equalBytes(system.recoveryKeyOf(recovery.publicKey) ?? NOTHING, recovery.publicKey);
   const isIn = await ask(turn, { site, peer: named.signer, request: { recoveryTag } }, (offer) => {
     cast.add(named.name, { person: recovery.person, by: recovery.id, site: cast.sites.indexOf(site) });
-    return enrolByRecoveryKey(recovery.signer, { ...offer, genesisHash }, newcomerOf(turn.random, named));
+    return enrolByRecoveryKey(recovery.signer, { ...offer, heads: [] }, newcomerOf(turn.random, named));
   });
   cast.tell(named, `${isIn ? "recovers" : "cannot recover"} with ${recovery.name} at ${site.name}`);
   if (isIn) cast.count("recoveries");
@@ -181,7 +183,7 @@ export async function recoverWith(turn: Turn, recovery: Key, site: Site): Promis
 export async function ask(
   { cast }: Turn,
   { site, peer, request, host }: { site: Site; peer: Signer; request: Partial<sync.JoinRequest>; host?: Key },
-  sign: (offer: sync.Enrol) => Offered[] | Promise<Offered[]>,
+  sign: (offer: Offer) => Offered[] | Promise<Offered[]>,
 ): Promise<boolean> {
   const { clock } = cast;
   const root = site.view(host?.signer ?? peer);
@@ -190,7 +192,9 @@ export async function ask(
   const talk = async (): Promise<void> => {
     const { enrol: offer } = await grantJoin(root, first, ports);
     if (offer === undefined) return;
-    const intentions = (await sign(offer)).map(({ body, signature }) => ({ body, signature: signature! }));
+    const intentions = (await sign({ ...offer, genesisId: root.history.genesis.intention.id })).map(
+      ({ body, signature }) => ({ body, signature: signature! }),
+    );
     await grantJoin(root, { ...first, enrolment: { intentions } }, ports);
   };
   return (await refusal(talk(), REFUSALS)) === undefined;
@@ -263,11 +267,7 @@ async function join(turn: Turn, invite: Key, { hasPhrase = false, closes }: Want
   const isSecond = cast.keys.some(({ by }) => by === invite.id);
   const request = { proof: proofOf(invite, genesisHash, publicKey) };
   const isIn = await ask(turn, { site, peer: named.signer, request }, async (offer) => {
-    const chain = await enrolByInvite(
-      invite.secret!,
-      { ...offer, genesisHash },
-      { ...newcomerOf(turn.random, named), phraseKey },
-    );
+    const chain = await enrolByInvite(invite.signer, offer, { ...newcomerOf(turn.random, named), phraseKey });
     for (const { op } of chain.map((signed) => cast.chronicle.add(signed)))
       if (op?.oneofKind === "admit" && op.admit.box) addRecoveryKey(cast, phraseName, op.admit, invite.id);
     const home = random.chance(0.7) ? cast.sites.indexOf(site) : random.below(6);
@@ -278,17 +278,7 @@ async function join(turn: Turn, invite: Key, { hasPhrase = false, closes }: Want
   cast.count(
     isIn ? (isSecond ? "second uses of an invite at a member" : "enrolments") : "enrolments refused",
   );
-  const planted = system.isMember(publicKey) ? system.recoveryKeyOf(publicKey) : undefined;
-  if (
-    planted !== undefined &&
-    cast.key(planted).isHostile &&
-    cast.key(planted).by === invite.id &&
-    !cast.key(planted).phrase
-  )
-    cast.trace.meetKnownFault(
-      "planted key",
-      `${named.name} joins, and attackers hold its recovery key ${cast.key(planted).name}`,
-    );
+  if (isIn && system.isMember(publicKey)) assertNothingPlanted(cast, { site, invite, device: named });
   // Attackers can move an invite that they hold to another person, or mark it as used.
   if (invite.isHostile) return;
   if (role !== undefined && system.roleNow(publicKey) !== role)
@@ -309,6 +299,25 @@ async function join(turn: Turn, invite: Key, { hasPhrase = false, closes }: Want
     (closes ?? random.chance(0.7))
   )
     await closeDue(turn, inviter, 0);
+}
+
+/** A site that takes ops from attackers may have a recovery key of theirs in the newcomer's person. Its node must then say so. */
+function assertNothingPlanted(
+  cast: Cast,
+  { site: { root }, invite, device }: { site: Site; invite: Key; device: Key },
+): void {
+  const warnings = strangeKeys(root)
+    .map((each) => say(each))
+    .join();
+  for (const key of root.system.recoveryKeysOf(device.publicKey).map((each) => cast.key(each))) {
+    if (!key.isHostile || key.by !== invite.id || key.phrase !== undefined) continue;
+    if (!warnings.includes(toHex(key.publicKey).slice(0, 8)))
+      throw new Violation(
+        "planted key",
+        `${device.name} joins, and attackers hold its recovery key ${key.name}`,
+      );
+    cast.count("planted keys that a newcomer reports");
+  }
 }
 
 /** The role that an invite gives at a site now: none unless it is open. Undefined if attackers have granted it a role. */

@@ -1,7 +1,7 @@
 /** What happens to machines, disks and the network, and the time that passes. */
 import { toHex } from "@lattice/model";
 import { restore } from "./backups.ts";
-import { noteClosedInvites } from "../closed-invites.ts";
+import { noteCutNewcomers } from "../invites/cut-newcomers.ts";
 import type { Holder } from "../holder.ts";
 import { mendKeeper } from "./keeper.ts";
 import { chunkNamesIn, holds, serves, type Item } from "../ledger.ts";
@@ -116,12 +116,15 @@ export async function calm(team: Team): Promise<void> {
   await Promise.all(team.people.map((person) => person.start()));
   if (team.keeper !== undefined) await mendKeeper(team);
   await team.pause(CALM_MS);
-  noteClosedInvites(team);
+  noteCutNewcomers(team);
   await noteReadmissions(team);
   forgetRepaired(team);
   // Nobody hears of damage that its node has not noticed, or of what happens outside the team.
   const isSilent = [...team.damaged.values()].some(({ size }) => size > 0);
-  const isSplit = team.outsiders.size > 0 || team.people.some(({ isLeaving }) => isLeaving);
+  const isSplit =
+    team.outsiders.size > 0 ||
+    team.invites.some(({ forged }) => forged.length > 0) ||
+    team.people.some(({ isLeaving }) => isLeaving);
   const isMissed = team.discarded.some(({ machine }) =>
     team.people.some((person) => rootOn(team, person)?.system.isMember(machine.key)),
   );

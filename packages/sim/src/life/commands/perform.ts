@@ -1,10 +1,12 @@
 /** Runs one command of a plan. */
 import { copy, exportRoot, importBackup } from "./backups.ts";
 import { status, verify, wait, waitForPerson } from "./claims.ts";
-import { noteClosedInvites } from "../closed-invites.ts";
+import { noteCutNewcomers } from "../invites/cut-newcomers.ts";
 import { createChild, deleteAny, put, read, restore } from "./data.ts";
 import { addDevice, recover, removeDevice } from "./devices.ts";
 import { changeToken, corruptKeeper, fillQuota, restartKeeper, rollBackKeeper, separate } from "./keeper.ts";
+import { invite, replacePhrase, useInvite, withdrawInvite } from "../invites/honest.ts";
+import { abuseInvite } from "../invites/hostile.ts";
 import { lie } from "./lies.ts";
 import type { Command, CommandKind } from "../life-plan.ts";
 import {
@@ -58,11 +60,20 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   revoke,
   readmit,
   upgrade: ({ team }) =>
-    team.ask(team.owner, "upgrade", (client) => client.store.upgrade(about(rootOf(team)))),
+    team.ask(team.owner, "upgrade", (client) =>
+      client.store.upgrade({ ...about(rootOf(team)), level: team.firstLevel }),
+    ),
+  upgradeToTickets: ({ team }) =>
+    team.ask(team.owner, "upgradeToTickets", (client) => client.store.upgrade(about(rootOf(team)))),
   addDevice,
   removeDevice,
   steal,
   leakInvite,
+  invite,
+  useInvite,
+  withdrawInvite,
+  abuseInvite,
+  replacePhrase,
   lie,
   recover,
   setRole,
@@ -149,6 +160,6 @@ export async function perform(team: Team, command: Command): Promise<void> {
   team.isCalm &&= QUIET.has(kind);
   await team.pause(command.pauseMs);
   forgetRepaired(team);
-  noteClosedInvites(team);
+  noteCutNewcomers(team);
   team.ledger.assertNothingLost();
 }

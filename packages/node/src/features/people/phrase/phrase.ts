@@ -28,13 +28,16 @@ export function newPhrase(random: Random): string {
   return entropyToMnemonic(random.bytes(ENTROPY_BYTES), wordlist);
 }
 
-/** Ignores case, numbering and punctuation. Throws `invalid-argument`. */
+/** Ignores case, numbering and punctuation. The first four letters of a word are enough. Throws `invalid-argument`. */
 export function keysOfPhrase(text: string): KeyPair {
-  const words =
+  const typed =
     text
       .normalize("NFKC")
       .toLowerCase()
       .match(/\p{L}+/gu) ?? [];
+  const words = typed.map(
+    (word) => (word.length === STEM_CHARS && wordlist.find((each) => each.startsWith(word))) || word,
+  );
   if (words.length !== WORD_COUNT)
     throw invalid(`a recovery phrase has ${WORD_COUNT} words, and this one has ${words.length}`);
   const at = words.findIndex((word) => !wordlist.includes(word));

@@ -21,6 +21,8 @@ import type { SyncChildrenRequest } from "./daemon.ts";
 import type { DeleteStoreReply } from "./daemon.ts";
 import type { DeleteStoreRequest } from "./daemon.ts";
 import type { ArchiveReply } from "./daemon.ts";
+import type { AnnounceMoveRequest } from "./daemon.ts";
+import type { LeaveAsPersonRequest } from "./daemon.ts";
 import type { KeepWritesReply } from "./daemon.ts";
 import type { KeepWritesRequest } from "./daemon.ts";
 import type { ReadmitRequest } from "./daemon.ts";
@@ -126,6 +128,8 @@ import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
 import type { ListTypesReply } from "./daemon.ts";
 import type { ListTypesRequest } from "./daemon.ts";
 import type { RenamePersonRequest } from "./daemon.ts";
+import type { ReplacePhraseReply } from "./daemon.ts";
+import type { ReplacePhraseRequest } from "./daemon.ts";
 import type { Person } from "./daemon.ts";
 import type { CreatePersonRequest } from "./daemon.ts";
 import type { NewPhraseReply } from "./daemon.ts";
@@ -163,6 +167,10 @@ export interface INodeServiceClient {
      * @generated from protobuf rpc: CreatePerson
      */
     createPerson(input: CreatePersonRequest, options?: RpcOptions): UnaryCall<CreatePersonRequest, Person>;
+    /**
+     * @generated from protobuf rpc: ReplacePhrase
+     */
+    replacePhrase(input: ReplacePhraseRequest, options?: RpcOptions): UnaryCall<ReplacePhraseRequest, ReplacePhraseReply>;
     /**
      * @generated from protobuf rpc: RenamePerson
      */
@@ -261,73 +269,80 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
         return stackIntercept<CreatePersonRequest, Person>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: ReplacePhrase
+     */
+    replacePhrase(input: ReplacePhraseRequest, options?: RpcOptions): UnaryCall<ReplacePhraseRequest, ReplacePhraseReply> {
+        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ReplacePhraseRequest, ReplacePhraseReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: RenamePerson
      */
     renamePerson(input: RenamePersonRequest, options?: RpcOptions): UnaryCall<RenamePersonRequest, Person> {
-        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        const method = this.methods[6], opt = this._transport.mergeOptions(options);
         return stackIntercept<RenamePersonRequest, Person>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListTypes
      */
     listTypes(input: ListTypesRequest, options?: RpcOptions): UnaryCall<ListTypesRequest, ListTypesReply> {
-        const method = this.methods[6], opt = this._transport.mergeOptions(options);
+        const method = this.methods[7], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListTypesRequest, ListTypesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Events
      */
     events(input: EventsRequest, options?: RpcOptions): ServerStreamingCall<EventsRequest, NodeEvent> {
-        const method = this.methods[7], opt = this._transport.mergeOptions(options);
+        const method = this.methods[8], opt = this._transport.mergeOptions(options);
         return stackIntercept<EventsRequest, NodeEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Join
      */
     join(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress> {
-        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        const method = this.methods[9], opt = this._transport.mergeOptions(options);
         return stackIntercept<JoinStoreRequest, JoinProgress>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ConnectPeer
      */
     connectPeer(input: ConnectPeerRequest, options?: RpcOptions): UnaryCall<ConnectPeerRequest, ConnectPeerReply> {
-        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        const method = this.methods[10], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConnectPeerRequest, ConnectPeerReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: WebLink
      */
     webLink(input: WebLinkRequest, options?: RpcOptions): UnaryCall<WebLinkRequest, WebLinkReply> {
-        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        const method = this.methods[11], opt = this._transport.mergeOptions(options);
         return stackIntercept<WebLinkRequest, WebLinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PairDevice
      */
     pairDevice(input: PairDeviceRequest, options?: RpcOptions): UnaryCall<PairDeviceRequest, PairDeviceReply> {
-        const method = this.methods[11], opt = this._transport.mergeOptions(options);
+        const method = this.methods[12], opt = this._transport.mergeOptions(options);
         return stackIntercept<PairDeviceRequest, PairDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListDevices
      */
     listDevices(input: ListDevicesRequest, options?: RpcOptions): UnaryCall<ListDevicesRequest, ListDevicesReply> {
-        const method = this.methods[12], opt = this._transport.mergeOptions(options);
+        const method = this.methods[13], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListDevicesRequest, ListDevicesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveDevice
      */
     removeDevice(input: RemoveDeviceRequest, options?: RpcOptions): UnaryCall<RemoveDeviceRequest, RemoveDeviceReply> {
-        const method = this.methods[13], opt = this._transport.mergeOptions(options);
+        const method = this.methods[14], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveDeviceRequest, RemoveDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ClusterStatus
      */
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply> {
-        const method = this.methods[14], opt = this._transport.mergeOptions(options);
+        const method = this.methods[15], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClusterStatusRequest, ClusterStatusReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -336,7 +351,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: SearchCluster
      */
     searchCluster(input: SearchClusterRequest, options?: RpcOptions): UnaryCall<SearchClusterRequest, SearchClusterReply> {
-        const method = this.methods[15], opt = this._transport.mergeOptions(options);
+        const method = this.methods[16], opt = this._transport.mergeOptions(options);
         return stackIntercept<SearchClusterRequest, SearchClusterReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -345,7 +360,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: GetClusterKey
      */
     getClusterKey(input: GetClusterKeyRequest, options?: RpcOptions): UnaryCall<GetClusterKeyRequest, ClusterKey> {
-        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        const method = this.methods[17], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetClusterKeyRequest, ClusterKey>("unary", this._transport, method, opt, input);
     }
 }
@@ -565,6 +580,14 @@ export interface IStoreServiceClient {
      * @generated from protobuf rpc: Leave
      */
     leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store>;
+    /**
+     * @generated from protobuf rpc: LeaveAsPerson
+     */
+    leaveAsPerson(input: LeaveAsPersonRequest, options?: RpcOptions): UnaryCall<LeaveAsPersonRequest, Store>;
+    /**
+     * @generated from protobuf rpc: AnnounceMove
+     */
+    announceMove(input: AnnounceMoveRequest, options?: RpcOptions): UnaryCall<AnnounceMoveRequest, ArchiveReply>;
     /**
      * @generated from protobuf rpc: Archive
      */
@@ -996,66 +1019,80 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<StoreRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: LeaveAsPerson
+     */
+    leaveAsPerson(input: LeaveAsPersonRequest, options?: RpcOptions): UnaryCall<LeaveAsPersonRequest, Store> {
+        const method = this.methods[52], opt = this._transport.mergeOptions(options);
+        return stackIntercept<LeaveAsPersonRequest, Store>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: AnnounceMove
+     */
+    announceMove(input: AnnounceMoveRequest, options?: RpcOptions): UnaryCall<AnnounceMoveRequest, ArchiveReply> {
+        const method = this.methods[53], opt = this._transport.mergeOptions(options);
+        return stackIntercept<AnnounceMoveRequest, ArchiveReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Archive
      */
     archive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[52], opt = this._transport.mergeOptions(options);
+        const method = this.methods[54], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Unarchive
      */
     unarchive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[53], opt = this._transport.mergeOptions(options);
+        const method = this.methods[55], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Destroy
      */
     destroy(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[54], opt = this._transport.mergeOptions(options);
+        const method = this.methods[56], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Delete
      */
     delete(input: DeleteStoreRequest, options?: RpcOptions): UnaryCall<DeleteStoreRequest, DeleteStoreReply> {
-        const method = this.methods[55], opt = this._transport.mergeOptions(options);
+        const method = this.methods[57], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteStoreRequest, DeleteStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SyncChildren
      */
     syncChildren(input: SyncChildrenRequest, options?: RpcOptions): UnaryCall<SyncChildrenRequest, SyncChildrenReply> {
-        const method = this.methods[56], opt = this._transport.mergeOptions(options);
+        const method = this.methods[58], opt = this._transport.mergeOptions(options);
         return stackIntercept<SyncChildrenRequest, SyncChildrenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Link
      */
     link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply> {
-        const method = this.methods[57], opt = this._transport.mergeOptions(options);
+        const method = this.methods[59], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, LinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ResumeWrites
      */
     resumeWrites(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ResumeWritesReply> {
-        const method = this.methods[58], opt = this._transport.mergeOptions(options);
+        const method = this.methods[60], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ResumeWritesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[59], opt = this._transport.mergeOptions(options);
+        const method = this.methods[61], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[60], opt = this._transport.mergeOptions(options);
+        const method = this.methods[62], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1064,14 +1101,14 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: AddKeeper
      */
     addKeeper(input: AddKeeperRequest, options?: RpcOptions): UnaryCall<AddKeeperRequest, AddKeeperReply> {
-        const method = this.methods[61], opt = this._transport.mergeOptions(options);
+        const method = this.methods[63], opt = this._transport.mergeOptions(options);
         return stackIntercept<AddKeeperRequest, AddKeeperReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveKeeper
      */
     removeKeeper(input: RemoveKeeperRequest, options?: RpcOptions): UnaryCall<RemoveKeeperRequest, RemoveKeeperReply> {
-        const method = this.methods[62], opt = this._transport.mergeOptions(options);
+        const method = this.methods[64], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveKeeperRequest, RemoveKeeperReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1080,7 +1117,7 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: ListKeepers
      */
     listKeepers(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListKeepersReply> {
-        const method = this.methods[63], opt = this._transport.mergeOptions(options);
+        const method = this.methods[65], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ListKeepersReply>("unary", this._transport, method, opt, input);
     }
 }

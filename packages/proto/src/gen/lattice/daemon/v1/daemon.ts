@@ -143,6 +143,32 @@ export interface CreatePersonRequest {
     force: boolean;
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.ReplacePhraseRequest
+ */
+export interface ReplacePhraseRequest {
+    /**
+     * @generated from protobuf field: string phrase = 1
+     */
+    phrase: string;
+    /**
+     * Needed to end a phrase that outranks this node, as one from before its join does.
+     *
+     * @generated from protobuf field: optional string old_phrase = 2
+     */
+    oldPhrase?: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ReplacePhraseReply
+ */
+export interface ReplacePhraseReply {
+    /**
+     * Where an old phrase still works, and what to do; one line each.
+     *
+     * @generated from protobuf field: repeated string warnings = 1
+     */
+    warnings: string[];
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.RenamePersonRequest
  */
 export interface RenamePersonRequest {
@@ -388,6 +414,12 @@ export interface JoinStoreRequest {
      * @generated from protobuf field: optional string phrase = 2
      */
     phrase?: string;
+    /**
+     * With a phrase: accept a member or keeper that lacks changes which the link knows.
+     *
+     * @generated from protobuf field: optional bool force = 3
+     */
+    force?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.JoinProgress
@@ -2128,7 +2160,7 @@ export interface UpgradeStoreRequest {
      */
     dryRun: boolean;
     /**
-     * The level rises no higher than this: 1 or 3. Without it, to the highest that the node supports.
+     * The level rises no higher than this: 1, 3 or 4. Without it, to the highest that the node supports.
      *
      * @generated from protobuf field: optional uint32 level = 3
      */
@@ -2786,6 +2818,62 @@ export interface ListPeersReply {
      * @generated from protobuf field: repeated lattice.daemon.v1.Peer keepers = 4
      */
     keepers: Peer[];
+    /**
+     * Only on the first page, and only if there are any.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.Phrases phrases = 5
+     */
+    phrases?: Phrases;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.Phrases
+ */
+export interface Phrases {
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.Phrase phrases = 1
+     */
+    phrases: Phrase[];
+}
+/**
+ * The key that a recovery phrase opens. `RevokeDevice` takes it like a device.
+ *
+ * @generated from protobuf message lattice.daemon.v1.Phrase
+ */
+export interface Phrase {
+    /**
+     * @generated from protobuf field: bytes key = 1
+     */
+    key: Uint8Array;
+    /**
+     * The id and the name of its person.
+     *
+     * @generated from protobuf field: bytes person = 2
+     */
+    person: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 3
+     */
+    name: string;
+    /**
+     * @generated from protobuf field: string role = 4
+     */
+    role: string;
+    /**
+     * @generated from protobuf field: uint64 since_ms = 5
+     */
+    sinceMs: bigint;
+    /**
+     * It belongs to this node's person.
+     *
+     * @generated from protobuf field: bool own = 6
+     */
+    own: boolean;
+    /**
+     * Set for an own one if this node has another phrase.
+     *
+     * @generated from protobuf field: optional bool other = 7
+     */
+    other?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.Peer
@@ -3101,6 +3189,42 @@ export interface ReadmitRequest {
      * @generated from protobuf field: string role = 3
      */
     role: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.LeaveAsPersonRequest
+ */
+export interface LeaveAsPersonRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Needed unless this node is the oldest key of its person.
+     *
+     * @generated from protobuf field: optional string phrase = 2
+     */
+    phrase?: string;
+    /**
+     * Do not fetch what only the other devices hold.
+     *
+     * @generated from protobuf field: bool force = 3
+     */
+    force: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.AnnounceMoveRequest
+ */
+export interface AnnounceMoveRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * The new root store, on this node.
+     *
+     * @generated from protobuf field: string to = 2
+     */
+    to: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.KeepWritesRequest
@@ -3838,6 +3962,12 @@ export interface InviteRequest {
      * @generated from protobuf field: uint64 expires_in_ms = 3
      */
     expiresInMs: bigint;
+    /**
+     * How many people it admits, up to 100. More than one needs level 4, and the role reader or writer.
+     *
+     * @generated from protobuf field: optional uint32 uses = 4
+     */
+    uses?: number;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.InviteReply
@@ -3875,6 +4005,12 @@ export interface InviteReply {
      * @generated from protobuf field: optional bool through_keeper = 6
      */
     throughKeeper?: boolean;
+    /**
+     * Set if it admits more than one person. An older node ignores that wish.
+     *
+     * @generated from protobuf field: optional uint32 uses = 7
+     */
+    uses?: number;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.LinkReply
@@ -3949,6 +4085,16 @@ export interface InviteInfo {
      * @generated from protobuf field: optional bool for_device = 7
      */
     forDevice?: boolean;
+    /**
+     * Set if it admits more than one person: how many, and how many have joined.
+     *
+     * @generated from protobuf field: optional uint32 uses = 8
+     */
+    uses?: number;
+    /**
+     * @generated from protobuf field: optional uint32 used_count = 9
+     */
+    usedCount?: number;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.UninviteRequest
@@ -4550,6 +4696,31 @@ class CreatePersonRequest$Type extends MessageType<CreatePersonRequest> {
  */
 export const CreatePersonRequest = /* @__PURE__ */ new CreatePersonRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class ReplacePhraseRequest$Type extends MessageType<ReplacePhraseRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ReplacePhraseRequest", [
+            { no: 1, name: "phrase", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "old_phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ReplacePhraseRequest
+ */
+export const ReplacePhraseRequest = /* @__PURE__ */ new ReplacePhraseRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ReplacePhraseReply$Type extends MessageType<ReplacePhraseReply> {
+    constructor() {
+        super("lattice.daemon.v1.ReplacePhraseReply", [
+            { no: 1, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ReplacePhraseReply
+ */
+export const ReplacePhraseReply = /* @__PURE__ */ new ReplacePhraseReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class RenamePersonRequest$Type extends MessageType<RenamePersonRequest> {
     constructor() {
         super("lattice.daemon.v1.RenamePersonRequest", [
@@ -4695,7 +4866,8 @@ class JoinStoreRequest$Type extends MessageType<JoinStoreRequest> {
     constructor() {
         super("lattice.daemon.v1.JoinStoreRequest", [
             { no: 1, name: "token", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "force", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -6045,7 +6217,8 @@ class ListPeersReply$Type extends MessageType<ListPeersReply> {
             { no: 1, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Peer },
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "former", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => FormerMember },
-            { no: 4, name: "keepers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Peer }
+            { no: 4, name: "keepers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Peer },
+            { no: 5, name: "phrases", kind: "message", T: () => Phrases }
         ]);
     }
 }
@@ -6053,6 +6226,36 @@ class ListPeersReply$Type extends MessageType<ListPeersReply> {
  * @generated MessageType for protobuf message lattice.daemon.v1.ListPeersReply
  */
 export const ListPeersReply = /* @__PURE__ */ new ListPeersReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Phrases$Type extends MessageType<Phrases> {
+    constructor() {
+        super("lattice.daemon.v1.Phrases", [
+            { no: 1, name: "phrases", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Phrase }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.Phrases
+ */
+export const Phrases = /* @__PURE__ */ new Phrases$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Phrase$Type extends MessageType<Phrase> {
+    constructor() {
+        super("lattice.daemon.v1.Phrase", [
+            { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "person", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 6, name: "own", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "other", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.Phrase
+ */
+export const Phrase = /* @__PURE__ */ new Phrase$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Peer$Type extends MessageType<Peer> {
     constructor() {
@@ -6184,6 +6387,33 @@ class ReadmitRequest$Type extends MessageType<ReadmitRequest> {
  * @generated MessageType for protobuf message lattice.daemon.v1.ReadmitRequest
  */
 export const ReadmitRequest = /* @__PURE__ */ new ReadmitRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class LeaveAsPersonRequest$Type extends MessageType<LeaveAsPersonRequest> {
+    constructor() {
+        super("lattice.daemon.v1.LeaveAsPersonRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.LeaveAsPersonRequest
+ */
+export const LeaveAsPersonRequest = /* @__PURE__ */ new LeaveAsPersonRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AnnounceMoveRequest$Type extends MessageType<AnnounceMoveRequest> {
+    constructor() {
+        super("lattice.daemon.v1.AnnounceMoveRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "to", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AnnounceMoveRequest
+ */
+export const AnnounceMoveRequest = /* @__PURE__ */ new AnnounceMoveRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class KeepWritesRequest$Type extends MessageType<KeepWritesRequest> {
     constructor() {
@@ -6584,7 +6814,8 @@ class InviteRequest$Type extends MessageType<InviteRequest> {
         super("lattice.daemon.v1.InviteRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "expires_in_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 3, name: "expires_in_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "uses", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
 }
@@ -6601,7 +6832,8 @@ class InviteReply$Type extends MessageType<InviteReply> {
             { no: 3, name: "invite", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "local", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "reach", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
-            { no: 6, name: "through_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 6, name: "through_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "uses", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
 }
@@ -6656,7 +6888,9 @@ class InviteInfo$Type extends MessageType<InviteInfo> {
             { no: 4, name: "state", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 5, name: "inviter", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 6, name: "used_by", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 7, name: "for_device", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 7, name: "for_device", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 8, name: "uses", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
+            { no: 9, name: "used_count", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
 }
@@ -6964,7 +7198,8 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "Attention", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List what is not in sync or needs attention, in all stores" }, I: AttentionRequest, O: AttentionReply },
     { name: "SetName", options: { "lattice.options.v1.summary": "Name this node in all its stores" }, I: SetNodeNameRequest, O: SetNodeNameReply },
     { name: "NewPhrase", options: { "lattice.options.v1.summary": "Draw the words of a recovery phrase; the node does not keep them" }, I: NewPhraseRequest, O: NewPhraseReply },
-    { name: "CreatePerson", options: { "lattice.options.v1.summary": "Use a recovery phrase for the stores that this node creates or joins from now on" }, I: CreatePersonRequest, O: Person },
+    { name: "CreatePerson", options: { "lattice.options.v1.summary": "Use a recovery phrase for the stores that this node creates or joins from now on, and for those without one" }, I: CreatePersonRequest, O: Person },
+    { name: "ReplacePhrase", options: { "lattice.options.v1.summary": "Make a recovery phrase the only one of this node's person, in all its stores" }, I: ReplacePhraseRequest, O: ReplacePhraseReply },
     { name: "RenamePerson", options: { "lattice.options.v1.summary": "Name the person that this node belongs to, in all its stores" }, I: RenamePersonRequest, O: Person },
     { name: "ListTypes", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the available store types; the first is the default" }, I: ListTypesRequest, O: ListTypesReply },
     { name: "Events", idempotency: "NO_SIDE_EFFECTS", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch events of this node" }, I: EventsRequest, O: NodeEvent },
@@ -7034,6 +7269,8 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Readmit", options: { "lattice.options.v1.summary": "Let a former member back in" }, I: ReadmitRequest, O: RoleReply },
     { name: "KeepWrites", options: { "lattice.options.v1.summary": "Keep the writes that a revocation has cut because its author had not seen them" }, I: KeepWritesRequest, O: KeepWritesReply },
     { name: "Leave", options: { "lattice.options.v1.summary": "Leave a root store; this node keeps its copy for 30 days" }, I: StoreRequest, O: Store },
+    { name: "LeaveAsPerson", options: { "lattice.options.v1.summary": "Leave a root store with all devices and recovery phrases of this node's person" }, I: LeaveAsPersonRequest, O: Store },
+    { name: "AnnounceMove", options: { "lattice.options.v1.summary": "Archive a root store, and tell its members that the team has moved to another" }, I: AnnounceMoveRequest, O: ArchiveReply },
     { name: "Archive", options: { "lattice.options.v1.summary": "Close a store and those below it for all members, and keep the data" }, I: StoreRequest, O: ArchiveReply },
     { name: "Unarchive", options: { "lattice.options.v1.summary": "Open an archived store again" }, I: StoreRequest, O: ArchiveReply },
     { name: "Destroy", options: { "lattice.options.v1.summary": "Archive a store for good; each member then deletes its own copy" }, I: StoreRequest, O: ArchiveReply },

@@ -931,6 +931,18 @@ export interface JoinRequest {
      * @generated from protobuf field: optional uint32 recovery_skip = 13
      */
     recoverySkip?: number;
+    /**
+     * With a recovery: the heads in the link, 40 bytes each.
+     *
+     * @generated from protobuf field: optional bytes heads = 14
+     */
+    heads?: Uint8Array;
+    /**
+     * With an invite: the tag of the sender's present phrase, if it has one. Only then does a readmission bring that phrase back.
+     *
+     * @generated from protobuf field: optional bytes phrase_tag = 15
+     */
+    phraseTag?: Uint8Array;
 }
 /**
  * The intentions with which the key of an invite, or a recovery key, admits a device.
@@ -992,6 +1004,18 @@ export interface Enrol {
      * @generated from protobuf field: optional bytes consent = 6
      */
     consent?: Uint8Array;
+    /**
+     * The sender takes the invite for a ticket.
+     *
+     * @generated from protobuf field: optional bool is_ticket = 7
+     */
+    isTicket?: boolean;
+    /**
+     * The sender lacks one of the heads in the request.
+     *
+     * @generated from protobuf field: optional bool lacks_heads = 8
+     */
+    lacksHeads?: boolean;
 }
 /**
  * Where the next intention of a key goes.
@@ -1153,6 +1177,18 @@ export interface InviteToken {
      * @generated from protobuf field: optional bool is_encrypted = 11
      */
     isEncrypted?: boolean;
+    /**
+     * Set for a ticket.
+     *
+     * @generated from protobuf field: optional uint32 uses = 12
+     */
+    uses?: number;
+    /**
+     * For an invite that is a key: the person to which it adds a device, or empty if it founds one.
+     *
+     * @generated from protobuf field: optional bytes person = 13
+     */
+    person?: Uint8Array;
 }
 /**
  * The content of a link, `latticelink1…`.
@@ -1174,6 +1210,12 @@ export interface StoreLink {
      * @generated from protobuf field: repeated lattice.sync.v1.PeerAddresses members = 3
      */
     members: PeerAddresses[];
+    /**
+     * Ids of the latest changes of the members. A recovered device builds on them, so that nobody can hide them from it.
+     *
+     * @generated from protobuf field: repeated bytes heads = 4
+     */
+    heads: Uint8Array[];
 }
 // @generated message type with reflection information, may provide speed optimized methods
 class Frame$Type extends MessageType<Frame> {
@@ -3554,7 +3596,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
             { no: 10, name: "spares_invite", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 11, name: "recovery_tag", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
             { no: 12, name: "enrolment", kind: "message", T: () => Enrolment },
-            { no: 13, name: "recovery_skip", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
+            { no: 13, name: "recovery_skip", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
+            { no: 14, name: "heads", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 15, name: "phrase_tag", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<JoinRequest>): JoinRequest {
@@ -3610,6 +3654,12 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
                 case /* optional uint32 recovery_skip */ 13:
                     message.recoverySkip = reader.uint32();
                     break;
+                case /* optional bytes heads */ 14:
+                    message.heads = reader.bytes();
+                    break;
+                case /* optional bytes phrase_tag */ 15:
+                    message.phraseTag = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3658,6 +3708,12 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
         /* optional uint32 recovery_skip = 13; */
         if (message.recoverySkip !== undefined)
             writer.tag(13, WireType.Varint).uint32(message.recoverySkip);
+        /* optional bytes heads = 14; */
+        if (message.heads !== undefined)
+            writer.tag(14, WireType.LengthDelimited).bytes(message.heads);
+        /* optional bytes phrase_tag = 15; */
+        if (message.phraseTag !== undefined)
+            writer.tag(15, WireType.LengthDelimited).bytes(message.phraseTag);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3779,7 +3835,9 @@ class Enrol$Type extends MessageType<Enrol> {
             { no: 3, name: "end", kind: "message", T: () => ChainEnd },
             { no: 4, name: "sealed", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 5, name: "after", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 6, name: "consent", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+            { no: 6, name: "consent", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 7, name: "is_ticket", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 8, name: "lacks_heads", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Enrol>): Enrol {
@@ -3815,6 +3873,12 @@ class Enrol$Type extends MessageType<Enrol> {
                 case /* optional bytes consent */ 6:
                     message.consent = reader.bytes();
                     break;
+                case /* optional bool is_ticket */ 7:
+                    message.isTicket = reader.bool();
+                    break;
+                case /* optional bool lacks_heads */ 8:
+                    message.lacksHeads = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3845,6 +3909,12 @@ class Enrol$Type extends MessageType<Enrol> {
         /* optional bytes consent = 6; */
         if (message.consent !== undefined)
             writer.tag(6, WireType.LengthDelimited).bytes(message.consent);
+        /* optional bool is_ticket = 7; */
+        if (message.isTicket !== undefined)
+            writer.tag(7, WireType.Varint).bool(message.isTicket);
+        /* optional bool lacks_heads = 8; */
+        if (message.lacksHeads !== undefined)
+            writer.tag(8, WireType.Varint).bool(message.lacksHeads);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -4139,7 +4209,9 @@ class InviteToken$Type extends MessageType<InviteToken> {
             { no: 8, name: "relays", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
             { no: 9, name: "members_admit", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 10, name: "is_key", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 11, name: "is_encrypted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 11, name: "is_encrypted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 12, name: "uses", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
+            { no: 13, name: "person", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<InviteToken>): InviteToken {
@@ -4194,6 +4266,12 @@ class InviteToken$Type extends MessageType<InviteToken> {
                 case /* optional bool is_encrypted */ 11:
                     message.isEncrypted = reader.bool();
                     break;
+                case /* optional uint32 uses */ 12:
+                    message.uses = reader.uint32();
+                    break;
+                case /* optional bytes person */ 13:
+                    message.person = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -4239,6 +4317,12 @@ class InviteToken$Type extends MessageType<InviteToken> {
         /* optional bool is_encrypted = 11; */
         if (message.isEncrypted !== undefined)
             writer.tag(11, WireType.Varint).bool(message.isEncrypted);
+        /* optional uint32 uses = 12; */
+        if (message.uses !== undefined)
+            writer.tag(12, WireType.Varint).uint32(message.uses);
+        /* optional bytes person = 13; */
+        if (message.person !== undefined)
+            writer.tag(13, WireType.LengthDelimited).bytes(message.person);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -4255,7 +4339,8 @@ class StoreLink$Type extends MessageType<StoreLink> {
         super("lattice.sync.v1.StoreLink", [
             { no: 1, name: "genesis_body", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "genesis_signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses }
+            { no: 3, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
+            { no: 4, name: "heads", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<StoreLink>): StoreLink {
@@ -4263,6 +4348,7 @@ class StoreLink$Type extends MessageType<StoreLink> {
         message.genesisBody = new Uint8Array(0);
         message.genesisSignature = new Uint8Array(0);
         message.members = [];
+        message.heads = [];
         if (value !== undefined)
             reflectionMergePartial<StoreLink>(this, message, value);
         return message;
@@ -4280,6 +4366,9 @@ class StoreLink$Type extends MessageType<StoreLink> {
                     break;
                 case /* repeated lattice.sync.v1.PeerAddresses members */ 3:
                     message.members.push(PeerAddresses.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated bytes heads */ 4:
+                    message.heads.push(reader.bytes());
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -4302,6 +4391,9 @@ class StoreLink$Type extends MessageType<StoreLink> {
         /* repeated lattice.sync.v1.PeerAddresses members = 3; */
         for (let i = 0; i < message.members.length; i++)
             PeerAddresses.internalBinaryWrite(message.members[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
+        /* repeated bytes heads = 4; */
+        for (let i = 0; i < message.heads.length; i++)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.heads[i]);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

@@ -280,6 +280,19 @@ export interface Admit {
      * @generated from protobuf field: lattice.weaver.v1.Box box = 8
      */
     box?: Box;
+    /**
+     * From level 4 on, this makes an invite a ticket for so many people.
+     *
+     * @generated from protobuf field: optional uint32 uses = 9
+     */
+    uses?: number;
+    /**
+     * In the use of a ticket. The member signs "lattice/use/1" followed by SHA-256 over the genesis hash, the ticket's key, the
+     * timestamp as u64be, and this message without this field.
+     *
+     * @generated from protobuf field: optional bytes use_signature = 10
+     */
+    useSignature?: Uint8Array;
 }
 /**
  * A key agrees to belong to a person.
@@ -303,6 +316,13 @@ export interface Consent {
      * @generated from protobuf field: bytes signature = 3
      */
     signature: Uint8Array;
+    /**
+     * From level 4 on, a standing consent of a device: it holds in any store, for a person that has this other device. The key then
+     * signs "lattice/standing-consent/1" followed by the other key.
+     *
+     * @generated from protobuf field: optional bytes device = 4
+     */
+    device?: Uint8Array;
 }
 /**
  * The seed of a recovery key, which only its phrase opens.
@@ -385,6 +405,12 @@ export interface Revoke {
      * @generated from protobuf field: optional uint64 at_ms = 10
      */
     atMs?: bigint;
+    /**
+     * From level 4 on: it ends only the tickets of this key, and the tips are the uses that it keeps. Otherwise it ends all other grants.
+     *
+     * @generated from protobuf field: optional bool is_closing = 11
+     */
+    isClosing?: boolean;
 }
 /**
  * The member's last writes that the author of a revocation has.
@@ -474,6 +500,12 @@ export interface SetStatus {
      * @generated from protobuf field: lattice.weaver.v1.Status status = 2
      */
     status: Status;
+    /**
+     * For an archived root: the genesis hash of the store to which the team has moved. Older releases ignore it.
+     *
+     * @generated from protobuf field: optional bytes successor = 3
+     */
+    successor?: Uint8Array;
 }
 /**
  * Contains the genesis, so that members can open the child store at once.
@@ -632,6 +664,18 @@ export interface Term {
      * @generated from protobuf field: optional lattice.weaver.v1.KeyKind kind = 7
      */
     kind?: KeyKind;
+    /**
+     * It gives no operation a role, and only admits its users.
+     *
+     * @generated from protobuf field: optional bool is_ticket = 8
+     */
+    isTicket?: boolean;
+    /**
+     * The key has its place in the person from a ticket that no key of the person has closed yet.
+     *
+     * @generated from protobuf field: optional bool is_unconfirmed = 9
+     */
+    isUnconfirmed?: boolean;
 }
 /**
  * Ends the roles of a term above `role`, up to `top`.
@@ -767,6 +811,16 @@ export interface InviteRow {
      * @generated from protobuf field: optional bytes key = 6
      */
     key?: Uint8Array;
+    /**
+     * Set for a ticket. It then has `users` instead of `used_by`.
+     *
+     * @generated from protobuf field: optional uint32 uses = 7
+     */
+    uses?: number;
+    /**
+     * @generated from protobuf field: repeated bytes users = 8
+     */
+    users: Uint8Array[];
 }
 /**
  * @generated from protobuf message lattice.weaver.v1.ChildRow
@@ -1465,7 +1519,9 @@ class Admit$Type extends MessageType<Admit> {
             { no: 5, name: "after", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
             { no: 6, name: "consent", kind: "message", T: () => Consent },
             { no: 7, name: "expires_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 8, name: "box", kind: "message", T: () => Box }
+            { no: 8, name: "box", kind: "message", T: () => Box },
+            { no: 9, name: "uses", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
+            { no: 10, name: "use_signature", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<Admit>): Admit {
@@ -1507,6 +1563,12 @@ class Admit$Type extends MessageType<Admit> {
                 case /* lattice.weaver.v1.Box box */ 8:
                     message.box = Box.internalBinaryRead(reader, reader.uint32(), options, message.box);
                     break;
+                case /* optional uint32 uses */ 9:
+                    message.uses = reader.uint32();
+                    break;
+                case /* optional bytes use_signature */ 10:
+                    message.useSignature = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1543,6 +1605,12 @@ class Admit$Type extends MessageType<Admit> {
         /* lattice.weaver.v1.Box box = 8; */
         if (message.box)
             Box.internalBinaryWrite(message.box, writer.tag(8, WireType.LengthDelimited).fork(), options).join();
+        /* optional uint32 uses = 9; */
+        if (message.uses !== undefined)
+            writer.tag(9, WireType.Varint).uint32(message.uses);
+        /* optional bytes use_signature = 10; */
+        if (message.useSignature !== undefined)
+            writer.tag(10, WireType.LengthDelimited).bytes(message.useSignature);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1559,7 +1627,8 @@ class Consent$Type extends MessageType<Consent> {
         super("lattice.weaver.v1.Consent", [
             { no: 1, name: "person", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "kind", kind: "enum", T: () => ["lattice.weaver.v1.KeyKind", KeyKind, "KEY_KIND_"] },
-            { no: 3, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 3, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "device", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<Consent>): Consent {
@@ -1585,6 +1654,9 @@ class Consent$Type extends MessageType<Consent> {
                 case /* bytes signature */ 3:
                     message.signature = reader.bytes();
                     break;
+                case /* optional bytes device */ 4:
+                    message.device = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1606,6 +1678,9 @@ class Consent$Type extends MessageType<Consent> {
         /* bytes signature = 3; */
         if (message.signature.length)
             writer.tag(3, WireType.LengthDelimited).bytes(message.signature);
+        /* optional bytes device = 4; */
+        if (message.device !== undefined)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.device);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1684,7 +1759,8 @@ class Revoke$Type extends MessageType<Revoke> {
             { no: 7, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 8, name: "is_of_device", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 9, name: "seen", kind: "message", T: () => SeenWrites },
-            { no: 10, name: "at_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 10, name: "at_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 11, name: "is_closing", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Revoke>): Revoke {
@@ -1735,6 +1811,9 @@ class Revoke$Type extends MessageType<Revoke> {
                 case /* optional uint64 at_ms */ 10:
                     message.atMs = reader.uint64().toBigInt();
                     break;
+                case /* optional bool is_closing */ 11:
+                    message.isClosing = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1777,6 +1856,9 @@ class Revoke$Type extends MessageType<Revoke> {
         /* optional uint64 at_ms = 10; */
         if (message.atMs !== undefined)
             writer.tag(10, WireType.Varint).uint64(message.atMs);
+        /* optional bool is_closing = 11; */
+        if (message.isClosing !== undefined)
+            writer.tag(11, WireType.Varint).bool(message.isClosing);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2027,7 +2109,8 @@ class SetStatus$Type extends MessageType<SetStatus> {
     constructor() {
         super("lattice.weaver.v1.SetStatus", [
             { no: 1, name: "genesis_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 2, name: "status", kind: "enum", T: () => ["lattice.weaver.v1.Status", Status, "STATUS_"] }
+            { no: 2, name: "status", kind: "enum", T: () => ["lattice.weaver.v1.Status", Status, "STATUS_"] },
+            { no: 3, name: "successor", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<SetStatus>): SetStatus {
@@ -2049,6 +2132,9 @@ class SetStatus$Type extends MessageType<SetStatus> {
                 case /* lattice.weaver.v1.Status status */ 2:
                     message.status = reader.int32();
                     break;
+                case /* optional bytes successor */ 3:
+                    message.successor = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2067,6 +2153,9 @@ class SetStatus$Type extends MessageType<SetStatus> {
         /* lattice.weaver.v1.Status status = 2; */
         if (message.status !== 0)
             writer.tag(2, WireType.Varint).int32(message.status);
+        /* optional bytes successor = 3; */
+        if (message.successor !== undefined)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.successor);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2478,7 +2567,9 @@ class Term$Type extends MessageType<Term> {
             { no: 4, name: "is_return", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "revocations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Revocation },
             { no: 6, name: "person", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
-            { no: 7, name: "kind", kind: "enum", opt: true, T: () => ["lattice.weaver.v1.KeyKind", KeyKind, "KEY_KIND_"] }
+            { no: 7, name: "kind", kind: "enum", opt: true, T: () => ["lattice.weaver.v1.KeyKind", KeyKind, "KEY_KIND_"] },
+            { no: 8, name: "is_ticket", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 9, name: "is_unconfirmed", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Term>): Term {
@@ -2518,6 +2609,12 @@ class Term$Type extends MessageType<Term> {
                 case /* optional lattice.weaver.v1.KeyKind kind */ 7:
                     message.kind = reader.int32();
                     break;
+                case /* optional bool is_ticket */ 8:
+                    message.isTicket = reader.bool();
+                    break;
+                case /* optional bool is_unconfirmed */ 9:
+                    message.isUnconfirmed = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2551,6 +2648,12 @@ class Term$Type extends MessageType<Term> {
         /* optional lattice.weaver.v1.KeyKind kind = 7; */
         if (message.kind !== undefined)
             writer.tag(7, WireType.Varint).int32(message.kind);
+        /* optional bool is_ticket = 8; */
+        if (message.isTicket !== undefined)
+            writer.tag(8, WireType.Varint).bool(message.isTicket);
+        /* optional bool is_unconfirmed = 9; */
+        if (message.isUnconfirmed !== undefined)
+            writer.tag(9, WireType.Varint).bool(message.isUnconfirmed);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -2797,7 +2900,9 @@ class InviteRow$Type extends MessageType<InviteRow> {
             { no: 3, name: "inviter", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "used_by", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 5, name: "revoked", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 6, name: "key", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+            { no: 6, name: "key", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 7, name: "uses", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
+            { no: 8, name: "users", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<InviteRow>): InviteRow {
@@ -2807,6 +2912,7 @@ class InviteRow$Type extends MessageType<InviteRow> {
         message.inviter = new Uint8Array(0);
         message.usedBy = new Uint8Array(0);
         message.revoked = false;
+        message.users = [];
         if (value !== undefined)
             reflectionMergePartial<InviteRow>(this, message, value);
         return message;
@@ -2833,6 +2939,12 @@ class InviteRow$Type extends MessageType<InviteRow> {
                     break;
                 case /* optional bytes key */ 6:
                     message.key = reader.bytes();
+                    break;
+                case /* optional uint32 uses */ 7:
+                    message.uses = reader.uint32();
+                    break;
+                case /* repeated bytes users */ 8:
+                    message.users.push(reader.bytes());
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -2864,6 +2976,12 @@ class InviteRow$Type extends MessageType<InviteRow> {
         /* optional bytes key = 6; */
         if (message.key !== undefined)
             writer.tag(6, WireType.LengthDelimited).bytes(message.key);
+        /* optional uint32 uses = 7; */
+        if (message.uses !== undefined)
+            writer.tag(7, WireType.Varint).uint32(message.uses);
+        /* repeated bytes users = 8; */
+        for (let i = 0; i < message.users.length; i++)
+            writer.tag(8, WireType.LengthDelimited).bytes(message.users[i]);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
