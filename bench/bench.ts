@@ -5,6 +5,7 @@ import { benchCli } from "./cli.ts";
 import { benchCluster } from "./cluster.ts";
 import { benchDurablePut } from "./mesh/durable-put.ts";
 import { benchEncryption } from "./encryption/encryption.ts";
+import { benchGroup } from "./encryption/group.ts";
 import { benchKeeper } from "./encryption/keeper.ts";
 import { benchFiles } from "./mesh/files.ts";
 import { benchFirstContent } from "./first-content.ts";
@@ -41,6 +42,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   people: benchPeople,
   encryption: benchEncryption,
   keeper: benchKeeper,
+  group: benchGroup,
   idle: benchIdle,
   stores: benchStores,
   open: benchOpen,

@@ -12,7 +12,7 @@ import {
 } from "@lattice/model";
 import {
   admission,
-  enrolByInvite,
+  enrolByTicket,
   keysOfPhrase,
   newPhrase,
   signChain,
@@ -64,17 +64,25 @@ export class LargeTeam {
     let inviter = this.#admin;
     let person: Uint8Array | undefined;
     for (let at = 0; at < deviceCount; at++) {
-      const secret = random.bytes(32);
-      const invite = inviteSigner(secret);
-      person ??= invite.publicKey;
-      const seat = { genesisHash: this.#root.genesisHash, person, role: Role.WRITER };
-      this.#write(inviter, [admission(invite, seat, { kind: KeyKind.INVITE, expiresMs: 0n })]);
-      const signer = newSigner();
-      const offer = { ...seat, end: this.#endOf(invite), consent: NOTHING, sealed: NOTHING, after: NOTHING };
-      this.#add(
-        await enrolByInvite(secret, offer, { signer, random, name: `device-${at}`, personName, phraseKey }),
-      );
-      const tips = [this.#last.id];
+      const invite = inviteSigner(random.bytes(32));
+      const seat = {
+        genesisHash: this.#root.genesisHash,
+        person: person ?? invite.publicKey,
+        role: Role.WRITER,
+      };
+      this.#write(inviter, [admission(invite, seat, { kind: KeyKind.INVITE, expiresMs: 0n, uses: 1 })]);
+      const [signer, genesisId] = [newSigner(), this.#root.history.genesis.intention.id];
+      const offer = { ...seat, genesisId, end: this.#endOf(invite), sealed: NOTHING, after: NOTHING };
+      const chain = await enrolByTicket(invite, offer, {
+        signer,
+        random,
+        name: `device-${at}`,
+        personName,
+        phraseKey,
+      });
+      this.#add(chain);
+      person ??= this.#last.author;
+      const tips = [(decodeIntention(chain[0]!.body) as Intention).id];
       const closing = {
         member: invite.publicKey,
         role: Role.UNSPECIFIED,
