@@ -85,7 +85,11 @@ export class Rescue {
     const rescued: Rescued = { fetched: [], risks: [] };
     try {
       await this.#fetchStores(root, request, borrowed);
-      for (const part of familyOf(catalog, root).open) await this.#fetchFiles(part, request, rescued);
+      // A child that switches to a snapshot meanwhile opens as a new `Store`, with other files.
+      const seen = new Set<Store>();
+      const next = () => familyOf(catalog, root).open.find(({ store }) => seen.size < seen.add(store).size);
+      for (let part = next(); part !== undefined; part = next())
+        await this.#fetchFiles(part, request, rescued);
       rescued.risks.unshift(...this.#storesAtRisk(root, request));
       if (rescued.risks.length === 0) await remove();
     } finally {
