@@ -242,10 +242,10 @@ export class People implements NodeFeature {
   async onSystemChanged(store: Store): Promise<void> {
     const { system, author } = store;
     if (!this.#mayWriteUnasked(store)) return;
-    const isUnnamed = !system.isPersonNamed(author);
+    const [isUnnamed, lacksPhrase] = [!system.isPersonNamed(author), this.#lacksPhrase(store)];
     await Promise.all([
       isUnnamed && this.#publishName(store),
-      this.#lacksPhrase(store) && this.cover(store),
+      lacksPhrase && this.cover(store),
       this.#closeInvites(store, { isSynced: false }),
     ]);
   }
