@@ -305,6 +305,24 @@ describe("a phrase", () => {
   });
 });
 
+it("first place goes to a person only when it has confirmed all its devices", async () => {
+  await using mesh = new Mesh();
+  const { ann, invite, phrase } = await founded(mesh);
+  const ben = await invite("ben", "admin");
+  const { token } = await ben.client.store.addDevice(TEAM);
+  await onKeeper(ben);
+  await ben.stop();
+  await joined(mesh, "phone", token);
+  await mesh.pass(5_000);
+  const handOver = () => ann.client.store.handOver({ ...TEAM, member: toHex(ben.self), phrase });
+  await expect(handOver()).rejects.toThrow("ben (phone) cannot become an owner yet");
+  await ben.start();
+  await mesh.pass(60_000);
+  await handOver();
+  const { peers } = await ann.client.store.listPeers(TEAM);
+  expect(peers.filter(({ role }) => role === "owner")).toHaveLength(2);
+});
+
 describe("a person that leaves", () => {
   it("takes its devices and its phrase out, and leaves their writes", async () => {
     await using mesh = new Mesh();

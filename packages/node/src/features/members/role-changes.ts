@@ -166,6 +166,10 @@ export class RoleChanges {
         (key) =>
           `${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, readmit it again`,
       );
+    for (const key of keys.filter((each) => isUnconfirmed(system, each) && system.isFormerMember(each)))
+      warnings.push(
+        `${system.memberName(key) || "a device"} stays out, because no other device of its person had confirmed it: that person can add a new one`,
+      );
     if (cut !== undefined && consent === undefined)
       warnings.push(
         `${system.memberName(member) || "the device"} returns as a person of its own: it stays if you remove the person that had added it`,
@@ -249,6 +253,12 @@ export class RoleChanges {
         "first place can go only to another person that is a member",
       );
     const heirs = presentKeys(system, member);
+    const unconfirmed = heirs.find((key) => isUnconfirmed(system, key));
+    if (unconfirmed !== undefined)
+      throw new LatticeError(
+        "failed-precondition",
+        `${system.memberName(unconfirmed) || "a device"} cannot become an owner yet: wait until the device that has added it has synced, or remove it`,
+      );
     const isRival = (key: PubKey): boolean =>
       roster.can(key, "own") &&
       system.kindOf(key) !== KeyKind.INVITE &&
