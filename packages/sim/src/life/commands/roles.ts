@@ -1,5 +1,5 @@
 /** The commands that change the role of a person, with all its devices. */
-import { equalBytes, toHex } from "@lattice/model";
+import { equalBytes, toHex, type PubKey } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
 import { withPhrase } from "./devices.ts";
@@ -72,7 +72,10 @@ export async function setRole(step: Step): Promise<void> {
   if (isRefusal(reply)) return;
   if (isLower) exclude();
   const now = isDone(reply) ? rootOn(team, owner)?.system : undefined;
-  if (now?.devicesOf(member.machine.key).some((key) => now.roleNow(key) !== role) === true)
+  const isNamed = (key: PubKey): boolean =>
+    isDone(reply) &&
+    reply.warnings.some((line) => line.startsWith(`${now!.memberName(key) || "a device"} keeps its role`));
+  if (now?.devicesOf(member.machine.key).some((key) => now.roleNow(key) !== role && !isNamed(key)) === true)
     throw new Violation("role", `a device of ${member.user.name} has not become ${name}`);
   await noteGrant(team, member);
 }
