@@ -1,6 +1,15 @@
 /** What the model expects of a revocation, whether it concerns a person or a device. */
 import type { LatticeClient } from "@lattice/api";
-import { advises, equalBytes, formatStoreId, hlcToMs, idTimestamp, LatticeError } from "@lattice/model";
+import { PoisonReason } from "@lattice/kernel/internal";
+import {
+  advises,
+  compareBytes,
+  equalBytes,
+  formatStoreId,
+  hlcToMs,
+  idTimestamp,
+  LatticeError,
+} from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
 import { holds, isNamed, labelOf, type Item } from "../ledger.ts";
@@ -69,7 +78,22 @@ export function cutBy(
 ): () => void {
   const untilMs = Math.min(sinceMs, remover.machine.clock?.now() ?? 0);
   const isInTime = ({ id }: Pick<Item, "id">, ms = sinceMs): boolean => hlcToMs(idTimestamp(id)) < ms;
-  const hasSeen = (item: Item): boolean => remover.hasWrite(item) && !isCoveredBy(devices, { remover, item });
+  // A cut ends before a write whose key the remover lacks.
+  const isLocked = (item: Item): boolean => remover.poisonReasonOf(item) === PoisonReason.locked;
+  const isAfterLocked = (item: Item): boolean =>
+    team.ledger
+      .items()
+      .some(
+        (each) =>
+          each.author === item.author &&
+          each.store === item.store &&
+          compareBytes(each.id, item.id) <= 0 &&
+          isLocked(each),
+      );
+  const hasSeen = (item: Item): boolean =>
+    remover.hasWrite(item) &&
+    !isCoveredBy(devices, { remover, item }) &&
+    !(devices.includes(item.author) && isAfterLocked(item));
   const kept = new Set(team.ledger.items().filter((item) => hasSeen(item) && isInTime(item)));
   const isCut = (by: Person, { id }: Pick<Item, "id">): boolean =>
     devices.includes(by) && !(rootOn(team, remover)?.log.has(id) === true && isInTime({ id }));
