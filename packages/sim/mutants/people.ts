@@ -13,7 +13,6 @@ const REVOKER = `${NODE}/members/revoker.ts`;
 const GRANTS = `${NODE}/people/grants.ts`;
 const SIGN_ENROLMENT = `${NODE}/joining/sign-enrolment.ts`;
 const INVITES = `${NODE}/people/closings.ts`;
-const ENROLMENT = `${NODE}/people/enrolment.ts`;
 const JOIN = `${NODE}/joining/grant-join.ts`;
 const STANDING = `${SYSTEM}/standing.ts`;
 const ROLES = `${SYSTEM}/roles.ts`;
