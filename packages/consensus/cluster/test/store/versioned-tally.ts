@@ -51,6 +51,7 @@ export function tallyOf(schema: 1 | 2, { layout = 1, isIndexed = false }: TallyO
       searchCluster: () => ({}),
       getClusterKey: () => ({}),
       newPhrase: () => ({}),
+      replacePhrase: () => ({}),
       createPerson: () => ({}),
       renamePerson: () => ({}),
     },
