@@ -18,7 +18,7 @@ it("a changed write is not taken, although a later one of its author is signed",
   const ids = [...own.history.local.inIdOrder()].flat().map(({ id }) => id);
   const [first, last] = [...own.history.batchesOf(ids.slice(-2))].flatMap(({ items }) => items);
   const changed = first!.body.with(-1, first!.body.at(-1)! ^ 1);
-  await other.ingest([{ body: changed, signature: first!.signature }, last!]).catch(() => undefined);
+  await other.ingest([{ body: changed, signature: first!.signature }, last!]);
   expect(await contentOf(ben)).toEqual({});
   await other.ingest([first!, last!]);
   expect(await contentOf(ben)).toEqual({ a: "v", b: "v" });
