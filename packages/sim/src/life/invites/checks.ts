@@ -78,9 +78,11 @@ function assertHolds(
   if (late !== undefined && isClosed && team.suspects.size === 0)
     fail("dead invite", `${late.name} has got in after the closing`);
   const own = system.personOf(person.machine.key);
-  for (const { name, key } of forged.filter((each) => equalBytes(system.personOf(each.key), own))) {
+  for (const { name, key, isAdopted } of forged.filter((each) =>
+    equalBytes(system.personOf(each.key), own),
+  )) {
     const isDevice = system.kindOf(key) === KeyKind.UNSPECIFIED;
-    if (isTicket && !(isDevice && known.deviceOf?.user === person.user))
+    if (isTicket && !(isDevice && (isAdopted || known.deviceOf?.user === person.user)))
       fail("planted key", `${name} is in its person`);
     const listed = isDevice ? system.members().map((each) => each.key) : system.recoveryKeys();
     if (!listed.some((each) => equalBytes(each, key)) && system.devicesOf(key).length < DEVICES_MAX)
@@ -92,7 +94,9 @@ function assertHolds(
     )
       fail("planted key", `nothing warns of ${name}`);
   }
-  const userCount = forged.length + known.users.filter(({ machine }) => isIn(machine.key)).length;
+  const userCount =
+    forged.filter(({ isAdopted }) => !isAdopted).length +
+    known.users.filter(({ machine }) => isIn(machine.key)).length;
   if (isTicket && userCount > known.token.uses && !/same invite|used up/.test(findingsOf(team, person)))
     fail("second use", `${known.name} has admitted ${userCount}, and nothing warns of that`);
 }

@@ -1,7 +1,15 @@
 /** What the holder of an invite does with modified software, alone or with a member that takes whatever it sends. */
 import type { Offered, Store } from "@lattice/kernel";
 import { decodeOps } from "@lattice/kernel";
-import { idTimestamp, LatticeError, signerFromSeed, toHex, type PubKey, type Signer } from "@lattice/model";
+import {
+  equalBytes,
+  idTimestamp,
+  LatticeError,
+  signerFromSeed,
+  toHex,
+  type PubKey,
+  type Signer,
+} from "@lattice/model";
 import {
   admission,
   chainEndOf,
@@ -177,16 +185,21 @@ function chainOf({ root, known, offer }: Abuse, steps: Parameters<typeof signCha
   return signChain(known.signer, steps, { storeId: root.id, end: offer.end! });
 }
 
-function newKey({ team, known, random }: Abuse): Signer {
+function newKey({ team, root: taker, known, random, offer }: Abuse): Signer {
   const signer = signerFromSeed(random.bytes(32));
   const isLate = team.people.every((person) => {
     const root = rootOn(team, person);
     return root !== undefined && closingsOf(root.system, known.signer.publicKey).length > 0;
   });
+  const isAdopted = taker.system
+    .standingOf(known.signer.publicKey)!
+    .terms.slice(1)
+    .some(({ isTicket, person }) => isTicket && person !== undefined && equalBytes(person, offer.person));
   known.forged.push({
     name: `fake${known.forged.length + 1} of ${known.name}`,
     key: signer.publicKey,
-    isLate,
+    isLate: isLate && !isAdopted,
+    isAdopted,
   });
   return signer;
 }

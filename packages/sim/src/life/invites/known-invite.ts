@@ -23,6 +23,8 @@ export interface Forged {
   readonly key: PubKey;
   /** Whether every node had a closing of the invite before. */
   readonly isLate: boolean;
+  /** Whether it asks to be a device of a member that has made the invite a code of its own. */
+  readonly isAdopted: boolean;
 }
 
 /** Undefined if the root lacks the invite. */
