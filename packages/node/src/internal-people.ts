@@ -2,7 +2,8 @@
 export { grantJoin } from "./features/joining/grant-join.ts";
 export { InviteRateLimiter } from "./features/joining/invite-rate-limiter.ts";
 export { ChildCuts, type ChildCutsOptions } from "./features/members/child-cuts.ts";
-export { RoleChanges, type RoleChangesOptions, type RoleRequest } from "./features/members/role-changes.ts";
+export { RoleChanges, type RoleChangesOptions } from "./features/members/role-changes.ts";
+export type { RoleRequest } from "./features/members/role-steps.ts";
 export { actorOf } from "./features/people/actor-of.ts";
 export { keyActor, ownActor } from "./features/people/actor.ts";
 export { boxTag } from "./features/people/boxes.ts";

@@ -9,6 +9,7 @@ const PEOPLE = `${SYSTEM}/people/people.ts`;
 const SETTLE = `${SYSTEM}/settle-members.ts`;
 const PLAN = `${NODE}/members/revocation-plan.ts`;
 const CHANGES = `${NODE}/members/role-changes.ts`;
+const HAND_OVER = `${NODE}/members/hand-over.ts`;
 const REVOKER = `${NODE}/members/revoker.ts`;
 const GRANTS = `${NODE}/people/grants.ts`;
 const SIGN_ENROLMENT = `${NODE}/joining/sign-enrolment.ts`;
@@ -189,7 +190,7 @@ export const peopleMutants: readonly Mutant[] = [
   },
   {
     name: "promotion-youngest-first",
-    file: CHANGES,
+    file: `${NODE}/members/role-steps.ts`,
     find: "keys.map((key) => grantStep(system, key, { role, consent }))",
     replace: "keys.toReversed().map((key) => grantStep(system, key, { role, consent }))",
     about: "a promotion reverses the ranks within a person",
@@ -252,7 +253,7 @@ export const peopleMutants: readonly Mutant[] = [
   },
   {
     name: "hand-over-keeps-rivals",
-    file: CHANGES,
+    file: HAND_OVER,
     find: "system.allKeys().filter(isRival)",
     replace: "[]",
     about: "other owners stay above the heir",
@@ -273,8 +274,8 @@ export const peopleMutants: readonly Mutant[] = [
   },
   {
     name: "hand-over-leaves-invites",
-    file: CHANGES,
-    find: "await this.#closeOwnerInvites(root, actor);",
+    file: HAND_OVER,
+    find: "await closeOwnerInvites(root, actor, random);",
     replace: "",
     about: "the former first owner keeps a token for an owner",
   },
@@ -287,8 +288,8 @@ export const peopleMutants: readonly Mutant[] = [
   },
   {
     name: "readmission-is-silent",
-    file: CHANGES,
-    find: "      ...(warnings.length > 0 && { warnings }),\n",
+    file: `${NODE}/members/readmit.ts`,
+    find: "    ...(warnings.length > 0 && { warnings }),\n",
     replace: "",
     about: "a readmission does not say that a device stays out",
   },

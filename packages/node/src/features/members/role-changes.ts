@@ -3,70 +3,34 @@
  *
  * Raising a role is a grant, and lowering one's own is a step down. Lowering that of another key is a revocation; see `Revoker`.
  */
-import {
-  advice,
-  bytesKey,
-  equalBytes,
-  LatticeError,
-  reason,
-  toHex,
-  type PubKey,
-  type Reason,
-} from "@lattice/model";
-import { assertEffect, writeStepDown, type Store } from "@lattice/kernel";
-import type { weaver } from "@lattice/proto";
-import { KeyKind, mayEndGrant, NONCE_BYTES, Role } from "@lattice/systemstore";
+import { advice, bytesKey, equalBytes, LatticeError, reason, toHex, type PubKey } from "@lattice/model";
+import { writeStepDown, type Store } from "@lattice/kernel";
+import { NONCE_BYTES, Role } from "@lattice/systemstore";
 import { Rescue, type Rescued, type RescueOptions } from "../custody/rescue.ts";
-import { risksText, type Risk } from "../custody/risk.ts";
-import { oneOf } from "../joining/invites.ts";
+import { risksText } from "../custody/risk.ts";
 import { actorOf } from "../people/actor-of.ts";
-import { ownActor, type Actor } from "../people/actor.ts";
-import { cutDeviceOf } from "../people/cut-device.ts";
-import { grantStep, isUnconfirmed, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
-import { systemStep } from "../people/key-chain.ts";
-import { closingSteps, withdrawInvite } from "../people/closings.ts";
-import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/tickets.ts";
+import { isUnconfirmed, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
+import { withdrawInvite } from "../people/closings.ts";
+import { handOver } from "./hand-over.ts";
 import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";
 import { keysAbove } from "./keys-above.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
-import type { CutPreview } from "./preview-cut.ts";
+import { readmit } from "./readmit.ts";
 import { deviceAndOffspring } from "./revocation-plan.ts";
-import { Revoker, type Revoked, type RevokerOptions } from "./revoker.ts";
-
-export interface RoleRequest {
-  /** Any key of the person. */
-  readonly member: PubKey;
-  /** None removes the member. */
-  readonly role: Role;
-  /** Also cuts the member's writes from this time on. */
-  readonly sinceMs?: number | undefined;
-  /** Admits again those that the member has admitted since then. */
-  readonly keepsAdmitted?: boolean;
-  readonly isDryRun?: boolean;
-  readonly signal?: AbortSignal | undefined;
-  /** Acts with the recovery key of this node's person. */
-  readonly phrase?: string | undefined;
-  /** Removes only this device and those that it has added, except `keep` and this node. */
-  readonly device?: { readonly keep: readonly PubKey[] } | undefined;
-}
-
-export interface RoleOutcome extends Omit<Revoked, "cut" | "warnings"> {
-  readonly from: Role;
-  readonly to: Role;
-  /** Only if a role is taken from another key. */
-  readonly cut?: CutPreview;
-  /** The devices whose role changes. */
-  readonly devices: readonly PubKey[];
-  readonly warnings?: readonly Reason[];
-  /** Only from `remove`: what no other member was known to hold. Unless it was a dry run, this node holds it now. */
-  readonly atRisk?: readonly Risk[];
-}
+import { Revoker, type RevokerOptions } from "./revoker.ts";
+import {
+  devicesAmong,
+  grantRole,
+  isOwnPerson,
+  NO_REVOCATION,
+  roleOfPerson,
+  stepDownAs,
+  type Acting,
+  type RoleOutcome,
+  type RoleRequest,
+} from "./role-steps.ts";
 
 export type RoleChangesOptions = RevokerOptions & RescueOptions;
-
-type Acting = RoleRequest & { readonly actor: Actor };
-
-const NO_REVOCATION = { raisesFence: false, outdated: [] };
 
 export class RoleChanges {
   readonly #options: RoleChangesOptions;
@@ -139,73 +103,20 @@ export class RoleChanges {
     return keepWrites(this.#options.catalog.openRootOf(store), request, this.#options);
   }
 
-  /** Gives a former member a role again; by default, the last one that it was granted. */
+  /** See `readmit`. */
   async readmit(store: Store, member: PubKey, role: Role | undefined): Promise<RoleOutcome> {
-    const root = this.#options.catalog.openRootOf(store);
-    const { system, roster } = root;
-    if (!system.isFormerMember(member))
-      throw new LatticeError(
-        "failed-precondition",
-        reason`${system.memberName(member) || "it"} is a member already: ${advice("change-role", "change its role instead")}`,
-      );
-    if (await this.#keepUse(root, member, role))
-      return { from: Role.UNSPECIFIED, to: roster.roleOf(member), devices: [member], ...NO_REVOCATION };
-    const cut = cutDeviceOf(system, member);
-    const consent = cut?.consent;
-    // An admin can let a former owner back in, as an admin.
-    const last =
-      roleOfPerson(root, (consent?.person as PubKey | undefined) ?? member) || roster.lastRoleOf(member);
-    const to = role ?? (roster.can(root.author, "admin") ? roster.capped(last) : last);
-    const actor = await actorOf(root, undefined, this.#options.clock);
-    const keys = keysToReadmit(system, member);
-    const granted = await this.#grant(root, keys, { actor, role: to, consent });
-    // A revocation by an older key of the person counts again as soon as that key is back.
-    const warnings = granted
-      .filter((key) => system.isFormerMember(key))
-      .map(
-        (key) =>
-          `${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, readmit it again`,
-      );
-    for (const key of keys.filter((each) => isUnconfirmed(system, each) && system.isFormerMember(each)))
-      warnings.push(
-        `${system.memberName(key) || "a device"} stays out, because no other device of its person had confirmed it: that person can add a new one`,
-      );
-    if (cut !== undefined && consent === undefined)
-      warnings.push(
-        `${system.memberName(member) || "the device"} returns as a person of its own: it stays if you remove the person that had added it`,
-      );
-    if (keys.some((key) => system.recoveryKeys().some((each) => equalBytes(each, key))))
-      warnings.push(
-        "the old recovery phrase works again: if it has leaked, remove the person, and send an invite for a new phrase",
-      );
-    const devices = granted.filter((key) => !system.isFormerMember(key));
-    return {
-      from: Role.UNSPECIFIED,
-      to,
-      devices,
-      ...NO_REVOCATION,
-      ...(warnings.length > 0 && { warnings }),
-    };
+    return await readmit(this.#options.catalog.openRootOf(store), member, { ...this.#options, role });
   }
 
-  /** A closing that has not seen a use has cut it. Another one that names it brings the newcomer back with all its writes. */
-  async #keepUse(root: Store, member: PubKey, role: Role | undefined): Promise<boolean> {
-    const { system, author } = root;
-    const use = cutUseOf(system, member);
-    const ticket = use && system.inviteTermOf(use.ticket);
-    if (
-      use === undefined ||
-      (role ?? ticket!.role) !== ticket!.role ||
-      !mayEndGrant(system, author, use.ticket, ticket!)
-    )
-      return false;
-    const isOwn =
-      ticket!.person === undefined || isOwnPerson(root, use.ticket) || lacksOwnClosing(system, ticket!);
-    if (isOwn)
-      await ownActor(root).write(
-        closingThatKeeps(root, use.ticket, { ids: [use.id], random: this.#options.random }),
-      );
-    return system.isMember(member);
+  /** See `handOver`. */
+  async handOver(
+    store: Store,
+    request: Pick<RoleRequest, "member" | "phrase" | "isDryRun">,
+  ): Promise<RoleOutcome> {
+    return await handOver(this.#options.catalog.openRootOf(store), request, {
+      ...this.#options,
+      revoker: this.#revoker,
+    });
   }
 
   /** Takes out every key of this node's person except the node itself, which then leaves as usual. */
@@ -224,7 +135,8 @@ export class RoleChanges {
     const revocation = { ...request, actor, targets, role: Role.UNSPECIFIED };
     const remove = async (): Promise<void> => {
       if (targets.length > 0) await this.#revoker.revoke(root, revocation);
-      if (!equalBytes(actor.key, author)) await this.#stepDownAs(root, actor, Role.UNSPECIFIED);
+      if (!equalBytes(actor.key, author))
+        await stepDownAs(root, actor, { role: Role.UNSPECIFIED, random: this.#options.random });
     };
     if (targets.length > 0) await this.#revoker.revoke(root, { ...revocation, isDryRun: true });
     const members = devicesAmong(root, targets);
@@ -234,66 +146,6 @@ export class RoleChanges {
 
   #namesOf(root: Store, members: readonly PubKey[]): string {
     return members.map((member) => this.#options.membership.labelOf(root, member)).join(" and ");
-  }
-
-  /** Makes a person the only owner. All other owners become admins, so that it outranks them. */
-  async handOver(
-    store: Store,
-    request: Pick<RoleRequest, "member" | "phrase" | "isDryRun">,
-  ): Promise<RoleOutcome> {
-    const { catalog, clock } = this.#options;
-    const root = catalog.openRootOf(store);
-    const { system, roster } = root;
-    const { member, isDryRun } = request;
-    const actor = await actorOf(root, request.phrase, clock);
-    const from = roleOfPerson(root, member);
-    if (from === Role.UNSPECIFIED || isOwnPerson(root, member))
-      throw new LatticeError(
-        "invalid-argument",
-        "first place can go only to another person that is a member",
-      );
-    const heirs = presentKeys(system, member);
-    const unconfirmed = heirs.find((key) => isUnconfirmed(system, key));
-    if (unconfirmed !== undefined)
-      throw new LatticeError(
-        "failed-precondition",
-        `${system.memberName(unconfirmed) || "a device"} cannot become an owner yet: wait until the device that has added it has synced, or remove it`,
-      );
-    const isRival = (key: PubKey): boolean =>
-      roster.can(key, "own") &&
-      system.kindOf(key) !== KeyKind.INVITE &&
-      ![actor.key, ...heirs].some((each) => equalBytes(each, key));
-    const findTargets = () => system.allKeys().filter(isRival);
-    const lowering = { actor, targets: findTargets(), findTargets, role: Role.ADMIN };
-    const granting = { actor, role: Role.OWNER };
-    const promoted = heirs.filter((key) => !roster.can(key, "own"));
-    await this.#grant(root, promoted, { ...granting, isDryRun: true });
-    const revoked = await this.#revoker.revoke(root, { ...lowering, isDryRun: true });
-    const devices = devicesAmong(root, [...promoted, ...lowering.targets, actor.key]);
-    const warnings = [
-      "modified software can undo this with the key or the phrase that has created the store: if that is in hostile hands, copy the store",
-    ];
-    if (isDryRun !== true) {
-      await this.#grant(root, promoted, granting);
-      await this.#revoker.revoke(root, lowering);
-      await this.#closeOwnerInvites(root, actor);
-      await this.#stepDownAs(root, actor, Role.ADMIN);
-    }
-    return { ...revoked, from, to: Role.OWNER, devices, warnings };
-  }
-
-  /** A step down closes none, and the token would go on making owners. */
-  async #closeOwnerInvites(root: Store, actor: Actor): Promise<void> {
-    const { system, roster } = root;
-    const isDue = (key: PubKey): boolean =>
-      system.kindOf(key) === KeyKind.INVITE &&
-      roster.can(key, "own") &&
-      roster.grantsOf(key).some(({ by }) => equalBytes(by, actor.key));
-    const steps = system
-      .allKeys()
-      .filter(isDue)
-      .flatMap((key) => closingSteps(root, key, this.#options.random));
-    if (steps.length > 0) await actor.write(steps);
   }
 
   async #change(root: Store, request: Acting): Promise<RoleOutcome> {
@@ -322,7 +174,7 @@ export class RoleChanges {
       (key) => !roster.hasRole(key, role),
     );
     const due = from === Role.UNSPECIFIED && below.length === 0 && role > from ? [member] : below;
-    const devices = due.length === 0 ? [] : await this.#grant(root, due, request);
+    const devices = due.length === 0 ? [] : await grantRole(root, due, request);
     const warnings = due
       .filter((key) => isUnconfirmed(system, key) && !isOwnPerson(root, key))
       .map(
@@ -373,30 +225,6 @@ export class RoleChanges {
     return { from, to: Role.UNSPECIFIED, devices, ...revoked, warnings: [...warnings, ...revoked.warnings] };
   }
 
-  /** Returns the devices among the keys. */
-  async #grant(
-    root: Store,
-    all: readonly PubKey[],
-    request: Pick<Acting, "actor" | "role" | "isDryRun"> & { readonly consent?: weaver.Consent | undefined },
-  ): Promise<PubKey[]> {
-    const { system, roster } = root;
-    const { actor, role, consent } = request;
-    const keys = all.filter((key) => !isUnconfirmed(system, key) || isOwnPerson(root, key));
-    if (!roster.canGrant(actor.key, role)) {
-      const who = role === Role.OWNER ? "an owner" : "an admin or an owner";
-      throw new LatticeError(
-        "permission-denied",
-        `${oneOf(roster.roleOf(actor.key))} cannot make anybody ${oneOf(role)}: ask ${who}`,
-      );
-    }
-    if (request.isDryRun !== true) {
-      const ids = await actor.write(keys.map((key) => grantStep(system, key, { role, consent })));
-      for (const [at, key] of keys.entries())
-        if (!roster.hasRole(key, role)) assertEffect(root, { id: ids[at]! });
-    }
-    return keys.filter((key) => system.kindOf(key) === KeyKind.UNSPECIFIED);
-  }
-
   /** The other keys of this node's person are lowered first, while it still has its rank. */
   async #stepDown(root: Store, request: Acting): Promise<Omit<RoleOutcome, "from" | "to">> {
     const { system, roster, author } = root;
@@ -409,17 +237,11 @@ export class RoleChanges {
     const revoked =
       targets.length === 0 ? NO_REVOCATION : await this.#revoker.revoke(root, { ...request, targets });
     if (isDryRun !== true) {
-      if (!equalBytes(actor.key, author)) await this.#stepDownAs(root, actor, role);
+      if (!equalBytes(actor.key, author))
+        await stepDownAs(root, actor, { role, random: this.#options.random });
       await writeStepDown(root, { role, nonce: this.#options.random.bytes(NONCE_BYTES) });
     }
     return { devices, ...revoked };
-  }
-
-  async #stepDownAs(root: Store, actor: Actor, role: Role): Promise<void> {
-    const nonce = this.#options.random.bytes(NONCE_BYTES);
-    const stepDown = { member: actor.key, role, nonce, signature: new Uint8Array(0) };
-    for (const id of await actor.write([systemStep({ oneofKind: "stepDown", stepDown })]))
-      assertEffect(root, { id });
   }
 }
 
@@ -436,17 +258,4 @@ function cannotRemoveItself(): LatticeError {
     "invalid-argument",
     reason`this node cannot revoke itself: ${advice("leave", "leave the store instead")}`,
   );
-}
-
-/** The highest role of its keys. They differ only after changes at the same time. */
-function roleOfPerson({ system }: Store, member: PubKey): Role {
-  return Math.max(Role.UNSPECIFIED, ...presentKeys(system, member).map((key) => system.roleNow(key)));
-}
-
-function isOwnPerson({ system, author }: Store, member: PubKey): boolean {
-  return equalBytes(system.personOf(member), system.personOf(author));
-}
-
-function devicesAmong({ system }: Store, keys: readonly PubKey[]): PubKey[] {
-  return keys.filter((key) => system.isMember(key));
 }

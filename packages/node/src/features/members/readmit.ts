@@ -1,0 +1,91 @@
+/** Gives a former member a role again. */
+import {
+  advice,
+  equalBytes,
+  LatticeError,
+  reason,
+  type Clock,
+  type PubKey,
+  type Random,
+} from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import { mayEndGrant, Role } from "@lattice/systemstore";
+import { actorOf } from "../people/actor-of.ts";
+import { ownActor } from "../people/actor.ts";
+import { cutDeviceOf } from "../people/cut-device.ts";
+import { isUnconfirmed, keysToReadmit } from "../people/grants.ts";
+import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/tickets.ts";
+import { grantRole, isOwnPerson, NO_REVOCATION, roleOfPerson, type RoleOutcome } from "./role-steps.ts";
+
+/** The default role is the last one that it was granted. */
+export async function readmit(
+  root: Store,
+  member: PubKey,
+  { role, clock, random }: { role: Role | undefined; clock: Clock; random: Random },
+): Promise<RoleOutcome> {
+  const { system, roster } = root;
+  if (!system.isFormerMember(member))
+    throw new LatticeError(
+      "failed-precondition",
+      reason`${system.memberName(member) || "it"} is a member already: ${advice("change-role", "change its role instead")}`,
+    );
+  if (await keepUse(root, member, { role, random }))
+    return { from: Role.UNSPECIFIED, to: roster.roleOf(member), devices: [member], ...NO_REVOCATION };
+  const cut = cutDeviceOf(system, member);
+  const consent = cut?.consent;
+  // An admin can let a former owner back in, as an admin.
+  const last =
+    roleOfPerson(root, (consent?.person as PubKey | undefined) ?? member) || roster.lastRoleOf(member);
+  const to = role ?? (roster.can(root.author, "admin") ? roster.capped(last) : last);
+  const actor = await actorOf(root, undefined, clock);
+  const keys = keysToReadmit(system, member);
+  const granted = await grantRole(root, keys, { actor, role: to, consent });
+  // A revocation by an older key of the person counts again as soon as that key is back.
+  const warnings = granted
+    .filter((key) => system.isFormerMember(key))
+    .map(
+      (key) =>
+        `${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, readmit it again`,
+    );
+  for (const key of keys.filter((each) => isUnconfirmed(system, each) && system.isFormerMember(each)))
+    warnings.push(
+      `${system.memberName(key) || "a device"} stays out, because no other device of its person had confirmed it: that person can add a new one`,
+    );
+  if (cut !== undefined && consent === undefined)
+    warnings.push(
+      `${system.memberName(member) || "the device"} returns as a person of its own: it stays if you remove the person that had added it`,
+    );
+  if (keys.some((key) => system.recoveryKeys().some((each) => equalBytes(each, key))))
+    warnings.push(
+      "the old recovery phrase works again: if it has leaked, remove the person, and send an invite for a new phrase",
+    );
+  const devices = granted.filter((key) => !system.isFormerMember(key));
+  return {
+    from: Role.UNSPECIFIED,
+    to,
+    devices,
+    ...NO_REVOCATION,
+    ...(warnings.length > 0 && { warnings }),
+  };
+}
+
+/** A closing that has not seen a use has cut it. Another one that names it brings the newcomer back with all its writes. */
+async function keepUse(
+  root: Store,
+  member: PubKey,
+  { role, random }: { role: Role | undefined; random: Random },
+): Promise<boolean> {
+  const { system, author } = root;
+  const use = cutUseOf(system, member);
+  const ticket = use && system.inviteTermOf(use.ticket);
+  if (
+    use === undefined ||
+    (role ?? ticket!.role) !== ticket!.role ||
+    !mayEndGrant(system, author, use.ticket, ticket!)
+  )
+    return false;
+  const isOwn =
+    ticket!.person === undefined || isOwnPerson(root, use.ticket) || lacksOwnClosing(system, ticket!);
+  if (isOwn) await ownActor(root).write(closingThatKeeps(root, use.ticket, { ids: [use.id], random }));
+  return system.isMember(member);
+}
