@@ -4,7 +4,7 @@ import { daemon, NodeServiceClient } from "@lattice/proto";
 import { PhraseReplacement, type Entry, type Node, type NodeEvent, type NodeEventKind } from "@lattice/node";
 import { implementService, type ClusterView, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
 import { Attention } from "./attention/attention.ts";
-import { ownPerson } from "./members/devices.ts";
+import { createPerson, ownPerson } from "./members/devices.ts";
 import { connectPeer } from "./members/peers.ts";
 import { toStore } from "./stores/store-message.ts";
 
@@ -62,10 +62,7 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
       return {};
     },
     newPhrase: async () => ({ phrase: await node.people.newPhrase() }),
-    createPerson: async (request) => {
-      await node.people.create(request);
-      return ownPerson(node);
-    },
+    createPerson: (request) => createPerson(node, request),
     replacePhrase: async (request) => ({ warnings: await node.service(PhraseReplacement).run(request) }),
     renamePerson: async ({ name }) => {
       await node.people.rename(name);

@@ -139,7 +139,10 @@ describe("a phrase", () => {
     await put(ann, "before");
     const ben = await invite("ben");
     const { phrase } = await ben.client.node.newPhrase({});
-    expect((await ben.client.node.createPerson({ phrase, name: "ben" })).uncovered).toEqual([]);
+    expect(await ben.client.node.createPerson({ phrase, name: "ben" })).toMatchObject({
+      uncovered: [],
+      warnings: [expect.stringContaining("can remove only the devices that you add from now on")],
+    });
     await mesh.pass(2_000);
     const token = await linkOf(ben);
     await Promise.all([ann.stop(), ben.stop()]);

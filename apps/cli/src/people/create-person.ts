@@ -31,6 +31,7 @@ export async function createPerson(context: Context, args: CommandArguments): Pr
   output.note(
     "the recovery phrase covers the stores that this node creates or joins from now on, and those here without one",
   );
+  for (const text of person.warnings) output.warn(oneLine(text));
   if (person.uncovered.length > 0)
     output.warn(
       `it covers these stores only after an admin has run "store upgrade": ${oneLine(person.uncovered.join(", "))}`,

@@ -30,9 +30,13 @@ export function PhraseDialog({ onClose }: { readonly onClose: () => void }): Rea
     setStep({ kind: "show", words: phrase.split(" ") });
   };
   const save = async (phrase: string): Promise<void> => {
-    const { uncovered } = await lattice.node.createPerson({ phrase, name: name.trim(), force: isReplacing });
+    const { uncovered, warnings } = await lattice.node.createPerson({
+      phrase,
+      name: name.trim(),
+      force: isReplacing,
+    });
     await reloadPerson();
-    const isForAll = !isReplacing && uncovered.length === 0;
+    const isForAll = !isReplacing && uncovered.length + warnings.length === 0;
     toast({
       text: `Your recovery phrase protects ${isForAll ? "your stores" : "the stores that you create or join from now on"}.`,
     });

@@ -92,5 +92,18 @@ export async function leaveAsPerson(
 export function ownPerson(node: NodeCore): daemon.Person {
   const { name, hasPhrase } = node.people;
   const uncovered = hasPhrase ? node.people.uncovered() : [];
-  return { name, hasPhrase, uncovered: uncovered.map((store) => node.storeName(node.entryOf(store))) };
+  return { name, hasPhrase, uncovered: namesOf(node, uncovered), warnings: [] };
+}
+
+export async function createPerson(
+  node: NodeCore,
+  request: daemon.CreatePersonRequest,
+): Promise<daemon.Person> {
+  const late = namesOf(node, await node.people.create(request)).join(", ");
+  const warning = `in ${late}, the phrase can remove only the devices that you add from now on: if an older one is stolen, ask an admin that outranks you, or copy the store`;
+  return { ...ownPerson(node), warnings: late === "" ? [] : [warning] };
+}
+
+function namesOf(node: NodeCore, stores: readonly Store[]): string[] {
+  return stores.map((store) => node.storeName(node.entryOf(store)));
 }

@@ -91,8 +91,11 @@ export class People implements NodeFeature {
     return (await loadPhraseCode()).newPhrase(this.#options.random);
   }
 
-  /** Gives a recovery key to the stores that this node creates or joins from now on, and to those without one. Keeps only the phrase's public key. */
-  async create({ phrase, name, force }: NewPerson): Promise<void> {
+  /**
+   * Gives a recovery key to the stores that this node creates or joins from now on, and to those without one, which it returns.
+   * Keeps only the phrase's public key.
+   */
+  async create({ phrase, name, force }: NewPerson): Promise<Store[]> {
     if (name) checkName(name, "person");
     const { publicKey } = (await loadPhraseCode()).keysOfPhrase(phrase);
     if (force !== true && !equalBytes(this.#phraseKey ?? publicKey, publicKey))
@@ -102,7 +105,9 @@ export class People implements NodeFeature {
       );
     await this.usePhrase(publicKey);
     if (name) await this.rename(name);
-    for (const root of this.uncovered()) await this.cover(root);
+    const covered = [];
+    for (const root of this.uncovered()) if (await this.cover(root)) covered.push(root);
+    return covered;
   }
 
   /** Like `useName`, this changes no store. */

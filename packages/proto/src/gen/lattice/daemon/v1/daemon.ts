@@ -102,6 +102,12 @@ export interface Person {
      * @generated from protobuf field: repeated string uncovered = 3
      */
     uncovered: string[];
+    /**
+     * Only from CreatePerson: what the phrase cannot do.
+     *
+     * @generated from protobuf field: repeated string warnings = 4
+     */
+    warnings: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.NewPhraseRequest
@@ -4651,7 +4657,8 @@ class Person$Type extends MessageType<Person> {
         super("lattice.daemon.v1.Person", [
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "has_phrase", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 3, name: "uncovered", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 3, name: "uncovered", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
