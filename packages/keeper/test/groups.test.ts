@@ -1,7 +1,7 @@
 /** What level 4 gives a team with a keeper: invites for groups, phrases that come and go, and leaving as a person. */
 import { toHex } from "@lattice/model";
-import { actorOf, admission, keyActor, systemStep } from "@lattice/node/internal/people";
-import { KeyKind, Role, signNotice } from "@lattice/systemstore";
+import { actorOf, admission, keyActor, ownActor, systemStep } from "@lattice/node/internal/people";
+import { keyInviteId, KeyKind, Role, signNotice } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { contentOf, join, put } from "../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../test/harness/nodes/device.ts";
@@ -192,23 +192,35 @@ describe("a phrase", () => {
     expect(await namesOn(ann)).toEqual(["ann", "ben", "cara"]);
   });
 
-  it("that was replaced gives no device to a thief that has reached the admin first", async () => {
-    await using mesh = new Mesh();
-    const { ann } = await founded(mesh);
-    const [ben, oldPhrase] = await withPhrase(mesh, "ben");
-    await join(ben, (await ann.client.store.invite(TEAM)).token);
-    await mesh.pass(2_000);
-    const token = await linkOf(ann);
-    await Promise.all([ann.stop(), mesh.keeper().stop()]);
-    await ben.client.node.replacePhrase({ phrase: (await ben.client.node.newPhrase({})).phrase, oldPhrase });
-    await ben.stop();
-    await mesh.pass(2_000);
-    await ann.start();
-    await (await recovered(mesh, "spy", { token, phrase: oldPhrase })).stop();
-    await ben.start();
-    await mesh.pass(120_000);
-    expect(await namesOn(ann)).toEqual(["ann", "ben"]);
-  });
+  it.each([0, 1])(
+    "that was replaced gives no device to a thief that has reached the admin first, after %i readmissions",
+    async (count) => {
+      await using mesh = new Mesh();
+      const { ann } = await founded(mesh);
+      const [ben, oldPhrase] = await withPhrase(mesh, "ben");
+      await join(ben, (await ann.client.store.invite(TEAM)).token);
+      await mesh.pass(2_000);
+      if (count > 0) {
+        await ann.client.store.revoke({ ...TEAM, member: "ben" });
+        await ann.client.store.readmit({ ...TEAM, member: "ben" });
+        await mesh.pass(120_000);
+      }
+      const token = await linkOf(ann);
+      await Promise.all([ann.stop(), mesh.keeper().stop()]);
+      await ben.client.node.replacePhrase({
+        phrase: (await ben.client.node.newPhrase({})).phrase,
+        oldPhrase,
+      });
+      await ben.stop();
+      await mesh.pass(2_000);
+      await ann.start();
+      await (await recovered(mesh, "spy", { token, phrase: oldPhrase })).stop();
+      await ben.start();
+      await mesh.pass(120_000);
+      expect(await namesOn(ann)).toEqual(["ann", "ben"]);
+      expect(ann.node.open("team").system.recoveryKeysOf(ben.self)).toHaveLength(1);
+    },
+  );
 
   it.each([KeyKind.RECOVERY, KeyKind.INVITE])(
     "that was replaced leaves no hidden key of kind %i",
@@ -241,6 +253,52 @@ describe("a phrase", () => {
       await mesh.pass(2_000);
       expect(ann.node.open("team").system.devicesOf(ben.self)).toEqual([ben.self]);
       await recovered(mesh, "tablet", { token: await linkOf(ann), phrase });
+    },
+  );
+
+  it("that was replaced leaves no used invite open, nor one that was made with that", async () => {
+    await using mesh = new Mesh();
+    const { ann } = await founded(mesh);
+    const [ben, oldPhrase] = await withPhrase(mesh, "ben");
+    await join(ben, (await ann.client.store.invite(TEAM)).token);
+    await mesh.pass(2_000);
+    const root = ben.node.open("team");
+    const seat = { genesisHash: root.genesisHash, person: root.system.personOf(ben.self), role: Role.WRITER };
+    const hidden = [mesh.signer("first"), mesh.signer("second")];
+    let maker = await actorOf(root, oldPhrase, mesh.clock);
+    for (const invite of hidden) {
+      await maker.write([admission(invite, seat, { kind: KeyKind.INVITE, expiresMs: 2n ** 42n })]);
+      maker = keyActor(root, invite, mesh.clock);
+      await maker.write([admission(mesh.signer("ben"), seat, { secretHash: keyInviteId(invite.publicKey) })]);
+    }
+    await ben.client.node.replacePhrase({ phrase: (await ben.client.node.newPhrase({})).phrase, oldPhrase });
+    await mesh.pass(120_000);
+    for (const invite of hidden)
+      await keyActor(root, invite, mesh.clock).write([admission(mesh.signer("spy"), seat, { name: "spy" })]);
+    await mesh.pass(2_000);
+    expect(ann.node.open("team").system.devicesOf(ben.self)).toEqual([ben.self]);
+  });
+
+  it.each(["mal", "eve"])(
+    "that is a ticket too is listed, and goes with its person: a ticket of %s",
+    async (name) => {
+      await using mesh = new Mesh();
+      const { ann, invite } = await founded(mesh);
+      const [eve, mal, hidden] = [await invite("eve"), await invite("mal"), mesh.signer("hidden")];
+      const root = ann.node.open("team");
+      await Promise.all([mesh.pass(2_000), mesh.keeper().stop()]);
+      const grant = async ({ node, self }: Device, fields) => {
+        const seat = { genesisHash: root.genesisHash, person: root.system.personOf(self), role: Role.WRITER };
+        await ownActor(node.open("team")).write([admission(hidden, seat, fields)]);
+        await mesh.pass(100);
+      };
+      await grant(name === "mal" ? mal : eve, { kind: KeyKind.INVITE, uses: 1, expiresMs: 2n ** 42n });
+      await grant(mal, { kind: KeyKind.RECOVERY });
+      await mesh.until(() => root.system.standingOf(hidden.publicKey)?.terms.length === 2);
+      expect(root.system.recoveryKeysOf(mal.self).map(toHex)).toContain(toHex(hidden.publicKey));
+      await ann.client.store.revoke({ ...TEAM, member: "mal", force: true });
+      await mesh.pass(120_000);
+      expect(root.system.roleNow(hidden.publicKey)).toBe(Role.UNSPECIFIED);
     },
   );
 

@@ -125,7 +125,7 @@ export class Keyring {
     };
   }
 
-  /** The key that the creator has made. Later members cannot date one before it, and a removed one's is cut, so all agree on it. */
+  /** The key that the creator has made. Later members cannot date one before it, and a removed creator's is cut. */
   firstKey(): StoreKey | undefined {
     const first = this.#firstOffer();
     return first && (this.#held.get(first.keyId) ?? this.#firstHeldOfCreator());

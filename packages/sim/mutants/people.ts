@@ -93,8 +93,8 @@ export const peopleMutants: readonly Mutant[] = [
   {
     name: "hidden-recovery-key",
     file: PEOPLE,
-    find: "isHiding || isDeviceToo",
-    replace: "isDeviceToo",
+    find: "isHiding ? KeyKind.UNSPECIFIED : kind",
+    replace: "kind",
     about: "a thief's key passes for a recovery key",
   },
   {

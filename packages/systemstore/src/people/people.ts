@@ -57,12 +57,7 @@ export class People {
           ? { ...place, kind: KeyKind.UNSPECIFIED }
           : place,
       );
-      const person = leadingTerm(known.standing)?.person ?? known.key;
-      this.#places.set(
-        bytesKey(known.key),
-        places.find((each) => isDevice(each) && each.isPresent) ??
-          places.find((each) => equalBytes(each.person, person))!,
-      );
+      this.#places.set(bytesKey(known.key), shownPlace(places, source));
       return places;
     });
     all.sort((a, b) => compareBytes(a.sinceId, b.sinceId));
@@ -173,20 +168,34 @@ export class People {
   }
 }
 
+/** Lists and removals leave out invites, so with tickets, a key is one only if it is nothing else. */
+function shownPlace(places: readonly Place[], { ticketsSinceId }: PeopleSource): Place {
+  const { standing, key } = places[0]!.known;
+  const person = leadingTerm(standing)?.person ?? key;
+  const leading = places.find((each) => equalBytes(each.person, person))!;
+  const mayHide = ticketsSinceId !== undefined && leading.kind === KeyKind.INVITE;
+  return (
+    places.find((each) => isDevice(each) && each.isPresent) ??
+    places.find(({ kind, isUnbound }) => mayHide && kind !== KeyKind.INVITE && isUnbound) ??
+    leading
+  );
+}
+
 /** One for each person in which the key has a grant. If none counts, it is on its own. */
 function placesOf(known: KnownKey, { ticketsSinceId }: PeopleSource): Place[] {
   const places: Place[] = [];
-  for (const { id, by, kind = KeyKind.UNSPECIFIED, person = known.key } of known.standing.terms) {
+  for (const { id, by, person = known.key } of known.standing.terms) {
     if (places.some((each) => equalBytes(each.person, person))) continue;
+    const all = termsIn(known, person);
+    const telling = ticketsSinceId === undefined ? all[0]! : tellingTerm(all);
+    const { kind = KeyKind.UNSPECIFIED } = telling;
     // Release 0.3 lists no recovery keys. So only a person's first key admits one there, or a thief could hide a key.
-    const isListed = ticketsSinceId !== undefined && compareBytes(id, ticketsSinceId) > 0;
+    const isListed = ticketsSinceId !== undefined && compareBytes(telling.id, ticketsSinceId) > 0;
     const isHiding =
       kind === KeyKind.RECOVERY &&
       !isListed &&
-      ![by, known.grants[0]!.by].some((each) => equalBytes(each, person));
-    const all = termsIn(known, person);
-    const isDeviceToo = ticketsSinceId !== undefined && all.some((term) => term.kind === undefined);
-    const terms = all.filter(({ isTicket }) => !(isDeviceToo && isTicket));
+      ![telling.by, known.grants[0]!.by].some((each) => equalBytes(each, person));
+    const terms = all.filter(({ isTicket }) => kind === KeyKind.INVITE || !isTicket);
     const isPresent = terms.some((term) => remainingRole(term) !== Role.UNSPECIFIED);
     const isUnbound = terms.some(
       ({ role, revocations }) =>
@@ -195,7 +204,7 @@ function placesOf(known: KnownKey, { ticketsSinceId }: PeopleSource): Place[] {
     places.push({
       known,
       person: person as PubKey,
-      kind: isHiding || isDeviceToo ? KeyKind.UNSPECIFIED : kind,
+      kind: isHiding ? KeyKind.UNSPECIFIED : kind,
       sinceId: id,
       by,
       isPresent,
@@ -217,6 +226,15 @@ function placesOf(known: KnownKey, { ticketsSinceId }: PeopleSource): Place[] {
       isUnbound: false,
     },
   ];
+}
+
+/** The one that decides the kind of a key with several grants. */
+function tellingTerm(terms: readonly weaver.Term[]): weaver.Term {
+  return (
+    terms.find(({ kind }) => kind === undefined) ??
+    terms.find(({ kind }) => kind === KeyKind.RECOVERY) ??
+    terms[0]!
+  );
 }
 
 function termsIn({ key, standing }: KnownKey, person: Uint8Array): weaver.Term[] {

@@ -10,34 +10,43 @@ import {
   type Random,
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { CUT_TIPS_MAX, KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
+import { CUT_TIPS_MAX, KeyKind, mayEndGrant, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { ownActor } from "./actor.ts";
 import { systemStep, type Step } from "./key-chain.ts";
 
 /** A recovery key that has given up its role could still date an enrolment back. So any key that outranks it cuts it there. */
 export async function bindRetiredPhrases(root: Store, random: Random): Promise<void> {
-  const { system, roster, author } = root;
+  const { system } = root;
   const isDue = (key: PubKey): boolean =>
     system.isFormerMember(key) &&
     system.standingOf(key)!.terms.some(({ kind }) => kind === KeyKind.RECOVERY) &&
-    endingsOf(root, key).length > 0 &&
-    endingsOf(root, key).every(({ cut }) => cut === undefined) &&
-    roster.mayRevoke(author, key);
+    unboundTerms(root, key).length > 0;
   const due = system.hasTickets() ? system.allKeys().filter(isDue) : [];
   await ownActor(root).write(due.map((key) => binding(root, key, random)));
 }
 
-function endingsOf({ system }: Store, key: PubKey): weaver.Revocation[] {
+/** The grants that only a step down has ended, and that this node can cut. */
+function unboundTerms({ system, author }: Store, key: PubKey): weaver.Term[] {
+  const isUnbound = (term: weaver.Term): boolean =>
+    endingsOf(term).length > 0 && endingsOf(term).every(({ cut }) => cut === undefined);
   return system
     .standingOf(key)!
-    .terms.flatMap(({ revocations }) => revocations.filter(({ role }) => role === Role.UNSPECIFIED));
+    .terms.filter((term) => !term.isTicket && isUnbound(term) && mayEndGrant(system, author, key, term));
+}
+
+function endingsOf({ revocations }: weaver.Term): weaver.Revocation[] {
+  return revocations.filter(({ role }) => role === Role.UNSPECIFIED);
 }
 
 /** Keeps what counts now, and has arrived up to its end. Any other op is a thief's, whose date could be false. */
 function binding(root: Store, member: PubKey, random: Random): Step {
-  const { local } = root.history;
-  const end = Math.min(...endingsOf(root, member).map(({ id }) => local.get(id as IntentionId)!.ordinal));
-  const kept = [...root.system.ops()]
+  const [{ system }, { local }, terms] = [root, root.history, unboundTerms(root, member)];
+  // A readmission begins anew. A grant from its own person could be a thief's, to move the end.
+  const isReadmission = ({ by }: weaver.Term): boolean =>
+    !equalBytes(system.personOf(by as PubKey), system.personOf(member));
+  const last = terms.findLast(isReadmission) ?? terms[0]!;
+  const end = Math.min(...endingsOf(last).map(({ id }) => local.get(id as IntentionId)!.ordinal));
+  const kept = [...system.ops()]
     .filter(({ author, void: reason }) => equalBytes(author, member) && reason === "")
     .map(({ id }) => local.get(id)!)
     .filter(({ ordinal }) => ordinal <= end)

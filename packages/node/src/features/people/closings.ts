@@ -95,7 +95,7 @@ export function dueInvites(root: Store, nowMs: number): PubKey[] {
     const tickets = ticketTermsOf(system, key);
     if (tickets.length === 0) {
       const isDue = isOwn ? isUsed || isLate : isLate && (isUsed || !roster.can(inviter as PubKey, "read"));
-      const isDead = isSynced && revoked && system.hasTickets();
+      const isDead = isSynced && system.hasTickets() && (revoked || hasLostMaker(system, key));
       return (isDue || isDead) && needsClosing(system, { key, closer: author }) ? key : [];
     }
     // With a second grant, the row may be a holder's own, with any expiry.
@@ -105,6 +105,16 @@ export function dueInvites(root: Store, nowMs: number): PubKey[] {
       owesClosing(root, term) && mayEndGrant(system, author, key, term);
     return tickets.some(confirms) || needsClosing(system, { key, closer: author }) ? key : [];
   });
+}
+
+/** A used invite never counts as withdrawn, and a thief can keep one open, or make others with it. */
+function hasLostMaker(system: SystemState, invite: PubKey): boolean {
+  const first = system.standingOf(invite)!.terms[0];
+  if (first === undefined) return false;
+  const maker = first.by as PubKey;
+  if (system.roleNow(maker) < first.role) return true;
+  const isOlder = compareBytes(system.standingOf(maker)!.terms[0]!.id, first.id) < 0;
+  return isOlder && system.kindOf(maker) === KeyKind.INVITE && hasLostMaker(system, maker);
 }
 
 /** An admin that does not outrank a ticket can still make members refuse it. */
