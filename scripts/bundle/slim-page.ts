@@ -45,6 +45,8 @@ const CLIENT_METHOD = /^ {4}\w+\(input: [^\n]*\{$[^]*?^ {4}\}$/gm;
 
 /** A peer id takes only the hash from the CID of its key. */
 const CID = "export class CID { static createV1(_code, multihash) { return { multihash }; } }";
+/** Tokens and addresses use only the plain alphabet. */
+const BASE32_VARIANT = /^export const base32\w+ = [^]*?^\}\);$/gm;
 /** These files only label a connection with its address. So the parser loads on demand, with the carriers that need it. */
 const LABELLING = "net/src/(libp2p/tunnel|page/page-dialling).ts";
 const LABEL = "const multiaddr = (text: string) => ({ toString: () => text });";
@@ -69,6 +71,7 @@ export const slimPage: Plugin = {
     }));
     for (const [file, names] of Object.entries(LEFT_OUT)) change(file, (text) => withoutExports(text, names));
     change("multiformats/dist/src/bases/base256emoji.js", () => "export {};");
+    change("multiformats/dist/src/bases/base32.js", (text) => text.replace(BASE32_VARIANT, lineBreaksOf));
     change("multiformats/dist/src/basics.js", (text) =>
       text.replace(/^export const (hashes|codecs).*/gm, ""),
     );
