@@ -287,7 +287,7 @@ describe("a phrase", () => {
       const [eve, mal, hidden] = [await invite("eve"), await invite("mal"), mesh.signer("hidden")];
       const root = ann.node.open("team");
       await Promise.all([mesh.pass(2_000), mesh.keeper().stop()]);
-      const grant = async ({ node, self }: Device, fields) => {
+      const grant = async ({ node, self }: Device, fields: Parameters<typeof admission>[2]) => {
         const seat = { genesisHash: root.genesisHash, person: root.system.personOf(self), role: Role.WRITER };
         await ownActor(node.open("team")).write([admission(hidden, seat, fields)]);
         await mesh.pass(100);
