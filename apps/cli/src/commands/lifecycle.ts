@@ -41,6 +41,7 @@ export const lifecycleCommands: readonly Command[] = [
     positionals: STORE,
     flags: [
       { name: "moved-to", value: "STORE", help: "tell the members that the team goes on in this root store" },
+      { name: "force", help: "with --moved-to: also if writes have arrived since that store was made" },
       ...WAIT_FLAGS,
     ],
     run: (context, args) => setStatus(context, args, "archive"),
@@ -130,7 +131,7 @@ async function setStatus(
     const changing =
       to === undefined
         ? client.store[verb](request, { signal })
-        : client.store.announceMove({ ...request, to }, { signal });
+        : client.store.announceMove({ ...request, to, force: args.has("force") }, { signal });
     const reply = await changing.catch(explainOldNode);
     const was = store.status === reply.store!.status ? "was already" : "is";
     output.show("ArchiveReply", reply, () => [`${labelOf(store)} ${was} ${reply.store!.status || "open"}`]);

@@ -324,6 +324,6 @@ async function adviseMove(context: Context, copy: daemon.Store): Promise<void> {
   const [from, to] = [original, copy].map((each) => storeKey(each).slice(0, 8));
   if (peers.length > 1)
     context.output.note(
-      `if the team moves, invite the others to the copy, and tell them with "store archive ${from!} --moved-to ${to!}"`,
+      `if the team moves, add any keepers to the copy, then invite the others, and tell them with "store archive ${from!} --moved-to ${to!}"`,
     );
 }

@@ -48,3 +48,11 @@ test("a copy of a root says how to tell its members, who then write no more to t
   await ann.answer(`${advice} --wait all`);
   expect(await ben.refusal("put late 1")).toMatch(/ann has moved the team to the store \w{8}/);
 });
+
+test("a move is refused if a write has arrived since the copy", async () => {
+  const [ann, ben] = await group();
+  const [, advice] = /"(store archive .*)"/.exec((await ann.run("store copy next")).err)!;
+  await ben.answer("put late 1 --wait all");
+  expect(await ann.refusal(advice!)).toMatch(/after the copy, which lacks them.*--force/);
+  await ann.answer(`${advice} --force`);
+});

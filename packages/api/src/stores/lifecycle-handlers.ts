@@ -4,6 +4,7 @@ import type { Entry, LifecycleStatus, Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import { leaveAsPerson } from "../members/devices.ts";
+import { assertNoLateWrites } from "./late-writes.ts";
 import { toStore } from "./store-message.ts";
 import { toReadiness } from "./upgrade-store.ts";
 
@@ -38,7 +39,10 @@ export function lifecycleHandlers(node: Node): LifecycleHandlers {
     },
     leaveAsPerson: async (request, { signal }) =>
       toStore(node, node.entryOf(await leaveAsPerson(node, request, signal))),
-    announceMove: ({ store, to }) => setStatus(node, store, "archived", node.resolve(to)),
+    announceMove: async ({ store, to, force }) => {
+      if (force !== true) assertNoLateWrites(node, node.open(store), node.open(to));
+      return await setStatus(node, store, "archived", node.resolve(to));
+    },
     archive: ({ store }) => setStatus(node, store, "archived"),
     unarchive: ({ store }) => setStatus(node, store, "active"),
     destroy: ({ store }) => setStatus(node, store, "destroyed"),

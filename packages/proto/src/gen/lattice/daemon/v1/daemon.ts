@@ -3024,6 +3024,12 @@ export interface PeerPerson {
      * @generated from protobuf field: bool removable = 6
      */
     removable: boolean;
+    /**
+     * Set if the person has a phrase, but only one that came too late to remove this device.
+     *
+     * @generated from protobuf field: optional bool outranks_phrase = 7
+     */
+    outranksPhrase?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RoleRequest
@@ -3231,6 +3237,12 @@ export interface AnnounceMoveRequest {
      * @generated from protobuf field: string to = 2
      */
     to: string;
+    /**
+     * Also if writes have reached the old store since the new one was made.
+     *
+     * @generated from protobuf field: optional bool force = 3
+     */
+    force?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.KeepWritesRequest
@@ -6302,7 +6314,8 @@ class PeerPerson$Type extends MessageType<PeerPerson> {
             { no: 3, name: "device", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "own", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "has_phrase", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 6, name: "removable", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 6, name: "removable", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "outranks_phrase", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -6413,7 +6426,8 @@ class AnnounceMoveRequest$Type extends MessageType<AnnounceMoveRequest> {
     constructor() {
         super("lattice.daemon.v1.AnnounceMoveRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "to", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "to", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "force", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
