@@ -151,6 +151,40 @@ describe("a phrase", () => {
     await mesh.until(async () => "before" in (await contentOf(tablet)));
   });
 
+  it("that is added late is not said to remove an older device, and an admin can keep it", async () => {
+    await using mesh = new Mesh();
+    const { ann, invite } = await founded(mesh);
+    const ben = await invite("ben");
+    const { phrase } = await ben.client.node.newPhrase({});
+    await ben.client.node.createPerson({ phrase, name: "bob" });
+    await mesh.pass(2_000);
+    const token = await linkOf(ben);
+    await ben.stop();
+    const tablet = await recovered(mesh, "tablet", { token, phrase });
+    await mesh.pass(2_000);
+    const { peers } = await tablet.client.store.listPeers(TEAM);
+    expect(peers.filter(({ person }) => person!.outranksPhrase).map(({ person }) => person!.device)).toEqual([
+      "ben",
+    ]);
+    const { system } = ann.node.open("team");
+    const keep = ["tablet", toHex(system.recoveryKeyOf(tablet.self)!).slice(0, 8)];
+    await ann.client.store.revokeDevice({ ...TEAM, device: "bob (ben)", keep, force: true });
+    expect([system.devicesOf(tablet.self), system.recoveryKeysOf(tablet.self).length]).toEqual([
+      [tablet.self],
+      1,
+    ]);
+  });
+
+  it("that is wrong is called that, although a member is offline", async () => {
+    await using mesh = new Mesh();
+    const { ann } = await founded(mesh);
+    const [token, { phrase }] = [await linkOf(ann), await ann.client.node.newPhrase({})];
+    await ann.stop();
+    await expect(recovered(mesh, "tablet", { token, phrase })).rejects.toThrow(
+      /^no present member of this store has/,
+    );
+  });
+
   it("can be replaced, and the old one then opens nothing", async () => {
     await using mesh = new Mesh();
     const { ann } = await founded(mesh);

@@ -93,5 +93,7 @@ function seenText({ self, live, seenMs }: daemon.Peer): string {
 function markOf({ self, person }: daemon.Peer): string {
   if (self) return "(this device)";
   if (person?.removable === true) return "";
-  return person?.hasPhrase === true ? "(removing it needs the phrase)" : "(this device cannot remove it)";
+  return person?.hasPhrase === true && person.outranksPhrase !== true
+    ? "(removing it needs the phrase)"
+    : "(this device cannot remove it)";
 }

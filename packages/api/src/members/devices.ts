@@ -14,11 +14,11 @@ export async function revokeDevice(
 ): Promise<RoleChange> {
   await node.noticeClock();
   const store = node.open(request.store);
-  const find = (word: string, purpose: string): PubKey =>
-    findDevice(word, node.membersOf(store), { self: node.self, purpose });
-  const member = find(request.device, "remove the device");
+  const [system, { self }] = [node.membersOf(store), node];
+  const member = findDevice(request.device, system, { self, purpose: "remove the device" });
   const { keepAdmitted: keepsAdmitted, dryRun: isDryRun, force, phrase } = request;
-  const device = { keep: request.keep.map((word) => find(word, "keep the device")) };
+  const keeping = { self, beside: member, purpose: "keep the device" };
+  const device = { keep: request.keep.map((word) => findDevice(word, system, keeping)) };
   const sinceMs = Number(request.sinceMs) || undefined;
   const outcome = await node.service(RoleChanges).remove(store, {
     member,
@@ -50,7 +50,9 @@ export async function handOver(node: NodeCore, request: daemon.HandOverRequest):
 export function personOf(node: NodeCore, store: Store, key: PubKey): daemon.PeerPerson | undefined {
   const system = node.membersOf(store);
   if (!system.hasPeople()) return undefined;
-  const id = system.personOf(key);
+  const [id, phrases] = [system.personOf(key), system.recoveryKeysOf(key)];
+  const outranksPhrase =
+    system.isMember(key) && phrases.length > 0 && !phrases.some((each) => store.roster.mayRevoke(each, key));
   return {
     id,
     name: system.personName(key),
@@ -58,6 +60,7 @@ export function personOf(node: NodeCore, store: Store, key: PubKey): daemon.Peer
     own: equalBytes(id, system.personOf(node.self)),
     hasPhrase: system.recoveryKeyOf(key) !== undefined,
     removable: system.isMember(key) && node.people.mayRemove(store, key),
+    ...(outranksPhrase && { outranksPhrase }),
   };
 }
 

@@ -52,13 +52,13 @@ export function findDevices(word: string, members: readonly Named[], purpose: st
   return [first, ...others];
 }
 
-/** Only a device of this node's own person can go by its bare name. Present devices come before former ones. A recovery phrase goes by its key. */
+/** Only a device of this node's own person, or of that of `beside`, can go by its bare name. Present devices come before former ones. A recovery phrase goes by its key. */
 export function findDevice(
   word: string,
   system: SystemState,
-  { self, purpose }: { self: PubKey; purpose: string },
+  { self, beside = self, purpose }: { self: PubKey; beside?: PubKey; purpose: string },
 ): PubKey {
-  const own = new Set(system.keysOf(self).map(bytesKey));
+  const own = new Set([self, beside].flatMap((key) => system.keysOf(key)).map(bytesKey));
   const isOwn = ({ key }: Member): boolean => own.has(bytesKey(key)) && system.deviceName(key) === word;
   const groups = [system.members(), system.formerMembers()];
   const phrases = system

@@ -151,6 +151,12 @@ function nobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeErro
       "unavailable",
       reason`cannot join: ${forbidden.text}. Tried ${forbidden.way as string}`,
     );
+  const refusal = [...failures.values()].find(({ code }) => code === "invite-invalid");
+  if (refusal !== undefined && token.inviteId === undefined)
+    return new LatticeError(
+      "unavailable",
+      reason`${reasonOf(refusal)}; if the phrase is new, try again when more members are online`,
+    );
   const remedy = reason`try again when one is online; if it is behind a router, forward its port, or ${advice("connect-back", "let it connect to")} the address of this node`;
   return new LatticeError(
     "unavailable",

@@ -117,7 +117,7 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
   if (block !== undefined) throw new LatticeError("permission-denied", blockReason(block));
   const condition = conditionOf(invite, clock.now());
   const isRetry = [invite.usedBy, ...invite.users].some((user) => equalBytes(user, peer));
-  if (!isRetry) assertAllowed(condition);
+  if (!isRetry) assertAllowed(condition, invite?.uses);
   if (system.isFormerMember(peer) && (isRetry || isRevokedSince(system, invite, peer)))
     throw new LatticeError(
       "permission-denied",
@@ -280,7 +280,9 @@ function assertBegun(store: Store, newcomerMs: number | undefined): void {
   );
 }
 
-function assertAllowed(condition: InviteCondition): void {
+function assertAllowed(condition: InviteCondition, uses = 1): void {
+  if (condition === "used" && uses > 1)
+    throw new LatticeError("invite-used", `all ${uses} places of the invite are used: ask for a new one`);
   if (condition === "used")
     throw new LatticeError("invite-used", "the invite was used by somebody else: ask for a new one");
   if (condition === "revoked") throw new LatticeError("invite-invalid", INVITE_WITHDRAWN);

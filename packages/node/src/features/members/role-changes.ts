@@ -211,7 +211,7 @@ export class RoleChanges {
     });
     for (const key of targets.filter((each) => phrases.includes(bytesKey(each)) && !equalBytes(each, member)))
       warnings.push(
-        `the device has added the recovery phrase ${toHex(key).slice(0, 8)}, which goes with it: if that is yours, keep it, or add it again`,
+        `the device has added the recovery phrase ${toHex(key).slice(0, 8)}, which goes with it: unless that is a thief's, keep it by this id, or let its person add it again`,
       );
     if (phrases.includes(bytesKey(member)) && devices.length > 0)
       warnings.push(
