@@ -13,7 +13,6 @@ import {
 import {
   admission,
   chainEndOf,
-  closingsOf,
   enrolByInvite,
   enrolByTicket,
   grantJoin,
@@ -188,8 +187,11 @@ function chainOf({ root, known, offer }: Abuse, steps: Parameters<typeof signCha
 function newKey({ team, root: taker, known, random, offer }: Abuse): Signer {
   const signer = signerFromSeed(random.bytes(32));
   const isLate = team.people.every((person) => {
-    const root = rootOn(team, person);
-    return root !== undefined && closingsOf(root.system, known.signer.publicKey).length > 0;
+    // A member can give the key another grant, and close only that.
+    const [first] = rootOn(team, person)?.system.standingOf(known.signer.publicKey)?.terms ?? [];
+    return (
+      first?.revocations.some(({ cut, role }) => cut !== undefined && role === Role.UNSPECIFIED) === true
+    );
   });
   const isAdopted = taker.system
     .standingOf(known.signer.publicKey)!
