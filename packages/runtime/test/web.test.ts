@@ -240,7 +240,7 @@ describe("monitoring", () => {
     const told = new Map(text.matchAll(/^# TYPE (\S+) (\S+)$/gm).map(([, name, type]) => [name!, type!]));
     const listed = new Map(
       document
-        .matchAll(/^\| `(\w+)` \| (counter|gauge|histogram) \|/gm)
+        .matchAll(/^\| `(\w+)` \| (counter|gauge|histogram|summary) \|/gm)
         .map(([, name, type]) => [name!, type!]),
     );
     // This metric has no samples here.

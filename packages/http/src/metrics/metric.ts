@@ -3,7 +3,7 @@
 export type Labels = Readonly<Record<string, string>>;
 
 export interface Sample {
-  /** Appended to the metric's name; used by histograms. */
+  /** Appended to the metric's name; used by histograms and summaries. */
   readonly suffix?: string;
   readonly labels?: Labels;
   readonly value: number;
@@ -13,7 +13,7 @@ export interface Metric {
   /** Ends with the unit, and with `_total` for a counter. */
   readonly name: string;
   readonly help: string;
-  readonly type: "counter" | "gauge" | "histogram";
+  readonly type: "counter" | "gauge" | "histogram" | "summary";
   readonly samples: readonly Sample[];
 }
 

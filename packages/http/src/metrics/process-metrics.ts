@@ -7,6 +7,8 @@ const RESOLUTION_MS = 20;
 export class ProcessMetrics implements Disposable {
   readonly #delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   readonly #startedS = Date.now() / 1000 - process.uptime();
+  #delayCount = 0;
+  #delaySumS = 0;
 
   /**
    * Starts to measure the event loop delay with the first call, because this wakes the process 50 times a
@@ -25,7 +27,7 @@ export class ProcessMetrics implements Disposable {
     yield this.#delayMetric();
   }
 
-  /** Covers the time since the last reading, so that an old peak does not persist. */
+  /** The quantiles cover the time since the last reading, so that an old peak does not persist. */
   #delayMetric(): Metric {
     const seconds = (nanoseconds: number): number => (Number.isFinite(nanoseconds) ? nanoseconds / 1e9 : 0);
     const quantiles = ([0.5, 0.9, 0.99] as const).map((quantile) => ({
@@ -33,9 +35,20 @@ export class ProcessMetrics implements Disposable {
       value: seconds(this.#delay.percentile(quantile * 100)),
     }));
     const max = { labels: { quantile: "1" }, value: seconds(this.#delay.max) };
+    this.#delayCount += this.#delay.count;
+    this.#delaySumS += this.#delay.count * seconds(this.#delay.mean);
     this.#delay.reset();
-    const help = "Delay of timers since the last reading.";
-    return gauge("nodejs_eventloop_delay_seconds", help, [...quantiles, max]);
+    return {
+      name: "nodejs_eventloop_delay_seconds",
+      help: "Delay of timers; the quantiles cover the time since the last reading.",
+      type: "summary",
+      samples: [
+        ...quantiles,
+        max,
+        { suffix: "_sum", value: this.#delaySumS },
+        { suffix: "_count", value: this.#delayCount },
+      ],
+    };
   }
 
   [Symbol.dispose](): void {
