@@ -78,7 +78,7 @@ export function parseAddresses(text: string, defaultPort?: number): string[] {
   );
 }
 
-/** Like `parseAddresses`, but also takes the `wss://` URL of a reverse proxy for pages. */
+/** Like `parseAddresses`, but also takes the `wss://` URL of a reverse proxy. */
 export function parseAnnounced(text: string, defaultPort?: number): string[] {
   if (isForBrowsers(text)) return [text];
   if (!text.includes("://")) return parseAddresses(text, defaultPort);

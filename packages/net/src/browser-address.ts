@@ -1,4 +1,4 @@
-/** The addresses at which pages dial a node. Other nodes only pass them on. Pure. */
+/** The addresses at which pages dial a node. Other nodes dial only those of reverse proxies, and pass all on. Pure. */
 import { ipVersion } from "./ip.ts";
 
 /** In the order in which a page tries them. */
@@ -37,6 +37,12 @@ export function parseBrowserEndpoint(address: string): BrowserEndpoint | undefin
 
 export function isForBrowsers(address: string): boolean {
   return parseBrowserEndpoint(address) !== undefined;
+}
+
+/** Undefined unless the address is a `wss://` URL, which only a reverse proxy serves. */
+export function parseProxy(address: string): BrowserEndpoint | undefined {
+  const endpoint = parseBrowserEndpoint(address);
+  return endpoint?.isTls === true ? endpoint : undefined;
 }
 
 export function formatBrowserEndpoint({ carrier, host, port, suffix, isTls }: BrowserEndpoint): string {

@@ -60,7 +60,7 @@ describe("a page over WebSocket", () => {
     const { node, addresses } = await openPair();
     await using other = await openLibp2pTransport({ seed: seedOf(3), listen: [] });
     const opening = other.open(node.self, ECHO, { addresses: addresses.filter(isForBrowsers) });
-    await expect(opening).rejects.toMatchObject({ code: "unavailable", attempts: [] });
+    await expect(opening).rejects.toMatchObject({ code: "unavailable", attempts: [{ failure: "invalid" }] });
   });
 });
 

@@ -24,7 +24,8 @@ export async function acceptPage(
     const host = remote.host.replace(/%.*/, "");
     const remoteAddr = multiaddr(formatBrowserEndpoint({ ...remote, host, suffix: "" }));
     const log = libp2p.logger.forComponent("lattice:page");
-    await upgrader.upgradeInbound(new SocketConnection(socket, { remoteAddr, log }), { signal: call.signal });
+    const bytes = new SocketConnection(socket, { direction: "inbound", remoteAddr, log });
+    await upgrader.upgradeInbound(bytes, { signal: call.signal });
   } catch {
     socket.destroy();
   }

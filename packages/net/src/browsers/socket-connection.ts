@@ -3,16 +3,16 @@ import type { MultiaddrConnection } from "@libp2p/interface";
 import { AbstractMultiaddrConnection, type SendResult } from "@libp2p/utils";
 import { WEBSOCKET_MESSAGE_BYTES_MAX } from "../limits.ts";
 
-/** An inbound stream of Node, for libp2p. */
+/** A stream of Node, for libp2p. */
 export class SocketConnection extends AbstractMultiaddrConnection {
   readonly #socket: Duplex;
 
-  constructor(socket: Duplex, init: Pick<MultiaddrConnection, "remoteAddr" | "log">) {
-    super({ ...init, direction: "inbound", maxMessageSize: WEBSOCKET_MESSAGE_BYTES_MAX });
+  constructor(socket: Duplex, init: Pick<MultiaddrConnection, "direction" | "remoteAddr" | "log">) {
+    super({ ...init, maxMessageSize: WEBSOCKET_MESSAGE_BYTES_MAX });
     this.#socket = socket;
     socket.on("data", (chunk: Buffer) => this.onData(chunk));
     socket.on("drain", () => this.safeDispatchEvent("drain"));
-    socket.on("close", () => this.abort(new Error("the page has left")));
+    socket.on("close", () => this.abort(new Error("the socket was closed")));
     socket.resume();
   }
 

@@ -4,6 +4,7 @@ import { isIP } from "node:net";
 import type { Connection } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
 import { covers, formatEndpoint, parseEndpoint, scopeOfHost, type Endpoint } from "../address.ts";
+import { parseProxy } from "../browser-address.ts";
 import { Cancellation } from "../cancellation.ts";
 import { raceSignal } from "../race-signal.ts";
 import { failedAttempt, UnreachableError, type DialFailure } from "../unreachable-error.ts";
@@ -31,14 +32,22 @@ export async function dialAddress(
   options: DialOptions,
 ): Promise<Connection> {
   const { peer, signal } = options;
+  const proxy = parseProxy(address);
   const connection = await staggeredRace({
     routes: await resolveAddress(address, options),
-    attempt: (endpoint, lost) => connect(node, endpoint, { ...options, signal: lost }),
+    attempt: async (endpoint, lost) => {
+      const dial = { ...options, signal: lost };
+      if (proxy === undefined) return await connect(node, endpoint, dial);
+      const { dialProxy } = await import("../browsers/dial-proxy.ts");
+      return await dialProxy(node, endpoint, { ...dial, address, proxy });
+    },
     discard: closeIfUnused,
     signal,
-  }).catch(({ errors: [first] }: AggregateError) =>
-    fail(address, signal.aborted ? "silent" : failureOf(first)),
-  );
+  }).catch(({ errors }: AggregateError) => {
+    if (signal.aborted) fail(address, "silent");
+    // The answer of a proxy says more than a missing route for the other IP version.
+    throw errors.find((error) => error instanceof UnreachableError) ?? fail(address, failureOf(errors[0]));
+  });
   if (peer === undefined || connection.remotePeer.equals(peer)) return connection;
   abortConnection(connection);
   return fail(address, "other-identity");
@@ -49,7 +58,11 @@ export async function resolveAddress(
   address: string,
   { nameScope = "machine", signal }: Pick<DialOptions, "nameScope" | "signal">,
 ): Promise<Endpoint[]> {
-  const endpoint = parseEndpoint(address) ?? fail(address, "invalid");
+  const proxy = parseProxy(address);
+  const endpoint: Endpoint =
+    proxy === undefined
+      ? (parseEndpoint(address) ?? fail(address, "invalid"))
+      : { carrier: "tcp", host: proxy.host, port: proxy.port };
   if (isIP(endpoint.host) !== 0) return [endpoint];
   const found = await raceSignal(lookup(endpoint.host, { all: true }), { signal }).catch(() =>
     fail(address, "no-such-host"),

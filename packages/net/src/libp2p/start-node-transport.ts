@@ -1,5 +1,5 @@
 /** Puts together the transport of a node. */
-import { isForBrowsers } from "../browser-address.ts";
+import { isForBrowsers, parseProxy } from "../browser-address.ts";
 import { Interfaces } from "../lan/interfaces.ts";
 import { DIAL_SPREAD_MS, DIAL_STAGGER_MS } from "../limits.ts";
 import type { Transport } from "../transport.ts";
@@ -17,8 +17,8 @@ export async function startNodeTransport(options: Libp2pTransportOptions): Promi
     dialTimeoutMs: options.dialTimeoutMs,
     isOwnHost: (host) => interfaces.all.some((each) => each.host === host),
     dialling: {
-      canDial: (address) => !isForBrowsers(address),
-      choose: (addresses) => quicFirst(addresses.filter((address) => !isForBrowsers(address))),
+      canDial,
+      choose,
       staggerMs: (count) => Math.min(DIAL_STAGGER_MS, DIAL_SPREAD_MS / count),
       dial: (address, dial) => dialAddress(node, address, dial),
     },
@@ -33,8 +33,18 @@ export async function startNodeTransport(options: Libp2pTransportOptions): Promi
   }
 }
 
-/** QUIC connects twice as fast and survives a change of network. */
-function quicFirst(addresses: readonly string[]): readonly string[] {
-  const isQuic = (address: string): boolean => address.includes("/quic-v1");
-  return [...addresses.filter(isQuic), ...addresses.filter((address) => !isQuic(address))];
+function canDial(address: string): boolean {
+  return !isForBrowsers(address) || parseProxy(address) !== undefined;
+}
+
+/** If there is no usable address, returns another one, whose dial says why. */
+function choose(addresses: readonly string[]): readonly string[] {
+  const usable = addresses.filter(canDial);
+  return usable.length === 0 ? addresses.slice(0, 1) : usable.sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** QUIC connects twice as fast as TCP and survives a change of network. A proxy adds two handshakes to those of TCP. */
+function rankOf(address: string): number {
+  if (parseProxy(address) !== undefined) return 2;
+  return address.includes("/quic-v1") ? 0 : 1;
 }

@@ -9,6 +9,7 @@
  */
 import { bytesKey, LatticeError, withTimeout, type Clock, type PubKey } from "@lattice/model";
 import {
+  isForBrowsers,
   parseEndpoint,
   scopeOf,
   type Channel,
@@ -126,10 +127,7 @@ export class HolePuncher {
   /** Connected members with a public address for QUIC over IPv4, first those that have answered a dial. */
   #observers(): PeerAddress[] {
     const { book, directory } = this.#options;
-    const isUsable = (address: string): boolean =>
-      scopeOf(address) === "public" &&
-      !address.startsWith("/ip6/") &&
-      parseEndpoint(address)?.carrier !== "tcp";
+    const isUsable = (address: string): boolean => isPublicQuic(address) && !address.startsWith("/ip6/");
     const isDialled = (peer: PubKey, address: string): boolean => book.contact(peer).proven.includes(address);
     return directory
       .neighbours()
@@ -151,6 +149,13 @@ export class HolePuncher {
 }
 
 function assertPublic(address: string): void {
-  if (scopeOf(address) !== "public" || parseEndpoint(address)?.carrier === "tcp")
+  if (!isPublicQuic(address))
     throw new LatticeError("invalid-argument", "a hole needs public UDP addresses on both sides");
+}
+
+/** The addresses of other transports count too. */
+function isPublicQuic(address: string): boolean {
+  return (
+    scopeOf(address) === "public" && parseEndpoint(address)?.carrier !== "tcp" && !isForBrowsers(address)
+  );
 }

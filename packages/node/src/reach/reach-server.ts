@@ -1,7 +1,7 @@
 /** The part of `Reach` that a page lacks: relaying, holes through routers, the search on the local network, and port mapping. Service. */
 import type { Store } from "@lattice/kernel";
 import { advice, LatticeError, reason, type PubKey } from "@lattice/model";
-import { attemptsText, parseAddresses, UnreachableError, type Channel, type Traversal } from "@lattice/net";
+import { attemptsText, parseAnnounced, UnreachableError, type Channel, type Traversal } from "@lattice/net";
 import type { NodeFeature } from "../feature.ts";
 import { conditionOf } from "../features/joining/invites.ts";
 import { sourceOf } from "./address-book.ts";
@@ -50,7 +50,7 @@ export class ReachServer implements NodeFeature {
   /** Dials an address from the user and remembers it. Returns the node that answers, which may be about to join. */
   async connect(text: string, signal?: AbortSignal): Promise<PubKey> {
     const { traversal } = this.#reach.options.transport;
-    const addresses = parseAddresses(text.trim());
+    const addresses = parseAnnounced(text.trim());
     if (traversal === undefined)
       throw new LatticeError("unimplemented", "this transport cannot dial an address");
     if (addresses.some((address) => traversal.listening.includes(address)))

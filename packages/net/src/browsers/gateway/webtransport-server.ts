@@ -112,6 +112,7 @@ function serve(
 
 function shakeHands(encrypter: ConnectionEncrypter, stream: Duplex): Promise<unknown> {
   const bytes = new SocketConnection(stream, {
+    direction: "inbound",
     remoteAddr: multiaddr(),
     log: SILENT_LOGGER.forComponent(""),
   });
