@@ -32,6 +32,8 @@ export interface Libp2pTransportOptions {
   readonly listen: readonly ListenAddress[];
   /** Outside addresses that lead to this node, as `HOST[:PORT]`, multiaddrs or `wss://` URLs. The default port is its own. */
   readonly announce?: readonly string[];
+  /** If all of `announce` are `wss://` URLs, `addresses()` has no others. Default: false. */
+  readonly hidesBehindProxy?: boolean;
   /** Default: pages cannot connect. */
   readonly browsers?: BrowserListening | undefined;
   /** Allows multicast in the networks where it listens. Default: false. */

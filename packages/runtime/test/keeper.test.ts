@@ -97,6 +97,18 @@ it("takes a store from an allowed node by its address, and from no other", async
   await expect(ben.client.store.addKeeper(request)).rejects.toThrow("not on its allow list");
 });
 
+it("gives out its own addresses unless it announces only reverse proxies", async () => {
+  const [url, proxy] = ["wss://keeper.example.org", "/dns/keeper.example.org/tcp/443/tls/ws"];
+  const start = (announce: string[], browsers: OpenKeeperOptions["browsers"]) =>
+    startKeeper({ dataDirectory: directory(), announce, browsers });
+  const forPages = { port: 0, carriers: ["websocket"] } as const;
+  expect((await start([url], forPages)).addresses).toEqual([proxy]);
+  expect((await start([url, "keeper.example.org"], forPages)).addresses).toEqual(
+    expect.arrayContaining([proxy, expect.stringMatching(/^\/dns\/keeper.example.org\/tcp\/\d+$/)]),
+  );
+  await expect(start([url], false)).rejects.toThrow("nothing listens for its WebSockets");
+});
+
 it.each([
   ["TCP port", async () => ({ listen: [{ host, port: await takeTcpPort() }] })],
   ["UDP port", async () => ({ listen: [{ host, port: await takeUdpPort() }] })],

@@ -6,6 +6,7 @@
 import { isIPv4 } from "node:net";
 import { LatticeError } from "@lattice/model";
 import { type Endpoint, formatEndpoint, parseAnnounced, parseEndpoint } from "../address.ts";
+import { parseProxy } from "../browser-address.ts";
 import type { PageListeners } from "../browsers/page-listeners.ts";
 import { Cancellation } from "../cancellation.ts";
 import { Discovery } from "../lan/discovery.ts";
@@ -66,10 +67,15 @@ export class Libp2pTraversal implements Traversal {
   }
 
   async start(): Promise<void> {
-    const { node, listen, announce = [], interfaces, connections } = this.#options;
+    const { node, listen, announce = [], browsers, interfaces, connections } = this.#options;
     await serveObservations(node.libp2p, connections);
     this.#bound = await listenOn(node, listen);
     this.#announced = announce.flatMap((text) => parseAnnounced(text, this.#bound[0]?.port));
+    if (this.#isHidden && !(browsers && (browsers.carriers?.includes("websocket") ?? true)))
+      throw new LatticeError(
+        "invalid-argument",
+        "only a reverse proxy is announced, but nothing listens for its WebSockets; let pages connect, or announce a host too",
+      );
     await this.#listenForPages();
     if (listen.length === 0 || this.#outward.length > 0)
       interfaces.watch((change) => this.#onNetworkChanged(change));
@@ -84,6 +90,7 @@ export class Libp2pTraversal implements Traversal {
   }
 
   addresses(): string[] {
+    if (this.#isHidden) return [...new Set(this.#announced)];
     const { listening } = this;
     const forPages =
       this.#pages?.addresses({ outside: hostsOf(this.#announced), own: hostsOf(listening) }) ?? [];
@@ -152,6 +159,11 @@ export class Libp2pTraversal implements Traversal {
       onChange: () => this.#watcher?.("addresses"),
     });
     await this.#pages.start();
+  }
+
+  get #isHidden(): boolean {
+    const isProxied = this.#announced.length > 0 && this.#announced.every((each) => parseProxy(each));
+    return isProxied && this.#options.hidesBehindProxy === true;
   }
 
   get #outward(): Endpoint[] {

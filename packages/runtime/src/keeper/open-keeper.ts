@@ -154,6 +154,7 @@ async function listen(seed: Uint8Array, options: OpenKeeperOptions, warnings: Re
     seed,
     listen: addresses,
     announce,
+    hidesBehindProxy: true,
     browsers: browsers === false ? undefined : { carriers, ports, onWarning },
     connectionCountMax: CONNECTIONS_COUNT_MAX,
   });
