@@ -74,4 +74,4 @@ function recover(directory: string): RecoveredLog {
 
 const WHAT_TO_DO =
   "nothing was changed: remove this member from its cluster and add it again with an empty directory, " +
-  "or restore the whole directory from a copy that was made while it was stopped";
+  "or restore a snapshot if it is the only member; an older copy of its directory can lose acknowledged writes";

@@ -55,6 +55,8 @@ test("a single member with a damaged log names the damage and does not start", a
   damageLog(cluster.directoryOf("m1"));
   await expect(cluster.start("m1")).rejects.toMatchObject({
     code: "corrupt",
-    message: expect.stringMatching(/\.raft is damaged .*nothing was changed/),
+    message: expect.stringMatching(
+      /\.raft is damaged .*nothing was changed.*restore a snapshot.*older copy .* can lose/,
+    ),
   });
 });
