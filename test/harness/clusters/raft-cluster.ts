@@ -84,7 +84,7 @@ export class RaftCluster implements AsyncDisposable {
     const place = this.places.get(id) ?? new Place();
     this.places.set(id, place);
     const machine = new TextMachine(place.state, Math.max(1, supported));
-    const lacks = supported === 0 ? "raft.version" : undefined;
+    const lacks = supported === 0 ? ["raft.version", "raft.timelines"] : undefined;
     const node = await RaftNode.start<string>({
       id,
       machine,

@@ -70,3 +70,10 @@ export const FETCHED_BYTES = 4 << 20;
 export const FETCH_CALL_MS = 20_000;
 /** How long to wait for a member that is still computing its hash. */
 export const HASH_WAIT_MS = 10 * 60_000;
+
+/** In election timeouts: how often members exchange and save their timelines. */
+export const TIMELINE_TIMEOUTS = 5;
+/** Incarnations kept of each member. */
+export const INCARNATIONS_MAX = 16;
+/** Timelines kept of other members, former ones included. */
+export const TIMELINES_MAX = 16;

@@ -3,6 +3,7 @@ import type { LatticeError } from "@lattice/model";
 import type { EntryId, MemberId, Membership, RaftOptions, RaftStorage, Term } from "@lattice/raft";
 import type { PeerEvents, PeerNetwork } from "@lattice/raft-net";
 import type { Bootstrap } from "./members/bootstrap.ts";
+import type { TimelineFile } from "./history/timeline-file.ts";
 import type { MonotonicClock } from "./time/monotonic-clock.ts";
 import type { Comparison } from "./repair/judge-hashes.ts";
 import type { Replacement } from "./members/replacement.ts";
@@ -39,6 +40,8 @@ export interface RaftNodeEvents {
   readonly snapshotFailed: (error: LatticeError) => void;
   /** The members have compared their states, because one of them called `compareStates`. */
   readonly compared: (comparison: Comparison) => void;
+  /** That member has another history, because some members lost durable data and went on. It is ignored from now on. */
+  readonly forked: (member: MemberId) => void;
   /** The member failed for good. Call `stop`. */
   readonly failed: (error: LatticeError) => void;
 }
@@ -49,6 +52,8 @@ export interface RaftNodeOptions<Result> {
   readonly machine: StateMachine<Result>;
   /** Called at the start, and again after a full disk or a damaged snapshot. */
   readonly openLog: () => Promise<RaftStorage>;
+  /** With it, the others notice if this member's data is lost or restored from a copy. See `historyFaultOf`. */
+  readonly timelineFile?: TimelineFile | undefined;
   /** Only for the first members of a new cluster. Ignored if the log is not empty. */
   readonly bootstrap?: Bootstrap | undefined;
   readonly snapshots: SnapshotFiles;

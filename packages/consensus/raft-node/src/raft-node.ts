@@ -11,6 +11,7 @@ import {
   EntryKind,
   logIndex,
   NOBODY,
+  plus,
   Raft,
   type MemberId,
   type Membership,
@@ -34,7 +35,14 @@ import { Exclusive } from "./exclusive.ts";
 import { acceptForwarded, forwardOver } from "./forwarding.ts";
 import { Driver } from "./driver.ts";
 import { DriverSupervisor, type SupervisorState } from "./driver-supervisor.ts";
-import { REQUEST_BYTES_MAX, SLOW_CHECKPOINT_TIMEOUTS, SNAPSHOT_COUNT_DEFAULT } from "./limits.ts";
+import { HistoryGuard } from "./history/history-guard.ts";
+import { KnownTimelines } from "./history/known-timelines.ts";
+import {
+  TIMELINE_TIMEOUTS,
+  REQUEST_BYTES_MAX,
+  SLOW_CHECKPOINT_TIMEOUTS,
+  SNAPSHOT_COUNT_DEFAULT,
+} from "./limits.ts";
 import { MembershipChanges } from "./members/membership-changes.ts";
 import { systemMonotonicClock, type MonotonicClock } from "./time/monotonic-clock.ts";
 import { raftOptionsOf, tickMsOf } from "./time/pace.ts";
@@ -55,6 +63,12 @@ import { Transfers } from "./members/transfers.ts";
 export interface RaftNodeStatus extends RaftStatus {
   /** If it is not `running`, the other fields are the last known ones. */
   readonly state: SupervisorState;
+}
+
+interface Opened {
+  readonly log: RaftStorage;
+  readonly timelines: KnownTimelines;
+  readonly network: PeerNetwork;
 }
 
 const NOTHING = new Uint8Array();
@@ -79,6 +93,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   readonly #donor: StateDonor;
   readonly #comparison: StateComparison;
   readonly #version: ClusterVersion;
+  readonly #history: HistoryGuard;
   readonly #leaseGuard: LeaseGuard;
   readonly #logWatch: DiskWatch;
   readonly #stateWatch: DiskWatch;
@@ -98,14 +113,18 @@ export class RaftNode<Result> implements AsyncDisposable {
     const log = await joinStateAndLog(options);
     let node: RaftNode<Result> | undefined;
     try {
+      const { id, machine, timelineFile: file, random = Math.random } = options;
+      const from = plus(log.persisted.base.index, log.persisted.entries.length);
+      const applied = () => machine.applied.index;
+      const timelines = new KnownTimelines({ id, file, saved: await file?.read(), from, applied, random });
       const network = await options.connect({
         received: (message) => node && RaftNode.#received(node, message),
-        connected: (member) => node && node.#version.connected(member),
+        connected: (member) => node && RaftNode.#connected(node, member),
         arriving: (member) => node && RaftNode.#arriving(node, member),
         lost: (member) => node && RaftNode.#lost(node, member),
         refused: (_by, because, text) => node && RaftNode.#refused(node, because, text),
       });
-      node = new RaftNode(options, log, network);
+      node = new RaftNode(options, { log, timelines, network });
       return node;
     } catch (error) {
       await log.close();
@@ -116,9 +135,15 @@ export class RaftNode<Result> implements AsyncDisposable {
   static #received<Result>(node: RaftNode<Result>, message: Message): void {
     if (!node.#version.admits(message.from)) return;
     node.#supervisor.input((raft) => {
+      if (!node.#history.admits(raft, message)) return;
       node.#leaseGuard.heard(raft, message.from);
       raft.step(message);
     });
+  }
+
+  static #connected<Result>(node: RaftNode<Result>, member: MemberId): void {
+    node.#version.connected(member);
+    node.#history.connected(member);
   }
 
   static #arriving<Result>(node: RaftNode<Result>, member: MemberId): void {
@@ -127,6 +152,7 @@ export class RaftNode<Result> implements AsyncDisposable {
 
   static #lost<Result>(node: RaftNode<Result>, member: MemberId): void {
     node.#version.lost(member);
+    node.#history.lost(member);
     node.#supervisor.input((raft) => raft.peerLost(member));
   }
 
@@ -135,7 +161,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     if (isBanned || because === "removed") node.#options.events?.removed?.(text, { isBanned });
   }
 
-  private constructor(options: RaftNodeOptions<Result>, log: RaftStorage, network: PeerNetwork) {
+  private constructor(options: RaftNodeOptions<Result>, { log, timelines, network }: Opened) {
     const { id, machine, clock = systemMonotonicClock, random = Math.random, snapshots: files } = options;
     this.#options = options;
     this.#raftOptions = raftOptionsOf(options.raft);
@@ -178,6 +204,13 @@ export class RaftNode<Result> implements AsyncDisposable {
       promiseMs: this.#leaseGuard.promiseMs,
       ...{ id, machine, network, clock, signal },
       about: options.about ?? NOTHING,
+      failed: (error) => this.#supervisor.fail(error),
+    });
+    this.#history = new HistoryGuard({
+      ...{ id, timelines, network, clock, signal },
+      membership: () => this.#driver.raft.log.membership,
+      everyMs: TIMELINE_TIMEOUTS * electionTimeoutMs,
+      forked: (member) => options.events?.forked?.(member),
       failed: (error) => this.#supervisor.fail(error),
     });
     const send = (message: Message): void => {
@@ -414,6 +447,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     this.#logWatch.tick();
     this.#stateWatch.tick();
     this.#version.tick(raft);
+    this.#history.tick();
     this.#proposals.tick(raft);
     this.#reads.tick();
     this.#changes.tick();
@@ -502,6 +536,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     await this.#network.close();
     // The applier has reported its failure.
     await this.#applier.until(Infinity)?.catch(() => undefined);
+    await this.#history.close();
     await this.#sender.close();
     await this.#comparison.hashed();
     this.#donor.close();
