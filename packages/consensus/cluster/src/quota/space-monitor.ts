@@ -8,6 +8,7 @@ import { statfs } from "node:fs/promises";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import type { MemberId } from "@lattice/raft";
 import { DISK_RESERVE_BYTES, DISK_WATCH_MS } from "../limits.ts";
+import { roomAdvice } from "../repair/room-advice.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import { RequestKind } from "../machine/request.ts";
 import type { Log } from "../member/options.ts";
@@ -103,7 +104,7 @@ export class SpaceMonitor {
     if (this.#cause === undefined) return;
     await this.#turn(
       true,
-      `the disk of ${directory} has ${free} bytes left: writes are refused until there is space`,
+      `the disk of ${directory} has ${free} bytes left: writes are refused until there is space${roomAdvice(directory)}`,
     );
   }
 

@@ -1,14 +1,11 @@
 /** Looks for damage that no read has met: compares the state with those of the other members, and verifies its file. */
-import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import type { Comparison } from "@lattice/raft-node";
 import { STATE_CHECK_MS } from "../limits.ts";
-import { RequestKind } from "../machine/request.ts";
 import { idText } from "../member/start/identity.ts";
 import type { MemberParts } from "../member/member-parts.ts";
 import type { StateChecks } from "../member/options.ts";
-
-const { AlarmRequest, AlarmRequest_AlarmAction: Action, AlarmType } = etcdserverpb;
+import { otherHistoryError, raiseCorrupt } from "./other-history.ts";
 
 /** Starts the checks. Resolves when clients may be served, and rejects with `corrupt` if they must not be. */
 export async function checkState(parts: MemberParts, checks: StateChecks = {}): Promise<void> {
@@ -71,12 +68,18 @@ async function pauseWhileRunning({ clock, signal }: MemberParts, ms: number): Pr
 }
 
 export function actOnComparison({ verdict, index, hashes }: Comparison, parts: MemberParts): void {
-  const { id, damages, port, log, dataDirectory } = parts;
+  const { id, damages, log, dataDirectory } = parts;
   damages.verdictCounts[verdict] += 1;
+  if (verdict === "agreed") damages.isRebuilt = false;
   if (verdict === "agreed" || new Set(hashes.values()).size === 1) return;
   const listed = Array.from(hashes, ([member, hash]) => `${idText(member)} has ${hash.slice(0, 8)}`);
   const found = `at entry ${index} (${listed.join(", ")})`;
-  if (verdict === "outvoted") {
+  if (verdict === "outvoted" && damages.isRebuilt) {
+    // Another repair from the same log would give the same state.
+    const error = otherHistoryError(id, `this member's log gives another state than the majority's ${found}`);
+    log("error", error.message);
+    void raiseCorrupt(id, parts).then(() => damages.report(error));
+  } else if (verdict === "outvoted") {
     const text = `the state differs from that of the majority ${found}`;
     damages.report(new LatticeError("corrupt", text, { details: { verdict } }));
   } else if (verdict === "undecided") {
@@ -88,8 +91,7 @@ export function actOnComparison({ verdict, index, hashes }: Comparison, parts: M
         `whose data is right, stop the others, delete "state" in their directories (here ${dataDirectory}), ` +
         `start them again, then disarm the alarm CORRUPT`,
     );
-    const alarm = { action: Action.ACTIVATE, memberID: BigInt(id), alarm: AlarmType.CORRUPT };
     // If this fails, the next comparison raises it.
-    port.proposeOwn(RequestKind.ALARM, AlarmRequest.toBinary(alarm)).catch(() => undefined);
+    void raiseCorrupt(id, parts);
   }
 }

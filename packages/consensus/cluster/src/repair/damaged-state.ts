@@ -3,15 +3,16 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { renameDurably } from "@lattice/storage";
 
-/** Returns where it is kept. It replaces the last damaged state, so that a bad disk does not fill up with them. */
+/** Returns where it is kept. An earlier one stays, because it may be the only copy of some writes. */
 export function setStateAside(directory: string): string {
-  const kept = join(directory, "damaged-state");
+  let kept = join(directory, "damaged-state");
+  for (let number = 2; existsSync(kept); number++) kept = join(directory, `damaged-state-${number}`);
   move(join(directory, "state"), kept);
   return kept;
 }
 
-export function putStateBack(directory: string): void {
-  move(join(directory, "damaged-state"), join(directory, "state"));
+export function putStateBack(directory: string, kept: string): void {
+  move(kept, join(directory, "state"));
 }
 
 function move(from: string, to: string): void {

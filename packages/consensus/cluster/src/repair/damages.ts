@@ -9,6 +9,8 @@ export class Damages {
   repairCount = 0;
   snapshotCount = 0;
   isRepairing = false;
+  /** Whether the state was rebuilt from this member's own log, and no majority has agreed with it since. */
+  isRebuilt = false;
   readonly verdictCounts = { agreed: 0, outvoted: 0, split: 0, undecided: 0 };
 
   /** Resolves when the current state is found to be damaged. */

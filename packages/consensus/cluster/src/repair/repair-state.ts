@@ -29,6 +29,7 @@ export async function repairState(raftLog: RaftStorage, run: RunMemberOptions): 
       graceMs: REPLACE_TIMEOUT_MS,
     });
     damages.repairCount += 1;
+    damages.isRebuilt = false;
     log("info", `is repaired with the state of member ${idText(from)} at entry ${machine.applied.index}`);
   } catch (cause) {
     const { code, message } = LatticeError.from(cause);

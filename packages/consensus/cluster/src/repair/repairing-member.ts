@@ -2,18 +2,18 @@
  * A member that starts again whenever its data is damaged.
  *
  *  - A damaged state is set aside. The member rebuilds it from its log, or fetches another (`repair-state.ts`).
- *  - With a damaged log, the cluster replaces the member (`replace-damaged.ts`).
+ *  - With a log that is damaged or went backwards, the cluster replaces the member (`replace-damaged.ts`).
  */
 import { join, resolve, sep } from "node:path";
 import { LatticeError } from "@lattice/model";
 import type { MemberId } from "@lattice/raft";
-import { systemMonotonicClock as clock } from "@lattice/raft-node";
+import { historyFaultOf, systemMonotonicClock as clock } from "@lattice/raft-node";
 import type { ClaimedDirectory } from "@lattice/storage";
 import { DAMAGES_MAX, DAMAGES_MS } from "../limits.ts";
-import type { MemberIdentity } from "../member/start/claim-directory.ts";
+import { loadIdentity, type MemberIdentity } from "../member/start/claim-directory.ts";
 import { openMachine } from "../member/start/open-machine.ts";
 import type { ClusterMemberOptions } from "../member/options.ts";
-import { replaceDamaged } from "./replace-damaged.ts";
+import { replaceDamaged, type Damage } from "./replace-damaged.ts";
 import { runMember } from "../member/start/run-member.ts";
 import type { ClusterMember, ClusterMemberStatus, Ended } from "../member/running-member.ts";
 import type { TimedMachine } from "../member/timed-machine.ts";
@@ -22,6 +22,7 @@ import { loadOrRecoverIdentity } from "../recovery/force-new-cluster.ts";
 import { putStateBack, setStateAside } from "./damaged-state.ts";
 import { Damages } from "./damages.ts";
 import { isBeyondRepair } from "./repair-state.ts";
+import { withRoomAdvice } from "./room-advice.ts";
 
 const STOPPED: Ended = { reason: "stopped", message: "stopped" };
 
@@ -106,13 +107,12 @@ export class RepairingMember implements ClusterMember {
       try {
         const ended = await this.#current.ended;
         if (ended.error?.code !== "corrupt" || signal.aborted) return ended;
-        const damage = this.#damages.take() ?? (this.#isOfLog(ended.error) ? undefined : ended.error);
-        this.#current = await this.#start(damage);
+        this.#current = await this.#startAfter(ended.error);
         if (signal.aborted) await this.#current.stop();
         next.resolve(true);
       } catch (cause) {
         if (signal.aborted) return STOPPED;
-        const error = LatticeError.from(cause);
+        const error = LatticeError.from(withRoomAdvice(cause, this.#options.dataDirectory));
         log?.("error", error.message);
         return { reason: "failed", message: error.message, error };
       } finally {
@@ -121,13 +121,23 @@ export class RepairingMember implements ClusterMember {
     }
   }
 
+  async #startAfter(error: LatticeError): Promise<ClusterMember> {
+    const damage = this.#damages.take();
+    if (historyFaultOf(error) !== "rolled-back")
+      return this.#start(damage ?? (this.#isOfLog(error) ? undefined : error));
+    // Such a log opens without an error, so the next start would not notice.
+    using _ = keepProcessAlive();
+    await this.#replace({ identity: await loadIdentity({ ...this.#options, initial: undefined }), error });
+    return await this.#start(undefined);
+  }
+
   /** `known` is damage of the state that ended the last run. */
   async #start(known: LatticeError | undefined): Promise<ClusterMember> {
     const options = this.#options;
     const damages = this.#damages;
     using _ = keepProcessAlive();
     for (let damage = known; ;) {
-      if (damage !== undefined) this.#setAside(damage);
+      const aside = damage && { damage, kept: this.#setAside(damage) };
       const identity = await this.#soundIdentity();
       let machine: TimedMachine | undefined;
       try {
@@ -143,12 +153,11 @@ export class RepairingMember implements ClusterMember {
       } catch (cause) {
         const error = LatticeError.from(cause);
         if (error.code !== "corrupt") throw error;
-        if (isBeyondRepair(error)) throw this.#giveUp(error, damage);
+        if (isBeyondRepair(error)) throw this.#giveUp(error, aside);
         damage = damages.take() ?? (machine === undefined ? error : undefined);
         if (damage !== undefined) continue;
         this.#count(error);
-        const members = machine!.members.length > 0 ? machine!.members : identity.known.rows;
-        await replaceDamaged({ options, identity, error, members });
+        await this.#replace({ identity, error }, machine!.members);
       }
     }
   }
@@ -158,18 +167,33 @@ export class RepairingMember implements ClusterMember {
     const options = this.#options;
     const identity = await loadOrRecoverIdentity(options);
     if (identity.replacedBy === undefined) return identity;
-    const error = new LatticeError("corrupt", `the log in ${options.dataDirectory} is damaged`);
-    return replaceDamaged({ options, identity, error, members: identity.known.rows });
+    const error = new LatticeError(
+      "corrupt",
+      `the log in ${options.dataDirectory} is damaged or went backwards`,
+    );
+    return this.#replace({ identity, error });
   }
 
-  #setAside(damage: LatticeError): void {
+  /** `rows` are the members in the state, which may be newer than those in `cluster.json`. */
+  #replace(
+    damage: Pick<Damage, "identity" | "error">,
+    rows: Damage["members"] = [],
+  ): Promise<MemberIdentity> {
+    const members = rows.length > 0 ? rows : damage.identity.known.rows;
+    return replaceDamaged({ ...damage, members, options: this.#options, signal: this.#stopping.signal });
+  }
+
+  /** Returns where the state is kept. */
+  #setAside(damage: LatticeError): string {
     this.#count(damage);
     this.#damages.stateCount += 1;
+    this.#damages.isRebuilt = true;
     const kept = setStateAside(this.#options.dataDirectory);
     this.#options.log?.(
       "error",
       `${damage.message}; this member moves that state to ${kept}, and tries to repair itself`,
     );
+    return kept;
   }
 
   #count({ message, details }: LatticeError): void {
@@ -184,9 +208,10 @@ export class RepairingMember implements ClusterMember {
    * Leaves the directory as it was. Only a state whose hash differs from the majority's stays aside, because its
    * checksums are valid, and the next start would use it.
    */
-  #giveUp(error: LatticeError, damage: LatticeError | undefined): LatticeError {
-    if (damage === undefined || damage.details["verdict"] !== undefined) return error;
-    putStateBack(this.#options.dataDirectory);
+  #giveUp(error: LatticeError, aside: { damage: LatticeError; kept: string } | undefined): LatticeError {
+    if (aside === undefined || aside.damage.details["verdict"] !== undefined) return error;
+    const { damage, kept } = aside;
+    putStateBack(this.#options.dataDirectory, kept);
     const text = `${error.message}; the state was moved back, so nothing was changed`;
     return new LatticeError("corrupt", text, { details: damage.details, cause: damage });
   }

@@ -1,5 +1,5 @@
 /**
- * Replaces a member whose log is damaged. It may have forgotten its votes and entries, so it cannot continue
+ * Replaces a member whose log is damaged or went backwards. It may have forgotten its votes and entries, so it cannot continue
  * as the same member. The cluster replaces it with a new, empty member. The damaged files are kept in the
  * data directory.
  */
@@ -21,19 +21,25 @@ import type { ClusterMemberOptions } from "../member/options.ts";
 import { parsePeerUrl } from "../member/membership/peer-url.ts";
 import { abandonRecovery } from "../recovery/recovery-file.ts";
 
+const NO_MAJORITY =
+  "; start a majority of them and then this one, or start a healthy one with --force-new-cluster";
+
 export interface Damage {
   readonly options: ClusterMemberOptions;
   readonly identity: MemberIdentity;
   readonly error: LatticeError;
   /** The members of the cluster, as far as this one knew. */
   readonly members: readonly MemberRow[];
+  /** Aborted if the member is stopped. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
  * Returns the identity of the new member. Rejects with `corrupt` if there are no other members, or if they do
  * not replace it in time. A later call, even in another process, continues an unfinished replacement.
  */
-export async function replaceDamaged({ options, identity, error, members }: Damage): Promise<MemberIdentity> {
+export async function replaceDamaged(damage: Damage): Promise<MemberIdentity> {
+  const { options, identity, error, members } = damage;
   const { dataDirectory, name, log = () => {} } = options;
   const { clusterId, memberId: replaced, known, isFirst } = identity;
   const own = members.find(({ id }) => id === replaced);
@@ -54,7 +60,7 @@ export async function replaceDamaged({ options, identity, error, members }: Dama
   abandonRecovery(dataDirectory);
   log("error", `${error.message}; asking the cluster to replace member ${idText(replaced)}`);
   const row = { ...own, id: replacedBy, name: "", clientUrls: [] };
-  await ask({ options, identity: { ...identity, replacedBy }, error, members: others }, row);
+  await ask({ ...damage, members: others }, row);
   setAside(dataDirectory, idText(replaced));
   const file = {
     ...{ clusterId, memberId: replacedBy, name, isFirst: false },
@@ -66,8 +72,12 @@ export async function replaceDamaged({ options, identity, error, members }: Dama
   return { ...file, bootstrap: undefined };
 }
 
-async function ask({ options, identity, error, members }: Damage, row: MemberRow): Promise<void> {
-  const signal = AbortSignal.timeout(REPLACE_TIMEOUT_MS);
+async function ask(
+  { options, identity, error, members, signal: stopped }: Damage,
+  row: MemberRow,
+): Promise<void> {
+  const timeout = AbortSignal.timeout(REPLACE_TIMEOUT_MS);
+  const signal = stopped === undefined ? timeout : AbortSignal.any([timeout, stopped]);
   const addresses = members.flatMap(({ peerUrls }) => peerUrls).map(parsePeerUrl);
   const credentials = options.peer.tls;
   try {
@@ -84,7 +94,7 @@ async function ask({ options, identity, error, members }: Damage, row: MemberRow
     });
   } catch (reason) {
     const why = LatticeError.from(reason).message;
-    const text = `${error.message}; the other members did not replace it: ${why}`;
+    const text = `${error.message}; the other members did not replace it: ${why}${timeout.aborted ? NO_MAJORITY : ""}`;
     throw new LatticeError("corrupt", text, { details: error.details, cause: reason });
   }
 }

@@ -1,6 +1,7 @@
-import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
+import { openRaftLog } from "@lattice/raft-log";
 import { openLmdbStorage } from "@lattice/storage";
 import { expect, onTestFinished, test } from "vitest";
 import {
@@ -60,6 +61,16 @@ async function falsify(cluster: LocalCluster, name: string): Promise<void> {
   await storage.checkpoint();
 }
 
+/** Changes the secret in the log, and keeps the ids of all entries. */
+async function falsifyLog(cluster: LocalCluster, name: string): Promise<void> {
+  await using log = await openRaftLog({ directory: join(cluster.directoryOf(name), "log") });
+  const entries = log.persisted.entries.map((entry) => {
+    const text = Buffer.from(entry.data).toString("latin1");
+    return { ...entry, data: Buffer.from(text.replace(SECRET, SECRET.toUpperCase()), "latin1") };
+  });
+  await log.write({ entries });
+}
+
 async function page(port: number, path: string): Promise<string> {
   const answer = await fetch(`http://127.0.0.1:${port}${path}`);
   return `${answer.status} ${await answer.text()}`;
@@ -72,8 +83,10 @@ function untilMetric({ member }: TestMember, line: RegExp): Promise<unknown> {
 test("a member whose state is changed, cut off or missing returns with its id and the right data", async () => {
   await using cluster = await filled(3);
   const { name, member } = await cluster.leader();
+  const inodes: number[] = [];
   for (const harm of [flipSecret, (path: string) => truncateSync(path, 9000), rmSync]) {
     await cluster.stop(name);
+    inodes.push(statSync(stateFile(cluster, name)).ino);
     harm(stateFile(cluster, name));
     const back = await cluster.start(name);
     expect(await valueOf(back, "secret", { serializable: true })).toBe(SECRET);
@@ -82,7 +95,8 @@ test("a member whose state is changed, cut off or missing returns with its id an
     await cluster.leader();
     for (let at = 0; at < 10; at++) await put(back, "k", "more");
   }
-  expect(existsSync(join(cluster.directoryOf(name), "damaged-state"))).toBe(true);
+  const kept = (part: string) => statSync(stateFiles(join(cluster.directoryOf(name), part))[0]!).ino;
+  expect(["damaged-state", "damaged-state-2"].map(kept)).toEqual(inodes.slice(0, 2));
 });
 
 test("a received state is taken over without a pause for a check, and its damage is still never read", async () => {
@@ -184,6 +198,22 @@ test("a state that is wrong despite its checksums is outvoted and repaired", asy
   expect(cluster.log.filter((line) => line.includes(" error "))).toEqual([
     expect.stringMatching(/^m1 error the state differs from that of the majority/),
   ]);
+});
+
+test("a member whose own log gives another state stops after one repair, and raises the alarm", async () => {
+  await using cluster = await LocalCluster.start(3);
+  await put(cluster.get("m1"), "secret", SECRET);
+  await cluster.leader();
+  const { id } = cluster.get("m1").member;
+  await cluster.stop("m1");
+  await falsify(cluster, "m1");
+  await falsifyLog(cluster, "m1");
+  const leader = await cluster.leader();
+  const { error } = await cluster.clock.hurry((await cluster.start("m1")).member.ended);
+  expect(error?.message).toMatch(/^this member's log gives another state .* nothing was deleted: to keep/);
+  expect(cluster.log.filter((line) => line.includes("tries to repair itself"))).toHaveLength(1);
+  const { alarms } = await askMaintenance<etcdserverpb.AlarmResponse>(leader, "Alarm");
+  expect(alarms).toEqual([{ memberID: BigInt(id), alarm: etcdserverpb.AlarmType.CORRUPT }]);
 });
 
 test("without a majority for any hash, the alarm is raised and nobody is repaired", async () => {

@@ -6,6 +6,7 @@ import { openRaftLog } from "@lattice/raft-log";
 import { listenTcpPeers, type TcpPeers, type TcpPeersOptions } from "@lattice/raft-net";
 import {
   hasRoomOn,
+  historyFaultOf,
   RaftNode,
   snapshotDirectory,
   systemMonotonicClock,
@@ -18,7 +19,10 @@ import type { Outcome } from "../../machine/outcome.ts";
 import { RequestKind } from "../../machine/request.ts";
 import { checkState, actOnComparison } from "../../repair/check-state.ts";
 import { ignoreDamage } from "../../repair/damages.ts";
+import { timelineFile } from "../../repair/timeline-file.ts";
+import { alarmOfOtherHistory, otherHistoryError } from "../../repair/other-history.ts";
 import { repairState } from "../../repair/repair-state.ts";
+import { roomAdvice } from "../../repair/room-advice.ts";
 import { bannedBy, rememberLeftBehind } from "../../recovery/left-behind.ts";
 import { encodeKnownTypes } from "../../store/known-types.ts";
 import type { RunMemberOptions } from "./run-member-options.ts";
@@ -40,7 +44,7 @@ import { RunningMember, type ClusterMember, type Ended } from "../running-member
 import { SlowDiskReport } from "../../warnings/slow-disk-report.ts";
 import type { Timing } from "../timing.ts";
 
-interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged" | "compared"> {
+interface NodeHooks extends Pick<RaftNodeEvents, "leaderChanged" | "compared" | "forked"> {
   readonly limitMet: LimitReports["met"];
   /** Proposes the row of a new member before it replaces a damaged one. */
   readonly proposeMember: (row: Uint8Array) => Promise<unknown>;
@@ -68,6 +72,7 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   const { node, peers } = await startNode(run, {
     leaderChanged: (leader, term) => member.leaderChanged(leader, term),
     compared: (comparison) => actOnComparison(comparison, member.parts),
+    forked: (other) => void alarmOfOtherHistory(other, member.parts),
     limitMet: limitReports.met,
     proposeMember: (row) => member.parts.port.proposeOwn(RequestKind.MEMBER, row),
     onSync: (durationMs) => counts.logSyncs.observeMs(durationMs),
@@ -120,6 +125,7 @@ async function startNode(
           onSync: hooks.onSync,
           schedule: queueMicrotask,
         }),
+      timelineFile: timelineFile(join(dataDirectory, "log")),
       about: encodeKnownTypes(machine.storeTypes.values()),
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
       connect: async (events) =>
@@ -134,6 +140,7 @@ async function startNode(
       events: {
         leaderChanged: hooks.leaderChanged,
         compared: hooks.compared,
+        forked: hooks.forked,
         snapshotDamaged: ({ message }) => {
           damages.snapshotCount += 1;
           log("warn", `${message}; it is sent again`);
@@ -154,7 +161,7 @@ async function startNode(
         },
         stateReplaced: ({ index }) =>
           log("info", `its state came from the leader, as a snapshot of entry ${index}`),
-        paused: (why) => log("warn", `is inactive for now: ${why.message}`),
+        paused: (why) => log("warn", `is inactive for now: ${why.message}${roomAdvice(dataDirectory)}`),
         leaseRefused: (by) =>
           log(
             "warn",
@@ -163,7 +170,8 @@ async function startNode(
         diskChanged: hooks.slowDisk.diskChanged,
         relieved: hooks.slowDisk.relieved,
         resumed: () => log("info", "is active again"),
-        failed: (error) => {
+        failed: (cause) => {
+          const error = historyFaultOf(cause) === "forked" ? otherHistoryError(id, cause.message) : cause;
           if (error.code !== "corrupt") log("error", error.message);
           hooks.over({ reason: "failed", message: error.message, error });
         },

@@ -1,5 +1,7 @@
 /** Starts a member of a cluster: claims its directory, then runs it. */
+import type { ClaimedDirectory } from "@lattice/storage";
 import { RepairingMember } from "../../repair/repairing-member.ts";
+import { withRoomAdvice } from "../../repair/room-advice.ts";
 import { checkEndpoints } from "./check-endpoints.ts";
 import { lockDirectory } from "./claim-directory.ts";
 import type { ClusterMemberOptions } from "../options.ts";
@@ -12,12 +14,13 @@ import { timingOf } from "../timing.ts";
  */
 export async function startClusterMember(given: ClusterMemberOptions): Promise<ClusterMember> {
   const options = { ...given, ...timingOf(given) };
-  const lock = lockDirectory(options.dataDirectory);
+  let lock: ClaimedDirectory | undefined;
   try {
+    lock = lockDirectory(options.dataDirectory);
     await checkEndpoints(options);
     return await RepairingMember.start(options, lock);
   } catch (error) {
-    lock.release();
-    throw error;
+    lock?.release();
+    throw withRoomAdvice(error, options.dataDirectory);
   }
 }
