@@ -7,9 +7,12 @@ import type { Mutant } from "./mutant.ts";
 const VERSION = "packages/consensus/raft-node/src/members/cluster-version.ts";
 const COMPACTION = "packages/consensus/raft-node/src/disk/compaction.ts";
 const DRIVER = "packages/consensus/raft-node/src/driver.ts";
+const TIMELINE = "packages/consensus/raft-node/src/history/timeline.ts";
+const TIMELINES = "packages/consensus/raft-node/src/history/known-timelines.ts";
 const PROPOSALS = "packages/consensus/raft-node/src/proposals.ts";
 const READS = "packages/consensus/raft-node/src/read-barriers.ts";
 const START = "packages/consensus/raft-node/src/repair/join-state-and-log.ts";
+const STORE = "packages/consensus/cluster/src/store/command-runner.ts";
 const WRITES = "packages/consensus/raft-node/src/disk/write-queue.ts";
 
 export const clusterMutants: readonly Mutant[] = [
@@ -111,5 +114,26 @@ export const clusterMutants: readonly Mutant[] = [
     find: "const others = membersOf(raft.log.membership).filter((member) => member !== id);",
     replace: "const others = raft.log.membership.voters.filter((member) => member !== id);",
     about: "learners are not asked whether they support a cluster version",
+  },
+  {
+    name: "rollback-unnoticed",
+    file: TIMELINES,
+    find: 'if (ofOwn !== undefined && isAhead(ofOwn, own)) return "rolled-back";',
+    replace: "",
+    about: "a member that is restored from an old copy goes on under its id",
+  },
+  {
+    name: "fork-unnoticed",
+    file: TIMELINE,
+    find: "return a.incarnations.some(isOther) || continuesEarlier(a, b) || continuesEarlier(b, a);",
+    replace: "return false;",
+    about: "members that began again with empty disks count as the same cluster",
+  },
+  {
+    name: "command-unconfirmed",
+    file: STORE,
+    find: "if (!run.isDecidedByOps && !(await this.#holds(run))) throw new Overtaken();",
+    replace: "",
+    about: "a command of a hosted store answers from ops that may never be applied",
   },
 ];

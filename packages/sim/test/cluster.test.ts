@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { effort } from "../../../test/harness/effort.ts";
+import { makeClusterPlan } from "../src/cluster/make-cluster-plan.ts";
 import { simulateCluster } from "../src/cluster/simulate-cluster.ts";
 import type { RaftPlan } from "../src/raft/action.ts";
-import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 
 const SEEDS = effort(4, 8);
 const RARE_SEEDS_MAX = 100;
 
-const planOf = (seed: number): RaftPlan => makeRaftPlan(seedOf(BigInt(seed)));
+const planOf = (seed: number): RaftPlan => makeClusterPlan(seedOf(BigInt(seed)));
 
 describe("a simulated cluster of whole servers", () => {
   it("behaves the same for equal seeds and differently for others", async () => {
@@ -20,18 +20,21 @@ describe("a simulated cluster of whole servers", () => {
   it("breaks no rule with several seeds, and every history is checked", async () => {
     const total = new Map<string, number>();
     for (const seed of seedsFrom(seedOf(21n), SEEDS)) {
-      const { violation, counts } = await simulateCluster(makeRaftPlan(seed));
+      const { violation, counts } = await simulateCluster(makeClusterPlan(seed));
       expect(violation).toBeUndefined();
       for (const [what, count] of counts) total.set(what, (total.get(what) ?? 0) + count);
     }
     expect(total.get("history linearizable")).toBe(SEEDS);
-    for (const what of ["answers", "unknown", "action crash", "messages lost"])
+    for (const what of ["answers", "store answers", "unknown", "action crash", "messages lost"])
       expect(total.get(what), what).toBeGreaterThan((30 * SEEDS) / 8);
     // These are rare, and which seeds have them changes with every change of the members.
-    const missing = new Set(["states fetched", "snapshots damaged", "comparison agreed"]).difference(total);
+    const missing = new Set([
+      ...["states fetched", "snapshots damaged", "comparison agreed"],
+      ...["members restored", "majorities wiped", "store ops overtaken"],
+    ]).difference(total);
     for (const seed of [...seedsFrom(seedOf(1n), RARE_SEEDS_MAX)].slice(SEEDS)) {
       if (missing.size === 0) break;
-      const { violation, counts } = await simulateCluster(makeRaftPlan(seed));
+      const { violation, counts } = await simulateCluster(makeClusterPlan(seed));
       expect(violation).toBeUndefined();
       for (const what of counts.keys()) missing.delete(what);
     }

@@ -28,5 +28,7 @@ function historyLines(totals: Totals<RaftFigures>): string[] {
   return [
     `${linearizable} histories are linearizable, ${unknown} took too long to check`,
     `${totals.count("leases renewed")} leases granted or renewed; ${totals.count("leases expired")} expired`,
+    `${totals.count("store answers")} calls of the hosted store answered; ${totals.count("store ops overtaken")} ops overtaken`,
+    `${totals.count("members restored")} members restored from old copies, ${totals.count("majorities wiped")} majorities wiped`,
   ];
 }

@@ -1,5 +1,6 @@
 /** All simulated worlds, by the name that `pnpm sim` takes. */
 import { makeChurnPlan } from "../churn/make-churn-plan.ts";
+import { makeClusterPlan } from "../cluster/make-cluster-plan.ts";
 import { simulateCluster } from "../cluster/simulate-cluster.ts";
 import { makeKernelPlan } from "../kernel/kernel-plan.ts";
 import { KERNEL_EVENTS, simulateKernel } from "../kernel/simulate-kernel.ts";
@@ -76,7 +77,7 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
   cluster: {
     about: "whole cluster members with clients",
     vital: "answers",
-    planOf: (seed) => makeRaftPlan(seed),
+    planOf: (seed) => makeClusterPlan(seed),
     simulate: simulateCluster,
     report: raftReport,
   },

@@ -4,6 +4,7 @@
  * servers control themselves.
  */
 import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import {
   isJoint,
   isMember,
@@ -11,8 +12,10 @@ import {
   membersOf,
   membershipOf,
   NO_MEMBERS,
+  RaftLog,
   type LogIndex,
   type MemberId,
+  type Membership,
   type Term,
 } from "@lattice/raft";
 import { MemoryPeers } from "@lattice/raft-net/testing";
@@ -31,9 +34,12 @@ import { isLeaseRequest } from "./lease-requests.ts";
 import { makeReleaseHistories, SUPPORTED_VERSIONS, type Release } from "./releases.ts";
 import { CLUSTER, Server, type ServerWorld } from "./server.ts";
 import { ClockRate, Process, ServerClock } from "./server-clock.ts";
+import { StoreClients } from "./store-clients.ts";
 import { Ways } from "./weather.ts";
 
 const DIES_AT_WRITE = 1 / 300;
+/** The part of the writes and reads of a plan that also go to the hosted store. */
+const STORE_PART = 0.4;
 
 export class ClusterWorld {
   readonly plan: RaftPlan;
@@ -41,6 +47,7 @@ export class ClusterWorld {
   readonly queue = new EventQueue();
   readonly ways: Ways;
   readonly clients: KeyClients;
+  readonly storeClients: StoreClients;
   readonly servers: Server[];
   /** A hash of the entry that was first applied at each index. */
   readonly #appliedAt = new Map<LogIndex, string>();
@@ -51,6 +58,8 @@ export class ClusterWorld {
   readonly #world: ServerWorld;
   #isReplacing = false;
   #partitions = 0;
+  /** From then on, no server returns to the earlier release. */
+  readonly #upgradedAtMs: number;
   isOver = false;
 
   constructor({ plan, trace }: { plan: RaftPlan; trace: Trace }) {
@@ -60,10 +69,12 @@ export class ClusterWorld {
     const { queue: scheduler } = this;
     this.ways = new Ways({ scheduler, random: random.fork("ways"), weather: plan.weather });
     this.clients = new KeyClients(random.fork("clients"));
+    this.storeClients = new StoreClients(random.fork("store clients"), trace);
     this.#chance = random.fork("chance");
     const peers = new MemoryPeers({ carry: (delivery, arrive) => this.#carry(delivery, arrive) });
     const ids = Array.from({ length: plan.memberCount }, (_, place) => memberId(place + 1));
     const histories = makeReleaseHistories(random.fork("releases"), plan.memberCount, plan.untilMs);
+    this.#upgradedAtMs = Math.max(0, ...histories.flatMap(({ changes }) => changes.map(({ atMs }) => atMs)));
     const world = {
       scheduler,
       peers,
@@ -77,6 +88,8 @@ export class ClusterWorld {
         this.#applied(who, entry, answers),
       expires: (id: bigint, term: Term) => this.#leases.expires(id, term),
       isTooOld: (server: Server) => this.#restartAs(server, "current"),
+      isRolledBack: (server: Server) => this.#retire(server),
+      mayBeForked: () => this.servers.some(({ loss }) => loss === "wiped"),
     };
     this.#world = world;
     this.servers = ids.map((id, place) => {
@@ -100,6 +113,10 @@ export class ClusterWorld {
 
   get committedCount(): number {
     return this.#appliedAt.size;
+  }
+
+  get isReplacing(): boolean {
+    return this.#isReplacing;
   }
 
   tell(who: MemberId | "all", text: string): void {
@@ -129,7 +146,7 @@ export class ClusterWorld {
    */
   get isSettled(): boolean {
     const { leader } = this;
-    if (leader === undefined || this.clients.openCount > 0) return false;
+    if (leader === undefined || this.clients.openCount + this.storeClients.openCount > 0) return false;
     const { commit, last, membership } = leader.running!.node.status();
     if (commit !== last.index || isJoint(membership)) return false;
     return membersOf(membership).every((id) => {
@@ -162,12 +179,10 @@ export class ClusterWorld {
     this.tell("all", JSON.stringify(action));
     switch (action.kind) {
       case "write":
-        for (const server of this.#named(action.member)) {
-          for (let left = action.count; left > 0; left--) this.#ask(server, "write");
-        }
+        for (const server of this.#named(action.member)) this.#ask(server, "write", action.count);
         break;
       case "read":
-        for (const server of this.#named(action.member)) this.#ask(server, "read");
+        for (const server of this.#named(action.member)) this.#ask(server, "read", 1);
         break;
       case "crash":
         for (const server of this.#named(action.member)) {
@@ -199,6 +214,16 @@ export class ClusterWorld {
         break;
       case "rot-state":
         for (const server of this.#named(action.member)) this.#rotState(server, action.forMs);
+        break;
+      case "copy":
+        for (const server of this.#named(action.member)) {
+          if (!server.crash()) continue;
+          server.copyDisks();
+          this.#later(action.forMs, () => void server.start());
+        }
+        break;
+      case "restore":
+        for (const server of this.#named(action.member)) this.#restore(server, action.forMs);
         break;
       case "compare":
         for (const { running } of this.#named(action.member))
@@ -246,10 +271,12 @@ export class ClusterWorld {
     return true;
   }
 
-  #ask(server: Server, kind: "write" | "read"): void {
+  #ask(server: Server, kind: "write" | "read", count: number): void {
     const { running } = server;
     if (running === undefined) return;
-    server.run("client", () => this.clients[kind](running));
+    const all = this.#chance.chance(STORE_PART) ? [this.clients, this.storeClients] : [this.clients];
+    for (let left = count; left > 0; left--)
+      for (const clients of all) server.run("client", () => clients[kind](running));
   }
 
   /** The leader may reject the request. */
@@ -272,11 +299,44 @@ export class ClusterWorld {
 
   /** The checksums of the log find a flipped bit. A new server takes the place, if a majority is left to admit it. */
   #rotLog(server: Server): void {
-    const status = this.leader?.running?.node.status();
-    if (status === undefined || status.commit < status.last.index || isJoint(status.membership)) return;
-    if (status.membership.voters.length < 3 || !isMember(status.membership, server.id)) return;
-    if (this.#isReplacing || this.servers.some(({ lostUpTo }) => lostUpTo !== undefined)) return;
+    if (this.#membershipThatCanReplace(server) === undefined) return;
     server.crash();
+    this.#retire(server);
+  }
+
+  /**
+   * No cluster is safe with a restored server unless the others can know. So they must have saved that it was further,
+   * and it must know who they are. It has to notice by itself.
+   */
+  #restore(server: Server, forMs: number): void {
+    const { id, copy } = server;
+    const membership = this.#membershipThatCanReplace(server);
+    if (copy === undefined || membership === undefined || this.queue.nowMs <= this.#upgradedAtMs) return;
+    const log = new RaftLog(copy.log);
+    const mayVote = (other: Server): boolean =>
+      !other.isRetired && (isMember(membership, other.id) || other.durableLog.hardState.term > 0);
+    const knows = ({ timelineFile }: Server): boolean =>
+      timelineFile.isAheadOf(id, { bytes: copy.timelines, index: log.lastIndex });
+    if (!isDeepStrictEqual(log.membership, membership)) return;
+    if (!this.servers.every((other) => other === server || !mayVote(other) || knows(other))) return;
+    this.trace.count("members restored");
+    this.tell(id, `is restored from a copy that ends at entry ${log.lastIndex}`);
+    this.#isReplacing = true;
+    server.crash();
+    server.restore(copy);
+    this.#later(forMs, () => void server.start());
+  }
+
+  #membershipThatCanReplace(server: Server): Membership | undefined {
+    const status = this.leader?.running?.node.status();
+    if (status === undefined || status.commit < status.last.index || isJoint(status.membership))
+      return undefined;
+    if (status.membership.voters.length < 3 || !isMember(status.membership, server.id)) return undefined;
+    const isBusy = this.#isReplacing || this.servers.some(({ lostUpTo }) => lostUpTo !== undefined);
+    return isBusy ? undefined : status.membership;
+  }
+
+  #retire(server: Server): void {
     server.isRetired = true;
     void this.#replace(server.id);
   }
@@ -312,13 +372,14 @@ export class ClusterWorld {
 
   /** Spares the last server from which all damaged ones can recover. That one may be in a minority. */
   #rotState(server: Server, forMs: number): void {
-    if (server.running === undefined || server.release === "earlier") return;
+    if (server.running === undefined || server.release === "earlier" || server.loss !== undefined) return;
     const damaged = this.servers.filter((each) => each === server || each.lostUpTo !== undefined);
     const needed = Math.max(
       ...damaged.map(({ lostUpTo, running }) => lostUpTo ?? running!.machine.applied.index),
     );
-    const canRepair = ({ running }: Server): boolean =>
+    const canRepair = ({ running, loss }: Server): boolean =>
       running !== undefined &&
+      loss === undefined &&
       running.machine.applied.index >= needed &&
       damaged.every(({ id }) => isMember(running.node.status().membership, id));
     if (!this.servers.some((each) => each !== server && canRepair(each))) return;
@@ -375,7 +436,9 @@ export class ClusterWorld {
     for (const [at, request] of entry.requests.entries()) {
       const [change] = answers[at]!.leases ?? [];
       if (change?.kind === "revoked") this.#leases.expired(change.id, entry.id.term);
-      if (isLeaseRequest(request)) continue;
+      const { store } = answers[at]!;
+      if (store !== undefined) this.storeClients.applied(store);
+      if (store !== undefined || isLeaseRequest(request)) continue;
       if (versionRaisedBy(request) === undefined) this.clients.applied(request, answers[at]!);
       else this.#raised();
     }

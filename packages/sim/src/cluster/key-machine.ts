@@ -3,6 +3,7 @@
  * last checkpoint in a crash.
  */
 import type { LeaseChange } from "@lattice/cluster/leases";
+import { STORE_TABLES, type StoreChange } from "@lattice/cluster/stores";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
 import {
   dumpTables,
@@ -25,10 +26,11 @@ import {
   type StateView,
 } from "@lattice/raft-node";
 import { MemoryStorage, type Table, type TableReader } from "@lattice/storage";
+import { applyToStore, isStoreRequest, type StoreAnswer } from "./chain-store.ts";
 import { applyLeaseRequest, isLeaseRequest } from "./lease-requests.ts";
 
 const META_TABLE = "meta";
-const TABLES = [...MVCC_TABLES, META_TABLE];
+const TABLES = [...MVCC_TABLES, ...STORE_TABLES, META_TABLE];
 const APPLIED_KEY = Uint8Array.of(1);
 const VERSION_KEY = Uint8Array.of(2);
 /** The first byte of requests that raise the cluster version. No other request starts with it. */
@@ -40,6 +42,7 @@ export interface KeyAnswer {
   readonly version: number;
   readonly response: etcdserverpb.TxnResponse | EtcdError;
   readonly leases?: readonly LeaseChange[];
+  readonly store?: StoreAnswer;
 }
 
 /** Called after an entry was applied, with the result of each of its requests. */
@@ -67,6 +70,18 @@ export class MachineDisk {
     return new MemoryStorage({ tables: TABLES, disk: this.#disk, durability: "checkpoint" });
   }
 
+  /** Call it after a crash. The copy is durable before anything else happens. */
+  copy(): MemoryStorage {
+    let isCopied = false;
+    const disk = async (): Promise<void> => (isCopied ? this.#disk() : undefined);
+    const copy = new MemoryStorage({ tables: TABLES, disk, durability: "checkpoint" });
+    const restore = new TableRestore(copy);
+    for (const piece of dumpTables((name) => this.storage.table(name), TABLES)) restore.add(piece);
+    restore.end();
+    void copy.checkpoint().then(() => (isCopied = true));
+    return copy;
+  }
+
   /** A damaged state is set aside, together with a staged one. */
   lose(): void {
     this.storage = this.newStorage();
@@ -85,6 +100,9 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
   readonly #supportedVersion: number;
   #applied: EntryId;
   stepping: Stepping = { keysPerStep: undefined, paused: () => {} };
+  /** As in a real member, it learns of ops at each pause, because commands see them from then on. */
+  onStoreChanges: (changes: readonly StoreChange[]) => void = () => {};
+  readonly #storeChanges: StoreChange[] = [];
 
   /** Throws if this release does not support the version of the state. */
   constructor(disk: MachineDisk, supportedVersion: number, onApplied: OnApplied) {
@@ -113,6 +131,10 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
     return new KeySpace((name) => storage.table(name));
   }
 
+  table(name: string): TableReader {
+    return this.#disk.storage.table(name);
+  }
+
   apply(committed: readonly Committed[]): readonly (readonly KeyAnswer[])[] {
     return finish(this.applyInSteps(committed));
   }
@@ -124,14 +146,16 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
     const answers: KeyAnswer[][] = [];
     const pauses = this.keys.writeInSteps(
       this.#disk.storage,
-      (writer, table) => this.#answerAll({ writer, meta: table(META_TABLE) }, committed, answers),
+      (writer, table) => this.#answerAll({ writer, table, meta: table(META_TABLE) }, committed, answers),
       this.stepping,
     );
     for (const pause of pauses) {
+      this.onStoreChanges(this.#storeChanges.splice(0));
       this.stepping.paused();
       yield { results: answers, forecast: () => this.#forecast(pause.forecast()) };
     }
     this.#applied = last;
+    this.onStoreChanges(this.#storeChanges.splice(0));
     for (const [at, entry] of committed.entries()) this.#onApplied(entry, answers[at]!);
     return answers;
   }
@@ -208,7 +232,8 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
     if (forecast === undefined) return undefined;
     const { inForce: version } = this.versions;
     return (bytes) => {
-      if (versionRaisedBy(bytes) !== undefined || isLeaseRequest(bytes)) return "unknown";
+      if (versionRaisedBy(bytes) !== undefined || isLeaseRequest(bytes) || isStoreRequest(bytes))
+        return "unknown";
       const { writer } = forecast;
       const response = forecast.run(writer.txnInSteps(etcdserverpb.TxnRequest.fromBinary(bytes), Infinity));
       return response === undefined
@@ -217,7 +242,13 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
     };
   }
 
-  *#answer({ writer, meta }: Writing, bytes: Uint8Array): Steps<KeyAnswer> {
+  *#answer({ writer, table, meta }: Writing, bytes: Uint8Array): Steps<KeyAnswer> {
+    if (isStoreRequest(bytes)) {
+      const version = readVersion(meta);
+      const store = applyToStore(table, bytes, version);
+      this.#storeChanges.push(...store.changes);
+      return { revision: writer.revision, version, response: etcdserverpb.TxnResponse.create(), store };
+    }
     const raised = versionRaisedBy(bytes);
     if (raised !== undefined) {
       this.#requireSupport(raised);
@@ -237,6 +268,7 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
 
 interface Writing {
   readonly writer: KeySpaceWriter;
+  readonly table: (name: string) => Table;
   readonly meta: Table;
 }
 

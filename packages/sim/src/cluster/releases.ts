@@ -8,9 +8,9 @@ import type { Prng } from "../prng.ts";
 /** The earlier release supports only cluster version 1 and cannot report its version. */
 export type Release = "earlier" | "current";
 
-export const SUPPORTED_VERSIONS: Readonly<Record<Release, number>> = { earlier: 1, current: 3 };
-/** The call that the earlier release does not have. */
-export const VERSION_METHOD = "raft.version";
+export const SUPPORTED_VERSIONS: Readonly<Record<Release, number>> = { earlier: 1, current: 4 };
+/** The calls that the earlier release does not have. */
+export const LATER_METHODS: readonly string[] = ["raft.version", "raft.timelines"];
 
 export interface ReleaseChange {
   readonly atMs: number;

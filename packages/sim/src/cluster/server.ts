@@ -2,11 +2,13 @@
  * A simulated server: its disks, and the process that runs on them, if any. The disks outlive the process.
  */
 import { LatticeError } from "@lattice/model";
+import { KeySpace } from "@lattice/mvcc";
 import {
   type LogIndex,
   type Membership,
   type MemberId,
   type Message,
+  type Persisted,
   type RaftStorage,
   type Term,
 } from "@lattice/raft";
@@ -15,22 +17,26 @@ import type { ClusterId } from "@lattice/raft-net";
 import type { MemoryPeers } from "@lattice/raft-net/testing";
 import {
   fetchState,
+  historyFaultOf,
   RaftNode,
   type Committed,
   type Comparison,
   type MonotonicClock,
 } from "@lattice/raft-node";
-import { MemorySnapshotFiles } from "@lattice/raft-node/testing";
+import { MemoryTimelineFile, MemorySnapshotFiles } from "@lattice/raft-node/testing";
+import type { MemoryStorage } from "@lattice/storage";
 import type { Prng } from "../prng.ts";
 import type { DiskFault, RaftSettings } from "../raft/action.ts";
 import { delayWrite } from "../raft/sickness.ts";
 import type { Scheduler } from "../scheduler.ts";
 import { Violation } from "../violation.ts";
+import { CREATE_STORE } from "./chain-store.ts";
 import { KeyMachine, MachineDisk, type KeyAnswer, type Stepping } from "./key-machine.ts";
-import { SUPPORTED_VERSIONS, VERSION_METHOD, type Release } from "./releases.ts";
+import { LATER_METHODS, SUPPORTED_VERSIONS, type Release } from "./releases.ts";
 import { RottingFiles } from "./rotting-files.ts";
 import { ClockRate, Process, ServerClock } from "./server-clock.ts";
 import { ServerLeases } from "./server-leases.ts";
+import { ServerStore } from "./server-store.ts";
 
 /**
  * How many times larger snapshot chunks are than for Raft members alone, because a key space is larger than
@@ -54,6 +60,10 @@ export interface ServerWorld {
   readonly expires: (id: bigint, term: Term) => void;
   /** Called when the server has stopped because its release is too old for the cluster. */
   readonly isTooOld: (server: Server) => void;
+  /** Called when a restored server has stopped because it knows that. */
+  readonly isRolledBack: (server: Server) => void;
+  /** Whether some servers have lost their disks, so that there may be two histories. */
+  readonly mayBeForked: () => boolean;
 }
 
 export interface RunningServer {
@@ -61,6 +71,13 @@ export interface RunningServer {
   readonly machine: KeyMachine;
   readonly node: RaftNode<KeyAnswer>;
   readonly leases: ServerLeases;
+  readonly store: ServerStore;
+}
+
+export interface DiskCopy {
+  readonly log: Persisted;
+  readonly state: MemoryStorage;
+  readonly timelines: Uint8Array | undefined;
 }
 
 const KEYS_PER_STEP = [1, 3, undefined];
@@ -74,6 +91,7 @@ export class Server {
   readonly #isFirst: boolean;
   readonly #machineDisk: MachineDisk;
   readonly files: RottingFiles;
+  readonly timelineFile = new MemoryTimelineFile(() => this.#write());
   #log: MemoryRaftStorage;
   #process: Process | undefined;
   #running: RunningServer | undefined;
@@ -88,6 +106,12 @@ export class Server {
   isRetired = false;
   /** It takes the place of a server whose log is damaged. */
   isReplacement = false;
+  /** Its disks as they were at an earlier time. */
+  copy: DiskCopy | undefined;
+  /** How its disks went back in time, if they did. */
+  loss: "restored" | "wiped" | undefined;
+  /** Whether it has learned that it was rolled back, or that another server has another history. */
+  hasNoticed = false;
 
   constructor(
     id: MemberId,
@@ -111,6 +135,15 @@ export class Server {
 
   get isUp(): boolean {
     return this.#process !== undefined;
+  }
+
+  get durableLog(): Persisted {
+    return this.#log.durable;
+  }
+
+  /** Also while the server is down. */
+  get keys(): KeySpace {
+    return new KeySpace((name) => this.#machineDisk.storage.table(name));
   }
 
   get release(): Release {
@@ -137,20 +170,23 @@ export class Server {
     const process = new Process(scheduler);
     this.#process = process;
     this.#hasBeenCurrent ||= this.#release === "current";
-    const lacks = this.#release === "earlier" ? VERSION_METHOD : undefined;
+    const isEarlier = this.#release === "earlier";
+    const lacks = isEarlier ? LATER_METHODS : undefined;
     const clock = new ServerClock({ scheduler, process, rate: this.rate, label: `timer ${this.id}` });
     let leases: ServerLeases | undefined;
+    let store: ServerStore | undefined;
     this.fullAtMs = -Infinity;
     try {
       const machine = new KeyMachine(
         this.#machineDisk,
         SUPPORTED_VERSIONS[this.#release],
         (entry, answers) => {
-          applied(this.id, entry, answers);
+          if (this.loss !== "wiped") applied(this.id, entry, answers);
           leases?.applied(answers);
         },
       );
       machine.stepping = this.#stepping(clock);
+      machine.onStoreChanges = (changes) => store?.applied(changes);
       const node = await RaftNode.start<KeyAnswer>({
         id: this.id,
         machine,
@@ -158,7 +194,8 @@ export class Server {
         random: () => this.#random.unit(),
         openLog: async () => this.#openLog(),
         connect: async (events) => peers.join({ cluster: CLUSTER, id: this.id, events, lacks }),
-        ...(this.#isFirst && { bootstrap: { membership: first, requests: [] } }),
+        ...(this.#isFirst && { bootstrap: { membership: first, requests: [CREATE_STORE] } }),
+        timelineFile: isEarlier ? undefined : this.timelineFile,
         isReplacement: this.isReplacement,
         snapshots: this.files,
         fetchState: (log) => this.#fetchState({ log, machine, clock }),
@@ -179,10 +216,12 @@ export class Server {
           leaderChanged: (leader, term) => {
             tell(this.id, `follows ${leader} in term ${term}`);
             leases?.leaderChanged(leader, term);
+            store?.leaderChanged(leader);
           },
           stateReplaced: ({ index }) => {
             tell(this.id, `installs a snapshot at index ${index} from the leader`);
             leases?.replaced();
+            store?.replaced();
           },
           paused: ({ message }) => {
             tell(this.id, `pauses: ${message}`);
@@ -194,12 +233,14 @@ export class Server {
           },
           snapshotDamaged: () => this.#world.count("snapshots damaged"),
           compared: (comparison) => this.#compared(comparison),
+          forked: (other) => this.#forked(other),
           relieved: (by) => tell(this.id, `hands over to ${by} because of its disk`),
         },
       });
       if (process.hasEnded) return;
       leases = new ServerLeases({ node, machine, clock, expires });
-      this.#running = { process, machine, node, leases };
+      store = new ServerStore({ node, machine, clock });
+      this.#running = { process, machine, node, leases, store };
       this.lostUpTo = undefined;
     } catch (error) {
       this.#failed(process, LatticeError.from(error));
@@ -223,6 +264,34 @@ export class Server {
     this.lostUpTo = this.#running!.machine.applied.index;
     this.crash();
     this.#machineDisk.lose();
+  }
+
+  /** The server must be down. */
+  copyDisks(): void {
+    if (this.lostUpTo !== undefined || this.#machineDisk.staged !== undefined) return;
+    this.copy = {
+      log: this.#log.durable,
+      state: this.#machineDisk.copy(),
+      timelines: this.timelineFile.bytes,
+    };
+  }
+
+  /** The server must be down. */
+  restore({ log, state, timelines }: DiskCopy): void {
+    this.wipe();
+    this.loss = "restored";
+    this.#log = new MemoryRaftStorage({ persisted: log, disk: () => this.#write() });
+    this.#machineDisk.storage = state;
+    this.timelineFile.bytes = timelines;
+  }
+
+  /** The server must be down. */
+  wipe(): void {
+    this.loss = "wiped";
+    this.copy = undefined;
+    this.#log = new MemoryRaftStorage({ disk: () => this.#write() });
+    this.#machineDisk.lose();
+    this.timelineFile.bytes = undefined;
   }
 
   /** Checks a message that it sends: the entries that it acknowledges are on its disk. */
@@ -277,6 +346,13 @@ export class Server {
       throw new Violation("same state", `server ${this.id} sees different hashes at entry ${index}`);
   }
 
+  #forked(other: MemberId): void {
+    if (!this.#world.mayBeForked())
+      report(`server ${this.id} takes server ${other} for one with another history`);
+    this.#world.tell(this.id, `has another history than ${other}`);
+    this.hasNoticed = true;
+  }
+
   /** Some processes pause within every request, now and then for longer than an election timeout. */
   #stepping(clock: ServerClock): Stepping {
     const { electionTimeoutMs } = this.#world.settings;
@@ -296,6 +372,15 @@ export class Server {
     if (error.cause instanceof Violation) throw error.cause;
     if (process !== this.#process) return;
     this.#world.tell(this.id, `failed: ${error.code}, ${error.message}`);
+    const fault = historyFaultOf(error);
+    if (fault !== undefined) {
+      if (fault === "rolled-back" && this.loss === undefined)
+        report(`server ${this.id} takes its sound disk for a restored one`);
+      this.hasNoticed = true;
+      this.crash();
+      if (this.loss === "restored") this.#world.isRolledBack(this);
+      return;
+    }
     if (this.#release === "earlier" && error.code === "failed-precondition") {
       if (!this.#hasBeenCurrent)
         throw new Violation("versions", `server ${this.id} received an entry that it cannot apply`);
@@ -321,4 +406,9 @@ export class Server {
       });
     });
   }
+}
+
+/** Throwing would only fail the call between servers in which the event happens. */
+function report(text: string): void {
+  void Promise.reject(new Violation("histories", text));
 }

@@ -10,6 +10,7 @@ import { Trace, type TimelineEntry } from "../trace.ts";
 import { Violation } from "../violation.ts";
 import { ClusterWorld } from "./cluster-world.ts";
 import { KeyClients } from "./key-clients.ts";
+import { wipeMajority } from "./wipe-majority.ts";
 
 export interface ClusterOutcome {
   readonly violation: Violation | undefined;
@@ -41,8 +42,11 @@ export async function simulateCluster(
   };
   process.on("unhandledRejection", fail);
   try {
-    settledAfter = await run(world, () => violation === undefined);
-    if (violation === undefined) judge(world);
+    const isFine = (): boolean => violation === undefined;
+    settledAfter = await run(world, isFine);
+    if (isFine()) judge(world);
+    const wipe = plan.actions.find((action) => action.kind === "wipe");
+    if (isFine() && wipe !== undefined) await wipeMajority(world, { ...wipe, isFine });
   } catch (error) {
     fail(error);
   } finally {
@@ -133,7 +137,8 @@ async function readEverywhere(world: ClusterWorld, isFine: () => boolean): Promi
     );
 }
 
-function judge({ clients, trace }: ClusterWorld): void {
+function judge({ clients, storeClients, trace }: ClusterWorld): void {
+  storeClients.judge();
   const history = clients.history();
   const result = checkEtcdHistory(history, { stepsMax: CHECK_STEPS_MAX });
   trace.count(`history ${result.verdict}`);
@@ -149,5 +154,5 @@ function describe(world: ClusterWorld): string {
     const { role, term, commit, last, state } = running.node.status();
     return `${id} ${state}, ${role} in term ${term}, committed ${commit} of ${last.index}, applied ${running.machine.applied.index}`;
   });
-  return `${servers.join("; ")}; ${world.clients.openCount} requests pending`;
+  return `${servers.join("; ")}; ${world.clients.openCount + world.storeClients.openCount} requests pending`;
 }

@@ -41,6 +41,10 @@ export type RaftAction = { readonly atMs: number } & (
   | { readonly kind: "rot-snapshots"; readonly member: number; readonly forMs: number }
   /** The checksums of the member's state find a flipped bit. Only whole servers can repair that. */
   | { readonly kind: "rot-state"; readonly member: number; readonly forMs: number }
+  /** A whole server is stopped for `forMs`. Its disks are copied meanwhile, or replaced with that copy. */
+  | { readonly kind: "copy" | "restore"; readonly member: number; readonly forMs: number }
+  /** Once whole servers have recovered from all other faults, a majority of them loses its disks. */
+  | { readonly kind: "wipe"; readonly writeCount: number }
   /** Whole servers compare their states. */
   | { readonly kind: "compare"; readonly member: number }
   | {

@@ -9,7 +9,7 @@ const OK = 0;
 const FAILED = 1;
 
 /** To be called once on every member. */
-export function serveCommands(leaderCalls: LeaderCalls, host: StoreHost): void {
+export function serveCommands(leaderCalls: LeaderCalls, host: Pick<StoreHost, "open">): void {
   leaderCalls.handle(METHOD, async (request) => {
     const { store, method, message } = decodeCommand(request);
     try {
