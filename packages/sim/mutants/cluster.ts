@@ -123,7 +123,7 @@ export const clusterMutants: readonly Mutant[] = [
     about: "a member that is restored from an old copy goes on under its id",
   },
   {
-    name: "fork-unnoticed",
+    name: "histories-mixed",
     file: TIMELINE,
     find: "return a.incarnations.some(isOther) || continuesEarlier(a, b) || continuesEarlier(b, a);",
     replace: "return false;",

@@ -322,6 +322,9 @@ export class ClusterWorld {
     this.trace.count("members restored");
     this.tell(id, `is restored from a copy that ends at entry ${log.lastIndex}`);
     this.#isReplacing = true;
+    // The leader knows what the server has acknowledged, so without it only the saved timelines can show the loss.
+    const leader = this.leader!;
+    if (this.#chance.chance(0.7) && leader.crash()) this.#later(4 * forMs, () => void leader.start());
     server.crash();
     server.restore(copy);
     this.#later(forMs, () => void server.start());

@@ -110,7 +110,7 @@ async function readByCommand({ store }: RunningServer): Promise<string> {
   try {
     await store.open().call("append", { content: new Uint8Array() });
   } catch (error) {
-    if (error instanceof LatticeError && "last" in error.details) return error.details["last"]!;
+    if (error instanceof LatticeError && "last" in error.details) return error.details["last"];
     throw error;
   }
   throw new Violation("store", "a command that always fails has succeeded");
