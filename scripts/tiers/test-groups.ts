@@ -62,7 +62,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       ...testsIn("packages/{net,storage,files,keeper,http,runtime,vite,sim}/test"),
       ...testsIn("packages/consensus/{raft-log,raft-net,grpc-front}/test"),
       ...testsIn(
-        "packages/consensus/cluster/test/{client,etcd,http,import,member,restore,server,warnings,watch}",
+        "packages/consensus/cluster/test/{client,etcd,http,import,member,repair,restore,server,warnings,watch}",
       ),
       "packages/consensus/cluster/test/readme.test.ts",
       "packages/{testkit/test/{libp2p,lmdb-storage},rpc/test/{grpc-server,client},app/test/{keeper,team}}.test.ts",
