@@ -42,6 +42,8 @@ export interface RaftNodeEvents {
   readonly compared: (comparison: Comparison) => void;
   /** That member has another history, because some members lost durable data and went on. It is ignored from now on. */
   readonly forked: (member: MemberId) => void;
+  /** The `timelineFile` has two copies, and is written again. If both are damaged, this member looks rolled back. */
+  readonly timelinesDamaged: (copies: "one" | "both") => void;
   /** The member failed for good. Call `stop`. */
   readonly failed: (error: LatticeError) => void;
 }

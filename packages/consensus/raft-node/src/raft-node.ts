@@ -37,6 +37,7 @@ import { Driver } from "./driver.ts";
 import { DriverSupervisor, type SupervisorState } from "./driver-supervisor.ts";
 import { HistoryGuard } from "./history/history-guard.ts";
 import { KnownTimelines } from "./history/known-timelines.ts";
+import { decodeTimelineFile } from "./history/timeline-file.ts";
 import {
   TIMELINE_TIMEOUTS,
   REQUEST_BYTES_MAX,
@@ -116,7 +117,9 @@ export class RaftNode<Result> implements AsyncDisposable {
       const { id, machine, timelineFile: file, random = Math.random } = options;
       const from = plus(log.persisted.base.index, log.persisted.entries.length);
       const applied = () => machine.applied.index;
-      const timelines = new KnownTimelines({ id, file, saved: await file?.read(), from, applied, random });
+      const saved = decodeTimelineFile(await file?.read());
+      if (saved.damage !== undefined) options.events?.timelinesDamaged?.(saved.damage);
+      const timelines = new KnownTimelines({ id, file, saved, from, applied, random });
       const network = await options.connect({
         received: (message) => node && RaftNode.#received(node, message),
         connected: (member) => node && RaftNode.#connected(node, member),

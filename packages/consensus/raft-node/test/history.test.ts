@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { RaftCluster } from "../../../../test/harness/clusters/raft-cluster.ts";
 import { until } from "../../../../test/harness/until.ts";
 import { KnownTimelines } from "../src/history/known-timelines.ts";
-import { decodeTimelines, encodeTimelines } from "../src/history/timeline-file.ts";
+import { decodeTimelineFile, decodeTimelines, encodeTimelineFile } from "../src/history/timeline-file.ts";
 import { areForked, isAhead, withIncarnation, type Timeline } from "../src/history/timeline.ts";
 import { historyFaultOf } from "../src/index.ts";
 import { MemoryTimelineFile } from "../src/testing/index.ts";
@@ -41,20 +41,34 @@ describe("two timelines of a member", () => {
 });
 
 describe("the file of timelines", () => {
-  const FIXTURE = Buffer.from("ce2e0d983dc4159201919302ce000111709293016102930262cd012c", "hex");
+  const FIXTURE = Buffer.from("ce2e0d983dc4159201919302ce000111709293016102930262cd012c".repeat(2), "hex");
   const content = new Map([[B, timeline("a2 b300 70000")]]);
 
   it("keeps its format", () => {
-    expect(Buffer.from(encodeTimelines(content)).toString("hex")).toBe(FIXTURE.toString("hex"));
-    expect(decodeTimelines(FIXTURE)).toEqual(content);
+    expect(Buffer.from(encodeTimelineFile(content)).toString("hex")).toBe(FIXTURE.toString("hex"));
+    expect(decodeTimelineFile(FIXTURE)).toEqual({ timelines: content, damage: undefined });
   });
 
-  it("counts as empty if any bit is flipped", () => {
+  it("loses nothing if any bit is flipped, or if its end is cut off", () => {
     for (let bit = 0; bit < 8 * FIXTURE.length; bit++) {
       const bytes = Buffer.from(FIXTURE);
       bytes[bit >> 3]! ^= 1 << (bit & 7);
-      expect(decodeTimelines(bytes).size).toBe(0);
+      expect(decodeTimelineFile(bytes)).toEqual({ timelines: content, damage: "one" });
     }
+    expect(decodeTimelineFile(FIXTURE.subarray(0, -5))).toEqual({ timelines: content, damage: "one" });
+  });
+
+  it("counts as empty if both copies are damaged", () => {
+    for (const bytes of [new Uint8Array(), new Uint8Array(FIXTURE.length)])
+      expect(decodeTimelineFile(bytes)).toEqual({ timelines: new Map(), damage: "both" });
+  });
+
+  it("is written again after damage, although nothing is new", async () => {
+    const file = Object.assign(new MemoryTimelineFile(), { bytes: new Uint8Array(FIXTURE) });
+    file.rot(0.25);
+    const start = { from: logIndex(9), applied: () => logIndex(9), random: () => 0.5 };
+    await new KnownTimelines({ id: A, file, saved: decodeTimelineFile(file.bytes), ...start }).save();
+    expect(file.bytes).toEqual(new Uint8Array(FIXTURE));
   });
 
   it("is begun by a member of an older release, which tells nothing that it has not saved", async () => {
@@ -62,15 +76,15 @@ describe("the file of timelines", () => {
     const file = new MemoryTimelineFile(() =>
       isFull ? Promise.reject(new Error("full")) : Promise.resolve(),
     );
-    const start = { saved: undefined, from: logIndex(9), applied: () => logIndex(12), random: () => 0.5 };
-    const known = new KnownTimelines({ id: A, file, ...start });
+    const start = { from: logIndex(9), applied: () => logIndex(12), random: () => 0.5 };
+    const known = new KnownTimelines({ id: A, file, saved: decodeTimelineFile(undefined), ...start });
     await expect(known.save()).rejects.toThrow("full");
     expect(decodeTimelines(known.encode()).size).toBe(0);
     isFull = false;
     expect(await known.save()).toBe(true);
     const incarnations = [{ number: 1, id: 2 ** 47, from: 9 }];
     expect(decodeTimelines(known.encode()).get(A)).toEqual({ incarnations, index: 12 });
-    expect(decodeTimelines(file.bytes).get(A)?.incarnations).toEqual(incarnations);
+    expect(decodeTimelineFile(file.bytes).timelines.get(A)?.incarnations).toEqual(incarnations);
   });
 });
 
@@ -121,7 +135,7 @@ it("a member that is restored from a copy of its running self fails at another f
   for (const [id, timelineFile] of files) await cluster.start(id, {}, { timelineFile });
   await (await cluster.leader()).node.propose(Buffer.from("a=1"));
   const [place, file] = [cluster.places.get(B)!, files.get(B)!];
-  await until(() => decodeTimelines(file.bytes).has(B));
+  await until(() => file.incarnationCount(B) > 0);
   const [persisted, kept, { bytes }] = [place.log.durable, place.state.kept, file];
   for (const text of ["a=2", "a=3"]) await cluster.member(B).node.propose(Buffer.from(text));
   const index = logIndex(persisted.entries.length);

@@ -5,8 +5,10 @@ import { LatticeError } from "@lattice/model";
 import type { TimelineFile } from "@lattice/raft-node";
 import { syncInBackground } from "@lattice/storage";
 
+const NAME = "timelines";
+
 export function timelineFile(logDirectory: string): TimelineFile {
-  const path = join(logDirectory, "timelines");
+  const path = join(logDirectory, NAME);
   return {
     read: () =>
       readFile(path).catch((error: NodeJS.ErrnoException) => {
@@ -19,4 +21,12 @@ export function timelineFile(logDirectory: string): TimelineFile {
       await syncInBackground(logDirectory);
     },
   };
+}
+
+export function timelineDamageText(logDirectory: string, copies: "one" | "both"): string {
+  const outcome =
+    copies === "one"
+      ? "is repaired from its second copy"
+      : "cannot be repaired, so the others may take this member for a restored one";
+  return `${join(logDirectory, NAME)} is damaged, and ${outcome}: check the disk of this machine`;
 }

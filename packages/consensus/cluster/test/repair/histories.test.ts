@@ -1,5 +1,5 @@
 /** Members whose directories were restored from old copies, or lost. */
-import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { MemoryTimelineFile } from "@lattice/raft-node/testing";
@@ -141,4 +141,21 @@ test("a member that loses its disk and starts first is replaced when the others 
   await cluster.clock.hurry(until(() => empty.member.id !== id));
   await cluster.leader();
   expect(await until(async () => (await valueOf(empty, "k")) ?? "")).toBe("acknowledged");
+});
+
+test("a flipped bit in the timelines is logged, and the member stays", async () => {
+  await using cluster = await LocalCluster.start(2);
+  const { id } = cluster.get("m2").member;
+  await untilKnown(cluster, ["m1", "m2"], 1);
+  await cluster.stop("m2");
+  const path = join(cluster.directoryOf("m2"), "log", "timelines");
+  const bytes = readFileSync(path);
+  bytes[10]! ^= 1;
+  writeFileSync(path, bytes);
+  const back = await cluster.start("m2");
+  await put(await cluster.leader(), "k", "v");
+  expect(back.member.id).toBe(id);
+  expect(cluster.log.filter((line) => /damaged| error /.test(line))).toEqual([
+    `m2 warn ${path} is damaged, and is repaired from its second copy: check the disk of this machine`,
+  ]);
 });

@@ -3,7 +3,8 @@ import { equalBytes } from "@lattice/model";
 import { maxIndex, minIndex, NO_INDEX, type LogIndex, type MemberId } from "@lattice/raft";
 import { TIMELINES_MAX } from "../limits.ts";
 import type { HistoryFault } from "./judge-message.ts";
-import { decodeTimelines, encodeTimelines, type TimelineFile, type Timelines } from "./timeline-file.ts";
+import { encodeTimelineFile, encodeTimelines } from "./timeline-file.ts";
+import type { SavedTimelines, TimelineFile, Timelines } from "./timeline-file.ts";
 import { areForked, isAhead, latestNumber, withIncarnation } from "./timeline.ts";
 import type { Incarnation, Timeline } from "./timeline.ts";
 
@@ -11,7 +12,7 @@ export interface KnownTimelinesOptions {
   readonly id: MemberId;
   /** Without a file, this member has no incarnations. */
   readonly file: TimelineFile | undefined;
-  readonly saved: Uint8Array | undefined;
+  readonly saved: SavedTimelines;
   /** The end of the log at the start. */
   readonly from: LogIndex;
   readonly applied: () => LogIndex;
@@ -26,19 +27,20 @@ export class KnownTimelines {
   #own: readonly Incarnation[];
   /** The same with the incarnation of this run. */
   readonly #withThisRun: readonly Incarnation[];
+  /** The bytes that need no saving. */
   #saved: Uint8Array;
 
   constructor(options: KnownTimelinesOptions) {
     const { id, saved, from, file, random } = options;
     this.#options = options;
-    this.#others = decodeTimelines(saved);
+    this.#others = new Map(saved.timelines);
     this.#own = this.#others.get(id)?.incarnations ?? [];
     this.#others.delete(id);
     this.#withThisRun =
       file === undefined
         ? this.#own
         : withIncarnation(this.#own, { id: Math.floor(random() * 2 ** 48), from });
-    this.#saved = this.#encode({ incarnations: this.#own, index: NO_INDEX });
+    this.#saved = saved.damage === undefined ? this.#encodeFile(this.#own) : new Uint8Array();
   }
 
   /** Whether this run has applied new entries, but has no saved incarnation yet. */
@@ -50,7 +52,7 @@ export class KnownTimelines {
   encode(): Uint8Array {
     const { applied, from } = this.#options;
     const index = this.#own === this.#withThisRun ? applied() : minIndex(applied(), from);
-    return this.#encode({ incarnations: this.#own, index });
+    return encodeTimelines(this.#with({ incarnations: this.#own, index }));
   }
 
   /** Compares with the timelines that another member knows. */
@@ -79,15 +81,19 @@ export class KnownTimelines {
   async save(): Promise<boolean> {
     const isNew = this.isIncarnationDue;
     const incarnations = isNew ? this.#withThisRun : this.#own;
-    const bytes = this.#encode({ incarnations, index: NO_INDEX });
+    const bytes = this.#encodeFile(incarnations);
     if (!equalBytes(bytes, this.#saved)) await this.#options.file?.write(bytes);
     this.#saved = bytes;
     this.#own = incarnations;
     return isNew;
   }
 
-  #encode(own: Timeline): Uint8Array {
+  #encodeFile(incarnations: readonly Incarnation[]): Uint8Array {
+    return encodeTimelineFile(this.#with({ incarnations, index: NO_INDEX }));
+  }
+
+  #with(own: Timeline): Timelines {
     const all = new Map(this.#others);
-    return encodeTimelines(own.incarnations.length > 0 ? all.set(this.#options.id, own) : all);
+    return own.incarnations.length > 0 ? all.set(this.#options.id, own) : all;
   }
 }

@@ -1,10 +1,11 @@
 /**
- * The timelines that a member knows, its own included. The file and the network have the same bytes:
+ * The timelines that a member knows, its own included. A message has one copy. The file has two, because a member
+ * that forgets its own timeline looks rolled back.
  *
- *   CRC-32 of the content, content
+ *   copy      CRC-32 of the content, content
  *   content   [format, [[member, index, [[number, id, from], …]], …]]
  */
-import { crc32 } from "@lattice/model";
+import { concatBytes, crc32 } from "@lattice/model";
 import { logIndex, memberId, PackReader, PackWriter, type MemberId } from "@lattice/raft";
 import type { Incarnation, Timeline } from "./timeline.ts";
 
@@ -18,7 +19,25 @@ export interface TimelineFile {
 
 export type Timelines = Map<MemberId, Timeline>;
 
+export interface SavedTimelines {
+  readonly timelines: Timelines;
+  /** Which copies in the file are damaged. */
+  readonly damage: "one" | "both" | undefined;
+}
+
 const FORMAT = 1;
+
+export function encodeTimelineFile(timelines: Timelines): Uint8Array {
+  const copy = encodeTimelines(timelines);
+  return concatBytes(copy, copy);
+}
+
+export function decodeTimelineFile(bytes: Uint8Array | undefined): SavedTimelines {
+  if (bytes === undefined) return { timelines: new Map(), damage: undefined };
+  // The first copy ends by itself, so it also counts if the file is cut off.
+  const sound = [bytes, bytes.subarray(bytes.length >> 1)].filter(checkedContent);
+  return { timelines: decodeTimelines(sound[0]), damage: (["both", "one"] as const)[sound.length] };
+}
 
 export function encodeTimelines(timelines: Timelines): Uint8Array {
   const content = new PackWriter();

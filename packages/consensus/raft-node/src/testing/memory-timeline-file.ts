@@ -1,6 +1,6 @@
 /** A `TimelineFile` in memory. */
 import type { LogIndex, MemberId } from "@lattice/raft";
-import { decodeTimelines, type TimelineFile } from "../history/timeline-file.ts";
+import { decodeTimelineFile, type TimelineFile } from "../history/timeline-file.ts";
 import { isAhead } from "../history/timeline.ts";
 
 export class MemoryTimelineFile implements TimelineFile {
@@ -21,8 +21,16 @@ export class MemoryTimelineFile implements TimelineFile {
     this.bytes = bytes;
   }
 
+  /** Flips a bit, unless the file is missing or damaged. `place` is from 0 up to but not including 1. */
+  rot(place: number): boolean {
+    if (this.bytes === undefined || decodeTimelineFile(this.bytes).damage !== undefined) return false;
+    const bit = Math.floor(place * 8 * this.bytes.length);
+    this.bytes = this.bytes.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte));
+    return true;
+  }
+
   incarnationCount(member: MemberId): number {
-    return decodeTimelines(this.bytes).get(member)?.incarnations.length ?? 0;
+    return decodeTimelineFile(this.bytes).timelines.get(member)?.incarnations.length ?? 0;
   }
 
   /** Whether it shows a member further than a copy of that member's file, whose log ends at `index`. */
@@ -30,8 +38,8 @@ export class MemoryTimelineFile implements TimelineFile {
     member: MemberId,
     copy: { readonly bytes: Uint8Array | undefined; readonly index: LogIndex },
   ): boolean {
-    const known = decodeTimelines(this.bytes).get(member);
-    const { incarnations = [] } = decodeTimelines(copy.bytes).get(member) ?? {};
+    const known = decodeTimelineFile(this.bytes).timelines.get(member);
+    const { incarnations = [] } = decodeTimelineFile(copy.bytes).timelines.get(member) ?? {};
     return known !== undefined && isAhead(known, { incarnations, index: copy.index });
   }
 }

@@ -19,7 +19,7 @@ import type { Outcome } from "../../machine/outcome.ts";
 import { RequestKind } from "../../machine/request.ts";
 import { checkState, actOnComparison } from "../../repair/check-state.ts";
 import { ignoreDamage } from "../../repair/damages.ts";
-import { timelineFile } from "../../repair/timeline-file.ts";
+import { timelineDamageText, timelineFile } from "../../repair/timeline-file.ts";
 import { alarmOfOtherHistory, otherHistoryError } from "../../repair/other-history.ts";
 import { repairState } from "../../repair/repair-state.ts";
 import { roomAdvice } from "../../repair/room-advice.ts";
@@ -141,6 +141,7 @@ async function startNode(
         leaderChanged: hooks.leaderChanged,
         compared: hooks.compared,
         forked: hooks.forked,
+        timelinesDamaged: (copies) => log("warn", timelineDamageText(join(dataDirectory, "log"), copies)),
         snapshotDamaged: ({ message }) => {
           damages.snapshotCount += 1;
           log("warn", `${message}; it is sent again`);
