@@ -98,7 +98,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   readonly #leaseGuard: LeaseGuard;
   readonly #logWatch: DiskWatch;
   readonly #stateWatch: DiskWatch;
-  /** Drops messages to members that are too old for the cluster version. */
+  /** Delays the first votes, and drops messages to members that are too old for the cluster version. */
   readonly #messages: Pick<PeerNetwork, "send" | "flush">;
   readonly #calls = new AbortController();
   /** Set until this member is a voter. */
@@ -209,17 +209,17 @@ export class RaftNode<Result> implements AsyncDisposable {
       about: options.about ?? NOTHING,
       failed: (error) => this.#supervisor.fail(error),
     });
+    const send = (message: Message): void => {
+      if (this.#version.admits(message.to)) network.send(message);
+    };
     this.#history = new HistoryGuard({
-      ...{ id, timelines, network, clock, signal },
+      ...{ id, timelines, network, send, clock, signal },
       membership: () => this.#driver.raft.log.membership,
       everyMs: TIMELINE_TIMEOUTS * electionTimeoutMs,
       forked: (member) => options.events?.forked?.(member),
       failed: (error) => this.#supervisor.fail(error),
     });
-    const send = (message: Message): void => {
-      if (this.#version.admits(message.to)) network.send(message);
-    };
-    this.#messages = { send, flush: () => network.flush() };
+    this.#messages = { send: (message) => this.#history.send(message), flush: () => network.flush() };
     const damaged = (error: LatticeError) => options.events?.snapshotDamaged?.(error);
     const common = { machine, machineTurn: this.#machineTurn, clock, damaged };
     const driver = () => this.#driver;

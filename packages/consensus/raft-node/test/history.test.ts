@@ -1,5 +1,6 @@
 import { logIndex, memberId, type MemberId } from "@lattice/raft";
 import { MemoryRaftStorage } from "@lattice/raft/testing";
+import { MemoryPeers } from "@lattice/raft-net/testing";
 import type { LatticeError } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { RaftCluster } from "../../../../test/harness/clusters/raft-cluster.ts";
@@ -147,4 +148,53 @@ it("a member that is restored from a copy of its running self fails at another f
   await cluster.start(B, { failed: failed.resolve }, { timelineFile: file });
   expect((await failed.promise).message).toMatch(/^the log went backwards: member 3 /);
   expect(place.log.durable).toEqual(persisted);
+});
+
+it("a leader that a restored member has elected never overwrites a write that looks uncommitted", async () => {
+  let onAppend = (): void => {};
+  const peers = new MemoryPeers({
+    carry: ({ message }, arrive) => {
+      if (message?.type === "append") onAppend();
+      setImmediate(arrive);
+    },
+  });
+  await using cluster = new RaftCluster(3, { peers });
+  const files = new Map([A, B, C].map((id) => [id, new MemoryTimelineFile()]));
+  const start = (id: MemberId, events = {}) => cluster.start(id, events, { timelineFile: files.get(id) });
+  for (const id of [A, B, C]) await start(id);
+  await (await cluster.leader()).node.propose(Buffer.from("a=old"));
+  const witness = (await cluster.leader()).node.id;
+  const [restored, stale] = [A, B, C].filter((id) => id !== witness) as [MemberId, MemberId];
+  const [place, file] = [cluster.places.get(restored)!, files.get(restored)!];
+  await until(
+    () => file.incarnationCount(restored) === 1 && cluster.member(stale).machine.get("a") === "old",
+  );
+  for (const id of [stale, restored]) await cluster.kill(id);
+  const [persisted, kept, { bytes }] = [place.log.durable, place.state.kept, file];
+  await start(restored);
+  const { state } = cluster.places.get(witness)!;
+  const stateBefore = state.kept;
+  await (await cluster.leader()).node.propose(Buffer.from("a=acknowledged"));
+  await until(() => files.get(witness)!.incarnationCount(restored) === 2);
+  for (const id of [witness, restored]) await cluster.kill(id);
+  state.kept = stateBefore;
+  const before = cluster.places.get(witness)!.log.durable;
+  expect(before.hardState.commit).toBeLessThan(before.entries.length);
+
+  [place.log, place.state.kept, file.bytes] = [new MemoryRaftStorage({ persisted }), kept, bytes];
+  const savedWhenElected = new Promise<number>((resolve) => {
+    onAppend = () => resolve(file.incarnationCount(restored));
+  });
+  for (const id of [stale, restored]) await start(id);
+  expect(await savedWhenElected).toBe(2);
+  const failed = Promise.withResolvers<LatticeError>();
+  await start(witness, { failed: failed.resolve });
+  expect(historyFaultOf(await failed.promise)).toBe("forked");
+  expect(cluster.places.get(witness)!.log.durable.entries).toEqual(before.entries);
+});
+
+it("members that cannot save their timelines still elect a leader", async () => {
+  const timelineFile = new MemoryTimelineFile(() => Promise.reject(new Error("full")));
+  await using cluster = await RaftCluster.start(3, { timelineFile });
+  expect(await (await cluster.leader()).node.propose(Buffer.from("a=1"))).toBe("2: a is 1");
 });

@@ -12,6 +12,8 @@
  *  2. A member that another one knows to have been further has been rolled back. It fails, and refuses the call.
  *  3. Members that know forked timelines, or have committed different entries, have different histories. They ignore
  *     each other, and neither changes its data. A member fails if that leaves it no majority, or if the other one leads.
+ *  4. A vote leaves only after its receiver knows the incarnation of this run. So a leader that a rolled-back member has
+ *     elected knows a forked timeline before it can overwrite an entry.
  */
 import { LatticeError } from "@lattice/model";
 import {
@@ -36,6 +38,7 @@ export interface HistoryGuardOptions {
   readonly timelines: KnownTimelines;
   readonly membership: () => Membership;
   readonly network: Pick<PeerNetwork, "call" | "handle">;
+  readonly send: (message: Message) => void;
   readonly clock: MonotonicClock;
   readonly everyMs: number;
   readonly signal: AbortSignal;
@@ -46,6 +49,7 @@ export interface HistoryGuardOptions {
 /** Another member since it last connected. */
 interface Peer {
   hasAnswered: boolean;
+  knowsThisRun: boolean;
   callCount: number;
 }
 
@@ -78,7 +82,7 @@ export class HistoryGuard {
   /** Whether Raft may get the message. */
   admits(raft: Pick<Raft, "log" | "commit">, message: Message): boolean {
     const { from } = message;
-    if (this.#fault !== undefined || this.#forked.has(from)) return false;
+    if (!this.#isTrusted(from)) return false;
     if (!this.#peerOf(from).hasAnswered) {
       this.#askUnlessAsking(from);
       return false;
@@ -89,6 +93,11 @@ export class HistoryGuard {
     return fault === undefined;
   }
 
+  send(message: Message): void {
+    if (isVote(message) && !this.#peerOf(message.to).knowsThisRun) void this.#announceAndSend(message);
+    else this.#options.send(message);
+  }
+
   tick(): void {
     const { clock, everyMs, timelines } = this.#options;
     const nowMs = clock.nowMs();
@@ -97,14 +106,12 @@ export class HistoryGuard {
       this.#isSaveDue = true;
       for (const member of this.#others) this.#askUnlessAsking(member);
     }
-    if (nowMs < this.#saveAtMs || !(this.#isSaveDue || timelines.isIncarnationDue)) return;
-    this.#saving ??= this.#save().finally(() => (this.#saving = undefined));
+    if (nowMs >= this.#saveAtMs && (this.#isSaveDue || timelines.isIncarnationDue)) void this.#save();
   }
 
   /** Call it when `tick` is no longer called. Never rejects. */
   async close(): Promise<void> {
-    await this.#saving;
-    if (this.#fault === undefined) await this.#save();
+    await this.#saveLatest();
   }
 
   get #others(): MemberId[] {
@@ -113,19 +120,33 @@ export class HistoryGuard {
   }
 
   #peerOf(member: MemberId): Peer {
-    if (!this.#peers.has(member)) this.#peers.set(member, { hasAnswered: false, callCount: 0 });
+    if (!this.#peers.has(member))
+      this.#peers.set(member, { hasAnswered: false, knowsThisRun: false, callCount: 0 });
     return this.#peers.get(member)!;
+  }
+
+  /** Never rejects. If the file cannot be written, the vote still leaves, so that a full disk prevents no election. */
+  async #announceAndSend(vote: Message): Promise<void> {
+    const { timelines, send } = this.#options;
+    timelines.noteVote();
+    if (timelines.isIncarnationDue) await this.#saveLatest();
+    if ((await this.#ask(vote.to)) && this.#isTrusted(vote.to)) send(vote);
+  }
+
+  #isTrusted(member: MemberId): boolean {
+    return this.#fault === undefined && !this.#forked.has(member);
   }
 
   #askUnlessAsking(member: MemberId): void {
     if (this.#peerOf(member).callCount === 0) void this.#ask(member);
   }
 
-  /** Never rejects. After a failure, the next message or round asks again. */
-  async #ask(member: MemberId): Promise<void> {
+  /** Returns whether the member has answered. If not, the next message or round asks again. Never rejects. */
+  async #ask(member: MemberId): Promise<boolean> {
     const { network, timelines, signal } = this.#options;
-    if (signal.aborted) return;
+    if (signal.aborted) return false;
     const peer = this.#peerOf(member);
+    const { isRunSaved } = timelines;
     const request = new PackWriter();
     request.array(2);
     request.uint(Number(this.#forked.has(member)));
@@ -133,14 +154,16 @@ export class HistoryGuard {
     peer.callCount += 1;
     try {
       this.#compare(member, await network.call(member, METHOD, request.written, { signal }));
-      peer.hasAnswered = true;
       // Only now is it certain that the other side knows, and can raise an alarm.
       if (this.#forked.has(member) && !this.#hasMajority) this.#fail(forked(this.#forked));
     } catch (error) {
-      if (LatticeError.from(error).code === "unimplemented") peer.hasAnswered = true;
+      if (LatticeError.from(error).code !== "unimplemented") return false;
     } finally {
       peer.callCount -= 1;
     }
+    peer.hasAnswered = true;
+    peer.knowsThisRun ||= isRunSaved;
+    return true;
   }
 
   #answer(member: MemberId, request: Uint8Array): Uint8Array {
@@ -188,8 +211,18 @@ export class HistoryGuard {
     this.#options.failed(this.#fault);
   }
 
+  /** A save that has already begun may lack the latest changes. */
+  async #saveLatest(): Promise<void> {
+    await this.#saving;
+    if (this.#fault === undefined) await this.#save();
+  }
+
+  #save(): Promise<void> {
+    return (this.#saving ??= this.#write().finally(() => (this.#saving = undefined)));
+  }
+
   /** Never rejects. */
-  async #save(): Promise<void> {
+  async #write(): Promise<void> {
     const { timelines, clock, everyMs } = this.#options;
     this.#isSaveDue = false;
     try {
@@ -204,6 +237,13 @@ export class HistoryGuard {
 /** For the error with which a member has failed. */
 export function historyFaultOf({ details }: LatticeError): HistoryFault | undefined {
   return details["history"] as HistoryFault | undefined;
+}
+
+/** A candidate votes for itself. */
+function isVote(message: Message): boolean {
+  return (
+    (message.type === "request-vote" || (message.type === "vote" && message.isGranted)) && !message.isPre
+  );
 }
 
 function rolledBack(witness: MemberId): LatticeError {

@@ -27,6 +27,7 @@ export class KnownTimelines {
   #own: readonly Incarnation[];
   /** The same with the incarnation of this run. */
   readonly #withThisRun: readonly Incarnation[];
+  #hasVoted = false;
   /** The bytes that need no saving. */
   #saved: Uint8Array;
 
@@ -43,15 +44,24 @@ export class KnownTimelines {
     this.#saved = saved.damage === undefined ? this.#encodeFile(this.#own) : new Uint8Array();
   }
 
-  /** Whether this run has applied new entries, but has no saved incarnation yet. */
+  /** Whether the incarnation of this run is saved, or none ever will be. */
+  get isRunSaved(): boolean {
+    return this.#own === this.#withThisRun;
+  }
+
+  /** Whether this run has voted or applied new entries, but has no saved incarnation yet. */
   get isIncarnationDue(): boolean {
-    return this.#own !== this.#withThisRun && this.#options.applied() > this.#options.from;
+    return !this.isRunSaved && (this.#hasVoted || this.#options.applied() > this.#options.from);
+  }
+
+  noteVote(): void {
+    this.#hasVoted = true;
   }
 
   /** For another member. */
   encode(): Uint8Array {
     const { applied, from } = this.#options;
-    const index = this.#own === this.#withThisRun ? applied() : minIndex(applied(), from);
+    const index = this.isRunSaved ? applied() : minIndex(applied(), from);
     return encodeTimelines(this.#with({ incarnations: this.#own, index }));
   }
 

@@ -1,6 +1,6 @@
 /**
  * The timeline of a member: its incarnations, and how far the latest one has got. An incarnation is a run of the member
- * that has applied new entries. A timeline only grows, unless the member's data is lost or restored from a copy.
+ * that has voted or applied new entries. A timeline only grows, unless the member's data is lost or restored from a copy.
  */
 import type { LogIndex } from "@lattice/raft";
 import { INCARNATIONS_MAX } from "../limits.ts";
