@@ -223,7 +223,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     const damaged = (error: LatticeError) => options.events?.snapshotDamaged?.(error);
     const common = { machine, machineTurn: this.#machineTurn, clock, damaged };
     const driver = () => this.#driver;
-    this.#donor = new StateDonor({ ...common, network, driver });
+    this.#donor = new StateDonor({ ...common, id, network, history: this.#history, driver });
     this.#comparison = new StateComparison({
       ...{ ...common, id, network, electionTimeoutMs, driver, signal },
       about: options.about ?? NOTHING,

@@ -12,6 +12,7 @@ import { until } from "../../../../test/harness/until.ts";
 import { fetchState, type Comparison, type FetchStateOptions } from "../src/index.ts";
 import { CheckedFile } from "../src/repair/checked-file.ts";
 import { judgeHashes } from "../src/repair/judge-hashes.ts";
+import { MemoryTimelineFile } from "../src/testing/index.ts";
 import { rejection } from "./rejection.ts";
 
 const FEW = { snapshotCount: 10, tailCount: 3, raft: { ...QUICK, chunkBytesMax: 64 } };
@@ -174,4 +175,31 @@ it("a member that gets no state learns why", async () => {
   const older = (_method: string, request: Uint8Array, signal: AbortSignal) =>
     cluster.peers.introduce({ from: id, to: memberId(2) }, { method: "raft.unknown", request, signal });
   expect((await rejection(fetchFor(cluster, id, { members: [older, older] }))).code).toBe("unimplemented");
+});
+
+it("members that began again with empty disks give no state to a survivor, and learn of its history", async () => {
+  await using cluster = new RaftCluster(3, FEW);
+  const [id, ...emptied] = [1, 2, 3].map(memberId) as [MemberId, ...MemberId[]];
+  const timelineFile = new MemoryTimelineFile();
+  await cluster.start(id, {}, { timelineFile });
+  for (const other of emptied) await cluster.start(other, {}, { timelineFile: new MemoryTimelineFile() });
+  await settled(cluster);
+  await until(() => emptied.every((other) => timelineFile.incarnationCount(other) === 1));
+  for (const each of [id, ...emptied]) await cluster.kill(each);
+  const place = cluster.places.get(id)!;
+  const before = place.log.durable;
+  const forked: MemberId[] = [];
+  for (const other of emptied) {
+    cluster.places.delete(other);
+    const events = { forked: (member: MemberId) => forked.push(member) };
+    await cluster.start(other, events, { timelineFile: new MemoryTimelineFile() });
+  }
+  await write(cluster, 80);
+  expect(await rejection(fetchFor(cluster, id, { timelineFile, graceMs: 0 }))).toMatchObject({
+    code: "unavailable",
+    message: "member 2 has another history; member 3 has another history",
+  });
+  expect(forked).toEqual([id, id]);
+  expect(place.log.durable).toEqual(before);
+  expect(place.state.kept.count).toBe(0);
 });

@@ -1,4 +1,5 @@
 /** Gives a member whose state is missing or too old for its log the state of another member. */
+import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import type { RaftStorage } from "@lattice/raft";
 import { introduce } from "@lattice/raft-net";
@@ -8,6 +9,7 @@ import { idText } from "../member/start/identity.ts";
 import { parsePeerUrl } from "../member/membership/peer-url.ts";
 import type { RunMemberOptions } from "../member/start/run-member-options.ts";
 import { openStandIn } from "./stand-in.ts";
+import { timelineFile } from "./timeline-file.ts";
 
 /** Rejects with `corrupt`. Unless `isBeyondRepair`, the others can still replace the member. */
 export async function repairState(raftLog: RaftStorage, run: RunMemberOptions): Promise<void> {
@@ -22,6 +24,7 @@ export async function repairState(raftLog: RaftStorage, run: RunMemberOptions): 
   try {
     const from = await fetchState({
       ...{ cluster: identity.clusterId, id: identity.memberId, log: raftLog, machine, clock, signal },
+      timelineFile: timelineFile(join(dataDirectory, "log")),
       members: addresses.map(
         (address) => (method, request, cancel) =>
           introduce(address, peer.tls, { method, request, signal: cancel }),

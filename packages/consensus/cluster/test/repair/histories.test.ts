@@ -1,5 +1,5 @@
 /** Members whose directories were restored from old copies, or lost. */
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { MemoryTimelineFile } from "@lattice/raft-node/testing";
@@ -13,6 +13,7 @@ import {
   valueOf,
 } from "../../../../../test/harness/clusters/requests.ts";
 import { until } from "../../../../../test/harness/until.ts";
+import { stateFiles } from "../../src/machine/state-directory.ts";
 
 /** Resolves when one member has saved that many incarnations of another. */
 async function untilKnown(cluster: LocalCluster, [by, of]: [string, string], count: number): Promise<void> {
@@ -158,4 +159,22 @@ test("a flipped bit in the timelines is logged, and the member stays", async () 
   expect(cluster.log.filter((line) => /damaged| error /.test(line))).toEqual([
     `m2 warn ${path} is damaged, and is repaired from its second copy: check the disk of this machine`,
   ]);
+});
+
+test("a survivor with a damaged state takes none from two emptied members, which raise the alarm", async () => {
+  await using cluster = await LocalCluster.start(3, { snapshotCount: 5, tailCount: 2 });
+  for (let at = 0; at < 20; at++) await put(cluster.get("m1"), "k", "earlier");
+  const memberID = BigInt(cluster.get("m1").member.id);
+  await loseTwoDisks(cluster);
+  const [state] = stateFiles(join(cluster.directoryOf("m1"), "state"));
+  truncateSync(state!, 9000);
+  const { ino } = statSync(state!);
+  await Promise.all(["m2", "m3"].map((name) => cluster.start(name)));
+  const leader = await cluster.leader();
+  for (let at = 0; at < 50; at++) await put(leader, "k", "other");
+  await expect(cluster.clock.hurry(cluster.start("m1"))).rejects.toThrow(
+    /no member could repair it \(member \w+ has another history; .*nothing was changed$/,
+  );
+  expect(statSync(state!).ino).toBe(ino);
+  expect(await alarmsOf(leader)).toEqual([{ memberID, alarm: etcdserverpb.AlarmType.CORRUPT }]);
 });

@@ -93,6 +93,12 @@ export class HistoryGuard {
     return fault === undefined;
   }
 
+  /** Compares with the timelines of a member that has not joined the network. Returns whether it may have this state. */
+  sharesHistory(member: MemberId, timelines: Uint8Array | undefined): boolean {
+    this.#compare(member, timelines);
+    return this.#isTrusted(member);
+  }
+
   send(message: Message): void {
     if (isVote(message) && !this.#peerOf(message.to).knowsThisRun) void this.#announceAndSend(message);
     else this.#options.send(message);
@@ -171,17 +177,17 @@ export class HistoryGuard {
     from.array(2);
     const isForked = from.uint() !== 0;
     this.#compare(member, from.bin());
+    if (this.#isRolledBack) throw this.#fault!;
     if (isForked) this.#noteFork(member);
     return this.#options.timelines.encode();
   }
 
-  /** Throws if this member was rolled back. */
-  #compare(member: MemberId, bytes: Uint8Array): void {
+  #compare(member: MemberId, bytes: Uint8Array | undefined): void {
     const { timelines, membership } = this.#options;
     const told = decodeTimelines(bytes);
     const fault = timelines.judge(told);
     if (fault === "rolled-back") this.#fail(rolledBack(member));
-    if (this.#fault !== undefined && historyFaultOf(this.#fault) === "rolled-back") throw this.#fault;
+    if (this.#isRolledBack) return;
     if (fault === "forked") this.#noteFork(member);
     if (this.#forked.has(member)) return;
     for (const [each, timeline] of told)
@@ -192,6 +198,10 @@ export class HistoryGuard {
     if (this.#forked.has(member)) return;
     this.#forked.add(member);
     this.#options.forked(member);
+  }
+
+  get #isRolledBack(): boolean {
+    return this.#fault !== undefined && historyFaultOf(this.#fault) === "rolled-back";
   }
 
   get #hasMajority(): boolean {

@@ -10,7 +10,7 @@ import type { Incarnation, Timeline } from "./timeline.ts";
 
 export interface KnownTimelinesOptions {
   readonly id: MemberId;
-  /** Without a file, this member has no incarnations. */
+  /** Without a file, this member has no incarnations and finds no faults. */
   readonly file: TimelineFile | undefined;
   readonly saved: SavedTimelines;
   /** The end of the log at the start. */
@@ -67,7 +67,8 @@ export class KnownTimelines {
 
   /** Compares with the timelines that another member knows. */
   judge(told: Timelines): HistoryFault | undefined {
-    const { id, applied, from } = this.#options;
+    const { id, file, applied, from } = this.#options;
+    if (file === undefined) return undefined;
     const own = { incarnations: this.#own, index: maxIndex(applied(), from) };
     const ofOwn = told.get(id);
     if (ofOwn !== undefined && areForked(ofOwn, { ...own, index: NO_INDEX })) return "forked";

@@ -2,7 +2,8 @@
  * Fetches the state of another member, for a member whose log is whole but no longer reaches back to its state.
  *
  * This happens before Raft starts, so to the others the member is merely down. It keeps its id, its vote and the
- * entries that it acknowledged. Any member can give its state, because an applied state is committed.
+ * entries that it acknowledged. Any member with the same history can give its state, because an applied state is
+ * committed.
  */
 import { crc32, LatticeError } from "@lattice/model";
 import {
@@ -14,6 +15,7 @@ import {
   type SnapshotMeta,
 } from "@lattice/raft";
 import type { ClusterId, Introduction } from "@lattice/raft-net";
+import { decodeTimelineFile, encodeTimelines, type TimelineFile } from "../history/timeline-file.ts";
 import { FETCH_CALL_MS, REPLACE_RETRY_MS } from "../limits.ts";
 import { pause, type MonotonicClock } from "../time/monotonic-clock.ts";
 import type { StateMachine } from "../state-machine.ts";
@@ -33,6 +35,8 @@ export interface FetchStateOptions {
   readonly cluster: ClusterId;
   readonly id: MemberId;
   readonly log: RaftStorage;
+  /** With it, members that have another history refuse. */
+  readonly timelineFile?: TimelineFile | undefined;
   readonly machine: Pick<StateMachine<unknown>, "stage" | "adopt">;
   /** The other members. */
   readonly members: readonly Ask[];
@@ -72,8 +76,9 @@ interface Staged {
 }
 
 async function stageFrom(ask: Ask, options: FetchStateOptions): Promise<Staged> {
-  const { cluster, id: member, log, machine } = options;
-  const request = openRequest.encode({ cluster, member, base: log.persisted.base });
+  const { cluster, id: member, log, machine, timelineFile } = options;
+  const timelines = timelineFile && encodeTimelines(decodeTimelineFile(await timelineFile.read()).timelines);
+  const request = openRequest.encode({ cluster, member, base: log.persisted.base, timelines });
   const { member: from, answer } = await inTime((signal) => ask(OPEN_STATE, request, signal), options);
   const { id, membership } = openAnswer.decode(answer);
   await machine.stage(id, piecesFrom(ask, id.index, options));

@@ -2,9 +2,10 @@
  * The calls with which a member fetches the state of another. They are open to non-members, because the caller
  * has not joined the network. They need no leader.
  *
- *   "raft.state"   [cluster, member, base]    → [id, membership]: opens a view at or after `base`, a committed entry
- *   "raft.pieces"  [member, index, checksum]  → [checksum, [piece, …]]: the next pieces of that view; none at its end
+ *   "raft.state"   [cluster, member, base, timelines]  → [id, membership]: opens a view at or after `base`, a committed entry
+ *   "raft.pieces"  [member, index, checksum]           → [checksum, [piece, …]]: the next pieces of that view; none at its end
  *
+ * Release 0.3 sends no timelines, and ignores them.
  * A checksum is the CRC-32 of all pieces so far. So neither side misses a lost, repeated or changed piece.
  */
 import {
@@ -31,13 +32,26 @@ interface Codec<T> {
   readonly decode: (bytes: Uint8Array) => T;
 }
 
-export const openRequest = codec<{ cluster: ClusterId; member: MemberId; base: EntryId }>(
-  (to, { cluster, member, base }) => {
+interface OpenRequest {
+  readonly cluster: ClusterId;
+  readonly member: MemberId;
+  readonly base: EntryId;
+  readonly timelines: Uint8Array | undefined;
+}
+
+export const openRequest = codec<OpenRequest>(
+  (to, { cluster, member, base, timelines }) => {
     to.uint(cluster);
     to.uint(member);
     writeEntryId(to, base);
+    if (timelines !== undefined) to.bin(timelines);
   },
-  (from) => ({ cluster: from.uint(), member: memberId(from.uint()), base: readEntryId(from) }),
+  (from) => ({
+    cluster: from.uint(),
+    member: memberId(from.uint()),
+    base: readEntryId(from),
+    timelines: from.isAtEnd ? undefined : from.bin(),
+  }),
 );
 
 export const openAnswer = codec<{ id: EntryId; membership: Membership }>(

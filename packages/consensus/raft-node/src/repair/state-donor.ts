@@ -4,6 +4,7 @@ import { isMember, type MemberId } from "@lattice/raft";
 import { idText, type PeerNetwork } from "@lattice/raft-net";
 import type { Driver } from "../driver.ts";
 import type { Exclusive } from "../exclusive.ts";
+import type { HistoryGuard } from "../history/history-guard.ts";
 import { FETCHED_BYTES, FETCH_CALL_MS } from "../limits.ts";
 import { pause, type MonotonicClock } from "../time/monotonic-clock.ts";
 import type { StateMachine, StateView } from "../state-machine.ts";
@@ -17,9 +18,11 @@ import {
 } from "./state-calls.ts";
 
 export interface StateDonorOptions {
+  readonly id: MemberId;
   readonly machine: Pick<StateMachine<unknown>, "applied" | "checkpoint" | "view">;
   readonly machineTurn: Exclusive;
   readonly network: Pick<PeerNetwork, "cluster" | "handle">;
+  readonly history: Pick<HistoryGuard, "sharesHistory">;
   readonly clock: MonotonicClock;
   readonly driver: () => Driver;
 }
@@ -46,10 +49,14 @@ export class StateDonor {
   }
 
   async #open(request: Uint8Array): Promise<Uint8Array> {
-    const { cluster, member, base } = openRequest.decode(request);
-    const { machine, machineTurn, network, driver } = this.#options;
+    const { cluster, member, base, timelines } = openRequest.decode(request);
+    const { machine, machineTurn, network, history, driver } = this.#options;
     if (cluster !== network.cluster || !isMember(driver().raft.log.membership, member))
       throw new LatticeError("not-found", `${idText(member)} is not a member of its cluster`);
+    if (!history.sharesHistory(member, timelines)) {
+      const text = `member ${idText(this.#options.id)} has another history`;
+      throw new LatticeError("failed-precondition", text);
+    }
     // Without a majority, no leader can say that the entry is committed.
     driver().input((raft) => raft.learnCommitted(base));
     if (machine.applied.index < base.index)
