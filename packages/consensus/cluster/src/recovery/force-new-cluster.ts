@@ -102,7 +102,7 @@ async function recover(
     await machine.prepare();
     await using log = await openRaftLog({ directory: join(dataDirectory, "log") });
     const last = log.persisted.base.index + log.persisted.entries.length;
-    if (forcesNewCluster === true && (last === 0 || identity.replacedBy !== undefined))
+    if (forcesNewCluster === true && last === 0)
       throw unusable(`${dataDirectory} has none of the cluster's data: ${ELSEWHERE}`);
     // A sound member cannot take back a recovery that has begun, so nothing may stop it later.
     const reached = Math.max(machine.applied.index, machine.stagedId?.index ?? 0);
@@ -115,6 +115,9 @@ async function recover(
     const ids = [...(earlier?.former ?? []), ...rows.map((row) => row.id), ...membersIn(log.persisted)];
     const former = [...new Set(ids)].filter((each) => each !== id);
     writeRecovery(dataDirectory, { stage: "begun", former });
+    // A log that went backwards is whole, so its member can stop waiting to be replaced.
+    const staying = { ...identity, replacedBy: undefined };
+    if (identity.replacedBy !== undefined) writeMemberFile(dataDirectory, staying);
     // The log may end with the removal of this member, which deletes its row.
     const peerUrls = rows.find((row) => row.id === id)?.peerUrls ?? advertisedUrls(options);
     const own = { id, isLearner: false, name, peerUrls, clientUrls: [] };
@@ -122,7 +125,7 @@ async function recover(
     const request = encodeRequest({ kind: RequestKind.MEMBER, user: undefined, session: undefined, body });
     await forceSoleVoter({ id, log, machine, requests: [request] });
     // From here on, a repair must not ask the former members, whose data is no longer this cluster's.
-    const forced = { ...identity, known: { asOf: machine.applied.index, rows: [own] } };
+    const forced = { ...staying, known: { asOf: machine.applied.index, rows: [own] } };
     writeMemberFile(dataDirectory, forced);
     writeRecovery(dataDirectory, { stage: forcesNewCluster === true ? "done" : "over", former });
     options.log?.(

@@ -22,7 +22,7 @@ import { parsePeerUrl } from "../member/membership/peer-url.ts";
 import { abandonRecovery } from "../recovery/recovery-file.ts";
 
 const NO_MAJORITY =
-  "; start a majority of them and then this one, or start a healthy one with --force-new-cluster";
+  "; start a majority of them and then this one, or start the member with the newest undamaged data with --force-new-cluster";
 
 export interface Damage {
   readonly options: ClusterMemberOptions;

@@ -178,3 +178,22 @@ test("a survivor with a damaged state takes none from two emptied members, which
   expect(statSync(state!).ino).toBe(ino);
   expect(await alarmsOf(leader)).toEqual([{ memberID, alarm: etcdserverpb.AlarmType.CORRUPT }]);
 });
+
+test("a restored member that waits to be replaced can be forced, and then stays", async () => {
+  await using cluster = await LocalCluster.start(3);
+  await put(cluster.get("m1"), "k", "in the copy");
+  await cluster.leader();
+  const restore = await copyM2(cluster);
+  const { id } = cluster.get("m2").member;
+  await untilKnown(cluster, ["m3", "m2"], 2);
+  await stopAll(cluster);
+  restore();
+  for (const name of ["m3", "m2"]) await cluster.start(name);
+  await until(() => cluster.log.some((line) => line.includes("asking the cluster to replace")));
+  await stopAll(cluster);
+  for (const options of [{ forcesNewCluster: true }, {}]) {
+    const { member } = await cluster.start("m2", options);
+    expect([member.id, await valueOf(await cluster.leader(), "k")]).toEqual([id, "in the copy"]);
+    await cluster.stop("m2");
+  }
+});

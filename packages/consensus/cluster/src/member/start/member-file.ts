@@ -24,7 +24,7 @@ export interface MemberFile {
   /** Whether it is one of the cluster's initial members. */
   readonly isFirst: boolean;
   readonly known: KnownMembers;
-  /** Set if the log is damaged and the cluster has been asked to replace this member with a new one. */
+  /** Set if the log is damaged or went backwards, and the cluster has been asked to replace this member with a new one. */
   readonly replacedBy?: MemberId | undefined;
 }
 
