@@ -76,7 +76,10 @@ export function actOnComparison({ verdict, index, hashes }: Comparison, parts: M
   const found = `at entry ${index} (${listed.join(", ")})`;
   if (verdict === "outvoted" && damages.isRebuilt) {
     // Another repair from the same log would give the same state.
-    const error = otherHistoryError(id, `this member's log gives another state than the majority's ${found}`);
+    const error = otherHistoryError(
+      parts,
+      `this member's log gives another state than the majority's ${found}`,
+    );
     log("error", error.message);
     void raiseCorrupt(id, parts).then(() => damages.report(error));
   } else if (verdict === "outvoted") {

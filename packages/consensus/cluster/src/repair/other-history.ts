@@ -11,19 +11,27 @@ const { AlarmRequest, AlarmRequest_AlarmAction: Action, AlarmType } = etcdserver
 
 const CAUSE = "as after members have run with empty or restored directories";
 
-/** Stops writes on this side, as soon as it has a leader. Removing that member ends the alarm. */
+/**
+ * Stops writes on this side, as soon as it has a leader. Removing that member ends the alarm. Both sides run this, so
+ * only the member that exits prints the choices.
+ */
 export async function alarmOfOtherHistory(other: MemberId, parts: MemberParts): Promise<void> {
-  const { log, clock, electionTimeoutMs, signal } = parts;
+  const { log, machine, clock, electionTimeoutMs, signal } = parts;
   log(
     "error",
-    `member ${idText(other)} has another history than this one, ${CAUSE}, so writes are refused: ${choices(other)}`,
+    `member ${idText(other)} has another history than this one, which is at revision ${machine.revision}, ${CAUSE}; ` +
+      "writes are refused: compare the revisions in the members' logs, and follow the advice of the member that exits",
   );
   while (!signal.aborted && !(await raiseCorrupt(other, parts))) await pause(clock, electionTimeoutMs);
 }
 
 /** The error with which a member stops. `found` says how it differs from the others. */
-export function otherHistoryError(self: MemberId, found: string): LatticeError {
-  return new LatticeError("failed-precondition", `${found}, ${CAUSE}; nothing was deleted: ${choices(self)}`);
+export function otherHistoryError(
+  { id, machine }: { readonly id: MemberId; readonly machine: { readonly revision: number } },
+  found: string,
+): LatticeError {
+  const text = `${found}, ${CAUSE}; it is at revision ${machine.revision}, and nothing was deleted: ${choices(id)}`;
+  return new LatticeError("failed-precondition", text);
 }
 
 /** Returns whether the alarm is known to be raised. */

@@ -55,9 +55,12 @@ async function expectM1ToStop(cluster: LocalCluster): Promise<bigint> {
   expect(error).toMatchObject({
     code: "failed-precondition",
     message: expect.stringMatching(
-      /^this member has another history .* --force-new-cluster; .* member remove/,
+      /^this member has another history .* at revision \d+, .* --force-new-cluster; .* member remove/,
     ),
   });
+  expect(cluster.log.filter((line) => line.includes("to keep the data of"))).toEqual([
+    `m1 error ${error!.message}`,
+  ]);
   expect(readdirSync(cluster.directoryOf("m1")).filter((name) => name.startsWith("damaged"))).toEqual([]);
   const alarm = { memberID: BigInt(member.id), alarm: etcdserverpb.AlarmType.CORRUPT };
   await until(async () => expect(await alarmsOf(leader)).toEqual([alarm]));
@@ -117,6 +120,8 @@ test("if two members lose their disks and start first, the survivor stops and ke
   await using cluster = await LocalCluster.start(3);
   await loseTwoDisks(cluster);
   await expectM1ToStop(cluster);
+  expect(cluster.log).toContainEqual(expect.stringMatching(/^m1 error this member .* at revision 2,/));
+  expect(cluster.log).toContainEqual(expect.stringMatching(/^m[23] error member .* at revision 41,/));
   await expectM1ToKeep(cluster, "acknowledged");
 });
 

@@ -172,7 +172,8 @@ async function startNode(
         relieved: hooks.slowDisk.relieved,
         resumed: () => log("info", "is active again"),
         failed: (cause) => {
-          const error = historyFaultOf(cause) === "forked" ? otherHistoryError(id, cause.message) : cause;
+          const error =
+            historyFaultOf(cause) === "forked" ? otherHistoryError({ id, machine }, cause.message) : cause;
           if (error.code !== "corrupt") log("error", error.message);
           hooks.over({ reason: "failed", message: error.message, error });
         },
