@@ -17,6 +17,7 @@ import { readMemberFile, writeMemberFile } from "../member/start/member-file.ts"
 import { openMachine } from "../member/start/open-machine.ts";
 import type { ClusterMemberOptions } from "../member/options.ts";
 import { setStateAside } from "../repair/damaged-state.ts";
+import { outvotedError } from "../repair/other-history.ts";
 import { replaceDamaged } from "../repair/replace-damaged.ts";
 import { leftBehindError } from "./left-behind.ts";
 import { readRecovery, writeRecovery, type Recovery } from "./recovery-file.ts";
@@ -38,6 +39,7 @@ export async function loadOrRecoverIdentity(options: ClusterMemberOptions): Prom
   if (recovery?.stage === "left-behind" && !forcesNewCluster) throw leftBehindError();
   // The initial members no longer describe this cluster.
   const identity = await loadIdentity({ ...options, initial: undefined });
+  if (recovery?.stage === "outvoted" && !forcesNewCluster) throw outvotedError(identity.memberId);
   if (recovery?.stage === "done" && forcesNewCluster) {
     const advice = "remove it. To force a new cluster again, start once without it";
     log?.("warn", `--force-new-cluster has done its work at an earlier start, and is ignored: ${advice}`);

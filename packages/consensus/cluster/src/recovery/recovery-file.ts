@@ -1,4 +1,4 @@
-/** `recovery.json`: what `--force-new-cluster`, on this member or another, means for later starts. */
+/** `recovery.json`: what `--force-new-cluster`, on this member or another, means for later starts, and whether they need it. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
@@ -15,6 +15,8 @@ const STAGES = [
   "over",
   // Another member was forced. This one starts only with the flag.
   "left-behind",
+  // Its own log gives another state than the majority's. It starts only with the flag.
+  "outvoted",
 ] as const;
 
 export interface Recovery {
@@ -47,6 +49,15 @@ export function abandonRecovery(directory: string): void {
   if (readRecovery(directory)?.stage !== "begun") return;
   rmSync(join(directory, NAME));
   syncDirectory(directory);
+}
+
+/** From now on, this member starts only with the flag. */
+export function barStarts(directory: string, stage: "left-behind" | "outvoted"): void {
+  try {
+    writeRecovery(directory, { stage, former: readRecovery(directory)?.former ?? [] });
+  } catch {
+    // The disk is full. The next start meets the same reason again.
+  }
 }
 
 export function writeRecovery(directory: string, { stage, former }: Recovery): void {

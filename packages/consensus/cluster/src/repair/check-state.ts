@@ -5,6 +5,7 @@ import { STATE_CHECK_MS } from "../limits.ts";
 import { idText } from "../member/start/identity.ts";
 import type { MemberParts } from "../member/member-parts.ts";
 import type { StateChecks } from "../member/options.ts";
+import { barStarts } from "../recovery/recovery-file.ts";
 import { otherHistoryError, raiseCorrupt } from "./other-history.ts";
 
 /** Starts the checks. Resolves when clients may be served, and rejects with `corrupt` if they must not be. */
@@ -75,7 +76,8 @@ export function actOnComparison({ verdict, index, hashes }: Comparison, parts: M
   const listed = Array.from(hashes, ([member, hash]) => `${idText(member)} has ${hash.slice(0, 8)}`);
   const found = `at entry ${index} (${listed.join(", ")})`;
   if (verdict === "outvoted" && damages.isRebuilt) {
-    // Another repair from the same log would give the same state.
+    // Another repair from the same log would give the same state, also after a restart.
+    barStarts(dataDirectory, "outvoted");
     const error = otherHistoryError(
       parts,
       `this member's log gives another state than the majority's ${found}`,

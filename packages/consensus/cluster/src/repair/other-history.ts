@@ -34,6 +34,12 @@ export function otherHistoryError(
   return new LatticeError("failed-precondition", text);
 }
 
+/** The error of each later start of a member whose rebuilt state was outvoted. */
+export function outvotedError(id: MemberId): LatticeError {
+  const found = "this member has stopped because its log gives another state than the majority's";
+  return new LatticeError("failed-precondition", `${found}: ${choices(id)}`);
+}
+
 /** Returns whether the alarm is known to be raised. */
 export async function raiseCorrupt(member: MemberId, { port }: MemberParts): Promise<boolean> {
   const alarm = { action: Action.ACTIVATE, memberID: BigInt(member), alarm: AlarmType.CORRUPT };

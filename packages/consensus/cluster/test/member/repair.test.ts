@@ -200,7 +200,7 @@ test("a state that is wrong despite its checksums is outvoted and repaired", asy
   ]);
 });
 
-test("a member whose own log gives another state stops after one repair, and raises the alarm", async () => {
+test("a member whose own log gives another state raises the alarm after one repair, and starts only by force", async () => {
   await using cluster = await LocalCluster.start(3);
   await put(cluster.get("m1"), "secret", SECRET);
   await cluster.leader();
@@ -211,9 +211,15 @@ test("a member whose own log gives another state stops after one repair, and rai
   const leader = await cluster.leader();
   const { error } = await cluster.clock.hurry((await cluster.start("m1")).member.ended);
   expect(error?.message).toMatch(/^this member's log gives another state .* nothing was deleted: to keep/);
+  await expect(cluster.start("m1")).rejects.toThrow(/^this member has stopped .* --force-new-cluster; /);
   expect(cluster.log.filter((line) => line.includes("tries to repair itself"))).toHaveLength(1);
   const { alarms } = await askMaintenance<etcdserverpb.AlarmResponse>(leader, "Alarm");
   expect(alarms).toEqual([{ memberID: BigInt(id), alarm: etcdserverpb.AlarmType.CORRUPT }]);
+  for (const name of ["m2", "m3"]) await cluster.stop(name);
+  await cluster.start("m1", { forcesNewCluster: true });
+  const forced = await cluster.leader();
+  expect(await valueOf(forced, "secret")).toBe(SECRET.toUpperCase());
+  await put(forced, "k", "more");
 });
 
 test("without a majority for any hash, the alarm is raised and nobody is repaired", async () => {

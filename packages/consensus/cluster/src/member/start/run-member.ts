@@ -23,7 +23,8 @@ import { timelineDamageText, timelineFile } from "../../repair/timeline-file.ts"
 import { alarmOfOtherHistory, otherHistoryError } from "../../repair/other-history.ts";
 import { repairState } from "../../repair/repair-state.ts";
 import { roomAdvice } from "../../repair/room-advice.ts";
-import { bannedBy, rememberLeftBehind } from "../../recovery/left-behind.ts";
+import { bannedBy } from "../../recovery/left-behind.ts";
+import { barStarts } from "../../recovery/recovery-file.ts";
 import { encodeKnownTypes } from "../../store/known-types.ts";
 import type { RunMemberOptions } from "./run-member-options.ts";
 import { SlowRequests } from "../../warnings/slow-requests.ts";
@@ -153,7 +154,7 @@ async function startNode(
           if (isRemoved) return;
           isRemoved = true;
           log("warn", `the cluster no longer accepts this member: ${why}`);
-          if (isBanned) rememberLeftBehind(dataDirectory);
+          if (isBanned) barStarts(dataDirectory, "left-behind");
           // The client that removed it still waits for an answer, perhaps from this member. Members that were left
           // behind must not have the time to elect a leader.
           clock.after(isBanned ? 0 : electionTimeoutMs, () =>
