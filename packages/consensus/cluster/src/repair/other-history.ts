@@ -54,7 +54,7 @@ export async function raiseCorrupt(member: MemberId, { port }: MemberParts): Pro
 function choices(member: MemberId): string {
   const id = idText(member);
   return (
-    `to keep the data of ${id}, stop all other members and start it with --force-new-cluster; ` +
+    `to keep the data of ${id}, stop all other members, start it with --force-new-cluster, and disarm any alarm CORRUPT; ` +
     `to give it up, run "lattice cluster member remove ${id}"`
   );
 }

@@ -211,7 +211,7 @@ test("a member whose own log gives another state raises the alarm after one repa
   const leader = await cluster.leader();
   const { error } = await cluster.clock.hurry((await cluster.start("m1")).member.ended);
   expect(error?.message).toMatch(/^this member's log gives another state .* nothing was deleted: to keep/);
-  await expect(cluster.start("m1")).rejects.toThrow(/^this member has stopped .* --force-new-cluster; /);
+  await expect(cluster.start("m1")).rejects.toThrow(/^this member has stopped .* --force-new-cluster, /);
   expect(cluster.log.filter((line) => line.includes("tries to repair itself"))).toHaveLength(1);
   const { alarms } = await askMaintenance<etcdserverpb.AlarmResponse>(leader, "Alarm");
   expect(alarms).toEqual([{ memberID: BigInt(id), alarm: etcdserverpb.AlarmType.CORRUPT }]);
@@ -219,6 +219,8 @@ test("a member whose own log gives another state raises the alarm after one repa
   await cluster.start("m1", { forcesNewCluster: true });
   const forced = await cluster.leader();
   expect(await valueOf(forced, "secret")).toBe(SECRET.toUpperCase());
+  const action = etcdserverpb.AlarmRequest_AlarmAction.DEACTIVATE;
+  await askMaintenance(forced, "Alarm", { action, ...alarms[0] });
   await put(forced, "k", "more");
 });
 

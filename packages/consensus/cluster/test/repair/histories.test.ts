@@ -55,7 +55,7 @@ async function expectM1ToStop(cluster: LocalCluster): Promise<bigint> {
   expect(error).toMatchObject({
     code: "failed-precondition",
     message: expect.stringMatching(
-      /^this member has another history .* at revision \d+, .* --force-new-cluster; .* member remove/,
+      /^this member has another history .* at revision \d+, .* --force-new-cluster, .* member remove/,
     ),
   });
   expect(cluster.log.filter((line) => line.includes("to keep the data of"))).toEqual([
