@@ -6,6 +6,8 @@ import type { Mutant } from "./mutant.ts";
 
 const VERSION = "packages/consensus/raft-node/src/members/cluster-version.ts";
 const COMPACTION = "packages/consensus/raft-node/src/disk/compaction.ts";
+const DONOR = "packages/consensus/raft-node/src/repair/state-donor.ts";
+const GUARD = "packages/consensus/raft-node/src/history/history-guard.ts";
 const DRIVER = "packages/consensus/raft-node/src/driver.ts";
 const TIMELINE = "packages/consensus/raft-node/src/history/timeline.ts";
 const TIMELINES = "packages/consensus/raft-node/src/history/known-timelines.ts";
@@ -128,6 +130,20 @@ export const clusterMutants: readonly Mutant[] = [
     find: "return a.incarnations.some(isOther) || continuesEarlier(a, b) || continuesEarlier(b, a);",
     replace: "return false;",
     about: "members that began again with empty disks count as the same cluster",
+  },
+  {
+    name: "vote-unannounced",
+    file: GUARD,
+    find: "if (isVote(message) && !this.#peerOf(message.to).knowsThisRun)",
+    replace: "if (false)",
+    about: "a restored member elects a leader before that leader can know of the second history",
+  },
+  {
+    name: "state-of-other-history",
+    file: DONOR,
+    find: "if (!history.sharesHistory(member, timelines)) {",
+    replace: "if (false) {",
+    about: "a survivor with a damaged state gets the state of members that began again",
   },
   {
     name: "command-unconfirmed",

@@ -31,6 +31,7 @@ describe("a simulated cluster of whole servers", () => {
     const missing = new Set([
       ...["states fetched", "snapshots damaged", "comparison agreed"],
       ...["members restored", "majorities wiped", "store ops overtaken"],
+      ...["members restored unseen", "survivors damaged", "timelines damaged"],
     ]).difference(total);
     for (const seed of [...seedsFrom(seedOf(1n), RARE_SEEDS_MAX)].slice(SEEDS)) {
       if (missing.size === 0) break;

@@ -29,6 +29,7 @@ function historyLines(totals: Totals<RaftFigures>): string[] {
     `${linearizable} histories are linearizable, ${unknown} took too long to check`,
     `${totals.count("leases renewed")} leases granted or renewed; ${totals.count("leases expired")} expired`,
     `${totals.count("store answers")} calls of the hosted store answered; ${totals.count("store ops overtaken")} ops overtaken`,
-    `${totals.count("members restored")} members restored from old copies, ${totals.count("majorities wiped")} majorities wiped`,
+    `${totals.count("members restored")} members restored from old copies, and ${totals.count("members restored unseen")} more beside stale voters`,
+    `${totals.count("majorities wiped")} majorities wiped, ${totals.count("survivors damaged")} of them with a damaged survivor`,
   ];
 }

@@ -38,6 +38,8 @@ import { StoreClients } from "./store-clients.ts";
 import { Ways } from "./weather.ts";
 
 const DIES_AT_WRITE = 1 / 300;
+/** The part of the crashes after which a bit of the timelines is flipped. */
+const ROTTEN_TIMELINES_PART = 0.3;
 /** The part of the writes and reads of a plan that also go to the hosted store. */
 const STORE_PART = 0.4;
 
@@ -60,6 +62,8 @@ export class ClusterWorld {
   #partitions = 0;
   /** From then on, no server returns to the earlier release. */
   readonly #upgradedAtMs: number;
+  /** Once there may be two histories: the servers that must stay with the first. */
+  #faithful: readonly Server[] | undefined;
   isOver = false;
 
   constructor({ plan, trace }: { plan: RaftPlan; trace: Trace }) {
@@ -89,7 +93,7 @@ export class ClusterWorld {
       expires: (id: bigint, term: Term) => this.#leases.expires(id, term),
       isTooOld: (server: Server) => this.#restartAs(server, "current"),
       isRolledBack: (server: Server) => this.#retire(server),
-      mayBeForked: () => this.servers.some(({ loss }) => loss === "wiped"),
+      mayBeForked: () => this.#faithful !== undefined,
     };
     this.#world = world;
     this.servers = ids.map((id, place) => {
@@ -117,6 +121,11 @@ export class ClusterWorld {
 
   get isReplacing(): boolean {
     return this.#isReplacing;
+  }
+
+  /** From now on, only the entries that the given servers apply are checked. */
+  allowForks(faithful: readonly Server[]): void {
+    this.#faithful = faithful;
   }
 
   tell(who: MemberId | "all", text: string): void {
@@ -186,7 +195,9 @@ export class ClusterWorld {
         break;
       case "crash":
         for (const server of this.#named(action.member)) {
-          if (server.crash()) this.#later(action.forMs, () => void server.start());
+          if (!server.crash()) continue;
+          if (this.#chance.chance(ROTTEN_TIMELINES_PART)) server.timelineFile.rot(this.#chance.unit());
+          this.#later(action.forMs, () => void server.start());
         }
         break;
       case "pause":
@@ -218,7 +229,7 @@ export class ClusterWorld {
       case "copy":
         for (const server of this.#named(action.member)) {
           if (!server.crash()) continue;
-          server.copyDisks();
+          server.copy = server.copyDisks() ?? server.copy;
           this.#later(action.forMs, () => void server.start());
         }
         break;
@@ -306,7 +317,7 @@ export class ClusterWorld {
 
   /**
    * No cluster is safe with a restored server unless the others can know. So they must have saved that it was further,
-   * and it must know who they are. It has to notice by itself.
+   * and it must know who they are. It has to notice by itself. `restore-unseen.ts` has the other case.
    */
   #restore(server: Server, forMs: number): void {
     const { id, copy } = server;
@@ -315,10 +326,9 @@ export class ClusterWorld {
     const log = new RaftLog(copy.log);
     const mayVote = (other: Server): boolean =>
       !other.isRetired && (isMember(membership, other.id) || other.durableLog.hardState.term > 0);
-    const knows = ({ timelineFile }: Server): boolean =>
-      timelineFile.isAheadOf(id, { bytes: copy.timelines, index: log.lastIndex });
     if (!isDeepStrictEqual(log.membership, membership)) return;
-    if (!this.servers.every((other) => other === server || !mayVote(other) || knows(other))) return;
+    if (!this.servers.every((other) => other === server || !mayVote(other) || other.hasSeenBeyond(id, copy)))
+      return;
     this.trace.count("members restored");
     this.tell(id, `is restored from a copy that ends at entry ${log.lastIndex}`);
     this.#isReplacing = true;
@@ -427,6 +437,7 @@ export class ClusterWorld {
    * version.
    */
   #applied(who: MemberId, entry: Committed, answers: readonly KeyAnswer[]): void {
+    if (this.#faithful?.includes(this.servers[who - 1]!) === false) return;
     const { index } = entry.id;
     const hash = hashOf(entry, answers);
     const known = this.#appliedAt.get(index);

@@ -4,12 +4,12 @@
 import { LatticeError } from "@lattice/model";
 import { KeySpace } from "@lattice/mvcc";
 import {
+  RaftLog,
   type LogIndex,
   type Membership,
   type MemberId,
   type Message,
   type Persisted,
-  type RaftStorage,
   type Term,
 } from "@lattice/raft";
 import { MemoryRaftStorage } from "@lattice/raft/testing";
@@ -21,7 +21,7 @@ import {
   RaftNode,
   type Committed,
   type Comparison,
-  type MonotonicClock,
+  type FetchStateOptions,
 } from "@lattice/raft-node";
 import { MemoryTimelineFile, MemorySnapshotFiles } from "@lattice/raft-node/testing";
 import type { MemoryStorage } from "@lattice/storage";
@@ -62,7 +62,7 @@ export interface ServerWorld {
   readonly isTooOld: (server: Server) => void;
   /** Called when a restored server has stopped because it knows that. */
   readonly isRolledBack: (server: Server) => void;
-  /** Whether some servers have lost their disks, so that there may be two histories. */
+  /** Whether a loss of data may have led to two histories. */
   readonly mayBeForked: () => boolean;
 }
 
@@ -110,8 +110,8 @@ export class Server {
   copy: DiskCopy | undefined;
   /** How its disks went back in time, if they did. */
   loss: "restored" | "wiped" | undefined;
-  /** Whether it has learned that it was rolled back, or that another server has another history. */
-  hasNoticed = false;
+  /** What it has learned: that it was rolled back, or that another server has another history. */
+  readonly noticed = new Set<"rolled-back" | "forked">();
 
   constructor(
     id: MemberId,
@@ -172,6 +172,7 @@ export class Server {
     this.#hasBeenCurrent ||= this.#release === "current";
     const isEarlier = this.#release === "earlier";
     const lacks = isEarlier ? LATER_METHODS : undefined;
+    const timelineFile = isEarlier ? undefined : this.timelineFile;
     const clock = new ServerClock({ scheduler, process, rate: this.rate, label: `timer ${this.id}` });
     let leases: ServerLeases | undefined;
     let store: ServerStore | undefined;
@@ -181,7 +182,7 @@ export class Server {
         this.#machineDisk,
         SUPPORTED_VERSIONS[this.#release],
         (entry, answers) => {
-          if (this.loss !== "wiped") applied(this.id, entry, answers);
+          applied(this.id, entry, answers);
           leases?.applied(answers);
         },
       );
@@ -195,10 +196,10 @@ export class Server {
         openLog: async () => this.#openLog(),
         connect: async (events) => peers.join({ cluster: CLUSTER, id: this.id, events, lacks }),
         ...(this.#isFirst && { bootstrap: { membership: first, requests: [CREATE_STORE] } }),
-        timelineFile: isEarlier ? undefined : this.timelineFile,
+        timelineFile,
         isReplacement: this.isReplacement,
         snapshots: this.files,
-        fetchState: (log) => this.#fetchState({ log, machine, clock }),
+        fetchState: (log) => this.#fetchState({ log, machine, clock, timelineFile }),
         snapshotCount: settings.snapshotEvery,
         tailCount: settings.tailCount,
         raft: {
@@ -232,6 +233,7 @@ export class Server {
             this.fullAtMs = scheduler.nowMs;
           },
           snapshotDamaged: () => this.#world.count("snapshots damaged"),
+          timelinesDamaged: () => this.#world.count("timelines damaged"),
           compared: (comparison) => this.#compared(comparison),
           forked: (other) => this.#forked(other),
           relieved: (by) => tell(this.id, `hands over to ${by} because of its disk`),
@@ -266,14 +268,19 @@ export class Server {
     this.#machineDisk.lose();
   }
 
-  /** The server must be down. */
-  copyDisks(): void {
-    if (this.lostUpTo !== undefined || this.#machineDisk.staged !== undefined) return;
-    this.copy = {
+  /** The server must be down or idle. Returns undefined while its state is being replaced. */
+  copyDisks(): DiskCopy | undefined {
+    if (this.lostUpTo !== undefined || this.#machineDisk.staged !== undefined) return undefined;
+    return {
       log: this.#log.durable,
       state: this.#machineDisk.copy(),
       timelines: this.timelineFile.bytes,
     };
+  }
+
+  /** Whether it has saved that another server was further than a copy of that server. */
+  hasSeenBeyond(other: MemberId, { log, timelines }: DiskCopy): boolean {
+    return this.timelineFile.isAheadOf(other, { bytes: timelines, index: new RaftLog(log).lastIndex });
   }
 
   /** The server must be down. */
@@ -318,7 +325,9 @@ export class Server {
     this.#process?.run(label, task);
   }
 
-  async #fetchState(parts: { log: RaftStorage; machine: KeyMachine; clock: MonotonicClock }): Promise<void> {
+  async #fetchState(
+    parts: Pick<FetchStateOptions, "log" | "machine" | "clock" | "timelineFile">,
+  ): Promise<void> {
     const { peers, ids, tell, count } = this.#world;
     const { id } = this;
     if (this.lostUpTo === undefined)
@@ -350,7 +359,7 @@ export class Server {
     if (!this.#world.mayBeForked())
       report(`server ${this.id} takes server ${other} for one with another history`);
     this.#world.tell(this.id, `has another history than ${other}`);
-    this.hasNoticed = true;
+    this.noticed.add("forked");
   }
 
   /** Some processes pause within every request, now and then for longer than an election timeout. */
@@ -376,9 +385,9 @@ export class Server {
     if (fault !== undefined) {
       if (fault === "rolled-back" && this.loss === undefined)
         report(`server ${this.id} takes its sound disk for a restored one`);
-      this.hasNoticed = true;
+      this.noticed.add(fault);
       this.crash();
-      if (this.loss === "restored") this.#world.isRolledBack(this);
+      if (fault === "rolled-back" && this.loss === "restored") this.#world.isRolledBack(this);
       return;
     }
     if (this.#release === "earlier" && error.code === "failed-precondition") {

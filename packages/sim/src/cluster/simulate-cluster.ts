@@ -3,13 +3,15 @@
  * history of its clients is checked.
  */
 import { checkEtcdHistory, etcdModel, explainViolation, violationText } from "@lattice/check";
-import { membersOf } from "@lattice/raft";
+import { isMember, membersOf } from "@lattice/raft";
 import type { RaftPlan } from "../raft/action.ts";
 import { settled } from "../scheduler.ts";
 import { Trace, type TimelineEntry } from "../trace.ts";
 import { Violation } from "../violation.ts";
 import { ClusterWorld } from "./cluster-world.ts";
 import { KeyClients } from "./key-clients.ts";
+import { LastScene } from "./last-scene.ts";
+import { restoreUnseen } from "./restore-unseen.ts";
 import { wipeMajority } from "./wipe-majority.ts";
 
 export interface ClusterOutcome {
@@ -45,8 +47,7 @@ export async function simulateCluster(
     const isFine = (): boolean => violation === undefined;
     settledAfter = await run(world, isFine);
     if (isFine()) judge(world);
-    const wipe = plan.actions.find((action) => action.kind === "wipe");
-    if (isFine() && wipe !== undefined) await wipeMajority(world, { ...wipe, isFine });
+    if (isFine()) await playLastScene(new LastScene(world, isFine));
   } catch (error) {
     fail(error);
   } finally {
@@ -137,7 +138,18 @@ async function readEverywhere(world: ClusterWorld, isFine: () => boolean): Promi
     );
 }
 
-function judge({ clients, storeClients, trace }: ClusterWorld): void {
+async function playLastScene(scene: LastScene): Promise<void> {
+  for (const action of scene.world.plan.actions) {
+    if (action.kind === "wipe") return wipeMajority(scene, action);
+    if (action.kind === "restore-unseen") return restoreUnseen(scene, action);
+  }
+}
+
+function judge({ clients, storeClients, trace, servers, leader }: ClusterWorld): void {
+  const { membership } = leader!.running!.node.status();
+  const restored = servers.find(({ id, loss }) => loss === "restored" && isMember(membership, id));
+  if (restored !== undefined)
+    throw new Violation("histories", `server ${restored.id} was restored from a copy, and is still a member`);
   storeClients.judge();
   const history = clients.history();
   const result = checkEtcdHistory(history, { stepsMax: CHECK_STEPS_MAX });

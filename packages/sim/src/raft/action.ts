@@ -44,7 +44,20 @@ export type RaftAction = { readonly atMs: number } & (
   /** A whole server is stopped for `forMs`. Its disks are copied meanwhile, or replaced with that copy. */
   | { readonly kind: "copy" | "restore"; readonly member: number; readonly forMs: number }
   /** Once whole servers have recovered from all other faults, a majority of them loses its disks. */
-  | { readonly kind: "wipe"; readonly writeCount: number }
+  | {
+      readonly kind: "wipe";
+      /** Writes of the emptied servers before the survivors start. With 0, all start together. */
+      readonly writeCount: number;
+      readonly isSurvivorDamaged: boolean;
+    }
+  /** Instead of a wipe: a server is restored from a copy, and starts with voters that cannot know that. */
+  | {
+      readonly kind: "restore-unseen";
+      /** Whether the server runs while it is copied. */
+      readonly isCopyLive: boolean;
+      /** How far they get before the other voters return. */
+      readonly returnsAfter: "start" | "election" | "write";
+    }
   /** Whole servers compare their states. */
   | { readonly kind: "compare"; readonly member: number }
   | {
