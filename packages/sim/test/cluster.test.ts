@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { effort } from "../../../test/harness/effort.ts";
 import { makeClusterPlan } from "../src/cluster/make-cluster-plan.ts";
 import { simulateCluster } from "../src/cluster/simulate-cluster.ts";
-import type { RaftPlan } from "../src/raft/action.ts";
+import type { Draft, RaftPlan } from "../src/raft/action.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 
 const SEEDS = effort(4, 8);
@@ -15,6 +15,19 @@ describe("a simulated cluster of whole servers", () => {
     const first = await simulateCluster(planOf(7));
     expect(await simulateCluster(planOf(7))).toEqual(first);
     expect((await simulateCluster(planOf(8))).traceHash).not.toBe(first.traceHash);
+  });
+
+  it.each<[string, Draft]>([
+    ["survivors damaged", { kind: "wipe", writeCount: 10, isSurvivorDamaged: true }],
+    ["members restored unseen", { kind: "restore-unseen", isCopyLive: false, returnsAfter: "election" }],
+    ["members restored unseen", { kind: "restore-unseen", isCopyLive: true, returnsAfter: "write" }],
+  ])("has %s in the last scene %j", async (what, scene) => {
+    const writes: Draft = { kind: "write", member: 0, count: 1, bytes: 4 };
+    const drafts = [...Array.from({ length: 100 }, () => writes), scene];
+    const actions = drafts.map((draft, at) => ({ ...draft, atMs: 20 * at }));
+    const plan = { ...planOf(2), memberCount: 3, voterCount: 3, untilMs: 2500, actions };
+    const { violation, counts } = await simulateCluster(plan);
+    expect([violation, counts.get(what)]).toEqual([undefined, 1]);
   });
 
   it("breaks no rule with several seeds, and every history is checked", async () => {
@@ -31,7 +44,7 @@ describe("a simulated cluster of whole servers", () => {
     const missing = new Set([
       ...["states fetched", "snapshots damaged", "comparison agreed"],
       ...["members restored", "majorities wiped", "store ops overtaken"],
-      ...["members restored unseen", "survivors damaged", "timelines damaged"],
+      "timelines damaged",
     ]).difference(total);
     for (const seed of [...seedsFrom(seedOf(1n), RARE_SEEDS_MAX)].slice(SEEDS)) {
       if (missing.size === 0) break;
