@@ -46,3 +46,6 @@ export const IDLE_OVERLAY_BYTES_MAX = 32 << 10;
  * a few milliseconds, and the system still caches the pages.
  */
 export const MAP_RENEWAL_BYTES = 24 << 20;
+
+/** Verifying a larger file at each opening would delay that. */
+export const VERIFIED_BYTES_MAX = 2 << 20;

@@ -2,7 +2,14 @@
 export { claimDirectory, directoryError, type ClaimedDirectory } from "./claim-directory.ts";
 export { createLmdbStorage } from "./lmdb/background-merge.ts";
 export { LmdbLoader } from "./lmdb/lmdb-loader.ts";
-export { openLmdbStorage, removeLmdbJournal, removeLmdbStorage } from "./lmdb/lmdb-storage.ts";
+export { salvageLmdbStorage } from "./lmdb/damage/salvage.ts";
+export {
+  copyLmdbStorage,
+  openLmdbStorage,
+  removeLmdbJournal,
+  removeLmdbStorage,
+  verifyLmdbStorage,
+} from "./lmdb/lmdb-storage.ts";
 export type { LmdbStorage, LmdbStorageOptions } from "./lmdb/lmdb-storage-options.ts";
 export { makeDirectory, renameDurably, replaceFile, syncDirectory } from "./durable-files.ts";
 export { syncInBackground } from "./lmdb/journal/sync-in-background.ts";

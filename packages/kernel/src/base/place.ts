@@ -13,6 +13,8 @@ export interface StorePlace {
   exists(): boolean;
   /** Opens the log with the tables `LOG_TABLES`, or creates it. Throws `corrupt` or `in-use`. */
   openLog(): Storage;
+  /** Opens a scratch copy of what is left of a log that `openLog` finds damaged. `removeNewLog` and `replaceLog` remove it. */
+  salvageLog?(): Promise<Storage>;
   /** Opens the state. If it is damaged, replaces it with an empty one, since it can be rebuilt. */
   openState(tables: readonly string[], options?: StateOptions): Storage;
   removeState(): void;

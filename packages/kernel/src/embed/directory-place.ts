@@ -1,13 +1,14 @@
 /** A store in a directory: `intentions/log.db` and `state/state.db`. */
 import { close, existsSync, linkSync, openSync, readdirSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { LatticeError, systemRandom, toHex, type Random } from "@lattice/model";
+import { advice, LatticeError, reason, systemRandom, toHex, type Random } from "@lattice/model";
 import {
   makeDirectory,
   openLmdbStorage,
   removeLmdbJournal,
   removeLmdbStorage,
   renameDurably,
+  salvageLmdbStorage,
   syncInBackground,
   type Storage,
 } from "@lattice/storage";
@@ -42,6 +43,8 @@ export function storePaths(directory: string): StorePaths {
 export interface DirectoryPlaceOptions {
   /** Called after each write of the log to disk, with its duration in milliseconds. */
   readonly onFlush?: ((durationMs: number) => void) | undefined;
+  /** Gives the log checksums, and is called if a read finds damage in it. Nothing then works until a rebuild. */
+  readonly onLogDamage?: (error: LatticeError) => void;
   /** Called if a state is replaced at opening because it is damaged. */
   readonly onRepair?: (text: string) => void;
 }
@@ -50,10 +53,10 @@ export interface DirectoryPlaceOptions {
 export function directoryPlace(
   directory: string,
   random: Random = systemRandom,
-  { onFlush, onRepair }: DirectoryPlaceOptions = {},
+  { onFlush, onLogDamage, onRepair }: DirectoryPlaceOptions = {},
 ): StorePlace {
   const paths = storePaths(directory);
-  const fresh = `${paths.log}.new.db`;
+  const [fresh, salvaged] = [`${paths.log}.new.db`, `${paths.log}.salvaged.db`];
   const openLog = (path: string, { isMovedAfterClose = false } = {}): Storage => {
     for (const name of ["intentions", "state"]) {
       makeDirectory(join(directory, name));
@@ -66,12 +69,44 @@ export function directoryPlace(
       isMovedAfterClose,
       ...WHEN_IDLE,
       ...(onFlush && { onFlush }),
+      ...(onLogDamage && { checksums: true, onDamage: onLogDamage }),
     });
   };
   return {
     name: paths.log,
     exists: () => (statSync(paths.log, { throwIfNoEntry: false })?.size ?? 0) > 0,
-    openLog: () => openLog(paths.log),
+    openLog: () => {
+      try {
+        return openLog(paths.log);
+      } catch (cause) {
+        const { code, message, details } = LatticeError.from(cause);
+        if (code !== "corrupt" || details["part"] === undefined) throw cause;
+        const rebuild = advice("rebuild", "rebuild the store");
+        throw new LatticeError(
+          code,
+          reason`${message}; ${rebuild} to keep the intact part and fetch the rest from other members`,
+          { cause, details },
+        );
+      }
+    },
+    salvageLog: async () => {
+      remove(salvaged);
+      const copy = openLmdbStorage({
+        path: salvaged,
+        tables: [...LOG_TABLES],
+        durability: "lazy",
+        syncsOnClose: false,
+      });
+      try {
+        await salvageLmdbStorage(copy, { path: paths.log, tables: LOG_TABLES, selfChecked: ["witness"] });
+        return copy;
+      } catch (error) {
+        // The file is removed, so writes that fail do not matter.
+        await copy.close().catch(() => undefined);
+        remove(salvaged);
+        throw error;
+      }
+    },
     openState: (tables, given) => openState(paths.state, tables, { ...given, onRepair }),
     removeState: () => remove(paths.state),
     bootId: () => bootId(random),
@@ -79,13 +114,14 @@ export function directoryPlace(
       remove(fresh);
       return openLog(fresh, { isMovedAfterClose: true });
     },
-    removeNewLog: () => remove(fresh),
+    removeNewLog: () => [fresh, salvaged].forEach(remove),
     replaceLog: ({ keepOld }) => {
       if (keepOld) linkSync(paths.log, unusedName(`${paths.log}.damaged`));
       // Closing the new log merged its journal, so it is a single file, and a log exists at every moment. The
       // old journal does not match the new file and is ignored.
       freeInBackground(paths.log, () => renameDurably(fresh, paths.log));
       removeLmdbStorage(fresh);
+      remove(salvaged);
     },
     archives: {
       list: () => archiveNames(paths.log),
@@ -124,7 +160,7 @@ export function directoryPlace(
       rmSync(directory, { recursive: true, force: true });
     },
     removeLeftovers: () => {
-      remove(fresh);
+      [fresh, salvaged].forEach(remove);
       removeUnfinishedArchive(paths.log);
       const folder = dirname(paths.state);
       for (const name of readdirSync(folder).filter((each) => each.startsWith(DRAFT_PREFIX))) {

@@ -102,10 +102,10 @@ export async function replaceStore(
       await options.live.close();
     }
     // Opening it locks it: another process may be rebuilding it.
-    const old = place.openLog();
+    const { old, isSalvaged } = await openOld(place);
     let rebuilt: RebuiltLog;
     try {
-      rebuilt = await rebuild.finish(old);
+      rebuilt = await rebuild.finish(old, { isSalvaged });
     } finally {
       await old.close();
     }
@@ -116,6 +116,15 @@ export async function replaceStore(
     // Frees the space, because the disk may be full.
     await rebuild.discard();
     throw error;
+  }
+}
+
+async function openOld(place: StorePlace): Promise<{ old: Storage; isSalvaged: boolean }> {
+  try {
+    return { old: place.openLog(), isSalvaged: false };
+  } catch (error) {
+    if (LatticeError.from(error).code !== "corrupt" || place.salvageLog === undefined) throw error;
+    return { old: await place.salvageLog(), isSalvaged: true };
   }
 }
 
@@ -154,13 +163,15 @@ class Rebuild {
   }
 
   /** Copies the rest from the log of the closed store, and closes the new files. */
-  async finish(old: Storage): Promise<RebuiltLog> {
+  async finish(old: Storage, { isSalvaged }: { isSalvaged: boolean }): Promise<RebuiltLog> {
     const total = headWseq(old) ?? 0;
     while (await this.#step(old, { total }));
     const copy = this.#copy!;
     this.#records!.end(total);
     await this.#write(copy, this.#records!);
     await this.#options.plan.end?.(old, copy);
+    // Nothing shows whether the last records were on such a page.
+    if (isSalvaged) copy.noteLost("whatever was on the damaged pages of the file");
     const lost = copy.finish(old);
     await this.#target!.flush();
     await this.#target!.close();

@@ -93,7 +93,9 @@ export function toLatticeError(error: unknown, fault: Fault): LatticeError {
     const advice = 'raise "ulimit -Hn", or LimitNOFILE of the service';
     return new LatticeError("resource-exhausted", `${at}: too many open files; ${advice}`, options);
   }
-  if (DAMAGED.has(code)) return new LatticeError("corrupt", `${at} is damaged: ${text}`, options);
+  const details = { ...options.details, ...(fault.where !== undefined && { part: fault.where }) };
+  if (DAMAGED.has(code))
+    return new LatticeError("corrupt", `${at} is damaged: ${text}`, { ...options, details });
   return new LatticeError("internal", `${at}: ${text}`, options);
 }
 

@@ -77,10 +77,15 @@ export class LmdbFile implements TableSource, IdleFile {
   }
 
   static open(options: LmdbFileOptions): LmdbFile {
-    const { path, isShared = false, checksums = false, verifiedBytesMax = Infinity } = options;
+    const {
+      path,
+      isShared = false,
+      checksums = false,
+      verifiedBytesMax = checksums ? Infinity : 0,
+    } = options;
     try {
       const isNew = !isShared && prepareFile(path);
-      if (checksums && !isNew && statSync(path).size <= verifiedBytesMax) verifyFile(path);
+      if (!isNew && !isShared && statSync(path).size <= verifiedBytesMax) verifyFile(path);
       else if (!isNew && !isShared) verifyTableList(path);
       const file = new LmdbFile(options);
       if (isNew && options.sync) syncDirectory(dirname(path));

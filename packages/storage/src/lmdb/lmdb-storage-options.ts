@@ -13,7 +13,10 @@ export interface LmdbStorageOptions {
    * something wrong, and so does every use after it. Default: false.
    */
   readonly checksums?: boolean;
-  /** With checksums, opening verifies a file up to this size completely. Default: any size. */
+  /**
+   * Opening verifies a file up to this size completely. With a journal, it verifies any file that was not closed, or is known to be
+   * damaged. Default: 2 MiB with a journal, and otherwise any size with checksums.
+   */
   readonly verifiedBytesMax?: number;
   /** Called once if an open storage with checksums finds damage, just before the error is thrown. */
   readonly onDamage?: (error: LatticeError) => void;

@@ -33,12 +33,23 @@ import {
   MAP_RENEWAL_BYTES,
   OVERLAY_BYTES_MAX,
   SPARE_MAP_BYTES,
+  VERIFIED_BYTES_MAX,
   VIEW_COUNT_MAX,
 } from "../limits.ts";
 import type { CheckpointedStorage, StorageSize, Table, TableReader } from "../storage.ts";
 import { Transactor } from "../transactor.ts";
 import { defragmentFile } from "./defragment-file.ts";
-import { Journal, removeJournal } from "./journal/journal.ts";
+import { copyFiles } from "./copy-files.ts";
+import {
+  assertNoKnownDamage,
+  clearSuspect,
+  isSuspect,
+  markSuspect,
+  noteDamage,
+  stampOf,
+} from "./damage/suspect-mark.ts";
+import { verifyClosed } from "./damage/verify-closed.ts";
+import { Journal, journalPath, removeJournal } from "./journal/journal.ts";
 import { LmdbFile } from "./lmdb-file.ts";
 import type { LmdbStorage, LmdbStorageOptions } from "./lmdb-storage-options.ts";
 import { LmdbView } from "./lmdb-view.ts";
@@ -49,7 +60,7 @@ import { syncInBackground } from "./journal/sync-in-background.ts";
 import { verifyInSteps } from "./checksums/verify-file.ts";
 
 /** Files that this process has open. Two overlays over one file would not see each other. */
-const openPaths = new Set<string>();
+const openPaths = new Map<string, OverlaidLmdb>();
 
 /**
  * Opens a storage. Unless it verifies the file, this takes milliseconds at any size, because it reads only the journal. Throws `in-use`,
@@ -64,13 +75,31 @@ export function openLmdbStorage(options: LmdbStorageOptions): LmdbStorage & Chec
   const path = resolve(options.path);
   if (openPaths.has(path))
     throw new LatticeError("in-use", `${path} is open already`, { details: { file: path } });
-  openPaths.add(path);
+  const storage = new OverlaidLmdb({ ...options, path });
+  openPaths.set(path, storage);
+  return storage;
+}
+
+/**
+ * Checks a storage in small steps, whether or not this process has it open. Rejects with `corrupt`, and so does the next opening
+ * of one with a journal. If it is opened meanwhile, a rejection may be wrong.
+ */
+export async function verifyLmdbStorage(path: string): Promise<void> {
+  const storage = openPaths.get(resolve(path));
+  if (storage !== undefined) return await storage.verify();
+  const stamp = stampOf(path);
   try {
-    return new OverlaidLmdb({ ...options, path });
+    await verifyClosed(path);
+    if (!openPaths.has(resolve(path))) clearSuspect(path);
   } catch (error) {
-    openPaths.delete(path);
+    if (LatticeError.from(error).code === "corrupt") noteDamage(resolve(path), error, stamp);
     throw error;
   }
+}
+
+/** Copies a storage as a crash would leave it now. If this process has it open, it stays in use. The copy is on disk afterwards. */
+export function copyLmdbStorage(from: string, to: string): Promise<void> {
+  return openPaths.get(resolve(from))?.copyTo(to) ?? copyFiles(from, to);
 }
 
 /** Deletes the database, its lock and its journal, if they exist. */
@@ -79,16 +108,13 @@ export function removeLmdbStorage(path: string): void {
   // The journal comes last, because without the database it is never replayed.
   rmSync(path, { force: true });
   rmSync(`${path}-lock`, { force: true });
+  clearSuspect(path);
   removeJournal(journalPath(path));
 }
 
 /** Deletes the journal of a database that was last closed with `isMovedAfterClose`, and so has all its rows. */
 export function removeLmdbJournal(path: string): void {
   removeJournal(journalPath(path));
-}
-
-function journalPath(path: string): string {
-  return `${path.replace(/\.db$/, "")}.journal`;
 }
 
 class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
@@ -120,7 +146,8 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       frameBytesMax: FRAME_BYTES_MAX,
       inPlaceBytesMax: IN_PLACE_BYTES_MAX,
       checksums: false,
-      verifiedBytesMax: Infinity,
+      verifiedBytesMax:
+        options.durability === "journal" ? VERIFIED_BYTES_MAX : options.checksums === true ? Infinity : 0,
       onDamage: () => undefined,
       remedy: "",
       spareMapBytes: SPARE_MAP_BYTES,
@@ -234,6 +261,13 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     }
   }
 
+  async copyTo(path: string): Promise<void> {
+    while (this.#merger.background) await this.#merger.background;
+    using view = this.view();
+    await copyFiles(this.#options.path, path);
+    view.assertOpen();
+  }
+
   view(): LmdbView {
     this.#transactor.assertReadable();
     if (this.#views.size >= VIEW_COUNT_MAX) {
@@ -273,7 +307,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   }
 
   #openFile(): LmdbFile {
-    const { durability, closesIdleFile } = this.#options;
+    const { path, durability, closesIdleFile } = this.#options;
     try {
       const onOpened = () => this.#lock?.opened();
       // Closing LMDB ends the lock on its file too.
@@ -284,8 +318,20 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
         this.#transactor.fail(error);
         this.#options.onDamage(error);
       };
-      return LmdbFile.open({ ...this.#options, sync: durability !== "lazy", onOpened, onDamage, whenIdle });
+      if (this.#hasJournal) assertNoKnownDamage(path);
+      const verifiedBytesMax =
+        this.#hasJournal && isSuspect(path) ? Infinity : this.#options.verifiedBytesMax;
+      if (this.#hasJournal) markSuspect(path);
+      return LmdbFile.open({
+        ...this.#options,
+        sync: durability !== "lazy",
+        verifiedBytesMax,
+        onOpened,
+        onDamage,
+        whenIdle,
+      });
     } catch (error) {
+      if (!existsSync(path)) clearSuspect(path);
       this.#lock?.release();
       throw error;
     }
@@ -421,6 +467,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       for (const view of this.#views) view.close();
       await this.#file.close();
       this.#journal?.close();
+      if (this.#hasJournal && !this.#file.damage) clearSuspect(this.#options.path);
       this.#lock?.release();
       openPaths.delete(this.#options.path);
     }

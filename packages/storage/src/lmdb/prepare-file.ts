@@ -17,13 +17,7 @@ import {
 import { dirname } from "node:path";
 import { isOutOfRoom, LatticeError } from "@lattice/model";
 import { makeDirectory } from "../durable-files.ts";
-import { readMetas } from "./pages/meta-pages.ts";
-
-/**
- * LMDB may never write pages at the end of the file that were freed in the transaction that created them. It
- * reuses them soon, so this is more than enough.
- */
-const UNWRITTEN_BYTES_MAX = 4 << 20;
+import { readMetas, UNWRITTEN_BYTES_MAX } from "./pages/meta-pages.ts";
 
 /** LMDB maps its lock file. If the disk has no space for one of its pages, a write to it crashes the process. */
 const LOCK_BYTES = 16 << 10;

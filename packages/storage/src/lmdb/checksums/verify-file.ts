@@ -85,7 +85,7 @@ function newestMeta(fd: number): Meta {
   return newer;
 }
 
-function treesOf(pages: PageReader, meta: Meta): Map<string, Tree> {
+export function treesOf(pages: PageReader, meta: Meta): Map<string, Tree> {
   const trees = new Map<string, Tree>();
   for (const { key, value } of pages.rows(meta.databases, { hasTrees: true })) {
     const tree = value.length === TREE_BYTES ? decodeTree(value) : undefined;

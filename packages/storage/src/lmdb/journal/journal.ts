@@ -192,10 +192,16 @@ export class Journal {
     for (let at = this.#bytes + PAGE_BYTES; at < file.length; at += PAGE_BYTES) {
       const header = decodeHeader(file, at);
       if (header?.generation === this.#generation && isWhole(file, header, this.#salt)) {
-        throw new LatticeError("corrupt", `${this.#path} is damaged at byte ${this.#bytes}`);
+        throw new LatticeError("corrupt", `${this.#path} is damaged at byte ${this.#bytes}`, {
+          details: { part: "journal" },
+        });
       }
     }
   }
+}
+
+export function journalPath(path: string): string {
+  return `${path.replace(/\.db$/, "")}.journal`;
 }
 
 export function removeJournal(path: string): void {

@@ -32,6 +32,12 @@ export const HEADER_BYTES = 24;
 export const TREE_BYTES = 48;
 export const META_COUNT = 2;
 
+/**
+ * LMDB may never write pages at the end of the file that were freed in the transaction that created them. It
+ * reuses them soon, so this is more than enough.
+ */
+export const UNWRITTEN_BYTES_MAX: number = 4 << 20;
+
 const META_BYTES = 160;
 const MAGIC = 0xbeefc0de;
 const VERSION = 2;
@@ -49,6 +55,14 @@ export function readMetas(fd: number): readonly [Meta, Meta] | undefined {
   return second.transaction > first.transaction ? [second, first] : [first, second];
 }
 
+/** Both of a file whose start may be damaged, whatever their marks say. */
+export function guessMetas(fd: number): Meta[] {
+  const sizes = Array.from({ length: 9 }, (_, at) => PAGE_BYTES_MIN << at);
+  const pageBytes = sizes.find((at) => readMeta(fd, at)?.pageBytes === at) ?? readMeta(fd, 0)?.pageBytes;
+  if (pageBytes === undefined) return [];
+  return [0, pageBytes].map((at) => decodeMeta(readMetaPage(fd, at), pageBytes));
+}
+
 export function decodeTree(bytes: Buffer): Tree {
   return {
     flags: bytes.readUInt16LE(4),
@@ -64,14 +78,23 @@ export function readU64(bytes: Buffer, at: number): number {
 }
 
 function readMeta(fd: number, at: number): Meta | undefined {
-  const bytes = Buffer.alloc(HEADER_BYTES + META_BYTES);
-  if (readSync(fd, bytes, 0, bytes.length, at) < bytes.length) return undefined;
+  const bytes = readMetaPage(fd, at);
   const meta = bytes.subarray(HEADER_BYTES);
   const isMeta = (bytes.readUInt16LE(18) & IS_META) !== 0;
   if (!isMeta || meta.readUInt32LE(0) !== MAGIC || (meta.readUInt32LE(4) & 0xffff) !== VERSION)
     return undefined;
   const pageBytes = meta.readUInt32LE(24);
-  if (!isPageSize(pageBytes)) return undefined;
+  return isPageSize(pageBytes) ? decodeMeta(bytes, pageBytes) : undefined;
+}
+
+/** Zeros if the file ends before. */
+function readMetaPage(fd: number, at: number): Buffer {
+  const bytes = Buffer.alloc(HEADER_BYTES + META_BYTES);
+  return readSync(fd, bytes, 0, bytes.length, at) < bytes.length ? bytes.fill(0) : bytes;
+}
+
+function decodeMeta(page: Buffer, pageBytes: number): Meta {
+  const meta = page.subarray(HEADER_BYTES);
   return {
     pageBytes,
     free: decodeTree(meta.subarray(24)),

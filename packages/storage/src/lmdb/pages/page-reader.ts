@@ -10,10 +10,17 @@
  *
  * Offsets count from the end of the header, and nodes begin at even ones.
  */
-import { readSync } from "node:fs";
+import { fstatSync, readSync } from "node:fs";
 import { compareBytes } from "@lattice/model";
 import { damage } from "../fault.ts";
-import { HEADER_BYTES, META_COUNT, readU64, type Meta, type Tree } from "./meta-pages.ts";
+import {
+  HEADER_BYTES,
+  META_COUNT,
+  readU64,
+  UNWRITTEN_BYTES_MAX,
+  type Meta,
+  type Tree,
+} from "./meta-pages.ts";
 
 export interface PageRow {
   readonly key: Buffer;
@@ -33,6 +40,7 @@ interface Walk extends Required<TreeKind> {
   last: Buffer | undefined;
   /** A branch says that the next key is not below this one. */
   floor: Buffer | undefined;
+  readonly skipsDamage: boolean;
 }
 
 const [BRANCH, LEAF, OVERFLOW] = [1, 2, 4];
@@ -53,6 +61,8 @@ export class PageReader {
   constructor(fd: number, meta: Meta) {
     this.#fd = fd;
     this.#meta = meta;
+    if (meta.lastPage * meta.pageBytes > fstatSync(fd).size + UNWRITTEN_BYTES_MAX)
+      throw damage("it is incomplete");
     this.#used = new Uint8Array(meta.lastPage + 1).fill(1, 0, META_COUNT);
   }
 
@@ -68,9 +78,40 @@ export class PageReader {
     const { root, depth, pageCount, rowCount } = tree;
     if ((root === undefined) !== (depth === 0) || depth > DEPTH_MAX || pageCount > this.#used.length)
       throw damage("the description of a tree is wrong");
-    const walk: Walk = { compare, hasTrees, rowCount: 0, last: undefined, floor: undefined };
+    const walk: Walk = {
+      compare,
+      hasTrees,
+      rowCount: 0,
+      last: undefined,
+      floor: undefined,
+      skipsDamage: false,
+    };
     if (root !== undefined) for (const leaf of this.#leaves(root, depth, walk)) yield* leaf;
     if (walk.rowCount !== rowCount) throw damage(`a tree has ${walk.rowCount} of ${rowCount} rows`);
+  }
+
+  /** Like `rows`, but leaves out what is on damaged pages, or below them. */
+  *soundRows({ root, depth }: Tree): Generator<PageRow, void> {
+    const walk: Walk = {
+      compare: compareBytes,
+      hasTrees: false,
+      rowCount: 0,
+      last: undefined,
+      floor: undefined,
+      skipsDamage: true,
+    };
+    if (root !== undefined && depth <= DEPTH_MAX)
+      for (const leaf of this.#below(root, depth, walk)) yield* leaf;
+  }
+
+  *#below(number: number, depth: number, walk: Walk): Generator<readonly PageRow[], void> {
+    const { last } = walk;
+    try {
+      yield* this.#leaves(number, depth, walk);
+    } catch (error) {
+      if (!walk.skipsDamage) throw error;
+      walk.last = last;
+    }
   }
 
   *#leaves(number: number, depth: number, walk: Walk): Generator<readonly PageRow[], void> {
@@ -81,11 +122,11 @@ export class PageReader {
     if (kind === LEAF) return yield nodes.map((at) => this.#row(page, at, walk, number));
     for (const [index, at] of nodes.entries()) {
       // The first key of a branch means nothing.
-      if (index > 0) {
+      if (index > 0 && !walk.skipsDamage) {
         walk.floor = keyOf(page, at);
         if (walk.compare(walk.last!, walk.floor) >= 0) throw wrongPage(number);
       }
-      yield* this.#leaves(page.readUIntLE(at, 6), depth - 1, walk);
+      yield* this.#below(page.readUIntLE(at, 6), depth - 1, walk);
     }
   }
 
