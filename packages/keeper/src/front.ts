@@ -15,8 +15,8 @@ import {
 import { FIRST_FRAME_FIELDS_MAX, FIRST_FRAME_WAIT_MS } from "./limits.ts";
 import type { Team } from "./team/team.ts";
 
-export interface Teams {
-  /** Opens the team of a store if one of the passes may do that. Undefined if not, or if there is no such store. */
+export interface TeamFinder {
+  /** Opens the team of a store if one of the passes may do that. Undefined if not, if it bars one, or if there is no such store. */
   find(genesisHash: string, passes: readonly Uint8Array[]): Promise<Team | undefined>;
   opened(): Iterable<Team>;
 }
@@ -27,7 +27,7 @@ interface Route {
   refuse(channel: Channel): unknown;
 }
 
-export function serveTeams(transport: Transport, teams: Teams, clock: Clock): void {
+export function serveTeams(transport: Transport, teams: TeamFinder, clock: Clock): void {
   for (const [protocol, route] of Object.entries(routesTo(teams, clock))) {
     transport.handle(protocol, (given) => {
       // The peer is gone or does not speak the protocol, or its team cannot open now. A refusal would say that the team is not here.
@@ -36,7 +36,7 @@ export function serveTeams(transport: Transport, teams: Teams, clock: Clock): vo
   }
 }
 
-function routesTo(teams: Teams, clock: Clock): Record<string, Route> {
+function routesTo(teams: TeamFinder, clock: Clock): Record<string, Route> {
   return {
     [SYNC_PROTOCOL]: {
       find: (first, { peer }) => {

@@ -1,7 +1,14 @@
+export type { Limits, Terms } from "./accounts/customers.ts";
+export { decodeGrant, makeToken, type Grant, type KeeperAddress } from "./accounts/grant.ts";
+export type { AccountFigures } from "./accounts/operator.ts";
+export { findDamage } from "./disk/check-team.ts";
+export { backupsIn } from "./disk/directory-backup.ts";
 export { KeeperDirectory, readRecords } from "./disk/keeper-directory.ts";
+export { TERMS_FILE } from "./disk/layout.ts";
 export { replaceFile } from "./disk/replace-file.ts";
-export { makeToken, type Grant, type KeeperAddress } from "./grant.ts";
-export { TEAM_TABLES, type KeeperDisk } from "./keeper-disk.ts";
+export { readSealed, writeSealed } from "./disk/sealed-file.ts";
+export { TEAM_TABLES, type KeeperDisk, type Lasting } from "./keeper-disk.ts";
 export { Keeper, type KeeperFigures, type KeeperOptions } from "./keeper.ts";
 export type { TeamRecord } from "./team-record.ts";
-export { KEEPER_PORT } from "@lattice/node/internal/keeper";
+export type { BackupReport, TeamProblem } from "./upkeep.ts";
+export { decodeKeeperToken, KEEPER_PORT } from "@lattice/node/internal/keeper";

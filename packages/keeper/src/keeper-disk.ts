@@ -1,26 +1,49 @@
 /** The port to where a keeper has its teams. */
 import type { BlobStorage } from "@lattice/files";
 import type { StorePlace } from "@lattice/kernel";
-import type { StoreId } from "@lattice/model";
+import type { LatticeError, StoreId } from "@lattice/model";
 import { INVENTORY_TABLES } from "@lattice/node";
 import type { Storage } from "@lattice/storage";
+import type { Terms } from "./accounts/customers.ts";
 import type { TeamRecord } from "./team-record.ts";
+import type { Bar } from "./team/bars.ts";
 
 export const DEPOSITS_TABLE = "deposits";
 /** Those of `TeamDisk.inventory`. */
 export const TEAM_TABLES: readonly string[] = [...INVENTORY_TABLES, DEPOSITS_TABLE];
 
 export interface KeeperDisk {
-  records(): TeamRecord[];
+  records(onUnusable?: (id: string) => void): TeamRecord[];
   /** Also true for a team whose record is unusable. */
   has(id: string): boolean;
   /** Creates the team if necessary. Resolves when the record is durable. Calls for one team must not overlap. */
   write(record: TeamRecord): Promise<void>;
-  open(id: string): TeamDisk;
+  /** `onDamage` is called if a read finds any. The team must then close. */
+  open(id: string, onDamage: (error: LatticeError) => void): TeamDisk;
   /** The team must be closed. Its backup stays. */
   remove(id: string): Promise<void>;
+  /**
+   * Returns one line for each damaged file. With `repairs`, the team must be closed, and its next opening keeps what is sound.
+   * Without it, the team may be in use, and a line may then be wrong.
+   */
+  check(id: string, how: Checking & { readonly repairs: boolean }): Promise<string[]>;
+  /** What must not go back in time. A write reaches all backups at once. Writes of one kind must not overlap. */
+  readonly terms: Lasting<Terms>;
+  barsOf(id: string): Lasting<Bar>;
+  freeBytes(): number;
   /** Undefined if the keeper makes no backups. */
   readonly backup?: Backup | undefined;
+}
+
+export interface Checking {
+  readonly withFiles: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface Lasting<Item> {
+  read(): Item[];
+  /** `onSaved` is called before the backups get it, which can take long. */
+  write(items: readonly Item[], onSaved?: () => void): Promise<void>;
 }
 
 export interface TeamDisk {
@@ -32,7 +55,17 @@ export interface TeamDisk {
 export interface Backup {
   /** Whether the team has not been open since its last copy. */
   has(id: string): boolean;
-  /** The team must be closed. A crash leaves the old copy or the new one. */
-  copy(id: string): Promise<void>;
+  /** The team may be open, but must not open or close meanwhile. A crash leaves the old copy, and so does damage, for which it throws `corrupt`. */
+  copy(id: string, how: { readonly sharesNothing: boolean }): Promise<void>;
+  copyTerms(): Promise<void>;
+  /** Returns one line for each damaged file of the newest copy. A line may be wrong if that is replaced meanwhile. */
+  check(id: string, signal: AbortSignal): Promise<string[]>;
+  /** Gives a closed team the sound parts of files that it lacks. It frees those that it does not need. */
+  refill(id: string): Promise<void>;
+  /** Also from the earlier generations. */
   remove(id: string): Promise<void>;
+  /** When the newest generation was made; 0 if there is none. */
+  generationMs(): number;
+  /** Keeps the present copies as a generation, and deletes the oldest. Returns its directory. */
+  addGeneration(nowMs: number): Promise<string>;
 }

@@ -1,77 +1,81 @@
-/**
- * Stores and syncs the encrypted stores of many teams (keepers.md). Service.
- *
- * Invariants
- *  1. All that opens, closes, copies or removes a team runs in that team's turn.
- *  2. A team's record says that it is open before it takes anything in. So after a crash, no member is refused for an old record.
- *  3. The keeper never dials, and never writes to a store.
- */
+/** Stores and syncs the encrypted stores of many teams (keepers.md). It never dials, and never writes to a store. Service. */
 import { LatticeError, toHex, type PubKey } from "@lattice/model";
 import type { Channel } from "@lattice/net";
-import {
-  accept,
-  errorLog,
-  hangUp,
-  KEEP_PROTOCOL,
-  readFirst,
-  refuse,
-  Turns,
-  type Logged,
-} from "@lattice/node/internal/keeper";
+import { accept, hangUp, KEEP_PROTOCOL, readFirst, refuse } from "@lattice/node/internal/keeper";
 import { keepers } from "@lattice/proto";
+import { Customers, type Limits } from "./accounts/customers.ts";
+import type { Grant } from "./accounts/grant.ts";
+import { assertRoomForTeam, judgeRequest } from "./accounts/keep-request.ts";
+import { Operator } from "./accounts/operator.ts";
+import { Registry } from "./accounts/registry.ts";
+import { Alarms } from "./alarms.ts";
 import { serveTeams } from "./front.ts";
-import type { Grant } from "./grant.ts";
-import { assertRoomForTeam, judgeRequest } from "./keep-request.ts";
-import { IDLE_MS, OPEN_TEAMS_MAX, RELEASED_KEEP_MS, SWEEP_MS } from "./limits.ts";
-import { Registry } from "./registry.ts";
-import { passOf, type TeamRecord } from "./team-record.ts";
-import { Team, type TeamOptions } from "./team/team.ts";
+import { IDLE_MS, LOGGED_REFUSALS_MAX, SWEEP_MS } from "./limits.ts";
+import { passOf } from "./team-record.ts";
+import type { Team } from "./team/team.ts";
+import { Teams, type TeamsOptions } from "./teams.ts";
+import { Upkeep, type BackupReport, type TeamProblem } from "./upkeep.ts";
 
-export interface KeeperOptions extends Omit<TeamOptions, "registry" | "idleMs" | "onIdle" | "onStanding"> {
+export interface KeeperOptions extends TeamsOptions {
   /** It signs the tokens. */
   readonly tokenKey: PubKey;
   /** These identities need no token. Each is an account with these limits. */
-  readonly allowList?:
-    | (Pick<Grant, "quotaBytes" | "teamCountMax"> & { readonly keys: readonly PubKey[] })
-    | undefined;
-  /** Default: a minute. */
-  readonly idleMs?: number | undefined;
-  /** Default: 500. */
-  readonly openTeamsMax?: number | undefined;
+  readonly allowList?: (Limits & { readonly keys: readonly PubKey[] }) | undefined;
 }
 
 export interface KeeperFigures {
   readonly teamCount: number;
   readonly openTeamCount: number;
+  /** Those that still lack what damage has taken. */
+  readonly damagedTeamCount: number;
   readonly sessionCount: number;
   readonly accountCount: number;
   readonly fullAccountCount: number;
   readonly usedBytes: number;
-  /** Since the start. */
+  readonly isDiskFull: boolean;
+  /** This and the next three count from the start. */
   readonly openedCount: number;
   readonly failedOpeningCount: number;
+  readonly damageCount: number;
+  /** Of requests to add a team. */
+  readonly refusalCount: number;
   /** When the last round of backups that had no error began; 0 if there was none. */
   readonly backupMs: number;
 }
 
+type Judged = ReturnType<typeof judgeRequest>;
+
 export class Keeper implements AsyncDisposable {
   readonly #options: KeeperOptions;
-  readonly #logged: Logged;
-  readonly #registry = new Registry();
-  readonly #turns = new Turns();
-  readonly #open = new Map<string, Team>();
+  readonly #registry: Registry;
+  readonly #teams: Teams;
+  readonly #upkeep: Upkeep;
+  readonly #alarms: Alarms;
   readonly #allowed = new Map<string, Grant>();
-  readonly #counts = { openedCount: 0, failedOpeningCount: 0, backupMs: 0 };
-  #openingCount = 0;
+  /** The teams without a usable record. */
+  readonly #unusable: string[] = [];
+  #refusalCount = 0;
+  #logged = { minute: 0, count: 0 };
   #cancelSweep: () => void;
   #closed: Promise<void> | undefined;
+
+  readonly operator: Operator;
 
   /** It takes channels from now on, and closes the transport when it closes. */
   constructor(options: KeeperOptions) {
     const { disk, transport, clock, allowList } = options;
+    const registry = new Registry(new Customers(disk.terms.read()));
+    const teams = new Teams(registry, options);
     this.#options = options;
-    this.#logged = errorLog(options.log);
-    for (const record of disk.records()) this.#registry.put(record);
+    this.#registry = registry;
+    this.#teams = teams;
+    this.#upkeep = new Upkeep(registry, teams, options);
+    this.operator = new Operator(registry, teams, options);
+    // A backup may have a team that was deleted later.
+    for (const record of disk.records((id) => this.#unusable.push(id)))
+      if (registry.customers.isDeleted(record.id, record.grant))
+        void teams.inTurn(record.id, () => teams.drop(record.id)).catch(() => undefined);
+      else registry.put(record);
     for (const key of allowList?.keys ?? []) {
       const { quotaBytes, teamCountMax } = allowList!;
       const grant = {
@@ -82,11 +86,12 @@ export class Keeper implements AsyncDisposable {
         expiresMs: 0,
       };
       this.#allowed.set(grant.account, grant);
-      this.#registry.noteGrant(grant);
+      registry.noteGrant(grant);
     }
+    this.#alarms = new Alarms(registry, teams, options);
     serveTeams(
       transport,
-      { find: (hash, passes) => this.#find(hash, passes), opened: () => this.#open.values() },
+      { find: (hash, passes) => this.#find(hash, passes), opened: () => teams.open.values() },
       clock,
     );
     transport.handle(KEEP_PROTOCOL, (channel) => void this.#answer(channel));
@@ -94,38 +99,38 @@ export class Keeper implements AsyncDisposable {
   }
 
   figures(): KeeperFigures {
-    const accounts = this.#registry.accounts();
+    const [accounts, { open, counts, diskRoomBytes }] = [this.#registry.accounts(), this.#teams];
+    const unusable = this.#unusable.filter((id) => this.#options.disk.has(id));
     return {
-      ...this.#counts,
+      ...counts,
+      refusalCount: this.#refusalCount,
+      backupMs: this.#upkeep.backupMs,
       teamCount: this.#registry.size,
-      openTeamCount: this.#open.size,
-      sessionCount: this.#open.values().reduce((sum, team) => sum + team.sessionCount, 0),
+      openTeamCount: open.size,
+      damagedTeamCount:
+        this.#registry.teams().filter(({ damagedMs }) => damagedMs !== undefined).length +
+        unusable.filter((id) => this.#registry.get(id) === undefined).length,
+      sessionCount: open.values().reduce((sum, team) => sum + team.sessionCount, 0),
       accountCount: accounts.length,
       fullAccountCount: accounts.filter(({ grant, usedBytes }) => usedBytes >= grant.quotaBytes).length,
       usedBytes: accounts.reduce((sum, { usedBytes }) => sum + usedBytes, 0),
+      isDiskFull: diskRoomBytes <= 0,
     };
   }
 
-  /** Drops the teams whose time is up, and backs up those that have changed. An open team closes for that. Never rejects. */
-  async sweep(): Promise<void> {
-    const { clock, disk, log } = this.#options;
-    const startMs = clock.now();
-    let hasFailed = false;
-    for (const { id } of this.#registry.teams()) {
-      if (this.#closed !== undefined) return;
-      await this.#turns
-        .take(id, () => this.#tend(id))
-        .catch((error: unknown) => {
-          hasFailed = true;
-          log?.("warn", "cannot drop or back up a team", {
-            team: id,
-            text: LatticeError.from(error).message,
-          });
-        });
-    }
-    if (hasFailed || disk.backup === undefined) return;
-    this.#counts.backupMs = startMs;
-    log?.("info", "backup complete", { teams: this.#registry.size });
+  /** Drops the teams whose time is up, scrubs those that are due, and backs up those that have changed. Never rejects. */
+  sweep(): Promise<void> {
+    return this.#upkeep.sweep();
+  }
+
+  /** See `Upkeep`. */
+  verify(): Promise<TeamProblem[]> {
+    return this.#upkeep.verify();
+  }
+
+  /** Backs up all teams now, and keeps that as a generation. */
+  backUp(): Promise<BackupReport> {
+    return this.#upkeep.backUp({ isAsked: true });
   }
 
   /** Can be called twice. */
@@ -139,8 +144,9 @@ export class Keeper implements AsyncDisposable {
 
   async #close(): Promise<void> {
     this.#cancelSweep();
-    await this.#turns.idle();
-    await Promise.all([...this.#open.keys()].map((id) => this.#closeSoon(id)));
+    this.#alarms.stop();
+    await this.#teams.end();
+    await this.#upkeep.idle();
     await this.#options.transport.close();
   }
 
@@ -148,156 +154,88 @@ export class Keeper implements AsyncDisposable {
     const record = this.#registry.ofStore(genesisHash);
     if (record === undefined) return undefined;
     if (!record.isOpen && !passes.some((pass) => record.passes.includes(passOf(pass)))) return undefined;
-    return await this.#turns.take(
-      record.id,
-      async () => this.#registry.get(record.id) && (await this.#opened(record.id)),
-    );
+    const team = await this.#teams.reach(record.id);
+    return team?.bars(passes) === true ? undefined : team;
   }
 
   async #answer(channel: Channel): Promise<void> {
-    const { clock, transport, tokenKey } = this.#options;
+    const { clock, transport, tokenKey, log } = this.#options;
+    const peer = toHex(channel.peer);
+    let account: string | undefined;
     try {
       const { first: request } = await readFirst(channel, keepers.KeepRequest, clock);
-      const judge = {
+      const judged = judgeRequest(request, {
         identity: transport.self,
         tokenKey,
         nowMs: clock.now(),
-        allowed: this.#allowed.get(toHex(channel.peer)),
-      };
-      const judged = judgeRequest(request, judge);
-      await this.#turns.take(judged.id, () => this.#take(judged, channel.peer));
+        allowed: this.#allowed.get(peer),
+      });
+      ({ account } = judged.grant);
+      await this.#teams.inTurn(judged.id, () => this.#take(judged, channel.peer));
       await accept(channel, transport.addresses().join(" "));
       await hangUp(channel, clock);
     } catch (error) {
-      await refuse(channel, forPeer(error), clock);
+      const refusal = forPeer(error);
+      this.#refusalCount += 1;
+      if (this.#mayLogRefusal())
+        log?.("info", "a request to add a team is refused", {
+          peer,
+          ...(account && { account }),
+          text: LatticeError.from(error).message,
+        });
+      await refuse(channel, refusal, clock);
     }
   }
 
   /** A team stays on trial until its log names this keeper. Anybody may know a genesis, so the latest request wins until then. */
-  async #take({ id, genesis, grant }: ReturnType<typeof judgeRequest>, peer: PubKey): Promise<void> {
-    const known = this.#registry.get(id) && (await this.#opened(id));
+  async #take({ id, genesis, grant }: Judged, peer: PubKey): Promise<void> {
+    this.#registry.customers.assertMayAdd(id, grant);
+    const known = this.#registry.get(id) && (await this.#teams.opened(id));
     if (known === undefined || known.isOnTrial) return await this.#takeOnTrial({ id, genesis, grant }, peer);
     const record = this.#registry.get(id)!;
     if (known.isRootLost) await known.begin(genesis, peer);
-    if (!known.isAdmin(peer)) return;
+    if (!known.isAdmin(peer) || known.bars([peer])) return;
     if (record.grant.account !== grant.account) assertRoomForTeam(this.#registry.accountOf(grant));
-    await this.#save({ ...this.#registry.get(id)!, grant });
+    await this.#teams.save({ ...this.#registry.get(id)!, grant });
+    known.noteLimits();
   }
 
-  async #takeOnTrial({ id, genesis, grant }: ReturnType<typeof judgeRequest>, peer: PubKey): Promise<void> {
+  async #takeOnTrial({ id, genesis, grant }: Judged, peer: PubKey): Promise<void> {
     const { clock, disk, log } = this.#options;
     if (this.#registry.get(id)?.grant.account !== grant.account)
       assertRoomForTeam(this.#registry.accountOf(grant));
-    await this.#closeTeam(id);
+    if (this.#teams.diskRoomBytes <= 0)
+      throw new LatticeError("resource-exhausted", "its disk is full: tell its operator");
+    await this.#teams.close(id);
     // A team whose record is unusable still has its data.
     const isNew = !disk.has(id);
     const [registrant, activeMs] = [toHex(peer), clock.now()];
-    this.#registry.put({ id, grant, stores: [id], passes: [], bytes: 0, isOpen: true, registrant, activeMs });
+    const known = this.#registry.get(id);
+    this.#registry.put({
+      id,
+      grant,
+      stores: [id],
+      passes: [],
+      bytes: 0,
+      isOpen: true,
+      registrant,
+      activeMs,
+      ...(isNew ? { scrubbedMs: activeMs, isChecked: true } : { isChecked: known?.isChecked }),
+    });
     try {
-      await (await this.#opened(id)).begin(genesis, peer);
+      await (await this.#teams.opened(id)).begin(genesis, peer);
     } catch (error) {
-      if (isNew) await this.#drop(id);
+      if (isNew) await this.#teams.drop(id);
       throw error;
     }
     log?.("info", "team added", { team: id, account: grant.account });
   }
 
-  async #opened(id: string): Promise<Team> {
-    const { idleMs = IDLE_MS, log } = this.#options;
-    const known = this.#open.get(id);
-    if (known !== undefined) return known.touched();
-    if (this.#closed !== undefined) throw new LatticeError("unavailable", "it is stopping: try again");
-    this.#openingCount += 1;
-    try {
-      this.#makeRoom();
-      await this.#save({ ...this.#registry.get(id)!, isOpen: true });
-      const onIdle = (): void => void this.#closeSoon(id, { ifIdle: true });
-      const onStanding = (): void => void this.#saveSoon(id);
-      const team = await Team.open(id, {
-        ...this.#options,
-        registry: this.#registry,
-        idleMs,
-        onIdle,
-        onStanding,
-      });
-      this.#open.set(id, team);
-      this.#counts.openedCount += 1;
-      return team;
-    } catch (error) {
-      this.#counts.failedOpeningCount += 1;
-      log?.("warn", "cannot open a team", { team: id, text: LatticeError.from(error).message });
-      throw error;
-    } finally {
-      this.#openingCount -= 1;
-    }
-  }
-
-  #makeRoom(): void {
-    const { openTeamsMax = OPEN_TEAMS_MAX } = this.#options;
-    if (this.#open.size + this.#openingCount <= openTeamsMax) return;
-    const unused = this.#open
-      .entries()
-      .find(([id, team]) => team.sessionCount === 0 && !team.isOnTrial && !this.#turns.isTaken(id));
-    if (unused === undefined)
-      throw new LatticeError("unavailable", "too many teams are active: try again later");
-    void this.#closeSoon(unused[0]);
-  }
-
-  #closeSoon(id: string, { ifIdle = false } = {}): Promise<void> {
-    const close = async (): Promise<void> => {
-      if (!ifIdle || this.#open.get(id)?.isIdle === true) await this.#closeTeam(id);
-    };
-    return this.#turns.take(id, close).catch(this.#logged("close a team"));
-  }
-
-  async #closeTeam(id: string): Promise<void> {
-    const team = this.#open.get(id);
-    if (team === undefined) return;
-    const record = await team.close().finally(() => this.#open.delete(id));
-    // A log that has not opened may name this keeper, and a stop may have interrupted the first sync.
-    if (record.registrant !== undefined && !record.isOpen && this.#closed === undefined) await this.#drop(id);
-    else await this.#save(record);
-  }
-
-  async #tend(id: string): Promise<void> {
-    const { clock, disk } = this.#options;
-    const record = this.#registry.get(id);
-    if (record === undefined) return;
-    const isOpen = this.#open.has(id);
-    // Only its log knows whether the trial has ended.
-    if (record.registrant !== undefined) return void (isOpen || (await this.#opened(id)));
-    if (!isOpen && clock.now() - (record.releasedMs ?? Infinity) >= RELEASED_KEEP_MS) {
-      // A crash may have lost the news that the removal was cut.
-      if (record.isOpen) return void (await this.#opened(id));
-      await disk.backup?.remove(id);
-      return await this.#drop(id);
-    }
-    if (disk.backup === undefined || (!isOpen && disk.backup.has(id))) return;
-    await this.#closeTeam(id);
-    await disk.backup.copy(id);
-  }
-
-  async #drop(id: string): Promise<void> {
-    const team = this.#open.get(id);
-    await team?.close().finally(() => this.#open.delete(id));
-    this.#registry.remove(id);
-    await this.#options.disk.remove(id);
-    this.#options.log?.("info", "team dropped", { team: id });
-  }
-
-  #saveSoon(id: string): Promise<void> {
-    const save = async (): Promise<void> => {
-      if (this.#open.has(id)) await this.#save(this.#registry.get(id)!);
-    };
-    return this.#turns.take(id, save).catch(this.#logged("save the record of a team"));
-  }
-
-  /** On a full disk, a team must still open for reading. Its old record then stays, which is safe because it can take nothing in. */
-  async #save(record: TeamRecord): Promise<void> {
-    this.#registry.put(record);
-    await this.#options.disk.write(record).catch((error: unknown) => {
-      if (LatticeError.from(error).code !== "disk-full") throw error;
-    });
+  /** Strangers must not fill the log. */
+  #mayLogRefusal(): boolean {
+    const minute = Math.floor(this.#options.clock.now() / 60_000);
+    this.#logged = { minute, count: this.#logged.minute === minute ? this.#logged.count + 1 : 1 };
+    return this.#logged.count <= LOGGED_REFUSALS_MAX;
   }
 
   async #sweepRegularly(): Promise<void> {
@@ -308,11 +246,10 @@ export class Keeper implements AsyncDisposable {
 }
 
 /** Other errors may name the keeper's files. */
-function forPeer(error: unknown): unknown {
-  const { code } = LatticeError.from(error);
-  const isTheirs = ["permission-denied", "resource-exhausted", "invalid-argument", "unavailable"].includes(
-    code,
-  );
+function forPeer(cause: unknown): LatticeError {
+  const error = LatticeError.from(cause);
+  const codes = ["permission-denied", "resource-exhausted", "invalid-argument", "unavailable"];
+  const isTheirs = codes.includes(error.code) && error.details["file"] === undefined;
   return isTheirs
     ? error
     : new LatticeError("unavailable", "it cannot take the store now: tell its operator");

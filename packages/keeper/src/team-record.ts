@@ -1,6 +1,6 @@
 /** All that a keeper knows of a team while it is closed. */
 import { toHex } from "@lattice/model";
-import type { Grant } from "./grant.ts";
+import type { Grant } from "./accounts/grant.ts";
 
 export interface TeamRecord {
   /** The genesis hash of the root, in hex. */
@@ -18,8 +18,20 @@ export interface TeamRecord {
   readonly registrant?: string | undefined;
   /** Since when its log says that this keeper is removed, or that the root is destroyed. */
   readonly releasedMs?: number | undefined;
-  /** What each device, named by its pass, has added to the root on one day while the quota was full. */
+  /** What was spent of each allowance on one day; see `Allowances`. */
   readonly excess?: { readonly day: number; readonly byDevice: Readonly<Record<string, number>> } | undefined;
+  /** That of the root, in hex, from which a lost log begins again. */
+  readonly genesis?: { readonly body: string; readonly signature: string } | undefined;
+  /** When all its files were last read. */
+  readonly scrubbedMs?: number | undefined;
+  /** Since when it lacks what damage has taken. */
+  readonly damagedMs?: number | undefined;
+  /** Since when it is whole again, until its damaged files are deleted. */
+  readonly healedMs?: number | undefined;
+  /** Whether its logs were sound when they got their checksums. */
+  readonly isChecked?: boolean | undefined;
+  /** Whether it has archives or files that will be deleted, for which it must open even if no member comes. */
+  readonly hasLeftovers?: boolean | undefined;
   /** When it was last open. */
   readonly activeMs: number;
 }

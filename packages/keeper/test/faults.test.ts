@@ -75,7 +75,7 @@ describe("after a crash or damage, a keeper", () => {
     await using mesh = new Mesh();
     const { keeper, ann, root } = await keptTeam(mesh);
     await keeper.close();
-    writeFileSync(join(folderOf(mesh, root), "team.json"), "{");
+    for (const name of ["team.json", "team.json.spare"]) writeFileSync(join(folderOf(mesh, root), name), "{");
     mesh.keeper().start({ openTeamsMax: 0 });
     await expect((await ann.keepers()).add(root, { token: mesh.keeper().token() })).rejects.toThrow(
       /too many teams/,

@@ -159,7 +159,8 @@ describe("a keeper", () => {
 
     rmSync(mesh.keeper().directory, { recursive: true });
     renameSync(backupDirectory, mesh.keeper().directory);
-    writeFileSync(join(mesh.keeper().directory, "teams", toHex(other.genesisHash), "team.json"), "{");
+    for (const name of ["team.json", "team.json.spare"])
+      writeFileSync(join(mesh.keeper().directory, "teams", toHex(other.genesisHash), name), "{");
     expect(mesh.keeper().start().figures().teamCount).toBe(1);
     const ben = await mesh.node("ben");
     const bens = await redeem(ben, token);

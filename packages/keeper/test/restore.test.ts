@@ -107,7 +107,7 @@ describe("a keeper that is restored from a backup", () => {
 describe("a keeper with a damaged file", () => {
   it("finds that within a week, logs it, and gets the file again", async () => {
     await using mesh = new Mesh();
-    const { ann, root } = await keptTeam(mesh);
+    const { keeper, ann, root } = await keptTeam(mesh);
     await putFile(ann, root, "file", CONTENT);
     await kept(mesh, ann, root);
     const directory = mesh.keeper().directory;
@@ -120,6 +120,7 @@ describe("a keeper with a damaged file", () => {
     writeFileSync(chunk, new Uint8Array(sound.length));
 
     mesh.skip(8 * DAY_MS);
+    await keeper.sweep();
     await mesh.until(() => existsSync(chunk) && readFileSync(chunk).equals(sound), TICK_WAIT_MS);
     expect(mesh.warnings).toEqual([expect.stringContaining("damaged")]);
     const token = await invite(ann, root);

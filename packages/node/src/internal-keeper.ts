@@ -10,3 +10,4 @@ export type { NodeParts } from "./node-parts.ts";
 export { RELAY_PROTOCOL } from "./reach/relay.ts";
 export { accept, hangUp, readFirst, refuse } from "./reach/requests.ts";
 export { Turns } from "./turns.ts";
+export { keyInviteId } from "@lattice/systemstore";

@@ -1,5 +1,7 @@
 import type { Store } from "@lattice/kernel";
+import type { PubKey } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
+import type { SessionExtension, SessionPort } from "@lattice/sync";
 
 /** Makes a node the keeper of one team. It is no member, so it never writes. It dials nobody, and relays for the members. */
 export interface Keeping {
@@ -9,8 +11,10 @@ export interface Keeping {
   mayAdopt(): boolean;
   /** Whether it takes the appeal of an unknown device. A backup may lack an enrolment that only the keeper had. */
   hearsStrangers(): boolean;
-  /** Throws `resource-exhausted` if the quota is full, because each new device gets an allowance beyond it. */
-  assertRoomForGroup(): void;
+  /** What checks the batches of an appeal. */
+  extendAppeal(session: SessionPort): SessionExtension[];
+  /** Throws `resource-exhausted` if it takes no enrolment that this invite or recovery key has signed. */
+  assertMayEnrol(root: Store, key: PubKey): void;
   /** The size of the largest snapshot that the store may switch to now. */
   snapshotBytesMax(store: Store): number;
 }

@@ -121,6 +121,8 @@ export const ERASURE_DELAY_MS = 7 * 86_400_000;
 export const ERASED_FILES_LAG_MS = 60_000;
 /** The intentions of an enrolment: the recovery key, the device, the name and the step down. */
 export const ENROLMENT_STEPS_MAX = 4;
+/** A keeper takes enrolments beyond its quota. */
+export const ENROLMENT_STEP_BYTES_MAX = 4_096;
 /** The child stores whose writes one revocation can list, so that it fits into an intention. */
 export const SEEN_CHILDREN_MAX = 512;
 /** How long after its expiry the use of an invite may still be on its way. */

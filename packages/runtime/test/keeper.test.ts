@@ -1,7 +1,8 @@
 /** A keeper on real sockets and a real disk. */
+import { randomBytes } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,6 +14,7 @@ import {
   keeperTeams,
   keeperToken,
   openKeeper,
+  verifyKeeper,
   type OpenKeeperOptions,
   type RunningKeeper,
 } from "../src/keeper/index.ts";
@@ -147,3 +149,56 @@ it.each([{ quotaBytes: 0 }, { quotaBytes: Number.NaN }, { teamCountMax: 1.5 }])(
     );
   },
 );
+
+it("starts as the same keeper, with the same terms, after a flipped bit in any of its own files", async () => {
+  const dataDirectory = directory();
+  const first = await startKeeper({ dataDirectory });
+  await first.revoke("acme");
+  await first.close();
+  const read = (name: string) => readFileSync(join(dataDirectory, name));
+  const names = [
+    "keeper.key",
+    "token.key",
+    "keys.json",
+    "keys.json.spare",
+    "accounts.json",
+    "accounts.json.spare",
+  ];
+  const before = names.map(read);
+  for (const name of [...names, "keeper.json"]) {
+    const flip = () =>
+      writeFileSync(
+        join(dataDirectory, name),
+        read(name).map((byte, at) => byte ^ Number(at === 20)),
+      );
+    flip();
+    await using again = await startKeeper({ dataDirectory });
+    expect([again.identity, again.warnings.length, names.map(read)]).toEqual([
+      first.identity,
+      Number(names.includes(name)),
+      before,
+    ]);
+    if (!names.includes(name)) continue;
+    flip();
+    expect([(await again.verify()).length, await again.verify()]).toEqual([1, []]);
+  }
+});
+
+it.each<[string, (path: string) => void]>([
+  ["deleted", (path) => rmSync(path)],
+  ["replaced", (path) => writeFileSync(path, randomBytes(32))],
+])("a key for tokens that is %s comes back from no spare and no generation", async (_, change) => {
+  const options = { dataDirectory: directory(), backupDirectory: directory() };
+  const keyIn = (folder: string) => readFileSync(join(folder, "token.key"), "hex");
+  const first = await startKeeper(options);
+  const [{ generation }, leaked] = [await first.backUp(), keyIn(options.dataDirectory)];
+  await first.close();
+  change(join(options.dataDirectory, "token.key"));
+  expect(await verifyKeeper(options.dataDirectory)).toEqual([]);
+  await expect(startKeeper({ ...options, listen: [{ host, port: await takeTcpPort() }] })).rejects.toThrow(
+    "taken",
+  );
+  expect((await startKeeper(options)).warnings).toEqual([expect.stringContaining("tokens are void")]);
+  expect(keyIn(options.dataDirectory)).not.toBe(leaked);
+  expect([keyIn(generation!), await verifyKeeper(generation!)]).toEqual([keyIn(options.dataDirectory), []]);
+});

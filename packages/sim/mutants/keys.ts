@@ -7,7 +7,7 @@ const HELD = "packages/keyring/src/held-keys.ts";
 const KEY = "packages/keyring/src/store-key.ts";
 const CIPHER = "packages/keyring/src/root-cipher.ts";
 const PAYLOAD = "packages/kernel/src/state/payload.ts";
-const GRANT = "packages/keeper/src/grant.ts";
+const GRANT = "packages/keeper/src/accounts/grant.ts";
 const QUOTA = "packages/keeper/src/team/quota.ts";
 
 export const keysMutants: readonly Mutant[] = [
@@ -174,7 +174,7 @@ export const keysMutants: readonly Mutant[] = [
   },
   {
     name: "old-token-counts",
-    file: "packages/keeper/src/registry.ts",
+    file: "packages/keeper/src/accounts/registry.ts",
     find: "grant.issuedMs > known.grant.issuedMs",
     replace: "true",
     about: "an earlier token changes the quota back",
@@ -182,28 +182,28 @@ export const keysMutants: readonly Mutant[] = [
   {
     name: "quota-spares-children",
     file: QUOTA,
-    find: "store.parent !== undefined ||",
+    find: "if (store.parent !== undefined) return undefined;",
     replace: "",
     about: "a full keeper takes writes to a child",
   },
   {
     name: "quota-stops-removals",
     file: QUOTA,
-    find: "store.parent !== undefined ||",
-    replace: "true ||",
+    find: "if (store.parent !== undefined) return undefined;",
+    replace: "return undefined;",
     about: "a full team cannot remove a thief",
   },
   {
     name: "allowance-for-all",
     file: QUOTA,
-    find: "this.#spent()[passOf(peer)] ?? 0",
-    replace: "Math.max(0, ...Object.values(this.#spent()))",
+    find: "if (!this.#withRemoval.has(session)) return undefined;",
+    replace: "return undefined;",
     about: "a thief uses up what the others may write",
   },
   {
     name: "allowance-without-end",
     file: QUOTA,
-    find: "if (this.roomBytes <= 0) this.#spend(session, bytes);",
+    find: "if (allowance !== undefined) this.#allowances.spend(allowance.name, bytes);",
     replace: "",
     about: "the root of a full team takes any amount",
   },

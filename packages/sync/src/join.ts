@@ -227,10 +227,11 @@ async function answer(
     };
     return { oneofKind: "accepted", accepted };
   } catch (error) {
-    const { code } = LatticeError.from(error);
-    // Internal errors are not revealed to the newcomer.
+    const { code, details } = LatticeError.from(error);
+    // Internal errors are not revealed to the newcomer, nor those about a file.
     const isTheirs =
-      code.startsWith("invite-") || code === "permission-denied" || code === "resource-exhausted";
+      details["file"] === undefined &&
+      (code.startsWith("invite-") || code === "permission-denied" || code === "resource-exhausted");
     const refused = isTheirs
       ? { code, message: say(reasonOf(error), REFUSAL_WORDING) }
       : { code: "unavailable", message: "the inviter cannot admit you now" };

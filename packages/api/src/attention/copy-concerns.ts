@@ -14,6 +14,7 @@ export function lagOf(standing: Standing, nowMs: number): Finding | undefined {
     isOutdated,
     isAhead,
     isFull,
+    outage,
     apart,
     lackedCount: count = 0,
   } = standing;
@@ -23,7 +24,11 @@ export function lagOf(standing: Standing, nowMs: number): Finding | undefined {
     peer,
     count,
     text: `${memberLabel(standing)} ${what}${isOnline ? "" : `, ${offlineText(standing, nowMs)}`}`,
-    ...(isFull && { remedy: "its quota is full: ask its operator for a larger token" }),
+    ...(isFull && {
+      remedy: outage
+        ? `${outage}: tell its operator`
+        : "its quota is full: ask its operator for a larger token",
+    }),
   });
   if (isAbsent) return undefined;
   if (count > 0) return about("member-behind", `lacks ${counted(count, "change")}`);

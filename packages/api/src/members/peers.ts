@@ -175,7 +175,11 @@ async function copySteps(
       const text = `it ${copyText(standing)}`;
       const isFault =
         standing.verdict === "behind" || (standing.verdict === "unknown" && !standing.isOutdated);
-      const remedy = standing.isFull ? "ask its operator for a larger token" : "";
+      const remedy = standing.outage
+        ? "tell its operator"
+        : standing.isFull
+          ? "ask its operator for a larger token"
+          : "";
       return [key, [...faults, isFault ? warning("copy", text, remedy) : ok("copy", text)]];
     }),
   );

@@ -46,10 +46,12 @@ export function keeperText(standing: Standing): string {
   return [`lacks ${lacked.join(" and ")}`, ...obstacleTexts({ ...standing, isFull: false })].join(", ");
 }
 
-function obstacleTexts({ verdict, apart, unchecked, isFull }: Standing): string[] {
+function obstacleTexts({ verdict, apart, unchecked, isFull, outage }: Standing): string[] {
   return [
     ...listed("is on another checkpoint of", apart),
-    ...(isFull && verdict === "behind" ? ["has a full quota"] : []),
+    ...(isFull && verdict === "behind"
+      ? [outage ? `takes nothing, because ${outage}` : "has a full quota"]
+      : []),
     ...listed("may lack", unchecked).map((text) => `${text}, which this node cannot check`),
   ];
 }

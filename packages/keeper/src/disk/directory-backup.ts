@@ -1,54 +1,152 @@
 /**
- * Copies closed teams into another directory, which a keeper can later use as its own.
+ * Copies teams into another directory, which a keeper can later use as its own.
  *
- * A new copy grows beside the old one as `<id>.new`, and shares the files that have not changed. Then the old one becomes `<id>.old`,
- * and the new one takes its name.
+ * A new copy grows beside the old one as `<id>.new`, and shares the files that have not changed. Once it is checked, the old one
+ * becomes `<id>.old`, and the new one takes its name. No file is ever changed in place, so generations share them too.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
-import { copyFile, link, mkdir, readdir, rename, rm, stat, utimes } from "node:fs/promises";
-import { join } from "node:path";
+import { existsSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { copyFile, link, mkdir, readdir, rename, rm, utimes } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { LatticeError, systemErrorName } from "@lattice/model";
+import { copyLmdbStorage } from "@lattice/storage";
 import type { Backup } from "../keeper-disk.ts";
-import { RECORD_FILE } from "./layout.ts";
+import { GENERATION_COUNT } from "../limits.ts";
+import { damageIn, findDamage, refillChunks } from "./check-team.ts";
+import {
+  BARS_FILE,
+  CHUNK,
+  DATABASE,
+  GENERATIONS,
+  RECORD_FILE,
+  SET_ASIDE,
+  teamsIn,
+  TERMS_FILE,
+} from "./layout.ts";
 import { syncPath } from "./replace-file.ts";
+import { readSealed, writeSealed } from "./sealed-file.ts";
 
-/** A store computes its state again, and locks end with their process. */
-const NOT_COPIED = /^state$|-lock$|\.partial$/;
-/** It is named by its content. */
-const CHUNK = /^[0-9a-f]{64}$/;
+/** A store computes its state again, locks end with their process, and a journal goes with its database. */
+const NOT_COPIED = /^state$|-lock$|-open$|\.(partial|journal|lock|sock)$|\.(new|salvaged)\.db$/;
+const GENERATION = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}Z$/;
+
+type Paths = Readonly<Record<"from" | "to" | "earlier", string>>;
 
 export class DirectoryBackup implements Backup {
   readonly #from: string;
   readonly #to: string;
+  /** All that changes a finished copy takes turns, so that no copy or generation misses a removal. */
+  #changing: Promise<unknown> = Promise.resolve();
 
   constructor(from: string, to: string) {
     this.#from = from;
     this.#to = to;
-    recoverCopies(to);
+    recoverCopies(teamsIn(to));
   }
 
-  /** The record has the time at which the team was last open. */
   has(id: string): boolean {
-    const [own, copy] = [this.#from, this.#to].map((teams) => join(teams, id, RECORD_FILE));
-    return existsSync(copy!) && readFileSync(copy!).equals(readFileSync(own!));
+    const [own, copy] = [this.#from, this.#to].map(
+      (each) => readSealed(join(teamsIn(each), id, RECORD_FILE)).value,
+    );
+    return copy?.["isOpen"] === false && copy["activeMs"] === own?.["activeMs"];
   }
 
-  async copy(id: string): Promise<void> {
-    const target = join(this.#to, id);
+  async copy(id: string, { sharesNothing }: { sharesNothing: boolean }): Promise<void> {
+    const target = join(teamsIn(this.#to), id);
     const [fresh, old] = [`${target}.new`, `${target}.old`];
     try {
-      await copyTree({ from: join(this.#from, id), to: fresh, earlier: target });
-      if (existsSync(target)) await rename(target, old);
-      await rename(fresh, target);
-      await syncPath(this.#to);
       await rm(old, { recursive: true, force: true });
+      await copyTree({
+        from: join(teamsIn(this.#from), id),
+        to: fresh,
+        earlier: sharesNothing ? old : target,
+      });
+      await this.#inTurn(async () => {
+        await copySealed(join(teamsIn(this.#from), id, BARS_FILE), join(fresh, BARS_FILE));
+        if (existsSync(target)) await rename(target, old);
+        await rename(fresh, target);
+        await syncPath(teamsIn(this.#to));
+      });
+      await rm(old, { recursive: true, force: true });
+      await this.spread(join(teamsIn(""), id, BARS_FILE));
     } finally {
       await rm(fresh, { recursive: true, force: true });
     }
   }
 
-  async remove(id: string): Promise<void> {
-    await rm(join(this.#to, id), { recursive: true, force: true });
+  copyTerms(): Promise<void> {
+    return this.spread(TERMS_FILE);
   }
+
+  async check(id: string, signal: AbortSignal): Promise<string[]> {
+    return (await findDamage(join(teamsIn(this.#to), id), { withFiles: true, signal })).map(
+      ({ text }) => text,
+    );
+  }
+
+  refill(id: string): Promise<void> {
+    return refillChunks(join(teamsIn(this.#to), id), join(teamsIn(this.#from), id));
+  }
+
+  remove(id: string): Promise<void> {
+    return this.#inTurn(async () => {
+      for (const directory of backupsIn(this.#to))
+        await rm(join(teamsIn(directory), id), { recursive: true, force: true });
+    });
+  }
+
+  /** Copies a sealed file into every generation that has its folder. `name` begins at the top of a keeper's directory. */
+  spread(name: string): Promise<void> {
+    return this.#inTurn(async () => {
+      for (const path of backupsIn(this.#to).map((directory) => join(directory, name)))
+        if (existsSync(dirname(path))) await copySealed(join(this.#from, name), path);
+    });
+  }
+
+  generationMs(): number {
+    const name = generationsIn(this.#to).at(-1);
+    return name === undefined ? 0 : Date.parse(name.replace(/-(\d\d)-(\d\d\.)/, ":$1:$2"));
+  }
+
+  addGeneration(nowMs: number): Promise<string> {
+    return this.#inTurn(() => this.#addGeneration(nowMs));
+  }
+
+  async #addGeneration(nowMs: number): Promise<string> {
+    const folder = join(this.#to, GENERATIONS);
+    const name = new Date(Math.max(nowMs, this.generationMs() + 1)).toISOString().replaceAll(":", "-");
+    const [fresh, old] = [join(folder, "new"), join(folder, "old")];
+    await rm(fresh, { recursive: true, force: true });
+    await linkTree(this.#to, fresh);
+    await rename(fresh, join(folder, name));
+    await syncPath(folder);
+    for (const oldest of generationsIn(this.#to).slice(0, -GENERATION_COUNT)) {
+      await rm(old, { recursive: true, force: true });
+      await rename(join(folder, oldest), old);
+    }
+    await rm(old, { recursive: true, force: true });
+    return join(folder, name);
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return (this.#changing = this.#changing.then(work, work));
+  }
+}
+
+/** A backup and its generations. */
+export function backupsIn(directory: string): string[] {
+  return [directory, ...generationsIn(directory).map((name) => join(directory, GENERATIONS, name))];
+}
+
+/** Oldest first. */
+function generationsIn(directory: string): string[] {
+  const folder = join(directory, GENERATIONS);
+  return (existsSync(folder) ? readdirSync(folder) : []).filter((name) => GENERATION.test(name)).sort();
+}
+
+async function copySealed(from: string, to: string): Promise<void> {
+  const [{ value }, copy] = [readSealed(from), readSealed(to)];
+  if (value !== undefined && (copy.isDamaged || JSON.stringify(copy.value) !== JSON.stringify(value)))
+    await writeSealed(to, value);
 }
 
 /** Cleans up after a crash during a copy or a removal. */
@@ -60,42 +158,76 @@ export function recoverCopies(teams: string): void {
   }
 }
 
-async function copyTree({ from, to, earlier }: Record<"from" | "to" | "earlier", string>): Promise<void> {
+/** In the order of the names. So the list of the stores comes before them, and a restored keeper finds each that it names. */
+async function copyTree({ from, to, earlier }: Paths): Promise<void> {
   await mkdir(to, { recursive: true, mode: 0o700 });
-  for (const entry of await readdir(from, { withFileTypes: true })) {
-    if (NOT_COPIED.test(entry.name)) continue;
-    const paths = {
-      from: join(from, entry.name),
-      to: join(to, entry.name),
-      earlier: join(earlier, entry.name),
-    };
+  for (const entry of (await readdir(from, { withFileTypes: true })).sort((a, b) =>
+    a.name < b.name ? -1 : 1,
+  )) {
+    const { name } = entry;
+    if (NOT_COPIED.test(name) || SET_ASIDE.test(name)) continue;
+    const paths = { from: join(from, name), to: join(to, name), earlier: join(earlier, name) };
     if (entry.isDirectory()) await copyTree(paths);
-    else if (!(await isUnchanged(paths, entry.name)) || !(await tryLink(paths.earlier, paths.to)))
-      await copyOne(paths);
+    else
+      await copyChecked(paths, name).catch((error: unknown) => {
+        // An open team may have freed it.
+        if (!CHUNK.test(name) || systemErrorName(error) !== "ENOENT") throw error;
+      });
   }
   await syncPath(to);
 }
 
-async function isUnchanged(
-  { from, earlier }: Record<"from" | "earlier", string>,
-  name: string,
-): Promise<boolean> {
-  if (!existsSync(earlier) || name === RECORD_FILE) return false;
-  const [own, copy] = await Promise.all([stat(from), stat(earlier)]);
-  return own.size === copy.size && (CHUNK.test(name) || Math.abs(own.mtimeMs - copy.mtimeMs) < 1);
+async function copyChecked(paths: Paths, name: string): Promise<void> {
+  const { from, to, earlier } = paths;
+  if (CHUNK.test(name) && existsSync(earlier)) return await linkOrCopy(earlier, to);
+  if (DATABASE.test(name) && (await shareDatabase(paths))) return;
+  if (!DATABASE.test(name)) await copyFile(from, to).then(() => syncPath(to));
+  else await copyDatabase(paths);
+  const text = CHUNK.test(name) || DATABASE.test(name) ? await damageIn(to) : undefined;
+  if (text !== undefined) throw new LatticeError("corrupt", text.replace(to, from));
+}
+
+/** The copy gets the times of the files, unless they are in use. */
+async function copyDatabase(paths: Paths): Promise<void> {
+  const times = isInUse(paths.from)
+    ? []
+    : partsOf(paths).map(({ from, to }) => [to, statSync(from)] as const);
+  await copyLmdbStorage(paths.from, paths.to);
+  for (const [to, { atimeMs, mtimeMs }] of times) await utimes(to, atimeMs / 1000, mtimeMs / 1000);
+}
+
+/** Returns false if it may have changed. */
+async function shareDatabase(paths: Paths): Promise<boolean> {
+  const isSame = ({ from, earlier }: Paths): boolean => {
+    const [own, copy] = [statSync(from), statSync(earlier, { throwIfNoEntry: false })];
+    return copy?.size === own.size && Math.abs(copy.mtimeMs - own.mtimeMs) < 1;
+  };
+  if (isInUse(paths.from) || !partsOf(paths).every(isSame)) return false;
+  for (const { earlier, to } of partsOf(paths)) await linkOrCopy(earlier, to);
+  return true;
+}
+
+/** After a crash or a restore, the journal has rows that the database lacks, although that is closed. */
+function partsOf(database: Paths): Paths[] {
+  const of = (name: keyof Paths): string => database[name].replace(/\.db$/, ".journal");
+  const journal = { from: of("from"), to: of("to"), earlier: of("earlier") };
+  return existsSync(journal.from) ? [database, journal] : [database];
+}
+
+function isInUse(database: string): boolean {
+  return existsSync(`${database}-open`);
+}
+
+async function linkTree(from: string, to: string): Promise<void> {
+  await mkdir(to, { recursive: true, mode: 0o700 });
+  for (const entry of await readdir(from, { withFileTypes: true })) {
+    if (entry.name === GENERATIONS || /^lattice\.lock|\.partial$/.test(entry.name)) continue;
+    await (entry.isDirectory() ? linkTree : linkOrCopy)(join(from, entry.name), join(to, entry.name));
+  }
+  await syncPath(to);
 }
 
 /** Some file systems have no links. */
-function tryLink(existing: string, path: string): Promise<boolean> {
-  return link(existing, path).then(
-    () => true,
-    () => false,
-  );
-}
-
-async function copyOne({ from, to }: Record<"from" | "to", string>): Promise<void> {
-  const { atimeMs, mtimeMs } = await stat(from);
-  await copyFile(from, to);
-  await utimes(to, atimeMs / 1000, mtimeMs / 1000);
-  await syncPath(to);
+function linkOrCopy(existing: string, path: string): Promise<void> {
+  return link(existing, path).catch(() => copyFile(existing, path).then(() => syncPath(path)));
 }

@@ -3,23 +3,29 @@
  *
  *   teams/<genesis hash of the root>/
  *     team.json    its record
+ *     bars.json    who was removed, and which invites are withdrawn
  *     meta.db      its stores, receipts and the list of its files
  *     stores/      as on a node
  */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, statfsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { DirectoryStorage } from "@lattice/files/directory";
-import { formatStoreId, systemErrorName, type Log, type Random } from "@lattice/model";
+import { formatStoreId, LatticeError, systemErrorName, type Log, type Random } from "@lattice/model";
 import { placesIn } from "@lattice/node";
 import { openLmdbStorage } from "@lattice/storage";
-import { TEAM_TABLES, type Backup, type KeeperDisk, type TeamDisk } from "../keeper-disk.ts";
+import type { Terms } from "../accounts/customers.ts";
+import { TEAM_TABLES, type Checking, type KeeperDisk, type Lasting, type TeamDisk } from "../keeper-disk.ts";
 import type { TeamRecord } from "../team-record.ts";
+import type { Bar } from "../team/bars.ts";
+import { findDamage, prepareRepair } from "./check-team.ts";
 import { DirectoryBackup, recoverCopies } from "./directory-backup.ts";
-import { replaceFile } from "./replace-file.ts";
-import { RECORD_FILE, TEAM_NAME, teamsIn } from "./layout.ts";
+import { BARS_FILE, INVENTORY_FILE, RECORD_FILE, TEAM_NAME, teamsIn, TERMS_FILE } from "./layout.ts";
+import { readSealed, writeSealed } from "./sealed-file.ts";
+import { unshare } from "./unshare.ts";
 
 const FORMAT = 1;
+const FREE_BYTES_MS = 100;
 
 export interface KeeperDirectoryOptions {
   readonly directory: string;
@@ -34,21 +40,25 @@ export class KeeperDirectory implements KeeperDisk {
   readonly #options: KeeperDirectoryOptions;
   readonly #teams: string;
 
-  readonly backup: Backup | undefined;
+  #free = { bytes: 0, atMs: -Infinity };
+
+  readonly backup: DirectoryBackup | undefined;
+  readonly terms: Lasting<Terms>;
 
   constructor(options: KeeperDirectoryOptions) {
     const { directory, backupDirectory } = options;
     this.#options = options;
     this.#teams = teamsIn(directory);
-    this.backup =
-      backupDirectory === undefined ? undefined : new DirectoryBackup(this.#teams, teamsIn(backupDirectory));
+    this.backup = backupDirectory === undefined ? undefined : new DirectoryBackup(directory, backupDirectory);
+    this.terms = this.#lasting(TERMS_FILE);
     recoverCopies(this.#teams);
   }
 
-  records(): TeamRecord[] {
-    return readRecords(this.#options.directory, (team, text) =>
-      this.#options.log?.("warn", "a team is left out, because its record is unusable", { team, text }),
-    );
+  records(onUnusable?: (id: string) => void): TeamRecord[] {
+    return readRecords(this.#options.directory, (team, text) => {
+      this.#options.log?.("warn", "a team is left out, because its record is unusable", { team, text });
+      onUnusable?.(team);
+    });
   }
 
   has(id: string): boolean {
@@ -56,20 +66,75 @@ export class KeeperDirectory implements KeeperDisk {
   }
 
   write(record: TeamRecord): Promise<void> {
-    return replaceFile(
-      join(this.#teams, record.id, RECORD_FILE),
-      JSON.stringify({ format: FORMAT, ...record }),
-    );
+    return writeSealed(join(this.#teams, record.id, RECORD_FILE), { format: FORMAT, ...record });
   }
 
-  open(id: string): TeamDisk {
+  open(id: string, onDamage: (error: LatticeError) => void): TeamDisk {
     const { random, log } = this.#options;
     const directory = join(this.#teams, id);
-    const path = join(directory, "meta.db");
+    const path = join(directory, INVENTORY_FILE);
     return {
-      inventory: openLmdbStorage({ path, tables: [...TEAM_TABLES], durability: "journal" }),
-      placeOf: placesIn(directory, random, { onRepair: (text) => log?.("warn", text, { team: id }) }),
+      inventory: openLmdbStorage({
+        path,
+        tables: [...TEAM_TABLES],
+        durability: "journal",
+        checksums: true,
+        closesIdleFile: true,
+        onDamage,
+      }),
+      placeOf: placesIn(directory, random, {
+        onLogDamage: onDamage,
+        onRepair: (text) => log?.("warn", text, { team: id }),
+      }),
       blobsOf: (store) => new DirectoryStorage(join(directory, "stores", formatStoreId(store), "files")),
+    };
+  }
+
+  async check(id: string, { repairs, ...how }: Checking & { repairs: boolean }): Promise<string[]> {
+    const { backupDirectory } = this.#options;
+    const places = {
+      directory: join(this.#teams, id),
+      backup: backupDirectory && join(teamsIn(backupDirectory), id),
+    };
+    if (repairs) await unshare(places.directory);
+    const found = await findDamage(places.directory, how);
+    for (const { path } of repairs ? found : []) await prepareRepair(path, places);
+    return found.map(({ text }) => text);
+  }
+
+  barsOf(id: string): Lasting<Bar> {
+    return this.#lasting(join(teamsIn(""), id, BARS_FILE));
+  }
+
+  /** Every batch asks, so the answer may be a moment old. */
+  freeBytes(): number {
+    if (performance.now() - this.#free.atMs >= FREE_BYTES_MS)
+      this.#free = { bytes: freeBytesIn(this.#options.directory), atMs: performance.now() };
+    return this.#free.bytes;
+  }
+
+  #lasting<Item>(name: string): Lasting<Item> {
+    const { directory, log } = this.#options;
+    const path = join(directory, name);
+    return {
+      read: () => {
+        const { value, isDamaged } = readSealed(path);
+        if (isDamaged && value === undefined && name === TERMS_FILE)
+          throw new LatticeError(
+            "corrupt",
+            `${path} and its spare are damaged: restore them from the backup, or delete them to forget all suspensions and revoked tokens`,
+          );
+        return (value?.["items"] ?? []) as Item[];
+      },
+      write: async (items, onSaved) => {
+        await writeSealed(path, { items });
+        onSaved?.();
+        await this.backup
+          ?.spread(name)
+          .catch((error: unknown) =>
+            log?.("warn", "cannot write to the backup", { text: LatticeError.from(error).message }),
+          );
+      },
     };
   }
 
@@ -91,11 +156,9 @@ export function readRecords(
   const teams = teamsIn(directory);
   return namesIn(teams).flatMap((id) => {
     try {
-      const { format, ...record } = JSON.parse(
-        readFileSync(join(teams, id, RECORD_FILE), "utf8"),
-      ) as TeamRecord & {
-        format: unknown;
-      };
+      const { format, ...record } = (readSealed(join(teams, id, RECORD_FILE)).value ?? {
+        format: FORMAT,
+      }) as unknown as TeamRecord & { format: unknown };
       if (format === FORMAT && record.id === id && isWhole(record)) return record;
       onUnusable(id, format === FORMAT ? "it is damaged" : "it needs a newer Lattice");
     } catch (error) {
@@ -120,5 +183,16 @@ function namesIn(teams: string): string[] {
   } catch (error) {
     if (systemErrorName(error) === "ENOENT") return [];
     throw error;
+  }
+}
+
+function freeBytesIn(directory: string): number {
+  try {
+    const { bavail, bsize, blocks } = statfsSync(existsSync(directory) ? directory : dirname(directory));
+    // Some file systems do not report their size.
+    return blocks === 0 ? Infinity : bavail * bsize;
+  } catch {
+    // The directory is gone, which counts as a full disk.
+    return 0;
   }
 }

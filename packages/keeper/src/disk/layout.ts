@@ -1,8 +1,20 @@
-/** The names in the directory of a keeper. A backup has the same. */
+/** The names in the directory of a keeper. A backup has the same, and so has each of its generations. */
 import { join } from "node:path";
 
 export const TEAM_NAME: RegExp = /^[0-9a-f]{64}$/;
 export const RECORD_FILE = "team.json";
+export const BARS_FILE = "bars.json";
+export const TERMS_FILE = "accounts.json";
+export const INVENTORY_FILE = "meta.db";
+export const GENERATIONS = "generations";
+
+/** See sealed-file.ts. */
+export const SEALED: RegExp = /^(team|bars|accounts|keys)\.json$/;
+export const DATABASE: RegExp = /^(meta|log|state|archive-\d+)\.db$/;
+/** It is named by its content. */
+export const CHUNK: RegExp = /^[0-9a-f]{64}$/;
+/** What a repair has kept of a log. */
+export const SET_ASIDE: RegExp = /damaged-\d+$/;
 
 export function teamsIn(directory: string): string {
   return join(directory, "teams");

@@ -2,10 +2,11 @@
  * The files that the writers of one team have asked the keeper to keep (encryption.md §6). Service.
  *
  * The keeper cannot see references, and a writer must not be able to erase content. So only an admin's snapshot frees a file:
- * its list lacks the file, was made a week after the last request, and no archive from before it is left.
+ * its list lacks the file, and was made after the last request. The file then stops counting. It goes when no archive from before
+ * that is left, and no write that the snapshot has missed can need it.
  */
 import { fileKeyOf, type StoreHost } from "@lattice/files";
-import type { Store } from "@lattice/kernel";
+import { decodeOps, type Store } from "@lattice/kernel";
 import { FILES_PART } from "@lattice/kernel/internal";
 import {
   bytesKey,
@@ -16,32 +17,43 @@ import {
   readSeqBe,
   toHex,
   type FileRef,
-  type Log,
   type PubKey,
   type StoreId,
 } from "@lattice/model";
 import type { NodeFeature, NodeParts } from "@lattice/node/internal/keeper";
 import type { Storage } from "@lattice/storage";
-import { FILE_GRACE_MS, SCRUB_MS, SWEEP_MS } from "../limits.ts";
+import { FILE_GRACE_MS, SWEEP_MS, WRITE_LAG_MS } from "../limits.ts";
 import type { Quota } from "./quota.ts";
 import { bytesOf, Shelf, type Deposit } from "./shelf.ts";
 
 const TIME_BYTES = 8;
 
+interface FileList {
+  readonly listedMs: number;
+  readonly keys: ReadonlySet<string>;
+}
+
+interface DepositsPorts {
+  readonly storage: Storage;
+  readonly quota: Quota;
+  readonly onDamage: (text: string) => void;
+  /** Whether recent damage may have taken a deposit or a file. Nothing is freed then, because a writer may ask again. */
+  readonly isInDoubt: () => boolean;
+}
+
 export class Deposits implements NodeFeature {
   readonly #parts: NodeParts;
   readonly #storage: Storage;
   readonly #quota: Quota;
-  readonly #log: Log | undefined;
+  readonly #onDamage: (text: string) => void;
+  readonly #isInDoubt: DepositsPorts["isInDoubt"];
   /** They outlast a switch, which opens a new `Store`. */
   readonly #shelves = new Map<string, Shelf>();
   readonly #tendedMs = new WeakMap<Store, number>();
 
-  constructor(
-    parts: NodeParts,
-    { storage, quota, log }: { storage: Storage; quota: Quota; log: Log | undefined },
-  ) {
-    this.#log = log;
+  constructor(parts: NodeParts, { storage, quota, onDamage, isInDoubt }: DepositsPorts) {
+    this.#isInDoubt = isInDoubt;
+    this.#onDamage = onDamage;
     this.#parts = parts;
     this.#storage = storage;
     this.#quota = quota;
@@ -51,13 +63,34 @@ export class Deposits implements NodeFeature {
     const shelf = this.#shelfOf(store.id);
     return {
       references: () => shelf.files,
-      isSettled: () => store.isOpen,
+      isSettled: () => store.isOpen && !this.#isInDoubt(),
       fetchMode: () => "always",
       take: (peer, file) => this.#take(store, peer, file),
       // A member that still needs the file then asks again.
       isFreeing: (key) => shelf.files.get(key)?.unlistedMs !== undefined,
-      onDamage: () => this.#log?.("warn", "a part of a file is damaged or gone", { store: toHex(store.id) }),
+      onDamage: () => this.#onDamage(`a part of a file of store ${toHex(store.id)} is damaged or gone`),
     };
+  }
+
+  /** Whether files wait for their deletion. */
+  get hasLeftovers(): boolean {
+    return this.#shelves.values().some(({ unlistedBytes }) => unlistedBytes > 0);
+  }
+
+  /** The number of files whose content is not all here. */
+  async lackedCount(): Promise<number> {
+    let count = 0;
+    for (const store of this.#parts.catalog.open()) {
+      if (this.#shelfOf(store.id).files.size === 0) continue;
+      const { files } = await (await this.#parts.files!.of(store)).status();
+      count += files.filter(({ isHere }) => !isHere).length;
+    }
+    return count;
+  }
+
+  /** A switch may have freed files. */
+  onReopened(store: Store): Promise<void> {
+    return this.#tend(store);
   }
 
   async onTick(): Promise<void> {
@@ -76,7 +109,7 @@ export class Deposits implements NodeFeature {
     if (!store.roster.can(peer, "write")) return known !== undefined;
     if (known === undefined && bytesOf(file) > this.#quota.roomBytes) return false;
     shelf.put({ file, names: [], askedMs: this.#parts.clock.now() });
-    this.#quota.setFileBytes(store.id, shelf.bytes);
+    this.#quota.setFileBytes(store.id, shelf.bytes, shelf.unlistedBytes);
     // The member may give up its copy after the answer.
     if (known === undefined || known.unlistedMs !== undefined) await shelf.flush();
     return true;
@@ -89,42 +122,33 @@ export class Deposits implements NodeFeature {
     const files = await this.#parts.files!.of(store);
     const delivered = new Set((await files.entrusted()).map(({ file }) => fileKeyOf(file)));
     if (!store.isOpen) return;
-    this.#markUnlisted(store, shelf);
+    const list = this.#listIn(store);
+    this.#markUnlisted(shelf, list);
+    const writtenMs = shelf.unlistedBytes > 0 ? firstWriteMs(store) : 0;
+    const isUnneeded = (askedMs: number): boolean =>
+      list.listedMs - askedMs > FILE_GRACE_MS ||
+      (clock.now() - askedMs > FILE_GRACE_MS && writtenMs > Math.max(list.listedMs, askedMs + WRITE_LAG_MS));
     const archivedMs = store.place?.archives?.list()[0] ?? Infinity;
     const isOver = ({ file, askedMs, unlistedMs }: Deposit): boolean =>
-      (unlistedMs !== undefined && unlistedMs < archivedMs) ||
+      ((unlistedMs ?? Infinity) < archivedMs && isUnneeded(askedMs)) ||
       (!delivered.has(fileKeyOf(file)) && clock.now() - askedMs > FILE_GRACE_MS);
-    const over = [...shelf.files.values()].filter(isOver);
+    const over = this.#isInDoubt() ? [] : [...shelf.files.values()].filter(isOver);
     for (const { file } of over) shelf.remove(file);
-    this.#quota.setFileBytes(store.id, shelf.bytes);
+    this.#quota.setFileBytes(store.id, shelf.bytes, shelf.unlistedBytes);
     await shelf.flush();
     if (over.length > 0) await files.free();
-    await this.#scrub(store, shelf);
   }
 
-  /** Reads the files that are due, so that the keeper stops claiming the damaged ones and fetches them again. */
-  async #scrub(store: Store, shelf: Shelf): Promise<void> {
-    const { clock, files } = this.#parts;
-    for (const [key, { file, askedMs, readMs = askedMs }] of [...shelf.files]) {
-      if (clock.now() - readMs < SCRUB_MS) continue;
-      await (await files!.of(store)).audit.reread(file);
-      const deposit = shelf.files.get(key);
-      if (deposit !== undefined && store.isOpen) shelf.put({ ...deposit, readMs: clock.now() });
-    }
-    await shelf.flush();
-  }
-
-  #markUnlisted(store: Store, shelf: Shelf): void {
-    const { listedMs, keys } = this.#listIn(store);
+  #markUnlisted(shelf: Shelf, { listedMs, keys }: FileList): void {
     for (const [key, deposit] of shelf.files) {
-      const isFreed = !keys.has(key) && listedMs - deposit.askedMs > FILE_GRACE_MS;
+      const isFreed = !keys.has(key) && listedMs > deposit.askedMs;
       if (isFreed !== (deposit.unlistedMs !== undefined))
         shelf.put({ ...deposit, unlistedMs: isFreed ? this.#parts.clock.now() : undefined });
     }
   }
 
   /** A checkpoint that goes back has an old list, or none. */
-  #listIn(store: Store): { listedMs: number; keys: ReadonlySet<string> } {
+  #listIn(store: Store): FileList {
     const { snapshot } = store.history;
     const checkpoint = this.#parts.windows.loaded!.checkpoint(store, snapshot?.ref.name);
     const rows = checkpoint?.counts === true ? Array.from(snapshot!.rowsOf(FILES_PART), ([key]) => key) : [];
@@ -141,7 +165,16 @@ export class Deposits implements NodeFeature {
   #shelfOf(id: StoreId): Shelf {
     let shelf = this.#shelves.get(bytesKey(id));
     if (shelf === undefined) this.#shelves.set(bytesKey(id), (shelf = new Shelf(this.#storage, id)));
-    this.#quota.setFileBytes(id, shelf.bytes);
+    this.#quota.setFileBytes(id, shelf.bytes, shelf.unlistedBytes);
     return shelf;
   }
+}
+
+/** The date of the earliest write that the snapshot does not cover. */
+function firstWriteMs({ history }: Store): number {
+  for (const batch of history.local.inIdOrder()) {
+    const write = batch.find((intention) => decodeOps(intention)?.op.oneofKind === "app");
+    if (write !== undefined) return hlcToMs(write.timestamp);
+  }
+  return Infinity;
 }

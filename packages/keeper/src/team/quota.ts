@@ -1,46 +1,70 @@
 /**
- * Counts the logs and files of one team, and stops taking writes when its account is full (keepers.md). Service.
+ * Counts the logs and files of one team, and stops taking writes when its account is full or suspended, or the disk is (keepers.md). Service.
  *
  * A full team must still be able to shrink, and to remove a thief. So it takes one smaller snapshot for each store and window, and
- * some writes of each device to the root. A thief cannot use up those of another device.
+ * some writes of each person to the root. A device that says that it has a removal gets more, which a thief cannot use up. On a
+ * full disk, each kind of allowance has a limit for the whole team too.
  */
 import type { Store, StorePlace } from "@lattice/kernel";
 import { bytesKey, type Clock, type Intention, type StoreId } from "@lattice/model";
 import type { NodeFeature } from "@lattice/node/internal/keeper";
+import { sync } from "@lattice/proto";
 import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
-import { DAY_MS, OVERDRAFT_BYTES, ROOT_ALLOWANCE_BYTES } from "../limits.ts";
-import type { Account, Registry } from "../registry.ts";
+import type { Account, Registry } from "../accounts/registry.ts";
+import {
+  OVERDRAFT_BYTES,
+  REMOVAL_ALLOWANCE_BYTES,
+  RESERVE_SHARE_BYTES,
+  ROOT_ALLOWANCE_BYTES,
+  SIZE_TOLERANCE,
+} from "../limits.ts";
 import { passOf } from "../team-record.ts";
+import { Allowances } from "./allowances.ts";
 
 interface Usage {
   logBytes: number;
   archiveBytes: number;
   fileBytes: number;
+  unlistedBytes: number;
+}
+
+interface Allowance {
+  readonly name: string;
+  readonly kind: "writes" | "removals" | "removals of admins";
+  readonly bytesMax: number;
+}
+
+interface QuotaPorts {
+  readonly registry: Registry;
+  readonly clock: Clock;
+  /** What the disk has above its reserve. Default: no limit. */
+  readonly diskRoomBytes?: () => number;
 }
 
 export class Quota implements NodeFeature {
   readonly #id: string;
-  readonly #registry: Registry;
-  readonly #clock: Clock;
+  readonly #ports: QuotaPorts;
+  readonly #allowances: Allowances;
   readonly #usages = new Map<string, Usage>();
-  /** Whether each session was last told that its batches are dropped. */
-  readonly #told = new Map<SessionPort, boolean>();
+  /** What each session was last told. */
+  readonly #told = new Map<SessionPort, sync.Quota>();
+  readonly #withRemoval = new WeakSet<SessionPort>();
   readonly #running = new WeakMap<SessionPort, Pick<SyncSession, "syncNow">>();
 
-  constructor(id: string, { registry, clock }: { registry: Registry; clock: Clock }) {
+  constructor(id: string, ports: QuotaPorts) {
     this.#id = id;
-    this.#registry = registry;
-    this.#clock = clock;
+    this.#ports = ports;
+    this.#allowances = new Allowances(id, ports);
   }
 
   get roomBytes(): number {
     const { grant, usedBytes } = this.#account;
-    return grant.quotaBytes - usedBytes;
+    const roomBytes = Math.min(grant.quotaBytes - usedBytes, this.#ports.diskRoomBytes?.() ?? Infinity);
+    return this.isSuspended ? Math.min(0, roomBytes) : roomBytes;
   }
 
-  /** Whether even enrolments, appeals and snapshots are refused. */
-  get isOverdrawn(): boolean {
-    return this.roomBytes < -(this.#account.grant.quotaBytes + OVERDRAFT_BYTES);
+  get isSuspended(): boolean {
+    return this.#ports.registry.customers.of(this.#account.grant.account).isSuspended === true;
   }
 
   /**
@@ -58,8 +82,9 @@ export class Quota implements NodeFeature {
     this.#publish();
   }
 
-  setFileBytes(id: StoreId, bytes: number): void {
-    this.#usageOf(id).fileBytes = bytes;
+  /** Files that wait for their deletion do not count, up to the size of the quota. */
+  setFileBytes(id: StoreId, bytes: number, unlistedBytes = 0): void {
+    Object.assign(this.#usageOf(id), { fileBytes: bytes, unlistedBytes });
     this.#publish();
   }
 
@@ -72,7 +97,9 @@ export class Quota implements NodeFeature {
     const { logBytes } = this.#usageOf(id);
     if (this.roomBytes > 0) return logBytes + this.roomBytes;
     const switchedMs = place?.archives?.list().at(-1) ?? -Infinity;
-    return !this.isOverdrawn && this.#clock.now() - switchedMs >= history.windowMs! ? logBytes : 0;
+    const isDue = this.#ports.clock.now() - switchedMs >= history.windowMs!;
+    if (this.#overdraft > 1 || this.isSuspended) return 0;
+    return isDue ? logBytes : 0;
   }
 
   attach({ id, place }: Store): void {
@@ -82,73 +109,126 @@ export class Quota implements NodeFeature {
   extend(session: SessionPort): SessionExtension[] {
     return [
       // A peer must not get around the quota by leaving out the flag.
-      {
-        receive: {},
-        screen: () => !this.#isRefusing(session),
-        onTaken: (taken) => this.#count(session, taken),
-      },
+      this.gateOf(session),
       {
         flag: "quota",
-        receive: {},
+        receive: {
+          quota: ({ hasRemoval }) => {
+            if (hasRemoval === true) this.#withRemoval.add(session);
+            this.tellChanges();
+          },
+        },
         open: () => this.#tell(session),
-        onCompared: () => this.#tell(session),
+        onCompared: (isSame) => {
+          if (isSame) this.#withRemoval.delete(session);
+          this.#tell(session);
+        },
         close: () => void this.#told.delete(session),
       },
     ];
+  }
+
+  gateOf(session: SessionPort): SessionExtension {
+    return {
+      receive: {},
+      screen: () => !this.#isRefusing(session),
+      onTaken: (taken) => this.#count(session, taken),
+    };
   }
 
   onSessionStarted(session: SyncSession): void {
     this.#running.set(session, session);
   }
 
+  /** Tells the sessions whose figures are no longer right. */
+  tellChanges(): void {
+    for (const [session, told] of this.#told) {
+      const now = this.#frameFor(session);
+      const hasMoved = Math.abs(now.usedBytes - told.usedBytes) > now.quotaBytes * SIZE_TOLERANCE;
+      if (hasMoved || !sync.Quota.equals(told, { ...now, usedBytes: told.usedBytes })) this.#tell(session);
+    }
+  }
+
   #count(session: SessionPort, taken: readonly Intention[]): void {
     const bytes = taken.reduce((sum, { body }) => sum + body.length, 0);
-    if (this.roomBytes <= 0) this.#spend(session, bytes);
+    const allowance = this.roomBytes <= 0 ? this.#allowanceOf(session) : undefined;
+    if (allowance !== undefined) this.#allowances.spend(allowance.name, bytes);
+    if (allowance !== undefined && this.#isDiskFull) this.#allowances.spend(allowance.kind, bytes);
     this.#usageOf(session.store.id).logBytes += bytes;
     this.#publish();
   }
 
-  #isRefusing({ store, peer }: SessionPort): boolean {
-    if (this.roomBytes > 0) return false;
-    return (
-      store.parent !== undefined ||
-      this.isOverdrawn ||
-      (this.#spent()[passOf(peer)] ?? 0) >= ROOT_ALLOWANCE_BYTES
-    );
+  #isRefusing(session: SessionPort): boolean {
+    return this.roomBytes <= 0 && this.#allowanceOf(session) === undefined;
   }
 
-  /** What each device has added today above the quota. It is in the record, so that it outlasts the closing of the team. */
-  #spent(): Readonly<Record<string, number>> {
-    const { excess } = this.#registry.get(this.#id)!;
-    return excess?.day === this.#day ? excess.byDevice : {};
+  get #isDiskFull(): boolean {
+    return (this.#ports.diskRoomBytes?.() ?? Infinity) <= 0;
   }
 
-  #spend({ peer }: SessionPort, bytes: number): void {
-    const [spent, device] = [this.#spent(), passOf(peer)];
-    const excess = { day: this.#day, byDevice: { ...spent, [device]: (spent[device] ?? 0) + bytes } };
-    this.#registry.put({ ...this.#registry.get(this.#id)!, excess });
+  /** One that is not used up. */
+  #allowanceOf(session: SessionPort): Allowance | undefined {
+    const isLeft = ({ name, kind, bytesMax }: Allowance): boolean =>
+      this.#allowances.spent(name) < bytesMax &&
+      (!this.#isDiskFull || this.#allowances.spent(kind) < RESERVE_SHARE_BYTES);
+    return this.#allowancesOf(session).find(isLeft);
+  }
+
+  *#allowancesOf(session: SessionPort): Generator<Allowance, undefined> {
+    const { store, peer } = session;
+    if (store.parent !== undefined) return undefined;
+    const person = store.roster.wasAdmitted(peer)
+      ? `person ${passOf(store.system.personOf(peer))}`
+      : "strangers";
+    if (this.#overdraft <= 0.5 && !this.isSuspended)
+      yield { name: person, kind: "writes", bytesMax: ROOT_ALLOWANCE_BYTES };
+    if (!this.#withRemoval.has(session)) return undefined;
+    if (!store.roster.can(peer, "admin")) {
+      yield { name: passOf(peer), kind: "removals", bytesMax: REMOVAL_ALLOWANCE_BYTES };
+      return undefined;
+    }
+    // A removal comes after all that its author had in the root, which may be much.
+    const kind = "removals of admins";
+    if (this.#overdraft <= 1) yield { name: "overdraft", kind, bytesMax: Infinity };
+    yield { name: passOf(peer), kind, bytesMax: ROOT_ALLOWANCE_BYTES };
+  }
+
+  /** The share of the overdraft that is used. */
+  get #overdraft(): number {
+    const { grant, usedBytes } = this.#account;
+    return (usedBytes - grant.quotaBytes) / (grant.quotaBytes + OVERDRAFT_BYTES);
   }
 
   #publish(): void {
+    const { registry } = this.#ports;
     const bytes = this.#usages
       .values()
       .reduce((sum, each) => sum + each.logBytes + each.archiveBytes + each.fileBytes, 0);
-    this.#registry.put({ ...this.#registry.get(this.#id)!, bytes });
-    this.#tellChanges();
+    const unlistedBytes = this.#usages.values().reduce((sum, each) => sum + each.unlistedBytes, 0);
+    registry.put({
+      ...registry.get(this.#id)!,
+      bytes: bytes - Math.min(unlistedBytes, this.#account.grant.quotaBytes),
+    });
+    this.tellChanges();
   }
 
-  #tellChanges(): void {
-    for (const [session, wasRefusing] of this.#told)
-      if (wasRefusing !== this.#isRefusing(session)) this.#tell(session);
+  #frameFor(session: SessionPort): sync.Quota {
+    const { grant, usedBytes } = this.#account;
+    return {
+      usedBytes,
+      quotaBytes: grant.quotaBytes,
+      isRefusing: this.#isRefusing(session),
+      ...(this.#isDiskFull && { isDiskFull: true }),
+      ...(this.isSuspended && { isSuspended: true }),
+    };
   }
 
   #tell(session: SessionPort): void {
-    const { grant, usedBytes } = this.#account;
-    const [wasRefusing, isRefusing] = [this.#told.get(session), this.#isRefusing(session)];
-    this.#told.set(session, isRefusing);
-    session.send({ oneofKind: "quota", quota: { usedBytes, quotaBytes: grant.quotaBytes, isRefusing } });
+    const [before, quota] = [this.#told.get(session), this.#frameFor(session)];
+    this.#told.set(session, quota);
+    session.send({ oneofKind: "quota", quota });
     // If the session ends first, the next one brings what was dropped.
-    if (wasRefusing === true && !isRefusing)
+    if (before?.isRefusing === true && !quota.isRefusing)
       this.#running
         .get(session)
         ?.syncNow()
@@ -157,15 +237,12 @@ export class Quota implements NodeFeature {
 
   #usageOf(id: StoreId): Usage {
     if (!this.#usages.has(bytesKey(id)))
-      this.#usages.set(bytesKey(id), { logBytes: 0, archiveBytes: 0, fileBytes: 0 });
+      this.#usages.set(bytesKey(id), { logBytes: 0, archiveBytes: 0, fileBytes: 0, unlistedBytes: 0 });
     return this.#usages.get(bytesKey(id))!;
   }
 
   get #account(): Account {
-    return this.#registry.accountOf(this.#registry.get(this.#id)!.grant);
-  }
-
-  get #day(): number {
-    return Math.floor(this.#clock.now() / DAY_MS);
+    const { registry } = this.#ports;
+    return registry.accountOf(registry.get(this.#id)!.grant);
   }
 }

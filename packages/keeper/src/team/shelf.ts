@@ -1,7 +1,7 @@
 /**
  * The deposits of one store, in memory and in the team's `meta.db`.
  *
- *   deposits:  store id ‖ reference to the file → [askedMs, unlistedMs or null, readMs or null] as JSON
+ *   deposits:  store id ‖ reference to the file → [askedMs, unlistedMs or null] as JSON
  */
 import { fileKeyOf, type Reference } from "@lattice/files";
 import {
@@ -22,8 +22,6 @@ export interface Deposit extends Reference {
   readonly askedMs: number;
   /** Since when a snapshot frees it. */
   readonly unlistedMs?: number | undefined;
-  /** When it was last checked for damage. */
-  readonly readMs?: number | undefined;
 }
 
 export class Shelf {
@@ -32,13 +30,14 @@ export class Shelf {
   readonly #files = new Map<string, Deposit>();
   #view: ReadonlyMap<string, Deposit> | undefined;
   #bytes = 0;
+  #unlistedBytes = 0;
 
   constructor(storage: Storage, id: StoreId) {
     this.#storage = storage;
     this.#id = id;
     const lt = prefixEnd(id);
     for (const [key, row] of storage.table(DEPOSITS_TABLE).range({ gte: id, ...(lt && { lt }) })) {
-      const [askedMs, unlistedMs, readMs] = JSON.parse(new TextDecoder().decode(row)) as [
+      const [askedMs, unlistedMs] = JSON.parse(new TextDecoder().decode(row)) as [
         number,
         ...(number | null)[],
       ];
@@ -47,7 +46,6 @@ export class Shelf {
         names: [],
         askedMs,
         unlistedMs: unlistedMs ?? undefined,
-        readMs: readMs ?? undefined,
       });
     }
   }
@@ -66,8 +64,12 @@ export class Shelf {
     return this.#bytes;
   }
 
+  get unlistedBytes(): number {
+    return this.#unlistedBytes;
+  }
+
   put(deposit: Deposit): void {
-    const row = utf8(JSON.stringify([deposit.askedMs, deposit.unlistedMs, deposit.readMs]));
+    const row = utf8(JSON.stringify([deposit.askedMs, deposit.unlistedMs]));
     this.#storage.transaction((table) => table(DEPOSITS_TABLE).put(this.#keyOf(deposit.file), row));
     this.#note(deposit);
   }
@@ -91,10 +93,12 @@ export class Shelf {
   #note(deposit: Deposit): void {
     const key = fileKeyOf(deposit.file);
     if (!this.#files.has(key)) [this.#view, this.#bytes] = [undefined, this.#bytes + bytesOf(deposit.file)];
+    this.#unlistedBytes += unlistedBytesOf(deposit) - unlistedBytesOf(this.#files.get(key));
     this.#files.set(key, deposit);
   }
 
   #forget(file: FileRef): void {
+    this.#unlistedBytes -= unlistedBytesOf(this.#files.get(fileKeyOf(file)));
     if (this.#files.delete(fileKeyOf(file)))
       [this.#view, this.#bytes] = [undefined, this.#bytes - bytesOf(file)];
   }
@@ -107,4 +111,8 @@ export class Shelf {
 /** What a file counts against the quota. */
 export function bytesOf({ size }: FileRef): number {
   return Number(size) + FILE_EXTRA_BYTES;
+}
+
+function unlistedBytesOf(deposit: Deposit | undefined): number {
+  return deposit?.unlistedMs === undefined ? 0 : bytesOf(deposit.file);
 }

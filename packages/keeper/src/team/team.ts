@@ -5,7 +5,6 @@ import {
   fromHex,
   isHash,
   LatticeError,
-  say,
   toHex,
   type Clock,
   type Hash,
@@ -16,17 +15,23 @@ import {
   type Signer,
 } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
-import { Node, type Entry, type StoreRow } from "@lattice/node";
-import { KeeperList, type NodeFeature, type NodeParts } from "@lattice/node/internal/keeper";
+import { Node, type Entry } from "@lattice/node";
+import { KeeperList, keyInviteId, type NodeFeature, type NodeParts } from "@lattice/node/internal/keeper";
 import { weaver, type sync } from "@lattice/proto";
-import { JOIN_PROTOCOL } from "@lattice/sync";
+import { suspension } from "../accounts/customers.ts";
 import type { KeeperDisk } from "../keeper-disk.ts";
 import { RELEASED_KEEP_MS, SIZE_TOLERANCE, STORES_PER_TEAM_MAX } from "../limits.ts";
-import type { Registry } from "../registry.ts";
+import type { Pacer } from "../pacing.ts";
+import type { Registry } from "../accounts/registry.ts";
 import { passOf, type TeamRecord } from "../team-record.ts";
+import { Allowances } from "./allowances.ts";
+import { Bouncer } from "./bouncer.ts";
 import { Deposits } from "./deposits.ts";
+import { countEnrolment } from "./enrolment-rate.ts";
+import { Healing, lacksWrites } from "./healing.ts";
 import { keptTypeOf } from "./kept-type.ts";
 import { Quota } from "./quota.ts";
+import { beginAgain } from "./repair-stores.ts";
 import { TeamTransport } from "./team-transport.ts";
 
 export interface TeamOptions {
@@ -45,6 +50,18 @@ export interface TeamOptions {
   readonly onIdle: () => void;
   /** The record has a change that must not wait until the team closes. */
   readonly onStanding: () => void;
+  /** The team must close, and be repaired. */
+  readonly onDamage: (text: string) => void;
+  /** A repair has found more damage. */
+  readonly onLoss: (text: string) => void;
+  /** What the disk has above its reserve. */
+  readonly diskRoomBytes: () => number;
+  /** Whether there are descriptors for one more store. */
+  readonly hasRoomForStore: () => boolean;
+  /** Shares the thread with other teams. */
+  readonly pacer: Pacer;
+  /** The keeper stops. */
+  readonly signal: AbortSignal;
 }
 
 export class Team {
@@ -52,7 +69,9 @@ export class Team {
   readonly #options: TeamOptions;
   readonly #transport: TeamTransport;
   readonly #quota: Quota;
+  readonly #bouncer: Bouncer;
   readonly #lists = new WeakMap<Store, KeeperList>();
+  #deposits!: Deposits;
   #node!: Node;
   #parts!: NodeParts;
   #cancelTimer: (() => void) | undefined;
@@ -64,6 +83,7 @@ export class Team {
     this.#options = options;
     this.#transport = new TeamTransport(options.transport);
     this.#quota = new Quota(id, options);
+    this.#bouncer = new Bouncer(options.disk.barsOf(id), options.clock);
     this.#savedBytes = this.#record.bytes;
   }
 
@@ -86,6 +106,20 @@ export class Team {
     return this.#record.registrant !== undefined;
   }
 
+  get storeCount(): number {
+    return this.#parts.catalog.entries().length;
+  }
+
+  /** Whether one of these has been removed or withdrawn, although the log does not show that; see `passOf`. */
+  bars(passes: readonly Uint8Array[]): boolean {
+    return this.#bouncer.bars(passes);
+  }
+
+  /** The limits of its account, or the room on the disk, are different. */
+  noteLimits(): void {
+    this.#quota.tellChanges();
+  }
+
   isAdmin(peer: PubKey): boolean {
     return this.#root?.roster.can(peer, "admin") === true;
   }
@@ -93,7 +127,11 @@ export class Team {
   /** Whether this team's relay is the one to ask. It checks the request itself. */
   relays(peer: PubKey, { target, secretHash }: sync.RelayRequest): boolean {
     const root = this.#root;
-    if (root === undefined || this.#parts.connector.session(root, target as PubKey) === undefined)
+    if (
+      root === undefined ||
+      this.bars([peer, secretHash]) ||
+      this.#parts.connector.session(root, target as PubKey) === undefined
+    )
       return false;
     return (
       root.roster.can(peer, "read") || (isHash(secretHash) && root.system.invite(secretHash) !== undefined)
@@ -105,6 +143,11 @@ export class Team {
     return this.#record.releasedMs !== undefined;
   }
 
+  /** Whether damage has left a gap in a log. */
+  get lacksWrites(): boolean {
+    return lacksWrites(this.#parts);
+  }
+
   /** Whether the root is here, but cannot be opened. */
   get isRootLost(): boolean {
     return this.#rootEntry !== undefined && this.#root === undefined;
@@ -112,20 +155,14 @@ export class Team {
 
   /** Starts the root, or starts it again if it is lost. The registrant may send the log, although nothing shows yet that it is a member. */
   async begin(genesis: Offered, registrant: PubKey): Promise<void> {
-    const { stores, inventory } = this.#parts;
+    const { stores } = this.#parts;
     const lost = this.#rootEntry?.isDamaged === true ? this.#rootEntry.row : undefined;
     if (lost === undefined) return void (await stores.begin(genesis, { inviter: registrant }));
-    await inventory.putStore({ ...lost, inviter: registrant });
-    await this.#beginAgain({ ...lost, inviter: registrant }, genesis);
+    await beginAgain(this.#parts, { ...lost, inviter: registrant }, genesis);
   }
 
   accept(channel: Channel): void {
-    const root = this.#root;
-    const isStranger = channel.protocol === JOIN_PROTOCOL || root?.roster.can(channel.peer, "read") === false;
-    // Enrolments and appeals do not pass the quota, so that a full team can still be joined and recovered.
-    if (root !== undefined && isStranger) this.#quota.measure(root.id, root.place!, { isOpen: true });
-    if (isStranger && this.#quota.isOverdrawn) channel.abort();
-    else this.#transport.deliver(channel);
+    this.#transport.deliver(channel);
   }
 
   /** Starts the time after which it is idle again. */
@@ -148,7 +185,12 @@ export class Team {
     await this.#parts.connector.close();
     this.#transport.stopDelivering();
     const [root, ids] = [this.#root, this.#node.entries().map(({ row }) => row.id)];
-    const wasLost = this.isRootLost;
+    // A root that lacks a part of its log lacks members too.
+    const isPartial = this.isRootLost || this.#rootEntry?.row.isRecovering === true;
+    const hasLeftovers =
+      this.#deposits.hasLeftovers ||
+      this.#record.healedMs !== undefined ||
+      ids.some((id) => this.#parts.placeOf(id).archives?.list().length);
     let passes: string[] = [];
     try {
       if (root !== undefined) this.#noteStanding(root);
@@ -160,17 +202,28 @@ export class Team {
     // If the root has not opened, any member may make it try again.
     return {
       ...this.#record,
-      ...(!wasLost && { passes, isOpen: false }),
+      ...(!isPartial && { passes, isOpen: false }),
+      hasLeftovers,
       activeMs: this.#options.clock.now(),
     };
   }
 
   async #start(): Promise<void> {
-    const { disk, signer, clock, random, version, relayQuotaBytes, log: shared } = this.#options;
+    const {
+      disk,
+      signer,
+      clock,
+      random,
+      version,
+      relayQuotaBytes,
+      onDamage,
+      pacer,
+      log: shared,
+    } = this.#options;
     const log: Log | undefined =
       shared && ((level, text, fields) => shared(level, text, { team: this.#id, ...fields }));
-    const { inventory, placeOf, blobsOf } = disk.open(this.#id);
-    let deposits: Deposits;
+    const healing = new Healing(this.#id, { ...this.#options, log });
+    const { inventory, placeOf, blobsOf } = disk.open(this.#id, ({ message }) => onDamage(message));
     try {
       this.#node = await Node.start({
         ...{ inventory, placeOf, signer, clock, random, version, relayQuotaBytes, log },
@@ -178,21 +231,23 @@ export class Team {
         types: [],
         keeping: {
           typeOf: keptTypeOf,
-          mayAdopt: () => this.#parts.catalog.entries().length < STORES_PER_TEAM_MAX,
+          mayAdopt: () => this.storeCount < STORES_PER_TEAM_MAX && this.#options.hasRoomForStore(),
           hearsStrangers: () => !this.isReleased,
-          assertRoomForGroup: () => {
-            if (this.#quota.roomBytes > 0) return;
-            const text =
-              "the keeper's quota is full, so it admits no more of a group: ask an admin for a larger token";
-            throw new LatticeError("resource-exhausted", text);
-          },
+          extendAppeal: (session) => [this.#quota.gateOf(session), pacer(session)],
+          assertMayEnrol: (root, key) => this.#assertMayEnrol(root, key),
           snapshotBytesMax: (store) => this.#quota.snapshotBytesMax(store),
         },
-        openFiles: (host) => new NodeFiles(host, blobsOf, (store) => deposits.hostOf(store)),
+        openFiles: (host) => new NodeFiles(host, blobsOf, (store) => this.#deposits.hostOf(store)),
         lastFeature: (parts) => {
           this.#parts = parts;
-          deposits = new Deposits(parts, { storage: inventory, quota: this.#quota, log });
-          return [this.#feature(), this.#quota, deposits];
+          this.#deposits = new Deposits(parts, {
+            storage: inventory,
+            quota: this.#quota,
+            onDamage,
+            isInDoubt: () => (this.#record.damagedMs ?? this.#record.healedMs) !== undefined,
+          });
+          const paced = { extend: pacer };
+          return [this.#feature(), this.#bouncer, this.#quota, paced, this.#deposits, healing];
         },
       });
     } catch (error) {
@@ -200,13 +255,25 @@ export class Team {
       await inventory.close().catch(() => undefined);
       throw error;
     }
-    await this.#repair().catch(this.#parts.logged("repair a store"));
+    await healing.start(this.#node, this.#parts, this.#deposits).catch(this.#parts.logged("repair a store"));
+  }
+
+  /** Enrolments are small and few, so a full team can still be joined and recovered. But each person brings an allowance. */
+  #assertMayEnrol(root: Store, key: PubKey): void {
+    const invite = root.system.invite(keyInviteId(key));
+    if (invite !== undefined && this.#quota.isSuspended) throw suspension();
+    if ((invite?.uses ?? 1) > 1 && this.#quota.roomBytes <= 0) {
+      const text =
+        "the keeper's quota is full, so it admits no more of a group: ask an admin for a larger token";
+      throw new LatticeError("resource-exhausted", text);
+    }
+    countEnrolment(new Allowances(this.#id, this.#options), root, key);
   }
 
   #feature(): NodeFeature {
     return {
       attach: (store) => {
-        if (store.parent === undefined) this.#lists.set(store, new KeeperList(store));
+        if (store.parent === undefined) this.#attachRoot(store);
         // An admin can give any identity a role.
         store.gate.set("not-writer", () => ({ kind: "not-writer", cause: "not-admitted" }));
         const hash = toHex(store.genesisHash);
@@ -223,6 +290,14 @@ export class Team {
         return this.#dropDestroyed();
       },
     };
+  }
+
+  #attachRoot(root: Store): void {
+    const { intention, signature } = root.history.genesis;
+    this.#lists.set(root, new KeeperList(root));
+    if (this.#record.genesis !== undefined) return;
+    this.#change({ genesis: { body: toHex(intention.body), signature: toHex(signature) } });
+    this.#options.onStanding();
   }
 
   /** Notes whether the log of the root names this keeper. Ignores a child. */
@@ -247,31 +322,6 @@ export class Team {
     if (Math.abs(bytes - this.#savedBytes) <= this.#savedBytes * SIZE_TOLERANCE) return;
     this.#savedBytes = bytes;
     this.#options.onStanding();
-  }
-
-  /** Members send again what is lost. A parent has the genesis of its children, and that of a root comes with a new request. */
-  async #repair(): Promise<void> {
-    const { catalog, logged } = this.#parts;
-    for (const { row } of this.#node.entries()) {
-      const isDamaged = (): boolean => catalog.get(row.id)?.isDamaged === true;
-      if (isDamaged()) await this.#node.rebuild(catalog.get(row.id)!).catch(logged("rebuild a store"));
-      const listed = isDamaged() ? catalog.parentOf(row)?.store?.system.child(row.genesisHash) : undefined;
-      if (listed)
-        await this.#beginAgain(row, { body: listed.genesisBody, signature: listed.genesisSignature });
-      const { store, problem = "" } = catalog.get(row.id) ?? {};
-      if (store !== undefined) continue;
-      this.#options.log?.("warn", "a store is not open", {
-        team: this.#id,
-        store: toHex(row.id),
-        text: say(problem),
-      });
-    }
-  }
-
-  /** Its files stay. */
-  async #beginAgain(row: StoreRow, genesis: Offered): Promise<void> {
-    this.#parts.placeOf(row.id).setAside?.();
-    await this.#parts.stores.reopen(row, genesis);
   }
 
   async #dropDestroyed(): Promise<void> {

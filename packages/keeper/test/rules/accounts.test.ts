@@ -6,9 +6,9 @@ import { decodeKeeperToken } from "@lattice/node/internal/keeper";
 import { keepers } from "@lattice/proto";
 import { FakeClock, FakeRandom, signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
-import { makeToken } from "../../src/grant.ts";
-import { assertRoomForTeam, judgeRequest } from "../../src/keep-request.ts";
-import { Registry } from "../../src/registry.ts";
+import { makeToken } from "../../src/accounts/grant.ts";
+import { assertRoomForTeam, judgeRequest } from "../../src/accounts/keep-request.ts";
+import { Registry } from "../../src/accounts/registry.ts";
 import { keptTypeOf } from "../../src/team/kept-type.ts";
 import { GRANT, recordOf } from "./records.ts";
 

@@ -12,13 +12,14 @@ import {
   type PubKey,
   type StoreId,
 } from "@lattice/model";
+import { weaver } from "@lattice/proto";
 import { MemoryStorage } from "@lattice/storage";
 import { FakeClock } from "@lattice/testkit";
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
 import { TEAM_TABLES } from "../../src/keeper-disk.ts";
-import { FILE_EXTRA_BYTES, FILE_GRACE_MS, SCRUB_MS, SWEEP_MS } from "../../src/limits.ts";
-import { Registry } from "../../src/registry.ts";
+import { FILE_EXTRA_BYTES, FILE_GRACE_MS, SWEEP_MS, WRITE_LAG_MS } from "../../src/limits.ts";
+import { Registry } from "../../src/accounts/registry.ts";
 import { Deposits } from "../../src/team/deposits.ts";
 import { Quota } from "../../src/team/quota.ts";
 import { Shelf } from "../../src/team/shelf.ts";
@@ -38,13 +39,13 @@ interface List {
 function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
   const [registry, clock] = [new Registry(), new FakeClock()];
   registry.put(recordOf("team"));
-  const disk = { delivered: [FILE], archives: [] as number[], freeCount: 0, reread: [] as FileRef[] };
+  const disk = { delivered: [FILE], archives: [] as number[], freeCount: 0 };
   const files = {
     entrusted: async () => disk.delivered.map((file) => ({ file })),
     free: async () => (disk.freeCount += 1),
-    audit: { reread: async (file: FileRef) => disk.reread.push(file) },
   };
-  const history: { snapshot?: object } = {};
+  const writes: object[] = [];
+  const history: { snapshot?: object; local: object } = { local: { inIdOrder: () => [writes] } };
   const roster = { can: (peer: PubKey, right: string) => peer === WRITER && right === "write" };
   const store = partOf<Store>({
     id: ID,
@@ -54,7 +55,6 @@ function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
     place: { archives: { list: () => disk.archives } },
   });
   const pruning = { checkpoint: (): object | undefined => undefined };
-  const log = vi.fn<(...line: unknown[]) => void>();
   const deposits = new Deposits(
     partOf({
       clock,
@@ -65,14 +65,21 @@ function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
     {
       storage,
       quota: new Quota("team", { registry, clock }),
-      log,
+      onDamage: () => {},
+      isInDoubt: () => false,
     },
   );
   const host = deposits.hostOf(store);
   return {
-    ...{ clock, disk, host, store, storage, log },
+    ...{ clock, disk, host, store, storage },
     bytes: () => registry.get("team")!.bytes,
     take: (file = FILE, peer = WRITER) => host.take!(peer, file),
+    /** One that the snapshot does not cover, at a time from now. */
+    write: (ms: number) =>
+      writes.push({
+        timestamp: hlcFromMs(clock.now() + ms),
+        ops: weaver.Ops.toBinary({ op: { oneofKind: "app", app: { schema: 1, payload: utf8("x") } } }),
+      }),
     isKept: () => host.references!().has(fileKeyOf(FILE)),
     tickAfter: (ms: number) => {
       clock.jump(ms);
@@ -118,11 +125,7 @@ it.each<[string, List, boolean]>([
   await keeper.take();
   keeper.follow(list);
   await keeper.tickAfter(0);
-  expect([keeper.isKept(), keeper.bytes() > 0, keeper.disk.freeCount]).toEqual([
-    isKept,
-    isKept,
-    Number(!isKept),
-  ]);
+  expect([keeper.isKept(), keeper.disk.freeCount]).toEqual([isKept, Number(!isKept)]);
   expect(newKeeper(keeper.storage.crash()).isKept()).toBe(isKept);
 });
 
@@ -145,7 +148,7 @@ it("frees an unlisted file once the older archives are gone, unless the checkpoi
   disk.archives = [clock.now()];
   for (const [listedMs, isFreeing] of [
     [2 * FILE_GRACE_MS, true],
-    [0, false],
+    [-2 * SWEEP_MS, false],
     [2 * FILE_GRACE_MS, true],
   ] as const) {
     follow({ listedMs });
@@ -172,22 +175,25 @@ it("forgets a file whose content has not come within a week, but not while its s
   expect(isKept()).toBe(false);
 });
 
-it("reads each file once a week, also across a restart, and logs damage", async () => {
-  const { take, tickAfter, disk, storage, host, log } = newKeeper();
-  await take();
-  await tickAfter(SCRUB_MS - SWEEP_MS);
-  expect(disk.reread).toEqual([]);
-  await tickAfter(SWEEP_MS);
-  const restarted = newKeeper(storage.crash());
-  await restarted.tickAfter(SCRUB_MS + SWEEP_MS);
-  expect([disk.reread, restarted.disk.reread]).toEqual([[FILE], []]);
-  (host.onDamage as () => void)();
-  expect(log).toHaveBeenCalledWith("warn", expect.any(String), { store: Buffer.from(ID).toString("hex") });
+it("stops counting a file that a list lacks, and deletes it a week later unless a write may need it", async () => {
+  for (const [writtenMs, isKept] of [
+    [WRITE_LAG_MS, true],
+    [WRITE_LAG_MS + 1, false],
+  ] as const) {
+    const keeper = newKeeper();
+    await keeper.take();
+    keeper.write(writtenMs);
+    keeper.follow({ listedMs: 1 });
+    await keeper.tickAfter(FILE_GRACE_MS);
+    expect([keeper.isKept(), keeper.bytes()]).toEqual([true, 0]);
+    await keeper.tickAfter(SWEEP_MS);
+    expect(keeper.isKept()).toBe(isKept);
+  }
 });
 
 it("a shelf has the files of its own store, in a new map whenever one comes or goes", async () => {
   const storage = new MemoryStorage({ tables: TEAM_TABLES });
-  const deposit = { file: FILE, names: [], askedMs: 1, unlistedMs: 2, readMs: 3 };
+  const deposit = { file: FILE, names: [], askedMs: 1, unlistedMs: 2 };
   for (const name of ["a", "z"])
     new Shelf(storage, utf8(name) as StoreId).put({ ...deposit, file: fileOf(5) });
   const shelf = new Shelf(storage, ID);

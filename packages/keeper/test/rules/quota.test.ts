@@ -5,8 +5,14 @@ import type { SyncSession } from "@lattice/sync";
 import { FakeClock } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
-import { DAY_MS, OVERDRAFT_BYTES, ROOT_ALLOWANCE_BYTES } from "../../src/limits.ts";
-import { Registry } from "../../src/registry.ts";
+import {
+  DAY_MS,
+  OVERDRAFT_BYTES,
+  REMOVAL_ALLOWANCE_BYTES,
+  RESERVE_SHARE_BYTES,
+  ROOT_ALLOWANCE_BYTES,
+} from "../../src/limits.ts";
+import { Registry } from "../../src/accounts/registry.ts";
 import { Quota } from "../../src/team/quota.ts";
 import { GRANT, recordOf } from "./records.ts";
 
@@ -22,11 +28,19 @@ function placeOf(logBytes: number, archives?: number[]): StorePlace {
 function newTeam() {
   const [registry, clock] = [new Registry(), new FakeClock()];
   registry.put(recordOf("team"));
-  const quota = new Quota("team", { registry, clock });
+  const world = { diskRoomBytes: Infinity };
+  const quota = new Quota("team", { registry, clock, diskRoomBytes: () => world.diskRoomBytes });
   const connect = (device: string, id = ROOT, host = quota) => {
     const told: unknown[] = [];
     const session = partOf<SyncSession>({
-      store: { id, parent: id === ROOT ? undefined : ROOT },
+      store: {
+        id,
+        parent: id === ROOT ? undefined : ROOT,
+        roster: { wasAdmitted: () => true, can: () => device.startsWith("ann") },
+        system: {
+          personOf: () => sha256(utf8(device.split(" ")[0]!)),
+        },
+      },
       peer: sha256(utf8(device)),
       send: (frame: unknown) => told.push(frame),
       syncNow: () => Promise.reject(new Error(`${told.push("sync")}: the session has ended`)),
@@ -40,11 +54,13 @@ function newTeam() {
       always: always!,
       flagged: flagged!,
       write,
+      announceRemoval: () =>
+        flagged!.receive.quota!({ usedBytes: 0, quotaBytes: 0, isRefusing: false, hasRemoval: true }),
       isTaken: () => (always!.screen as () => boolean)(),
     };
   };
   const fill = (bytes: number) => registry.put(recordOf("other team", { bytes }));
-  return { registry, clock, quota, connect, fill, bytes: () => registry.get("team")!.bytes };
+  return { world, registry, clock, quota, connect, fill, bytes: () => registry.get("team")!.bytes };
 }
 
 it("counts the logs, files and all but the newest archive of each store", () => {
@@ -77,19 +93,62 @@ it("lowers the count of a log only when that is closed", () => {
   expect(counts).toEqual([50, 50, 40]);
 });
 
+const HALF_BYTES = quotaBytes + (quotaBytes + OVERDRAFT_BYTES) / 2;
+
 it.each([
-  [quotaBytes - 1, { root: true, child: true, isOverdrawn: false }],
-  [quotaBytes, { root: true, child: false, isOverdrawn: false }],
-  [2 * quotaBytes + OVERDRAFT_BYTES, { root: true, child: false, isOverdrawn: false }],
-  [2 * quotaBytes + OVERDRAFT_BYTES + 1, { root: false, child: false, isOverdrawn: true }],
+  [quotaBytes - 1, { root: true, child: true }],
+  [quotaBytes, { root: true, child: false }],
+  [HALF_BYTES, { root: true, child: false }],
+  [HALF_BYTES + 1, { root: false, child: false }],
 ])("an account with %i bytes takes writes: %o", (usedBytes, expected) => {
-  const { quota, connect, fill } = newTeam();
+  const { connect, fill } = newTeam();
   fill(usedBytes);
   const [root, child] = [ROOT, CHILD].map((id) => connect("ann", id).isTaken());
-  expect({ root, child, isOverdrawn: quota.isOverdrawn }).toEqual(expected);
+  expect({ root, child }).toEqual(expected);
 });
 
-it("gives each device of a full team an allowance for each day, which outlasts the closing of the team", () => {
+it.each([
+  [
+    "an admin, up to the overdraft",
+    "ann",
+    HALF_BYTES + 1,
+    (quotaBytes + OVERDRAFT_BYTES) / 2 + ROOT_ALLOWANCE_BYTES,
+  ],
+  ["an admin beyond that", "ann", 100 * OVERDRAFT_BYTES, ROOT_ALLOWANCE_BYTES],
+  ["any other device", "ben", HALF_BYTES + 1, REMOVAL_ALLOWANCE_BYTES],
+])(
+  "a removal is taken from %s, whatever another device of its person has sent",
+  (_, person, usedBytes, bytes) => {
+    const { connect, fill } = newTeam();
+    fill(usedBytes);
+    const [own, stolen] = [connect(`${person} laptop`), connect(`${person} phone`)];
+    expect(own.isTaken()).toBe(false);
+    own.announceRemoval();
+    let sentBytes = 0;
+    for (; own.isTaken(); sentBytes += 1_024) own.write(1_024);
+    stolen.announceRemoval();
+    expect([Math.round(sentBytes / 4_096), stolen.isTaken()]).toEqual([Math.round(bytes / 4_096), true]);
+  },
+);
+
+it("on a full disk, all devices share one allowance of each kind, and a large batch takes nothing of another", () => {
+  const { world, connect } = newTeam();
+  world.diskRoomBytes = 0;
+  const flood = (name: string, hasRemoval: boolean, batchBytes: number): number => {
+    let bytes = 0;
+    for (let at = 0; at < 100; at++) {
+      const device = connect(`${name}${at}`);
+      if (hasRemoval) device.announceRemoval();
+      for (; device.isTaken(); bytes += batchBytes) device.write(batchBytes);
+    }
+    return bytes / RESERVE_SHARE_BYTES;
+  };
+  expect([flood("ben", false, 4 << 20), flood("ben", true, 4_096), flood("ann", true, 4_096)]).toEqual([
+    4, 1, 1,
+  ]);
+});
+
+it("gives each person of a full team an allowance for each day, which outlasts the closing of the team", () => {
   const { registry, clock, connect } = newTeam();
   const [thief, ann] = [connect("thief"), connect("ann")];
   thief.write(quotaBytes);
@@ -98,7 +157,7 @@ it("gives each device of a full team an allowance for each day, which outlasts t
   thief.write(1);
   ann.write(1);
   clock.advance(DAY_MS - 1);
-  const again = connect("thief", ROOT, new Quota("team", { registry, clock }));
+  const again = connect("thief phone", ROOT, new Quota("team", { registry, clock }));
   expect([thief.isTaken(), again.isTaken(), ann.isTaken()]).toEqual([false, false, true]);
   clock.advance(1);
   thief.write(ROOT_ALLOWANCE_BYTES - 1);

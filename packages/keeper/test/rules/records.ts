@@ -1,4 +1,4 @@
-import type { Grant } from "../../src/grant.ts";
+import type { Grant } from "../../src/accounts/grant.ts";
 import type { TeamRecord } from "../../src/team-record.ts";
 
 export const GRANT: Grant = {

@@ -65,8 +65,8 @@ export function accept(channel: Channel, accepted = ""): Promise<void> {
 
 /** Tells the peer why, and closes the channel. Never rejects. */
 export async function refuse(channel: Channel, error: unknown, clock: Clock): Promise<void> {
-  const { code, message } = LatticeError.from(error);
-  const refused = { code, message: code === "internal" ? "it cannot help now" : message };
+  const { code, message, details } = LatticeError.from(error);
+  const refused = { code, message: code === "internal" || details["file"] ? "it cannot help now" : message };
   // A peer that is gone needs no answer.
   await channel
     .send(sync.Reply.toBinary({ reply: { oneofKind: "refused", refused } }))

@@ -11,7 +11,7 @@ import { AppealSessions, type AppealOptions, type Greeted } from "./appeal-sessi
 import type { PeeringsOptions } from "./peerings.ts";
 
 export interface AcceptPolicy
-  extends Pick<PeeringsOptions, "stores" | "peersOf">, Pick<AppealOptions, "hearsStrangers"> {
+  extends Pick<PeeringsOptions, "stores" | "peersOf">, Pick<AppealOptions, "keeping"> {
   /** See `AcceptOptions.whyRemoved`. */
   readonly whyRemoved?: (store: Store, peer: PubKey) => string;
   /** Returns a promise if the peer's session should wait for a store that is opening, or whose files are being switched. */

@@ -10,6 +10,7 @@ import type { sync } from "@lattice/proto";
 import type { Frame, SessionPort, SyncSession } from "@lattice/sync";
 import { sessionCode } from "#session-code";
 import { keyInviteId, KeyKind } from "@lattice/systemstore";
+import type { Keeping } from "../keeping.ts";
 import { APPEAL_SESSION_MS } from "../limits.ts";
 import { peeringKey } from "./peering.ts";
 
@@ -23,17 +24,16 @@ export interface Greeted {
 
 export interface AppealOptions {
   readonly clock: Clock;
-  /** Set on a keeper; see `Keeping`. */
-  readonly hearsStrangers?: (() => boolean) | undefined;
+  readonly keeping?: Keeping | undefined;
 }
 
 export class AppealSessions {
   readonly #clock: Clock;
-  readonly #hearsStrangers: AppealOptions["hearsStrangers"];
+  readonly #keeping: Keeping | undefined;
   readonly #open = new Map<string, { session: SyncSession; run: Promise<void> }>();
 
-  constructor({ clock, hearsStrangers }: AppealOptions) {
-    this.#hearsStrangers = hearsStrangers;
+  constructor({ clock, keeping }: AppealOptions) {
+    this.#keeping = keeping;
     this.#clock = clock;
   }
 
@@ -42,10 +42,13 @@ export class AppealSessions {
     const key = peeringKey(store, channel.peer);
     if (hello.appeal === undefined || this.#open.has(key)) return false;
     const isKnown = store.system.isFormerMember(channel.peer);
-    if (store.parent !== undefined || !(isKnown || (this.#hearsStrangers?.() ?? store.system.hasPeople())))
+    if (
+      store.parent !== undefined ||
+      !(isKnown || (this.#keeping?.hearsStrangers() ?? store.system.hasPeople()))
+    )
       return false;
     // Only a keeper can have lost the one other copy of an enrolment. The holder of an older invite could plant a key.
-    const takesInvites = isKnown || this.#hearsStrangers !== undefined;
+    const takesInvites = isKnown || this.#keeping !== undefined;
     const counts = (author: PubKey): boolean =>
       (store.system.kindOf(author) !== KeyKind.INVITE && !store.system.isTicket(author)) ||
       (takesInvites && store.system.isTicket(author) && isOpen(store, author, this.#clock.now()));
@@ -53,6 +56,7 @@ export class AppealSessions {
     const clock = this.#clock;
     const extend = (port: SessionPort) => [
       sessionCode().addresses(port, { list: () => [], learn: () => {} }),
+      ...(this.#keeping?.extendAppeal(port) ?? []),
     ];
     const session = new (sessionCode().SyncSession)({ store, channel, clock, onlyReceives: true, extend });
     const cancel = clock.after(APPEAL_SESSION_MS, () => session.close());

@@ -46,7 +46,7 @@ export function partnersOf({
     rootOf: (store) => store.parent && catalog.rootOf(store)?.store,
     below: (root) => catalog.below(root),
     mayRead: (store, peer) => membership.mayRead(store, peer),
-    hearsStrangers: keeping && (() => keeping.hearsStrangers()),
+    keeping,
     whyRemoved: (store, peer) => membership.whyRemoved(store, peer),
     whenOpen: (genesisHash, peer) => {
       const entry = catalog.byGenesis(genesisHash);

@@ -41,7 +41,8 @@ export class Adoption implements NodeFeature {
       const above = catalog.entryOf(parent);
       if (above?.store !== parent) return;
       if (catalog.byGenesis(genesisHash) !== undefined || !isWanted(above.row.children, alias)) continue;
-      if (catalog.isDestroyed(genesisHash, above.row) || keeping?.mayAdopt() === false) continue;
+      if (catalog.isDestroyed(genesisHash, above.row)) continue;
+      if (keeping?.mayAdopt() === false) return void this.#unfinished.add(parent);
       const genesis = { body: genesisBody, signature: genesisSignature };
       const entry = await this.adopt(parent, genesis).catch((error: unknown) => {
         const { retry, code } = LatticeError.from(error);

@@ -2,14 +2,15 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile, type KeeperAddress } from "@lattice/keeper";
-import { placeIdentitySeed, readIdentitySeed } from "@lattice/kernel";
-import { advice, equalBytes, fromHex, LatticeError, reason, toHex, type PubKey } from "@lattice/model";
+import { advice, fromHex, LatticeError, reason, toHex, type PubKey } from "@lattice/model";
 import { claimDirectory, type ClaimedDirectory } from "@lattice/storage";
 import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 
 /** Signs tokens. A service that signs people up needs only this and `ADDRESS_FILE`. */
 export const TOKEN_KEY_FILE = "token.key";
-const ADDRESS_FILE = "keeper.json";
+export const ADDRESS_FILE = "keeper.json";
+/** A sealed copy of both keys. */
+export const KEYS_FILE = "keys.json";
 
 export function lockKeeperDirectory(directory: string): ClaimedDirectory {
   if (existsSync(join(directory, "meta.db")))
@@ -43,15 +44,4 @@ export function readAddress(directory: string): KeeperAddress {
       { cause },
     );
   }
-}
-
-/** Throws if the backup is that of another keeper, whose teams this one would replace. */
-export function backUpKey(name: string, seed: Uint8Array, backupDirectory: string): void {
-  const path = join(backupDirectory, name);
-  if (placeIdentitySeed(path, seed) || equalBytes(readIdentitySeed(path)!, seed)) return;
-  if (name === KEEPER_IDENTITY_FILE)
-    throw new LatticeError(
-      "failed-precondition",
-      `${backupDirectory} has the backup of another keeper: choose another directory`,
-    );
 }

@@ -1,6 +1,5 @@
 /** Serves the metrics and the health of a keeper. They name no team and no account. */
 import { once } from "node:events";
-import { statfsSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import {
@@ -15,20 +14,18 @@ import type { Keeper, KeeperFigures } from "@lattice/keeper";
 import { LatticeError, systemErrorName } from "@lattice/model";
 import { VERSION } from "../version.ts";
 
-/** With less free space, the keeper counts as unhealthy. */
-const FREE_BYTES_MIN = 64 << 20;
-
 export async function serveKeeperMetrics(
   keeper: Keeper,
-  { host = "127.0.0.1", port, directory }: { host?: string; port: number; directory: string },
+  { host = "127.0.0.1", port, freeBytes }: { host?: string; port: number; freeBytes: () => number },
 ): Promise<{ url: string; close(): void }> {
   const ofProcess = new ProcessMetrics();
   const answer = (path: string): [status: number, text: string] => {
-    const freeBytes = freeBytesIn(directory);
+    const figures = keeper.figures();
     if (path === "/metrics")
-      return [200, formatMetrics([...keeperMetrics(keeper.figures(), freeBytes), ...ofProcess.metrics()])];
+      return [200, formatMetrics([...keeperMetrics(figures, freeBytes()), ...ofProcess.metrics()])];
     if (path !== "/health") return [404, "use /metrics or /health\n"];
-    return freeBytes >= FREE_BYTES_MIN ? [200, "ok\n"] : [503, "the disk is full or gone\n"];
+    if (figures.isDiskFull) return [503, "the disk is full or gone\n"];
+    return figures.damagedTeamCount === 0 ? [200, "ok\n"] : [503, "a team is damaged: see the log\n"];
   };
   const server = createServer(({ url = "" }, response) => {
     const [status, text] = answer(url.split("?")[0]!);
@@ -54,6 +51,7 @@ function keeperMetrics(figures: KeeperFigures, freeBytes: number): Metric[] {
     gauge("lattice_keeper_info", "1, with the version.", [{ labels: { version: VERSION }, value: 1 }]),
     gauge("lattice_keeper_teams", "Teams that it keeps.", figures.teamCount),
     gauge("lattice_keeper_open_teams", "Teams that are open.", figures.openTeamCount),
+    gauge("lattice_keeper_damaged_teams", "Teams that lack what damage has taken.", figures.damagedTeamCount),
     gauge(
       "lattice_keeper_sessions",
       "Sessions with members, one for each store and device.",
@@ -68,6 +66,12 @@ function keeperMetrics(figures: KeeperFigures, freeBytes: number): Metric[] {
       "Start of the last backup without an error, or 0.",
       figures.backupMs / 1000,
     ),
+    counter("lattice_keeper_damaged_files_total", "Files in which it has found damage.", figures.damageCount),
+    counter(
+      "lattice_keeper_refusals_total",
+      "Requests to add a team that it has refused.",
+      figures.refusalCount,
+    ),
     counter("lattice_keeper_openings_total", "Teams that were opened.", figures.openedCount),
     counter(
       "lattice_keeper_failed_openings_total",
@@ -75,15 +79,4 @@ function keeperMetrics(figures: KeeperFigures, freeBytes: number): Metric[] {
       figures.failedOpeningCount,
     ),
   ];
-}
-
-function freeBytesIn(directory: string): number {
-  try {
-    const { bavail, bsize, blocks } = statfsSync(directory);
-    // Some file systems do not report their size.
-    return blocks === 0 ? Infinity : bavail * bsize;
-  } catch {
-    // The directory is gone, which the health check then reports.
-    return 0;
-  }
 }

@@ -27,8 +27,7 @@ export function keeperToken(options: KeeperTokenOptions): string {
   checkOptions("keeperToken", options, { dataDirectory: "string", account: "string", ...limits });
   const { dataDirectory, account, expiresInMs = DEFAULT_LIFE_MS } = options;
   const { quotaBytes, teamCountMax } = checkedLimits(options);
-  if (!/^[^\p{Cc}]{1,64}$/u.test(account))
-    throw new LatticeError("invalid-argument", "an account needs a name of 1 to 64 characters, in one line");
+  assertAccountName(account);
   assertCount("the lifetime of a token", expiresInMs, 2 ** 52);
   const address = readAddress(dataDirectory);
   const seed = readIdentitySeed(join(dataDirectory, TOKEN_KEY_FILE));
@@ -40,6 +39,11 @@ export function keeperToken(options: KeeperTokenOptions): string {
   const issuedMs = Date.now();
   const grant = { account, quotaBytes, teamCountMax, issuedMs, expiresMs: issuedMs + expiresInMs };
   return makeToken(address, { grant, tokenKey: signerFromSeed(seed) });
+}
+
+export function assertAccountName(account: string): void {
+  if (!/^[^\p{Cc}]{1,64}$/u.test(account))
+    throw new LatticeError("invalid-argument", "an account needs a name of 1 to 64 characters, in one line");
 }
 
 type Limits = Pick<KeeperTokenOptions, "quotaBytes" | "teamCountMax">;

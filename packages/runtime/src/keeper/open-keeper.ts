@@ -1,7 +1,6 @@
 /** A complete keeper in one call: directory, lock, keys, transport and metrics. Service. */
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { Keeper, KEEPER_PORT, KeeperDirectory, makeToken, type KeeperFigures } from "@lattice/keeper";
-import { loadIdentitySeed } from "@lattice/kernel";
 import {
   advice,
   adviceIn,
@@ -23,13 +22,17 @@ import {
   type Wording,
 } from "@lattice/model";
 import { openLibp2pTransport, parseEndpoint, type ListenAddress, type Transport } from "@lattice/net";
-import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 import type { NetworkOptions } from "../network/open-transport.ts";
 import { OpenedParts } from "../opened-parts.ts";
 import { VERSION } from "../version.ts";
-import { backUpKey, lockKeeperDirectory, TOKEN_KEY_FILE, writeAddress } from "./keeper-files.ts";
+import { openStoresMax } from "./descriptors.ts";
+import { serveControl } from "./keeper-control.ts";
+import { lockKeeperDirectory, writeAddress } from "./keeper-files.ts";
+import { backUpKeys, loadKeys, sealKeys } from "./keeper-keys.ts";
 import { serveKeeperMetrics } from "./keeper-metrics.ts";
+import { operationsOf, type KeeperOperations } from "./keeper-operations.ts";
 import { checkedLimits } from "./keeper-token.ts";
+import { mendSealedFiles } from "./own-files.ts";
 
 export interface OpenKeeperOptions extends Pick<NetworkOptions, "announce" | "relayQuotaBytes"> {
   /** Created if it does not exist. */
@@ -53,7 +56,7 @@ export interface OpenKeeperOptions extends Pick<NetworkOptions, "announce" | "re
   readonly wording?: Wording;
 }
 
-export interface RunningKeeper extends AsyncDisposable {
+export interface RunningKeeper extends KeeperOperations, AsyncDisposable {
   /** Its public key, in hex. */
   readonly identity: string;
   readonly addresses: readonly string[];
@@ -63,7 +66,7 @@ export interface RunningKeeper extends AsyncDisposable {
   /** Problems that did not prevent the start, one line each. */
   readonly warnings: readonly string[];
   figures(): KeeperFigures;
-  /** Does now what the keeper does every hour: drops the teams whose time is up, and backs up the others. Never rejects. */
+  /** Does now what the keeper does every hour: drops the teams whose time is up, and scrubs and backs up the others. Never rejects. */
   sweep(): Promise<void>;
   /** Can be called twice. */
   close(): Promise<void>;
@@ -80,19 +83,17 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
   try {
     const lock = lockKeeperDirectory(directory);
     opened.add(() => lock.release());
-    const [seed, tokenSeed] = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].map((name) =>
-      loadIdentitySeed(join(directory, name)),
-    );
     const warnings: Reason[] = [];
-    const transport = await listen(seed!, options, warnings);
+    const keys = loadKeys(directory, warnings);
+    warnings.push(...(await mendSealedFiles(directory)));
+    const { seed, tokenSeed } = keys;
+    const transport = await listen(seed, options, warnings);
     opened.add(() => transport.close());
     const address = { identity: transport.self, addresses: transport.addresses() };
     const backupLock = backupDirectory === undefined ? undefined : lockKeeperDirectory(backupDirectory);
     opened.add(() => backupLock?.release());
-    if (backupDirectory !== undefined) {
-      backUpKey(KEEPER_IDENTITY_FILE, seed!, backupDirectory);
-      backUpKey(TOKEN_KEY_FILE, tokenSeed!, backupDirectory);
-    }
+    if (backupDirectory !== undefined) await backUpKeys(backupDirectory, keys);
+    const disk = new KeeperDirectory({ directory, backupDirectory, random: systemRandom, log });
     const keeper = new Keeper({
       ...{
         transport,
@@ -103,16 +104,32 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
         random: systemRandom,
         version: VERSION,
       },
-      disk: new KeeperDirectory({ directory, backupDirectory, random: systemRandom, log }),
-      signer: signerFromSeed(seed!),
-      tokenKey: signerFromSeed(tokenSeed!).publicKey,
+      disk,
+      signer: signerFromSeed(seed),
+      tokenKey: signerFromSeed(tokenSeed).publicKey,
       allowList,
+      openStoresMax: openStoresMax(),
     });
     opened.add(() => keeper.close());
-    const metrics = options.metrics && (await serveKeeperMetrics(keeper, { ...options.metrics, directory }));
+    const metrics =
+      options.metrics &&
+      (await serveKeeperMetrics(keeper, { ...options.metrics, freeBytes: () => disk.freeBytes() }));
     opened.add(() => metrics?.close());
     // Only now, so that a failed start changes no address in new tokens.
-    await writeAddress(directory, address);
+    await Promise.all([writeAddress(directory, address), sealKeys(directory, keys)]).catch(
+      (error: unknown) => {
+        if (LatticeError.from(error).code !== "disk-full") throw error;
+        warnings.push("the disk is full, so new tokens get the addresses of the last start: free some space");
+      },
+    );
+    const operations = operationsOf(keeper, { identity: transport.self, directory });
+    await serveControl(directory, operations).then(
+      (stop) => opened.add(stop),
+      (error: unknown) =>
+        warnings.push(
+          `the operator's commands cannot reach this keeper: ${LatticeError.from(error).message}`,
+        ),
+    );
     lock.keep();
     backupLock?.keep();
     const identity = toHex(transport.self);
@@ -125,6 +142,7 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
     opened.add(() => log?.("info", "keeper stops"));
     const close = (): Promise<void> => opened.close();
     return {
+      ...operations,
       identity,
       addresses: address.addresses,
       address: makeToken(address),

@@ -98,7 +98,7 @@ export class Landlord {
 
   /** Whatever attackers have sent, an honest device must be able to remove them. */
   offerToRoot({ intention }: Write): void {
-    if (!this.#takes(this.#team.sites[0]!.root, intention.author, intention))
+    if (!this.#takes(this.#team.sites[0]!.root, intention.author, intention, { hasRemoval: true }))
       throw new Violation("quota", "the keeper refuses an honest write to the root");
     if (this.#isFull) this.#team.count("honest writes to the root beside a full quota");
   }
@@ -110,8 +110,9 @@ export class Landlord {
     if (send() && send() && this.#isFull) throw new Violation("quota", "a flood gets past a full quota");
   }
 
-  #takes(store: Store, peer: PubKey, intention: Intention): boolean {
-    const [gate] = this.#quota.extend({ store, peer } as SessionPort);
+  #takes(store: Store, peer: PubKey, intention: Intention, { hasRemoval = false } = {}): boolean {
+    const [gate, frames] = this.#quota.extend({ store, peer } as SessionPort);
+    frames!.receive.quota!({ usedBytes: 0, quotaBytes: 0, isRefusing: false, hasRemoval });
     if (gate!.screen!({ bodies: [], signatures: [] }) !== true) return false;
     gate!.onTaken!([intention]);
     return true;

@@ -109,7 +109,8 @@ export class Custody {
     const standings = members.map((holder) => {
       const isKeeper = membership.isKeeper(top, holder.key);
       const isFull = isKeeper && encryption.loaded!.keepers.quotas.isFull(stores, holder.key);
-      return standingOf(holder, { parts, elsewhere, isKeeper, isFull });
+      const outage = isFull ? encryption.loaded!.keepers.quotas.outageOf(stores, holder.key) : undefined;
+      return { ...standingOf(holder, { parts, elsewhere, isKeeper, isFull }), ...(outage && { outage }) };
     });
     return {
       standings,

@@ -22,8 +22,10 @@ export type Verdict = "behind" | "unknown" | "unchecked" | "partial" | "complete
 export interface Standing extends MemberHolding {
   readonly verdict: Verdict;
   readonly isKeeper: boolean;
-  /** It is a keeper whose quota is full. */
+  /** It is a keeper that has no room. */
   readonly isFull: boolean;
+  /** Why, unless that is its quota. */
+  readonly outage?: string;
   /** It has confirmed writes that this node lacks. */
   readonly isAhead: boolean;
   /** Grows while it makes progress, in either direction. */

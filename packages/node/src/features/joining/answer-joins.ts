@@ -36,7 +36,7 @@ export function answerJoins(ports: AnswerPorts): (channel: Channel) => Promise<v
       clock,
       limiter,
       peers: () => reach.addressList(store!),
-      assertRoom: () => keeping?.assertRoomForGroup(),
+      assertMayEnrol: (root, key) => keeping?.assertMayEnrol(root, key),
     });
     if (grant.enrol !== undefined) return grant;
     await features.emit("onAdmitted", store!, { peer, level: request.level });

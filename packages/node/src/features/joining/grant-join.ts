@@ -42,7 +42,7 @@ interface GrantPorts {
   readonly limiter: InviteRateLimiter;
   readonly peers: () => sync.PeerAddresses[];
   /** See `Keeping`. */
-  readonly assertRoom?: (() => void) | undefined;
+  readonly assertMayEnrol?: ((root: Store, key: PubKey) => void) | undefined;
 }
 
 /** A request whose store is known. */
@@ -131,7 +131,6 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
       "permission-denied",
       "an invite for a group lets no former member back in: ask for one of your own",
     );
-  if (isForGroup) joining.assertRoom?.();
   if (invite.key !== undefined && system.admissionOf(peer) === undefined)
     return await enrol(joining, invite.key as PubKey, consentOfInvite(system, invite.key as PubKey));
   if (isForDevice(system, invite)) return assertSamePerson(joining, invite.inviter as PubKey);
@@ -170,7 +169,7 @@ async function byPhrase(
 
 /** Takes the enrolment of the request. If it has none, returns what the newcomer needs to sign one with this key. */
 async function enrol(
-  { store, request, clock, peer }: Joining,
+  { store, request, clock, peer, assertMayEnrol }: Joining,
   key: PubKey,
   { person, signature: consent }: weaver.Consent,
 ): Promise<sync.Enrol | undefined> {
@@ -189,6 +188,7 @@ async function enrol(
   }
   if (!isWholeEnrolment(store, intentions, { key, person, peer, nowMs: clock.now() }))
     throw new LatticeError("invite-invalid", "the enrolment is invalid");
+  assertMayEnrol?.(store, key);
   await ingestChain(store, intentions);
   return undefined;
 }

@@ -25,7 +25,7 @@ import {
   verifyConsent,
   verifyUse,
 } from "@lattice/systemstore";
-import { ENROLMENT_STEPS_MAX } from "../../limits.ts";
+import { ENROLMENT_STEP_BYTES_MAX, ENROLMENT_STEPS_MAX } from "../../limits.ts";
 
 export interface Enrolling {
   /** The invite or the recovery key, and its person. */
@@ -80,6 +80,7 @@ export function isWholeEnrolment(
 }
 
 function stepIn({ body, signature }: sync.SignedBody): Step | undefined {
+  if (body.length > ENROLMENT_STEP_BYTES_MAX) return undefined;
   const intention = decodeIntention(body);
   if (typeof intention === "string" || !verifyIntention(intention.author, intention.hash, signature))
     return undefined;

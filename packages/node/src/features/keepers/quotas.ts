@@ -1,11 +1,31 @@
 /** What the connected keepers have said about their quotas, and the warnings that follow. Service. */
+import type { Files } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
-import { advice, counted, equalBytes, reason, sizeText, type PubKey, type Reason } from "@lattice/model";
-import type { sync } from "@lattice/proto";
+import {
+  advice,
+  counted,
+  equalBytes,
+  reason,
+  sizeText,
+  type IntentionId,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import { sync } from "@lattice/proto";
 import type { SessionExtension, SessionPort } from "@lattice/sync";
+import { KeyKind } from "@lattice/systemstore";
 import type { NodeFeature } from "../../feature.ts";
 import type { Membership } from "../../stores/membership.ts";
+import { revocationsIn } from "../members/revocations.ts";
+import { confirms } from "../receipts/receipt-counts.ts";
+import type { Receipts } from "../receipts/receipts.ts";
+
+export interface QuotasOptions {
+  readonly membership: Membership;
+  readonly receipts: Receipts;
+  readonly files?: Files | undefined;
+}
 
 interface Heard {
   quota?: sync.Quota;
@@ -14,11 +34,11 @@ interface Heard {
 }
 
 export class Quotas implements NodeFeature {
-  readonly #membership: Membership;
+  readonly #options: QuotasOptions;
   readonly #heard = new Map<SessionPort, Heard>();
 
-  constructor({ membership }: { readonly membership: Membership }) {
-    this.#membership = membership;
+  constructor(options: QuotasOptions) {
+    this.#options = options;
   }
 
   /** The last frames of a keeper's sessions about these stores. */
@@ -28,8 +48,13 @@ export class Quotas implements NodeFeature {
 
   isFull(stores: readonly Store[], keeper: PubKey): boolean {
     return this.of(stores, keeper).some(
-      ({ isRefusing, usedBytes, quotaBytes }) => isRefusing || usedBytes >= quotaBytes,
+      (quota) => quota.isRefusing || quota.usedBytes >= quota.quotaBytes || outageIn(quota) !== undefined,
     );
+  }
+
+  /** Undefined unless something other than the quota stops the keeper. */
+  outageOf(stores: readonly Store[], keeper: PubKey): string | undefined {
+    return this.of(stores, keeper).map(outageIn).find(Boolean);
   }
 
   noteUnfitFiles(store: Store, keeper: PubKey, count: number): void {
@@ -46,7 +71,14 @@ export class Quotas implements NodeFeature {
         flag: "quota",
         isIndependent: true,
         open: () => void this.#heard.set(session, heard),
-        receive: { quota: (quota) => void (heard.quota = quota) },
+        receive: {
+          quota: (quota) => {
+            const hasMoreRoom = roomIn(quota) > roomIn(heard.quota ?? quota);
+            heard.quota = quota;
+            if (hasMoreRoom && heard.unfitCount > 0) this.#options.files?.wake(session.store, session.peer);
+            this.#announceRemoval(session);
+          },
+        },
         get holdsBack() {
           return heard.quota?.isRefusing === true;
         },
@@ -55,11 +87,17 @@ export class Quotas implements NodeFeature {
     ];
   }
 
+  onMembersChanged(store: Store): void {
+    for (const session of this.#heard.keys()) if (session.store === store) this.#announceRemoval(session);
+  }
+
   warnings(store: Store): Reason[] {
     return [...this.#heard].flatMap(([session, { quota, unfitCount }]) => {
       if (session.store !== store || quota === undefined || (!quota.isRefusing && unfitCount === 0))
         return [];
-      const name = this.#membership.labelOf(store, session.peer);
+      const name = this.#options.membership.labelOf(store, session.peer);
+      const outage = outageIn(quota);
+      if (outage !== undefined) return [`${name} takes no more writes, because ${outage}: tell its operator`];
       const what = quota.isRefusing
         ? "takes no more writes, because its quota is full"
         : `has no room for ${counted(unfitCount, "file")}`;
@@ -71,7 +109,28 @@ export class Quotas implements NodeFeature {
     });
   }
 
+  /** A keeper that is full takes the root up to a removal if it is told. */
+  #announceRemoval(session: SessionPort): void {
+    const { store, peer } = session;
+    if (store.parent !== undefined || this.#heard.get(session)?.quota?.isRefusing !== true) return;
+    const [{ local }, receipt] = [store.history, this.#options.receipts.of(store, peer)];
+    const isLacked = ({ id, member }: { id: IntentionId; member: PubKey }): boolean =>
+      store.system.kindOf(member) !== KeyKind.INVITE &&
+      (receipt === undefined || !confirms(local, receipt, [local.get(id)!.intention]));
+    if (revocationsIn(store.system).values().some(isLacked))
+      session.send({ oneofKind: "quota", quota: sync.Quota.create({ hasRemoval: true }) });
+  }
+
   #heardOf(store: Store, keeper: PubKey): Heard | undefined {
     return this.#heard.entries().find(([each]) => each.store === store && equalBytes(each.peer, keeper))?.[1];
   }
+}
+
+function outageIn({ isDiskFull, isSuspended }: sync.Quota): string | undefined {
+  if (isSuspended === true) return "the account is suspended";
+  return isDiskFull === true ? "its disk is full" : undefined;
+}
+
+function roomIn(quota: sync.Quota): number {
+  return outageIn(quota) === undefined ? quota.quotaBytes - quota.usedBytes : -Infinity;
 }

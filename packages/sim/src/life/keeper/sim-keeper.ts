@@ -21,6 +21,8 @@ export class SimKeeper implements Holder {
   readonly #tokenKey: Signer;
   #record: TeamRecord | undefined;
   #backup: { readonly image: DiskImage; readonly record: TeamRecord | undefined } | undefined;
+  /** They reach the backup at once. */
+  #bars: ReturnType<ReturnType<KeeperDisk["barsOf"]>["read"]> = [];
   #process: Process | undefined;
   #addresses: readonly string[] = [];
   #lives = 0;
@@ -100,6 +102,7 @@ export class SimKeeper implements Holder {
     this.disk.wipe();
     this.blobs.wipe();
     this.#record = undefined;
+    if (this.#backup === undefined) this.#bars = [];
   }
 
   /** It must be off. The backup has no files. */
@@ -122,6 +125,7 @@ export class SimKeeper implements Holder {
     copy.disk.copyFrom(this.disk);
     copy.blobs.copyFrom(this.blobs);
     copy.#record = this.#record;
+    copy.#bars = this.#bars;
     copy.clockError.skippedMs = this.clockError.skippedMs;
     for (const each of [this, copy]) each.start();
     return copy;
@@ -158,6 +162,13 @@ export class SimKeeper implements Holder {
         placeOf: (id) => simPlace({ disk, isAlive, onDeleted: (each) => blobs.remove(each) }, id),
         blobsOf: (id) => blobs.storage(id, isAlive),
       }),
+      check: async () => [],
+      terms: { read: () => [], write: later },
+      barsOf: () => ({
+        read: () => this.#bars,
+        write: (bars) => later().then(() => void (this.#bars = [...bars])),
+      }),
+      freeBytes: () => Infinity,
       remove: async () => {
         await later();
         this.#record = undefined;

@@ -254,7 +254,7 @@ export interface Hello {
     quota?: boolean;
 }
 /**
- * A keeper sends this when a session opens, and when it starts or stops taking writes.
+ * A keeper sends this when a session opens, when it starts or stops taking writes, and when the figures have changed.
  *
  * @generated from protobuf message lattice.sync.v1.Quota
  */
@@ -275,6 +275,22 @@ export interface Quota {
      * @generated from protobuf field: bool is_refusing = 3
      */
     isRefusing: boolean;
+    /**
+     * Why it has no room, if that is not the quota.
+     *
+     * @generated from protobuf field: optional bool is_disk_full = 4
+     */
+    isDiskFull?: boolean;
+    /**
+     * @generated from protobuf field: optional bool is_suspended = 5
+     */
+    isSuspended?: boolean;
+    /**
+     * The only field that a member sends, after a refusal: its root has a removal that the keeper lacks.
+     *
+     * @generated from protobuf field: optional bool has_removal = 6
+     */
+    hasRemoval?: boolean;
 }
 /**
  * Asks for one part of the snapshot of the checkpoint in the other side's hello.
@@ -1643,7 +1659,10 @@ class Quota$Type extends MessageType<Quota> {
         super("lattice.sync.v1.Quota", [
             { no: 1, name: "used_bytes", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
             { no: 2, name: "quota_bytes", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
-            { no: 3, name: "is_refusing", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "is_refusing", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "is_disk_full", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "is_suspended", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "has_removal", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Quota>): Quota {
@@ -1669,6 +1688,15 @@ class Quota$Type extends MessageType<Quota> {
                 case /* bool is_refusing */ 3:
                     message.isRefusing = reader.bool();
                     break;
+                case /* optional bool is_disk_full */ 4:
+                    message.isDiskFull = reader.bool();
+                    break;
+                case /* optional bool is_suspended */ 5:
+                    message.isSuspended = reader.bool();
+                    break;
+                case /* optional bool has_removal */ 6:
+                    message.hasRemoval = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1690,6 +1718,15 @@ class Quota$Type extends MessageType<Quota> {
         /* bool is_refusing = 3; */
         if (message.isRefusing !== false)
             writer.tag(3, WireType.Varint).bool(message.isRefusing);
+        /* optional bool is_disk_full = 4; */
+        if (message.isDiskFull !== undefined)
+            writer.tag(4, WireType.Varint).bool(message.isDiskFull);
+        /* optional bool is_suspended = 5; */
+        if (message.isSuspended !== undefined)
+            writer.tag(5, WireType.Varint).bool(message.isSuspended);
+        /* optional bool has_removal = 6; */
+        if (message.hasRemoval !== undefined)
+            writer.tag(6, WireType.Varint).bool(message.hasRemoval);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

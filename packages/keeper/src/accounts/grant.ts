@@ -40,7 +40,12 @@ export function verifyGrant(
   const signed = concatBytes(CONTEXT, identity, bytes);
   if (signature.length !== SIGNATURE_BYTES || !verifySignature(tokenKey, signed, signature))
     throw new LatticeError("permission-denied", "its operator has not signed this token: ask for a new one");
-  const grant = keepers.KeeperGrant.fromBinary(bytes);
+  const grant = decodeGrant(bytes);
   if (grant.expiresMs > nowMs) return grant;
   throw new LatticeError("permission-denied", "the token has expired: ask the operator for a new one");
+}
+
+/** Does not check the signature. */
+export function decodeGrant(bytes: Uint8Array): Grant {
+  return keepers.KeeperGrant.fromBinary(bytes);
 }

@@ -1,6 +1,7 @@
 /** The records of all teams, found by any of their stores, and the sums of their accounts. Core. */
+import { Customers } from "./customers.ts";
 import type { Grant } from "./grant.ts";
-import type { TeamRecord } from "./team-record.ts";
+import type { TeamRecord } from "../team-record.ts";
 
 export interface Account {
   /** The latest one. */
@@ -10,9 +11,14 @@ export interface Account {
 }
 
 export class Registry {
+  readonly customers: Customers;
   readonly #teams = new Map<string, TeamRecord>();
   readonly #teamOfStore = new Map<string, string>();
   readonly #accounts = new Map<string, Account>();
+
+  constructor(customers: Customers = new Customers()) {
+    this.customers = customers;
+  }
 
   get size(): number {
     return this.#teams.size;
@@ -23,7 +29,9 @@ export class Registry {
   }
 
   accounts(): Account[] {
-    return [...this.#accounts.values()].filter(({ teamCount }) => teamCount > 0);
+    return [...this.#accounts.values()]
+      .filter(({ teamCount }) => teamCount > 0)
+      .map(({ grant }) => this.accountOf(grant));
   }
 
   get(id: string): TeamRecord | undefined {
@@ -36,13 +44,18 @@ export class Registry {
 
   /** As it is with this grant. */
   accountOf(grant: Grant): Account {
+    const account = this.#granted(grant);
+    return { ...account, grant: this.customers.applyTo(account.grant) };
+  }
+
+  #granted(grant: Grant): Account {
     const known = this.#accounts.get(grant.account) ?? { grant, teamCount: 0, usedBytes: 0 };
     return grant.issuedMs > known.grant.issuedMs ? { ...known, grant } : known;
   }
 
   /** Changes the limits of an account, unless it has a later grant. */
   noteGrant(grant: Grant): void {
-    this.#accounts.set(grant.account, this.accountOf(grant));
+    this.#accounts.set(grant.account, this.#granted(grant));
   }
 
   put(record: TeamRecord): void {
@@ -61,7 +74,7 @@ export class Registry {
   }
 
   #count({ grant, bytes }: TeamRecord, sign: 1 | -1): void {
-    const { teamCount, usedBytes, ...rest } = this.accountOf(grant);
+    const { teamCount, usedBytes, ...rest } = this.#granted(grant);
     this.#accounts.set(grant.account, {
       ...rest,
       teamCount: teamCount + sign,

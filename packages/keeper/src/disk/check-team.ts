@@ -1,0 +1,114 @@
+/** Finds the damaged files in the directory of a team, and prepares their repair. */
+import { existsSync } from "node:fs";
+import { copyFile, readdir, readFile, rename, rm } from "node:fs/promises";
+import { basename, join } from "node:path";
+import { LatticeError, sha256, systemErrorName, toHex } from "@lattice/model";
+import {
+  openLmdbStorage,
+  removeLmdbStorage,
+  renameDurably,
+  salvageLmdbStorage,
+  verifyLmdbStorage,
+} from "@lattice/storage";
+import { DEPOSITS_TABLE, TEAM_TABLES, type Checking } from "../keeper-disk.ts";
+import { CHUNK, DATABASE, GENERATIONS, INVENTORY_FILE, SEALED, SET_ASIDE } from "./layout.ts";
+import { readSealed, writeSealed } from "./sealed-file.ts";
+
+export interface Damage {
+  readonly path: string;
+  readonly text: string;
+}
+
+/** The team may be in use. A file that changes or goes meanwhile may then seem damaged. */
+export async function findDamage(directory: string, how: Checking): Promise<Damage[]> {
+  const found: Damage[] = [];
+  for (const entry of await readdir(directory, { withFileTypes: true }).catch(ifGone([]))) {
+    const path = join(directory, entry.name);
+    how.signal?.throwIfAborted();
+    if (
+      SET_ASIDE.test(entry.name) ||
+      entry.name === GENERATIONS ||
+      (entry.name === "files" && !how.withFiles)
+    )
+      continue;
+    if (entry.isDirectory()) found.push(...(await findDamage(path, how)));
+    const text = entry.isFile() ? await damageIn(path).catch(ifGone(undefined)) : undefined;
+    if (text !== undefined) found.push({ path, text });
+  }
+  return found;
+}
+
+/** Undefined if the file is sound, or of a kind that needs no check. */
+export async function damageIn(path: string): Promise<string | undefined> {
+  const name = basename(path);
+  try {
+    if (DATABASE.test(name)) await verifyLmdbStorage(path);
+    const isSound = CHUNK.test(name)
+      ? toHex(sha256(await readFile(path))) === name
+      : !SEALED.test(name) || !readSealed(path).isDamaged;
+    return isSound ? undefined : `${path} is damaged`;
+  } catch (error) {
+    if (systemErrorName(error) === "EIO") return `${path} cannot be read`;
+    const { code, message } = LatticeError.from(error);
+    if (code === "corrupt") return message;
+    if (code === "closed") return undefined;
+    throw error;
+  }
+}
+
+/** The team must be closed. A log stays, because its next opening finds the damage, and rebuilds it. */
+export async function prepareRepair(path: string, places: { backup: string | undefined }): Promise<void> {
+  const name = basename(path);
+  if (name === INVENTORY_FILE) await salvageInventory(path, places.backup && join(places.backup, name));
+  else if (name !== "log.db" && DATABASE.test(name)) removeLmdbStorage(path);
+  else if (SEALED.test(name)) await reseal(path);
+  else if (CHUNK.test(name)) await rm(path, { force: true });
+}
+
+/** A file without its row would be freed, so those of the backup count too. */
+async function salvageInventory(path: string, backup: string | undefined): Promise<void> {
+  const fresh = `${path}.new.db`;
+  removeLmdbStorage(fresh);
+  {
+    await using copy = openLmdbStorage({
+      path: fresh,
+      tables: TEAM_TABLES,
+      durability: "journal",
+      checksums: true,
+      isMovedAfterClose: true,
+    });
+    const earlier =
+      backup !== undefined && existsSync(backup) ? [{ path: backup, tables: [DEPOSITS_TABLE] }] : [];
+    for (const source of [...earlier, { path, tables: TEAM_TABLES }])
+      await salvageLmdbStorage(copy, source).catch((error: unknown) => {
+        if (LatticeError.from(error).code !== "corrupt") throw error;
+      });
+  }
+  renameDurably(fresh, path);
+  removeLmdbStorage(fresh);
+}
+
+async function reseal(path: string): Promise<void> {
+  const { value } = readSealed(path);
+  if (value === undefined)
+    await Promise.all([path, `${path}.spare`].map((each) => rm(each, { force: true })));
+  else await writeSealed(path, value);
+}
+
+/** Copies the sound chunks that `to` lacks. A store that is gone there stays gone. */
+export async function refillChunks(from: string, to: string): Promise<void> {
+  for (const entry of await readdir(from, { withFileTypes: true }).catch(ifGone([]))) {
+    const [copy, path] = [join(from, entry.name), join(to, entry.name)];
+    if (entry.isDirectory() && existsSync(path)) await refillChunks(copy, path);
+    if (!CHUNK.test(entry.name) || existsSync(path) || (await damageIn(copy)) !== undefined) continue;
+    await copyFile(copy, `${path}.partial`);
+    await rename(`${path}.partial`, path);
+  }
+}
+
+function ifGone<T>(instead: T): (error: unknown) => T {
+  return (error) => {
+    if (systemErrorName(error) === "ENOENT") return instead;
+    throw error;
+  };
+}

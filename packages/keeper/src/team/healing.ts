@@ -1,0 +1,98 @@
+/** Repairs the stores of a team when it opens, and notes when members have sent again what damage had taken. Service. */
+import { verifyStore } from "@lattice/kernel";
+import { fromHex, toHex, type Clock, type Log } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import type { NodeFeature, NodeParts } from "@lattice/node/internal/keeper";
+import type { Registry } from "../accounts/registry.ts";
+import { FILE_GRACE_MS, SET_ASIDE_KEEP_MS } from "../limits.ts";
+import type { TeamRecord } from "../team-record.ts";
+import type { Deposits } from "./deposits.ts";
+import { repairStores } from "./repair-stores.ts";
+
+interface HealingOptions {
+  readonly registry: Registry;
+  readonly clock: Clock;
+  readonly log: Log | undefined;
+  readonly signal: AbortSignal;
+  /** Saves the record. */
+  readonly onStanding: () => void;
+  /** Logs and counts damage that no checksum has shown. */
+  readonly onLoss: (text: string) => void;
+}
+
+export class Healing implements NodeFeature {
+  readonly #id: string;
+  readonly #options: HealingOptions;
+  /** Set while the team runs. */
+  #team: { readonly parts: NodeParts; readonly deposits: Deposits } | undefined;
+
+  constructor(id: string, options: HealingOptions) {
+    this.#id = id;
+    this.#options = options;
+  }
+
+  async start(node: Node, parts: NodeParts, deposits: Deposits): Promise<void> {
+    const { clock, log } = this.#options;
+    const stored = this.#record.genesis;
+    const genesis = stored && { body: fromHex(stored.body)!, signature: fromHex(stored.signature) };
+    const onDamage = (): void => this.#change({ damagedMs: this.#record.damagedMs ?? clock.now() });
+    try {
+      await repairStores(node, parts, { genesis, log, onDamage });
+      if (this.#record.isChecked !== true) await this.#checkRecords(node, parts);
+    } finally {
+      this.#team = { parts, deposits };
+    }
+    await this.onTick();
+  }
+
+  stop(): void {
+    this.#team = undefined;
+  }
+
+  async onTick(): Promise<void> {
+    const { clock } = this.#options;
+    if (this.#team === undefined) return;
+    const { damagedMs, healedMs = Infinity } = this.#record;
+    if (damagedMs !== undefined) return await this.#noteIfWhole(damagedMs);
+    if (clock.now() - healedMs < SET_ASIDE_KEEP_MS) return;
+    for (const { place } of this.#team.parts.catalog.open()) place!.archives?.removeSetAside?.();
+    this.#change({ healedMs: undefined });
+  }
+
+  /** Checksums that were added later would vouch for earlier damage. */
+  async #checkRecords(node: Node, { catalog }: NodeParts): Promise<void> {
+    const { signal, onLoss } = this.#options;
+    for (const store of catalog.open()) {
+      const [problem] = (await verifyStore(store, { signal })).problems;
+      if (problem === undefined) continue;
+      onLoss(`store ${toHex(store.id)} was damaged before the update: ${problem}`);
+      await node.rebuild(catalog.get(store.id)!, { signal });
+    }
+    this.#change({ isChecked: true });
+  }
+
+  async #noteIfWhole(damagedMs: number): Promise<void> {
+    const { clock, log } = this.#options;
+    const { parts, deposits } = this.#team!;
+    if (lacksWrites(parts)) return;
+    const files = await deposits.lackedCount();
+    const isAwaited = files > 0 && clock.now() - damagedMs < FILE_GRACE_MS;
+    if (isAwaited || this.#team === undefined || this.#record.damagedMs === undefined) return;
+    this.#change({ damagedMs: undefined, healedMs: clock.now() });
+    if (files === 0) log?.("info", "a damaged team is whole again");
+    else log?.("warn", "no member has sent the files that a damaged team lacks", { files });
+  }
+
+  #change(changes: Partial<TeamRecord>): void {
+    this.#options.registry.put({ ...this.#record, ...changes });
+    this.#options.onStanding();
+  }
+
+  get #record(): TeamRecord {
+    return this.#options.registry.get(this.#id)!;
+  }
+}
+
+export function lacksWrites({ catalog }: NodeParts): boolean {
+  return catalog.entries().some(({ store, row }) => store === undefined || row.isRecovering === true);
+}

@@ -1,0 +1,241 @@
+/**
+ * Opens, closes and drops the teams of a keeper, and keeps their records. Service.
+ *
+ * Invariants
+ *  1. All that opens, closes, copies, repairs or removes a team runs in that team's turn.
+ *  2. A team's record says that it is open before it takes anything in. So after a crash, no member is refused for an old record.
+ */
+import { LatticeError } from "@lattice/model";
+import { errorLog, Turns, type Logged } from "@lattice/node/internal/keeper";
+import type { Registry } from "./accounts/registry.ts";
+import {
+  CHECKED_BYTES_PER_MS,
+  CHECKED_FILES_BYTES_MAX,
+  DISK_RESERVE_BYTES,
+  IDLE_MS,
+  OPEN_TEAMS_MAX,
+} from "./limits.ts";
+import { Pacing } from "./pacing.ts";
+import type { TeamRecord } from "./team-record.ts";
+import { Team, type TeamOptions } from "./team/team.ts";
+
+export interface TeamsOptions extends Pick<
+  TeamOptions,
+  "disk" | "transport" | "signer" | "clock" | "random" | "version" | "relayQuotaBytes" | "log"
+> {
+  /** Default: a minute. */
+  readonly idleMs?: number | undefined;
+  /** Default: 500. */
+  readonly openTeamsMax?: number | undefined;
+  /** For all open teams, each of which counts as one store more. Default: no limit. */
+  readonly openStoresMax?: number | undefined;
+}
+
+export class Teams {
+  readonly #options: TeamsOptions;
+  readonly #registry: Registry;
+  readonly #logged: Logged;
+  readonly #pacing: Pacing;
+  readonly #turns = new Turns();
+  readonly #open = new Map<string, Team>();
+  readonly #opening = new Set<string>();
+  readonly #closing = new Set<string>();
+  /** When each was last checked. One that has shown damage is not here. */
+  readonly #checkedMs = new Map<string, number>();
+  readonly #ending = new AbortController();
+
+  /** Since the start. */
+  readonly counts = { openedCount: 0, failedOpeningCount: 0, damageCount: 0 };
+
+  constructor(registry: Registry, options: TeamsOptions) {
+    this.#options = options;
+    this.#registry = registry;
+    this.#logged = errorLog(options.log);
+    this.#pacing = new Pacing(options.clock);
+  }
+
+  get open(): ReadonlyMap<string, Team> {
+    return this.#open;
+  }
+
+  get diskRoomBytes(): number {
+    return this.#options.disk.freeBytes() - DISK_RESERVE_BYTES;
+  }
+
+  inTurn<T>(id: string, work: () => Promise<T>): Promise<T> {
+    return this.#turns.take(id, work);
+  }
+
+  /** A team that is open does not wait for its turn, which a backup may have. Undefined if it has been dropped. */
+  async reach(id: string): Promise<Team | undefined> {
+    const team = this.#closing.has(id) ? undefined : this.#open.get(id);
+    return (
+      team?.touched() ??
+      (await this.inTurn(id, async () => this.#registry.get(id) && (await this.opened(id))))
+    );
+  }
+
+  /** Aborted when the keeper stops. */
+  get signal(): AbortSignal {
+    return this.#ending.signal;
+  }
+
+  async end(): Promise<void> {
+    this.#ending.abort();
+    await this.#turns.idle();
+    await Promise.all([...this.#open.keys()].map((id) => this.#closeSoon(id)));
+  }
+
+  /** This and the following methods must be called in the team's turn. */
+  async opened(id: string): Promise<Team> {
+    const { idleMs = IDLE_MS, log } = this.#options;
+    const known = this.#open.get(id);
+    if (known !== undefined) return known.touched();
+    if (this.signal.aborted) throw new LatticeError("unavailable", "it is stopping: try again");
+    this.#opening.add(id);
+    try {
+      if (!this.#makeRoom(id, 0))
+        throw new LatticeError("unavailable", "too many teams are active: try again later");
+      await this.#checkIfDue(id);
+      await this.save({ ...this.#registry.get(id)!, isOpen: true });
+      const team = await Team.open(id, {
+        ...this.#options,
+        registry: this.#registry,
+        idleMs,
+        signal: this.signal,
+        pacer: this.#pacing.pacerOf(id, (tookMs) => {
+          const { account } = this.#registry.get(id)!.grant;
+          log?.("info", "a team keeps the others waiting", { team: id, account, ms: Math.round(tookMs) });
+        }),
+        diskRoomBytes: () => this.diskRoomBytes,
+        hasRoomForStore: () => this.#makeRoom(id, 1),
+        onIdle: () => void this.#closeSoon(id, { ifIdle: true }),
+        onStanding: () => void this.#saveSoon(id),
+        onDamage: (text) => this.#closeForRepair(id, text),
+        onLoss: (text) => this.#noteDamage(id, text),
+      });
+      this.#open.set(id, team);
+      this.counts.openedCount += 1;
+      return team;
+    } catch (error) {
+      this.#checkedMs.delete(id);
+      this.counts.failedOpeningCount += 1;
+      log?.("warn", "cannot open a team", { team: id, text: LatticeError.from(error).message });
+      throw error;
+    } finally {
+      this.#opening.delete(id);
+    }
+  }
+
+  async close(id: string): Promise<void> {
+    const record = await this.#shut(id);
+    if (record === undefined) return;
+    // A log that has not opened may name this keeper, and a stop may have interrupted the first sync.
+    if (record.registrant !== undefined && !record.isOpen && !this.signal.aborted) await this.drop(id);
+    else await this.save(record);
+  }
+
+  async drop(id: string): Promise<void> {
+    await this.#shut(id);
+    this.#registry.remove(id);
+    this.#checkedMs.delete(id);
+    await this.#options.disk.remove(id);
+    this.#options.log?.("info", "team dropped", { team: id });
+  }
+
+  /** Closes the team, and lets it keep only what is sound. Returns one line for each damaged file. */
+  async repair(id: string, { withFiles }: { withFiles: boolean }): Promise<string[]> {
+    const { disk, clock } = this.#options;
+    await this.close(id);
+    const found = this.#registry.get(id) ? await disk.check(id, { withFiles, repairs: true }) : [];
+    this.#checkedMs.set(id, clock.now());
+    for (const text of found) this.#noteDamage(id, text);
+    if (found.length > 0) await this.save(this.#registry.get(id)!);
+    if (this.#registry.get(id)?.damagedMs !== undefined)
+      await disk.backup?.refill(id).catch(this.#logged("take files from the backup"));
+    return found;
+  }
+
+  /** On a full disk, a team must still open for reading. Its old record then stays, which is safe because it can take nothing in. */
+  async save(record: TeamRecord): Promise<void> {
+    this.#registry.put(record);
+    await this.#options.disk.write(record).catch((error: unknown) => {
+      if (LatticeError.from(error).code !== "disk-full") throw error;
+    });
+  }
+
+  /** LMDB ends the process if it reads a damaged page. */
+  async #checkIfDue(id: string): Promise<void> {
+    const { bytes } = this.#registry.get(id)!;
+    const sinceMs = this.#options.clock.now() - (this.#checkedMs.get(id) ?? -Infinity);
+    if (sinceMs * CHECKED_BYTES_PER_MS >= bytes)
+      await this.repair(id, { withFiles: bytes <= CHECKED_FILES_BYTES_MAX });
+  }
+
+  #noteDamage(id: string, text: string): void {
+    const { clock, log } = this.#options;
+    const record = this.#registry.get(id)!;
+    this.counts.damageCount += 1;
+    log?.("warn", "a team is damaged, and its members will send again what is lost", {
+      team: id,
+      account: record.grant.account,
+      text,
+    });
+    this.#registry.put({ ...record, damagedMs: record.damagedMs ?? clock.now() });
+  }
+
+  #closeForRepair(id: string, text: string): void {
+    if (!this.#checkedMs.delete(id)) return;
+    this.#noteDamage(id, text);
+    void this.#closeSoon(id);
+  }
+
+  /** Closes unused teams, and then those of an account that has over twice the stores of this one open. Returns whether that is enough. */
+  #makeRoom(id: string, moreCount: number): boolean {
+    const { openTeamsMax = OPEN_TEAMS_MAX, openStoresMax = Infinity } = this.#options;
+    const accountOf = (team: string): string => this.#registry.get(team)!.grant.account;
+    const countOf = (ids: readonly string[]): number =>
+      ids.reduce((sum, each) => sum + this.#registry.get(each)!.stores.length + 1, 0);
+    for (;;) {
+      const ids = [...new Set([...this.#open.keys(), ...this.#opening])].filter(
+        (each) => !this.#closing.has(each),
+      );
+      if (ids.length <= openTeamsMax && countOf(ids) + moreCount <= openStoresMax) return true;
+      const byAccount = Map.groupBy(ids, accountOf);
+      const loadOf = (team: string): number => countOf(byAccount.get(accountOf(team)) ?? []);
+      const others = ids.filter((each) => each !== id && this.#open.has(each) && !this.#turns.isTaken(each));
+      // A team on trial is dropped when it closes, and waits for its first session.
+      const isUnused = ({ sessionCount, isOnTrial }: Team): boolean => sessionCount === 0 && !isOnTrial;
+      const victim =
+        others.find((each) => isUnused(this.#open.get(each)!)) ??
+        others.filter((each) => loadOf(each) > 2 * loadOf(id)).sort((a, b) => loadOf(b) - loadOf(a))[0];
+      if (victim === undefined) return false;
+      void this.#closeSoon(victim);
+    }
+  }
+
+  #closeSoon(id: string, { ifIdle = false } = {}): Promise<void> {
+    if (!ifIdle) this.#closing.add(id);
+    const close = async (): Promise<void> => {
+      if (!ifIdle || this.#open.get(id)?.isIdle === true) await this.close(id);
+    };
+    return this.inTurn(id, close).catch(this.#logged("close a team"));
+  }
+
+  async #shut(id: string): Promise<TeamRecord | undefined> {
+    this.#closing.add(id);
+    try {
+      return await this.#open.get(id)?.close();
+    } finally {
+      this.#open.delete(id);
+      this.#closing.delete(id);
+    }
+  }
+
+  #saveSoon(id: string): Promise<void> {
+    const save = async (): Promise<void> => {
+      if (this.#open.has(id)) await this.save(this.#registry.get(id)!);
+    };
+    return this.inTurn(id, save).catch(this.#logged("save the record of a team"));
+  }
+}

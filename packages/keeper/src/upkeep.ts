@@ -1,0 +1,176 @@
+/** What a keeper does without being asked by a member: it drops, scrubs and backs up teams (keepers.md). Service. */
+import { LatticeError } from "@lattice/model";
+import type { Registry } from "./accounts/registry.ts";
+import { DAY_MS, GENERATION_MS, RELEASED_KEEP_MS, SCRUB_MS } from "./limits.ts";
+import type { Teams, TeamsOptions } from "./teams.ts";
+
+/** What is wrong with one team. */
+export interface TeamProblem {
+  readonly team: string;
+  readonly text: string;
+}
+
+export interface BackupReport {
+  /** The directory of the new generation, if there is one. */
+  readonly generation: string | undefined;
+  readonly teamCount: number;
+  /** These teams are incomplete in it, or have their earlier copies. */
+  readonly problems: readonly TeamProblem[];
+}
+
+export class Upkeep {
+  readonly #registry: Registry;
+  readonly #teams: Teams;
+  readonly #options: TeamsOptions;
+  readonly #running = new Set<Promise<unknown>>();
+  #backingUp: Promise<unknown> = Promise.resolve();
+
+  /** When the last round of backups that had no problem began; 0 if there was none. */
+  backupMs = 0;
+
+  constructor(registry: Registry, teams: Teams, options: TeamsOptions) {
+    this.#registry = registry;
+    this.#teams = teams;
+    this.#options = options;
+  }
+
+  /** Must be called after the end of the teams. Resolves when nothing here touches a file any more. */
+  async idle(): Promise<void> {
+    // Those that have asked for the work get its errors.
+    await Promise.allSettled([...this.#running, this.#backingUp]);
+  }
+
+  /** Never rejects. */
+  async sweep(): Promise<void> {
+    const { clock, disk, log } = this.#options;
+    await this.#forEachTeam("cannot drop or check a team", async (id) => {
+      await this.#teams.inTurn(id, () => this.#tend(id));
+      if (clock.now() - (this.#registry.get(id)?.scrubbedMs ?? -Infinity) >= SCRUB_MS) await this.#scrub(id);
+    });
+    if (disk.backup === undefined) return;
+    await this.backUp({ isAsked: false }).catch((error: unknown) =>
+      log?.("warn", "cannot keep a generation of the backup", { text: LatticeError.from(error).message }),
+    );
+  }
+
+  /** Reads all files of all teams. Also names the teams that still lack what earlier damage has taken. */
+  async verify(): Promise<TeamProblem[]> {
+    const found: TeamProblem[] = [];
+    const failed = await this.#forEachTeam("cannot check a team", async (team) => {
+      const lines = await this.#scrub(team);
+      if (lines.length === 0 && this.#registry.get(team)?.damagedMs !== undefined) lines.push(WAITING);
+      found.push(...lines.map((text) => ({ team, text })));
+    });
+    if (this.#teams.signal.aborted) throw new LatticeError("closed", "the keeper has stopped: try again");
+    return [...found, ...failed];
+  }
+
+  /** Copies the teams that have changed. A generation follows if it is asked for, or due. */
+  backUp({ isAsked }: { isAsked: boolean }): Promise<BackupReport> {
+    const run = (): Promise<BackupReport> => this.#backUp(isAsked);
+    return (this.#backingUp = this.#backingUp.then(run, run));
+  }
+
+  async #backUp(isAsked: boolean): Promise<BackupReport> {
+    const { clock, disk, log } = this.#options;
+    const { backup } = disk;
+    if (backup === undefined)
+      throw new LatticeError(
+        "failed-precondition",
+        "the keeper has no directory for backups: start it with one",
+      );
+    const startMs = clock.now();
+    if (!this.#teams.signal.aborted) await backup.copyTerms();
+    const problems = await this.#forEachTeam("cannot back up a team", (id) =>
+      this.#teams.inTurn(id, () => this.#copy(id)),
+    );
+    if (this.#teams.signal.aborted) return { generation: undefined, teamCount: 0, problems };
+    const isDue = isAsked || startMs - backup.generationMs() >= GENERATION_MS;
+    const generation = isDue ? await backup.addGeneration(startMs) : undefined;
+    const teamCount = this.#registry.size - problems.length;
+    if (problems.length === 0) this.backupMs = startMs;
+    if (problems.length === 0) log?.("info", "backup complete", { teams: teamCount });
+    return { generation, teamCount, problems };
+  }
+
+  /** With `sharesNothing`, it replaces a copy that is damaged. */
+  async #copy(id: string, { sharesNothing = false } = {}): Promise<void> {
+    const [record, backup] = [this.#registry.get(id), this.#options.disk.backup!];
+    if (record === undefined || record.registrant !== undefined) return;
+    await this.#openIfInDoubt(id);
+    const isDamaged = this.#registry.get(id)!.damagedMs !== undefined;
+    // It has got back all files that the backup has, so only a gap in a log would cost anything.
+    if (isDamaged && this.#teams.open.get(id)!.lacksWrites) throw new LatticeError("corrupt", WAITING);
+    if (!sharesNothing && !this.#teams.open.has(id) && backup.has(id)) return;
+    try {
+      await backup.copy(id, { sharesNothing });
+    } catch (error) {
+      if (LatticeError.from(error).code === "corrupt") await this.#teams.repair(id, { withFiles: true });
+      throw error;
+    }
+    if (isDamaged) throw new LatticeError("corrupt", WAITING);
+  }
+
+  /** Only an opening repairs logs, checks those of release 0.3, and shows whether damage has taken anything. */
+  async #openIfInDoubt(id: string): Promise<void> {
+    const record = this.#registry.get(id);
+    if (record === undefined || (record.isChecked === true && record.damagedMs === undefined)) return;
+    await this.#teams.opened(id);
+    await this.#teams.save(this.#registry.get(id)!);
+    if (this.#registry.get(id)!.isChecked !== true)
+      throw new LatticeError("unavailable", "its logs from before the update cannot be checked: see the log");
+  }
+
+  async #tend(id: string): Promise<void> {
+    const { clock, disk } = this.#options;
+    const record = this.#registry.get(id);
+    if (record === undefined || this.#teams.open.has(id)) return;
+    const isOver = clock.now() - (record.releasedMs ?? Infinity) >= RELEASED_KEEP_MS;
+    // Only its log knows whether a trial has ended. And a crash may have lost the news that a removal was cut.
+    const mustLook =
+      record.registrant !== undefined || (isOver ? record.isOpen : record.damagedMs !== undefined);
+    if (isOver && !mustLook) {
+      await disk.backup?.remove(id);
+      await this.#teams.drop(id);
+    } else if (mustLook || (record.hasLeftovers === true && clock.now() - record.activeMs >= DAY_MS))
+      await this.#teams.opened(id);
+  }
+
+  /** The team stays in use, unless something seems to be damaged. */
+  async #scrub(id: string): Promise<string[]> {
+    const { clock, disk, log } = this.#options;
+    const { signal } = this.#teams;
+    const seen = await disk.check(id, { withFiles: true, repairs: false, signal });
+    const inBackup = (await disk.backup?.check(id, signal)) ?? [];
+    return await this.#teams.inTurn(id, async () => {
+      const found = seen.length > 0 ? await this.#teams.repair(id, { withFiles: true }) : [];
+      await this.#openIfInDoubt(id);
+      const record = this.#registry.get(id);
+      if (record === undefined) return found;
+      // A copy may have replaced a file meanwhile.
+      const rotten = inBackup.length > 0 ? await disk.backup!.check(id, signal) : [];
+      for (const text of rotten) log?.("warn", "the backup of a team is damaged", { team: id, text });
+      if (rotten.length > 0) await this.#copy(id, { sharesNothing: true });
+      await this.#teams.save({ ...this.#registry.get(id)!, scrubbedMs: clock.now() });
+      return [...found, ...rotten];
+    });
+  }
+
+  /** Logs and returns the errors. */
+  async #forEachTeam(what: string, work: (id: string) => Promise<void>): Promise<TeamProblem[]> {
+    const problems: TeamProblem[] = [];
+    for (const { id: team } of this.#registry.teams()) {
+      if (this.#teams.signal.aborted) break;
+      const running = work(team).catch((error: unknown) => {
+        problems.push({ team, text: LatticeError.from(error).message });
+        if (!this.#teams.signal.aborted) this.#options.log?.("warn", what, { ...problems.at(-1) });
+      });
+      this.#running.add(running);
+      await running;
+      this.#running.delete(running);
+    }
+    return problems;
+  }
+}
+
+const WAITING = "it was damaged, and waits for its members to send what is lost";

@@ -1,0 +1,168 @@
+/** A keeper's backups: their generations, and what a restore must not bring back. */
+import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { toHex } from "@lattice/model";
+import { expect, it } from "vitest";
+import { contentOf, join as joinTeam, put } from "../../../test/harness/nodes/client-steps.ts";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { findDamage } from "../src/index.ts";
+import { DAY_MS } from "./kept-team.ts";
+import { founded, namesOn, onKeeper, recovered, started, TEAM, withPhrase } from "./scene.ts";
+
+async function withBackups(mesh: Mesh) {
+  const scene = await founded(mesh);
+  const backupDirectory = mesh.directoryOf("backup");
+  await mesh.keeper().stop();
+  const keeper = mesh.keeper().start({ backupDirectory });
+  await onKeeper(scene.ann);
+  return { ...scene, keeper, backupDirectory };
+}
+
+async function restore(mesh: Mesh, generation: string, options: { backupDirectory?: string } = {}) {
+  const { directory } = mesh.keeper();
+  await mesh.keeper().stop();
+  rmSync(directory, { recursive: true });
+  cpSync(generation, directory, { recursive: true });
+  return mesh.keeper().start(options);
+}
+
+it("a backup ends no session, and has the writes that were confirmed before it", async () => {
+  await using mesh = new Mesh();
+  const { ann, keeper } = await withBackups(mesh);
+  const { token } = await ann.client.store.invite(TEAM);
+  await put(ann, "before");
+  await onKeeper(ann);
+  const { openedCount } = keeper.figures();
+  const { generation, problems } = await keeper.backUp();
+  await put(ann, "after");
+  await onKeeper(ann);
+  expect([problems, keeper.figures().openedCount]).toEqual([[], openedCount]);
+  await ann.stop();
+  await restore(mesh, generation!);
+  const ben = await started(mesh, "ben");
+  await joinTeam(ben, token);
+  await mesh.until(async () => expect(await contentOf(ben)).toEqual({ before: "v" }));
+});
+
+it("the backups of a restored keeper keep the writes that only a journal has, and a suspension", async () => {
+  await using mesh = new Mesh();
+  const { ann, keeper } = await withBackups(mesh);
+  const { token } = await ann.client.store.invite(TEAM);
+  await put(ann, "before");
+  await onKeeper(ann);
+  const { generation } = await keeper.backUp();
+  await keeper.operator.setSuspended("a", true);
+  await ann.stop();
+  const second = await restore(mesh, generation!, { backupDirectory: mesh.directoryOf("other disk") });
+  await second.backUp();
+  const third = await restore(mesh, (await second.backUp()).generation!);
+  expect(third.operator.accounts()).toMatchObject([{ isSuspended: true }]);
+  await third.operator.setSuspended("a", false);
+  const ben = await started(mesh, "ben");
+  await joinTeam(ben, token);
+  await mesh.until(async () => expect(await contentOf(ben)).toEqual({ before: "v" }));
+});
+
+it("a check finds damage in the backup, and copies that team anew", async () => {
+  await using mesh = new Mesh();
+  const { ann, keeper, backupDirectory } = await withBackups(mesh);
+  await ann.stop();
+  await mesh.until(() => keeper.figures().openTeamCount === 0, 150_000);
+  await keeper.backUp();
+  const teams = join(backupDirectory, "teams");
+  const log = join(
+    teams,
+    readdirSync(teams, { recursive: true, encoding: "utf8" }).find((name) => name.endsWith("log.db"))!,
+  );
+  writeFileSync(log, readFileSync(log).fill(1, 8_192));
+  expect(await keeper.verify()).toMatchObject([{ text: expect.stringContaining(log) }]);
+  expect(await findDamage((await keeper.backUp()).generation!, { withFiles: true })).toEqual([]);
+});
+
+it("keeps a generation for each of the last seven days", async () => {
+  await using mesh = new Mesh();
+  const { keeper, backupDirectory } = await withBackups(mesh);
+  const names = () => readdirSync(join(backupDirectory, "generations"));
+  const counts: number[] = [];
+  for (let half = 0; half < 18; half++) {
+    await keeper.sweep();
+    counts.push(names().length);
+    mesh.skip(DAY_MS / 2);
+  }
+  expect(counts.join("")).toBe("112233445566777777");
+  for (const name of names())
+    expect(await findDamage(join(backupDirectory, "generations", name), { withFiles: true })).toEqual([]);
+});
+
+it("a keeper that runs on a generation changes no other", async () => {
+  await using mesh = new Mesh();
+  const { ann, keeper } = await withBackups(mesh);
+  await ann.stop();
+  await mesh.until(() => keeper.figures().openTeamCount === 0, 150_000);
+  const [first, second] = [(await keeper.backUp()).generation!, (await keeper.backUp()).generation!];
+  const content = () =>
+    readdirSync(first, { recursive: true, withFileTypes: true })
+      .flatMap((each) =>
+        each.isFile() ? readFileSync(join(each.parentPath, each.name)).toString("base64") : [],
+      )
+      .join();
+  const before = content();
+  await keeper.close();
+  rmSync(mesh.keeper().directory, { recursive: true });
+  renameSync(second, mesh.keeper().directory);
+  mesh.keeper().start();
+  await ann.start();
+  await put(ann, "later");
+  await onKeeper(ann);
+  await mesh.keeper().stop();
+  expect(content() === before).toBe(true);
+});
+
+it("a restore lets in no removed member, phrase or withdrawn invite, although nobody has told it again", async () => {
+  await using mesh = new Mesh();
+  const { ann, keeper, invite } = await withBackups(mesh);
+  const [ben, phrase] = await withPhrase(mesh, "ben");
+  await joinTeam(ben, (await ann.client.store.invite(TEAM)).token);
+  const [cara, open] = [await invite("cara"), await ann.client.store.invite(TEAM)];
+  const { link } = await ann.client.store.link(TEAM);
+  await onKeeper(ann);
+  const { generation } = await keeper.backUp();
+  await Promise.all([ben.stop(), cara.stop()]);
+  await ann.client.store.revoke({ ...TEAM, member: "ben", force: true });
+  await ann.client.store.uninvite({ ...TEAM, invite: toHex(open.invite) });
+  await onKeeper(ann);
+  await ann.stop();
+  await restore(mesh, generation!);
+
+  await cara.start();
+  await put(cara, "secret");
+  await onKeeper(cara);
+  await cara.stop();
+  await ben.start();
+  await mesh.pass(60_000);
+  expect(await contentOf(ben)).toEqual({});
+  await ben.stop();
+  await expect(joinTeam(await started(mesh, "spy"), open.token)).rejects.toThrow("does not know this invite");
+  await expect(recovered(mesh, "thief", { token: link, phrase, force: true })).rejects.toThrow(
+    "does not know this invite or phrase",
+  );
+
+  await ann.start();
+  await ann.client.store.readmit({ ...TEAM, member: "ben" });
+  await onKeeper(ann);
+  await ann.stop();
+  await ben.start();
+  await mesh.until(async () => expect(await contentOf(ben)).toEqual({ secret: "v" }), 600_000);
+  expect(await namesOn(ben)).toEqual(["ann", "ben", "cara"]);
+});
+
+it("a restore brings back no team that was deleted since", async () => {
+  await using mesh = new Mesh();
+  const { ann, keeper } = await withBackups(mesh);
+  const { generation } = await keeper.backUp();
+  await keeper.operator.delete("a");
+  const again = await restore(mesh, generation!);
+  await ann.client.store.sync(TEAM);
+  await mesh.pass(600_000);
+  expect(again.figures()).toMatchObject({ teamCount: 0 });
+});

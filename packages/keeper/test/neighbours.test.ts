@@ -1,0 +1,106 @@
+/** One member, team or account cannot stop the others on a keeper. */
+import { statSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { say, toHex } from "@lattice/model";
+import { describe, expect, it } from "vitest";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { createChild, put, putFile, share } from "../../../test/harness/nodes/steps.ts";
+import { KeeperDirectory } from "../src/index.ts";
+import { createTeam, DAY_MS, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
+
+const MIB = 1 << 20;
+const { signal } = new AbortController();
+
+describe("a full keeper takes a removal", () => {
+  it("that comes after more writes than any allowance", async () => {
+    await using mesh = new Mesh();
+    const { keeper, ann, root } = await keptTeam(mesh, { quotaBytes: MIB });
+    const ben = await mesh.node("ben");
+    await share(ann, root, ben);
+    await ben.close();
+    for (let count = 0; count < 12; count++) await put(root, "key", mesh.random.bytes(MIB / 2));
+    await mesh.until(() => ann.warnings().some((line) => say(line).includes("quota is full")));
+    expect(keeper.figures().usedBytes).toBeLessThan(4 * MIB);
+    await ann.roles.remove(root, { member: ben.self, force: true, signal });
+    await kept(mesh, ann, root);
+    await put(root, "key", mesh.random.bytes(MIB / 2));
+    await mesh.until(() => ann.warnings().some((line) => say(line).includes("quota is full")));
+  });
+
+  it("whose disk is full, and says that it is", async () => {
+    await using mesh = new Mesh();
+    const disk = new KeeperDirectory({ directory: mesh.keeper().directory, random: mesh.random });
+    const keeper = mesh.keeper().start({ disk });
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const root = await createTeam(ann, mesh.keeper().token());
+    const child = await createChild(ann, root);
+    await share(ann, root, ben);
+    await Promise.all([ben.close(), kept(mesh, ann, root)]);
+    disk.freeBytes = () => MIB;
+    await put(child, "key", "v");
+    await mesh.until(() =>
+      expect(
+        ann
+          .warnings()
+          .map((line) => say(line))
+          .join(),
+      ).toContain("because its disk is full: tell its operator"),
+    );
+    await mesh.until(() => expect(mesh.warnings).toEqual([expect.stringContaining("the disk is full")]));
+    await ann.roles.remove(root, { member: ben.self, force: true, signal });
+    expect([(await ann.sync(root))[0]!.same, keeper.figures().isDiskFull]).toEqual([true, true]);
+    disk.freeBytes = () => Infinity;
+    await kept(mesh, ann, root);
+  });
+});
+
+it("an account with many open stores makes room for another", async () => {
+  await using mesh = new Mesh();
+  mesh.keeper().start({ openStoresMax: 12 });
+  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  for (const name of ["one", "two"]) {
+    const root = await createTeam(ann, mesh.keeper().token({ account: "large" }), name);
+    for (const child of "abcd") await createChild(ann, root, name + child);
+    await kept(mesh, ann, root);
+  }
+  const root = await createTeam(ben, mesh.keeper().token({ account: "small" }));
+  await put(root, "key", "v");
+  await kept(mesh, ben, root);
+});
+
+it("erased files stop counting at once, and leave the disk although no member comes again", async () => {
+  await using mesh = new Mesh();
+  const { keeper, ann, root } = await keptTeam(mesh, { quotaBytes: 2 * MIB });
+  const child = await createChild(ann, root, "child", { windowMs: DAY_MS });
+  await putFile(ann, child, "old", mesh.random.bytes(1.5 * MIB));
+  await kept(mesh, ann, root);
+  await put(child, "old", "gone");
+  await putFile(ann, child, "new", mesh.random.bytes(MIB));
+  await mesh.until(() =>
+    expect(
+      ann
+        .warnings()
+        .map((line) => say(line))
+        .join(),
+    ).toContain("has no room for 1 file"),
+  );
+  await mesh.pass(1_000);
+  await ann.pruning.prune(child, { isErasure: true });
+  await mesh.until(() => expect(ann.warnings().map((line) => say(line))).toEqual([]), TICK_WAIT_MS);
+  await kept(mesh, ann, root);
+  expect((await (await ann.keepers()).status(root))[0]!.quota!.usedBytes).toBeLessThan(1.5 * MIB);
+  await ann.close();
+  const team = join(mesh.keeper().directory, "teams", toHex(root.genesisHash));
+  const fileBytes = () =>
+    readdirSync(team, { recursive: true, encoding: "utf8" }).reduce(
+      (sum, name) => sum + (/files.[0-9a-f]{64}$/.test(name) ? statSync(join(team, name)).size : 0),
+      0,
+    );
+  for (let day = 0; day < 5; day++) {
+    await mesh.until(() => keeper.figures().openTeamCount === 0, IDLE_WAIT_MS);
+    mesh.skip(2 * DAY_MS);
+    await keeper.sweep();
+  }
+  await mesh.pass(TICK_WAIT_MS);
+  expect(Math.round(fileBytes() / MIB)).toBe(1);
+});

@@ -1,0 +1,82 @@
+/** Lets the operator's commands reach a running keeper: each is a POST of its arguments, over a socket in the keeper's directory. */
+import { once } from "node:events";
+import { chmodSync, rmSync } from "node:fs";
+import { createServer, request, type IncomingMessage } from "node:http";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { isErrorCode, LatticeError, systemErrorName } from "@lattice/model";
+import { checkedSocketPath } from "@lattice/api";
+import type { KeeperOperations } from "./keeper-operations.ts";
+
+export const CONTROL_SOCKET = "keeper.sock";
+
+type Name = keyof KeeperOperations;
+type Answer = { result?: unknown; code?: string; message?: string };
+
+/** The caller must own the directory. Returns what ends it. */
+export async function serveControl(directory: string, operations: KeeperOperations): Promise<() => void> {
+  const path = checkedSocketPath(join(directory, CONTROL_SOCKET));
+  const answer = async (asked: IncomingMessage): Promise<Answer> => {
+    try {
+      const [name, args] = [asked.url!.slice(1), (await json(asked)) as unknown[]];
+      if (!Object.hasOwn(operations, name))
+        throw new LatticeError("unimplemented", "the keeper is older than this command: restart it");
+      return { result: await (operations[name as Name] as (...given: unknown[]) => unknown)(...args) };
+    } catch (error) {
+      const { code, message } = LatticeError.from(error);
+      return { code, message };
+    }
+  };
+  const server = createServer(
+    (asked, response) => void answer(asked).then((each) => response.end(JSON.stringify(each))),
+  );
+  rmSync(path, { force: true });
+  await once(server.listen(path), "listening");
+  chmodSync(path, 0o600);
+  // Another user may have connected before that.
+  server.closeAllConnections();
+  return () => server.close().closeAllConnections();
+}
+
+/** The operations of the keeper that runs in this directory. Each throws `unavailable` if none does. */
+export function reachKeeper(directory: string): KeeperOperations {
+  const call = async (name: string, args: readonly unknown[]): Promise<unknown> => {
+    const asking = request({
+      socketPath: checkedSocketPath(join(directory, CONTROL_SOCKET)),
+      method: "POST",
+      path: `/${name}`,
+      agent: false,
+    });
+    let answer: Answer;
+    try {
+      const [response] = (await once(asking.end(JSON.stringify(args)), "response")) as [IncomingMessage];
+      answer = (await json(response)) as Answer;
+    } catch (cause) {
+      if (systemErrorName(cause) === "EACCES")
+        throw new LatticeError(
+          "permission-denied",
+          `no permission to use ${directory}: run this as the keeper's user`,
+          { cause },
+        );
+      throw new LatticeError("unavailable", `no keeper runs in ${directory}: start it first`, { cause });
+    }
+    const { result, code, message = "" } = answer;
+    if (code === undefined) return result;
+    throw new LatticeError(isErrorCode(code) ? code : "internal", message);
+  };
+  const method =
+    <Result>(name: Name) =>
+    (...args: unknown[]): Promise<Result> =>
+      call(name, args) as Promise<Result>;
+  return {
+    accounts: method("accounts"),
+    setLimits: method("setLimits"),
+    suspend: method("suspend"),
+    resume: method("resume"),
+    deleteAccount: method("deleteAccount"),
+    deleteTeam: method("deleteTeam"),
+    revoke: method("revoke"),
+    verify: method("verify"),
+    backUp: method("backUp"),
+  };
+}
