@@ -110,7 +110,9 @@ export const COMPLETE_WORD = "__complete";
 /** Commands without a node. They have their own flags for data directories and stores. */
 const WITHOUT_NODE: ReadonlySet<string> = new Set(["cluster"]);
 /** The words after "keeper" in the commands of a keeper's operator, which use no node either. */
-const HOSTING_WORDS: ReadonlySet<string> = new Set(["start", "token", "teams"]);
+const HOSTING_WORDS: ReadonlySet<string> = new Set(
+  "start token teams accounts limit suspend resume delete revoke verify backup".split(" "),
+);
 
 export function readInvocation(argv: readonly string[], options: InvocationOptions): Invocation {
   const { env } = options;

@@ -1,5 +1,5 @@
 /** The commands of a keeper's operator. */
-import { writeFileSync } from "node:fs";
+import { globSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { until } from "../../../../test/harness/until.ts";
@@ -80,4 +80,46 @@ test.each([
     code: 2,
     err: expect.stringContaining(text),
   });
+});
+
+test("an operator changes, checks and backs up a keeper while it runs", async () => {
+  const [env, backup] = [{ LATTICE_KEEPER_DATA: temporaryDirectory() }, temporaryDirectory()];
+  const operator = (line: string) => run(["keeper", ...line.split(" ")], { env });
+  expect((await operator("accounts")).err).toMatch(/^error: no keeper runs in .*: start it first\n$/);
+  const keeper = start(["keeper", ...LOCAL, "--backup", backup], { env });
+  try {
+    await Promise.race([keeper.exit, keeper.output.until((text) => text.includes("make a token"))]);
+    const [token, ann] = [(await operator("token acme")).out.trim(), await RealNode.serving("ann")];
+    await ann.answer("store create team --root --encrypt");
+    await ann.answer(`keeper add ${token}`);
+    expect((await operator("accounts")).out).toMatch(
+      /^ACCOUNT +TEAMS +SIZE +STATE\nacme +1 of 10 +.* of 1.0 GiB +ok\n$/,
+    );
+    expect((await operator("limit acme --quota 2G")).out).toContain("of 2.0 GiB");
+    expect((await operator("limit acne --teams 2")).err).toContain('no team belongs to the account "acne"');
+    expect(JSON.parse((await operator("suspend acme --json")).out)).toMatchObject({
+      accounts: [{ suspended: true }],
+    });
+    const file = join(temporaryDirectory(), "photo");
+    writeFileSync(file, Buffer.alloc(2 << 20));
+    expect((await ann.run(`put photo @${file} --wait keeper`)).err).toContain("the account is suspended");
+    await operator("resume acme");
+    await until(() => ann.answer("store wait keeper"));
+    expect((await operator("verify")).out).toBe("ok\n");
+    const { generation } = JSON.parse((await operator("backup --json")).out) as { generation: string };
+    expect((await operator(`verify --data ${generation}`)).out).toBe("ok\n");
+    writeFileSync(globSync(`${generation}/teams/*/stores/*/files/*`)[0]!, "rot");
+    expect(await operator(`verify --data ${generation}`)).toMatchObject({
+      code: 1,
+      out: expect.stringMatching(/^team \w{8}: .* is damaged\n$/),
+    });
+    expect((await operator(`revoke ${token}`)).out).toBe("revoked a token of acme; its teams stay\n");
+    expect((await operator("delete acme")).err).toContain("--yes continues");
+    expect((await operator("delete acme --yes")).out).toMatch(/^deleted team \w{8}\n$/);
+    expect((await ann.run(`keeper add ${token}`)).err).toContain("its operator has deleted this team");
+    expect(globSync([`${backup}/**/team.json`, `${env.LATTICE_KEEPER_DATA}/**/team.json`])).toEqual([]);
+  } finally {
+    keeper.signal("SIGTERM");
+  }
+  expect(await keeper.exit).toBe(0);
 });

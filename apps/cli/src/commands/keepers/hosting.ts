@@ -9,6 +9,12 @@ const DATA: Flag = {
   help: "data directory of the keeper (LATTICE_KEEPER_DATA, or lattice-keeper beside that of a node)",
 };
 
+const ACCOUNT = [{ name: "account" }];
+const ACCOUNTS_JSON = {
+  text: '{"accounts": [{"account", "team_count", "team_count_max", "bytes", "quota_bytes", "suspended"}]}',
+};
+const operate = () => import("../../keepers/operate.ts");
+
 export const hostingCommands: readonly Command[] = [
   {
     path: ["keeper", "start"],
@@ -37,7 +43,7 @@ export const hostingCommands: readonly Command[] = [
       {
         name: "backup",
         value: "DIR",
-        help: "copy the keys there, and every hour the teams that have changed",
+        help: "copy the teams that have changed there every hour, and keep seven generations",
       },
       { name: "metrics", value: "[HOST:]PORT", help: "serve /metrics and /health (host 127.0.0.1)" },
       { name: "no-relay", help: "do not relay between members" },
@@ -70,5 +76,82 @@ export const hostingCommands: readonly Command[] = [
     summary: "List the teams that this keeper holds, with their accounts and sizes",
     flags: [DATA],
     run: async (context, args) => (await import("../../keepers/list-teams.ts")).listTeams(context, args),
+  },
+  {
+    path: ["keeper", "accounts"],
+    json: ACCOUNTS_JSON,
+    group: "hosting",
+    summary: "List the accounts of this keeper, with their use and their limits",
+    flags: [DATA],
+    run: async (context, args) => (await operate()).listAccounts(context, args),
+  },
+  {
+    path: ["keeper", "limit"],
+    json: ACCOUNTS_JSON,
+    group: "hosting",
+    summary: "Change the quota of an account, or its number of teams",
+    positionals: ACCOUNT,
+    flags: [
+      DATA,
+      { name: "quota", value: "SIZE", help: "space for all its teams, such as 20GiB" },
+      { name: "teams", value: "COUNT", help: "number of teams that it may have" },
+    ],
+    run: async (context, args) => (await operate()).setLimits(context, args),
+  },
+  {
+    path: ["keeper", "suspend"],
+    json: ACCOUNTS_JSON,
+    group: "hosting",
+    summary: "Take no more writes and newcomers of an account; its members can still read",
+    positionals: ACCOUNT,
+    flags: [DATA],
+    run: async (context, args) => (await operate()).suspend(context, args),
+  },
+  {
+    path: ["keeper", "resume"],
+    json: ACCOUNTS_JSON,
+    group: "hosting",
+    summary: "End the suspension of an account",
+    positionals: ACCOUNT,
+    flags: [DATA],
+    run: async (context, args) => (await operate()).resume(context, args),
+  },
+  {
+    path: ["keeper", "delete"],
+    json: { text: '{"deleted": [id]}' },
+    group: "hosting",
+    summary: "Delete the teams of an account, also from the backup, and void its tokens",
+    positionals: ACCOUNT,
+    flags: [
+      DATA,
+      { name: "team", value: "ID", help: "only this team; the tokens stay valid for others" },
+      { name: "yes", help: "confirm it; this cannot be undone" },
+    ],
+    run: async (context, args) => (await operate()).deleteTeams(context, args),
+  },
+  {
+    path: ["keeper", "revoke"],
+    json: { text: '{"account"}' },
+    group: "hosting",
+    summary: "Void a token, or all present tokens of the account with this name",
+    positionals: [{ name: "token" }],
+    flags: [DATA],
+    run: async (context, args) => (await operate()).revoke(context, args),
+  },
+  {
+    path: ["keeper", "verify"],
+    json: { text: '{"problems": [{"team", "text"}]}' },
+    group: "hosting",
+    summary: "Read all files of a keeper or of a backup, and name the damaged ones",
+    flags: [DATA],
+    run: async (context, args) => (await operate()).verify(context, args),
+  },
+  {
+    path: ["keeper", "backup"],
+    json: { text: '{"generation", "team_count", "problems": [{"team", "text"}]}' },
+    group: "hosting",
+    summary: "Back up all teams now, and keep that as a generation",
+    flags: [DATA],
+    run: async (context, args) => (await operate()).backUp(context, args),
   },
 ];

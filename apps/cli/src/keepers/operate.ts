@@ -1,0 +1,151 @@
+/** Implements the commands that change or check a keeper. */
+import { counted, LatticeError, sizeText } from "@lattice/model";
+import {
+  reachKeeper,
+  verifyKeeper,
+  type AccountFigures,
+  type KeeperOperations,
+  type TeamProblem,
+} from "@lattice/runtime/keeper";
+import type { CommandArguments } from "../commands/command.ts";
+import { UsageError } from "../errors.ts";
+import type { Json } from "../fields/json.ts";
+import type { Context } from "../line/context.ts";
+import { alignRows } from "../print/table.ts";
+import { escapeText } from "../print/text.ts";
+import { accountLimits, keeperDirectory } from "./keeper-flags.ts";
+
+export async function listAccounts(context: Context, args: CommandArguments): Promise<void> {
+  const accounts = await keeperOf(context, args).accounts();
+  printAccounts(
+    context,
+    accounts.sort((a, b) => a.account.localeCompare(b.account, "en")),
+  );
+}
+
+export function setLimits(context: Context, args: CommandArguments): Promise<void> {
+  const limits = accountLimits(args);
+  if (Object.keys(limits).length === 0) throw new UsageError("give --quota, --teams or both");
+  return change(context, args, (keeper, account) => keeper.setLimits(account, limits));
+}
+
+export function suspend(context: Context, args: CommandArguments): Promise<void> {
+  return change(context, args, (keeper, account) => keeper.suspend(account));
+}
+
+export function resume(context: Context, args: CommandArguments): Promise<void> {
+  return change(context, args, (keeper, account) => keeper.resume(account));
+}
+
+export async function deleteTeams(context: Context, args: CommandArguments): Promise<void> {
+  const [keeper, account, team] = [keeperOf(context, args), args.text("account"), args.value("team")];
+  if (!args.has("yes")) {
+    const what = team === undefined ? "all teams of the account" : "the team";
+    throw new LatticeError(
+      "failed-precondition",
+      `this deletes ${what}, also from the backup, and may be the only copy: --yes continues`,
+    );
+  }
+  const ids = await (team === undefined ? keeper.deleteAccount(account) : keeper.deleteTeam(account, team));
+  const { output } = context;
+  if (output.json) output.document({ deleted: ids });
+  else output.lines(ids.map((id) => `deleted team ${output.verbose ? id : id.slice(0, 8)}`));
+  if (/^[0-9a-f]{64}$/.test(account))
+    output.warn("take that key off the allow list before the next start, or it adds its teams again");
+}
+
+export async function revoke(context: Context, args: CommandArguments): Promise<void> {
+  const given = args.text("token");
+  const [keeper, { output }] = [keeperOf(context, args), context];
+  const account = await keeper.revoke(given);
+  if (account === given && !(await keeper.accounts()).some((each) => each.account === account))
+    output.warn("no team belongs to that account: check its name");
+  if (output.json) return output.document({ account });
+  output.line(
+    `revoked ${account === given ? "all present tokens" : "a token"} of ${escapeText(account)}; its teams stay`,
+  );
+}
+
+export async function verify(context: Context, args: CommandArguments): Promise<void> {
+  const problems = await verifyKeeper(keeperDirectory(context, args));
+  printProblems(context, problems, {});
+  if (problems.length > 0)
+    throw new LatticeError(
+      "corrupt",
+      `${counted(problems.length, "problem")}: check the disk; a running keeper gets what is lost from the members`,
+    );
+  if (!context.output.json) context.output.line("ok");
+}
+
+export async function backUp(context: Context, args: CommandArguments): Promise<void> {
+  const { generation, teamCount, problems } = await keeperOf(context, args).backUp();
+  if (generation === undefined)
+    throw new LatticeError("unavailable", "the keeper has stopped before the end: start it, and try again");
+  printProblems(context, problems, { generation, team_count: teamCount });
+  if (!context.output.json) context.output.line(`backed up ${counted(teamCount, "team")} to ${generation}`);
+  if (problems.length > 0)
+    throw new LatticeError(
+      "failed-precondition",
+      `the backup has only an earlier copy of ${counted(problems.length, "team")}, or none: try again when that is mended`,
+    );
+}
+
+function keeperOf(context: Context, args: CommandArguments): KeeperOperations {
+  return reachKeeper(keeperDirectory(context, args));
+}
+
+async function change(
+  context: Context,
+  args: CommandArguments,
+  call: (keeper: KeeperOperations, account: string) => Promise<void>,
+): Promise<void> {
+  const [keeper, name] = [keeperOf(context, args), args.text("account")];
+  await call(keeper, name);
+  printAccounts(
+    context,
+    (await keeper.accounts()).filter(({ account }) => account === name),
+  );
+}
+
+function printAccounts({ output }: Context, accounts: readonly AccountFigures[]): void {
+  if (output.json) return output.document({ accounts: accounts.map(toJson) });
+  if (accounts.length === 0) return output.note("no account has a team");
+  const head = ["ACCOUNT", "TEAMS", "SIZE", "STATE"].map((label) => output.paint("title", label));
+  const rows = accounts.map(({ account, teamCount, teamCountMax, usedBytes, quotaBytes, isSuspended }) => [
+    escapeText(account),
+    `${teamCount} of ${teamCountMax}`,
+    `${sizeText(usedBytes)} of ${sizeText(quotaBytes)}`,
+    isSuspended ? "suspended" : usedBytes >= quotaBytes ? "full" : "ok",
+  ]);
+  output.lines(alignRows([head, ...rows]));
+}
+
+function toJson({
+  account,
+  teamCount,
+  teamCountMax,
+  usedBytes,
+  quotaBytes,
+  isSuspended,
+}: AccountFigures): Json {
+  return {
+    account,
+    team_count: teamCount,
+    team_count_max: teamCountMax,
+    bytes: usedBytes,
+    quota_bytes: quotaBytes,
+    suspended: isSuspended,
+  };
+}
+
+function printProblems(
+  { output }: Context,
+  problems: readonly TeamProblem[],
+  more: Record<string, Json>,
+): void {
+  if (output.json)
+    return output.document({ ...more, problems: problems.map(({ team, text }) => ({ team, text })) });
+  output.lines(
+    problems.map(({ team, text }) => `${team && `team ${team.slice(0, 8)}: `}${escapeText(text)}`),
+  );
+}
