@@ -6,6 +6,7 @@ import { benchCluster } from "./cluster.ts";
 import { benchDurablePut } from "./mesh/durable-put.ts";
 import { benchEncryption } from "./encryption/encryption.ts";
 import { benchGroup } from "./encryption/group.ts";
+import { benchNeighbours } from "./encryption/neighbours.ts";
 import { benchKeeper } from "./encryption/keeper.ts";
 import { benchFiles } from "./mesh/files.ts";
 import { benchFirstContent } from "./first-content.ts";
@@ -43,6 +44,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   encryption: benchEncryption,
   keeper: benchKeeper,
   group: benchGroup,
+  neighbours: benchNeighbours,
   idle: benchIdle,
   stores: benchStores,
   open: benchOpen,
