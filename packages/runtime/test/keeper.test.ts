@@ -178,8 +178,19 @@ it("starts as the same keeper, with the same terms, after a flipped bit in any o
       Number(names.includes(name)),
       before,
     ]);
-    if (!names.includes(name)) continue;
     flip();
+    if (name === "token.key") {
+      const node = await startNode();
+      const root = await node.node.createStore({
+        name: "team",
+        type: "",
+        parent: undefined,
+        isEncrypted: true,
+      });
+      await (
+        await node.node.keepers()
+      ).add(root.store!, { token: keeperToken({ dataDirectory, account: "other" }) });
+    }
     expect([(await again.verify()).length, await again.verify()]).toEqual([1, []]);
   }
 });

@@ -22,11 +22,21 @@ export function lockKeeperDirectory(directory: string): ClaimedDirectory {
   return claimDirectory({ directory, lock: "lattice.lock", whatToDo: "stop it first", contents });
 }
 
-export function writeAddress(directory: string, { identity, addresses }: KeeperAddress): Promise<void> {
-  return replaceFile(
-    join(directory, ADDRESS_FILE),
-    `${JSON.stringify({ identity: toHex(identity), addresses })}\n`,
-  );
+export function writeAddress(directory: string, address: KeeperAddress): Promise<void> {
+  return replaceFile(join(directory, ADDRESS_FILE), textOf(address));
+}
+
+/** Returns one line if it had to. */
+export async function mendAddress(directory: string, address: KeeperAddress): Promise<string[]> {
+  const path = join(directory, ADDRESS_FILE);
+  if (existsSync(path) && readFileSync(path, "utf8") === textOf(address)) return [];
+  await writeAddress(directory, address);
+  return [`${path} was damaged or missing, and is written again: tokens from that time may not work`];
+}
+
+function textOf({ identity, addresses }: KeeperAddress): string {
+  return `${JSON.stringify({ identity: toHex(identity), addresses })}
+`;
 }
 
 /** As of the keeper's last start. */
@@ -40,7 +50,9 @@ export function readAddress(directory: string): KeeperAddress {
   } catch (cause) {
     throw new LatticeError(
       "failed-precondition",
-      `no keeper has run in ${directory}: start one there first`,
+      existsSync(join(directory, ADDRESS_FILE))
+        ? `${join(directory, ADDRESS_FILE)} is damaged: verify the running keeper, or start it again`
+        : `no keeper has run in ${directory}: start one there first`,
       { cause },
     );
   }

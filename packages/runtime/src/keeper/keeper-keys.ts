@@ -47,6 +47,15 @@ export function mendKeys(directory: string): string[] {
   });
 }
 
+/** Changes no file. Undefined if there is none. */
+export function readTokenSeed(directory: string): Uint8Array | undefined {
+  const path = join(directory, TOKEN_KEY_FILE);
+  const sealed = readSealed(join(directory, KEYS_FILE)).value?.[TOKEN_KEY_FILE] as string | undefined;
+  const isSame =
+    sealed !== undefined && existsSync(path) && !isAnotherKey(readFileSync(path), fromHex(sealed)!);
+  return isSame ? fromHex(sealed) : readIdentitySeed(path);
+}
+
 /** Damage leaves much of a key as it was, or fills it with few values. */
 function isAnotherKey(found: Uint8Array, seed: Uint8Array): boolean {
   const others = new Set(found.filter((byte, at) => byte !== seed[at]));

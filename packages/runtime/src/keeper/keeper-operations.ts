@@ -5,10 +5,12 @@ import {
   type AccountFigures,
   type BackupReport,
   type Keeper,
+  type KeeperAddress,
   type Limits,
   type TeamProblem,
 } from "@lattice/keeper";
-import { checkOptions, equalBytes, LatticeError, type PubKey } from "@lattice/model";
+import { checkOptions, equalBytes, LatticeError } from "@lattice/model";
+import { mendAddress } from "./keeper-files.ts";
 import { assertAccountName, checkedLimits } from "./keeper-token.ts";
 import { verifyOwnFiles } from "./own-files.ts";
 
@@ -34,7 +36,7 @@ export interface KeeperOperations {
 
 export function operationsOf(
   keeper: Keeper,
-  { identity, directory }: { identity: PubKey; directory: string },
+  { address, directory }: { address: KeeperAddress; directory: string },
 ): KeeperOperations {
   const { operator } = keeper;
   return {
@@ -51,13 +53,17 @@ export function operationsOf(
     async revoke(text) {
       const token = decodeKeeperToken(text);
       if (token === undefined) assertAccountName(text);
-      else if (!equalBytes(token.identity, identity) || token.grant.length === 0)
+      else if (!equalBytes(token.identity, address.identity) || token.grant.length === 0)
         throw new LatticeError("invalid-argument", "this keeper has not made that token");
       const revoked = token === undefined ? { account: text } : decodeGrant(token.grant);
       await operator.revoke(revoked);
       return revoked.account;
     },
-    verify: async () => [...(await verifyOwnFiles(directory)), ...(await keeper.verify())],
+    verify: async () => [
+      ...(await mendAddress(directory, address)).map((text) => ({ team: "", text })),
+      ...(await verifyOwnFiles(directory)),
+      ...(await keeper.verify()),
+    ],
     backUp: () => keeper.backUp(),
   };
 }

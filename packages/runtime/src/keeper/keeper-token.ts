@@ -1,8 +1,7 @@
-import { join } from "node:path";
 import { makeToken } from "@lattice/keeper";
-import { readIdentitySeed } from "@lattice/kernel";
 import { checkOptions, LatticeError, signerFromSeed } from "@lattice/model";
 import { readAddress, TOKEN_KEY_FILE } from "./keeper-files.ts";
+import { readTokenSeed } from "./keeper-keys.ts";
 
 const DEFAULT_QUOTA_BYTES = 1 << 30;
 const DEFAULT_TEAM_COUNT = 10;
@@ -30,7 +29,7 @@ export function keeperToken(options: KeeperTokenOptions): string {
   assertAccountName(account);
   assertCount("the lifetime of a token", expiresInMs, 2 ** 52);
   const address = readAddress(dataDirectory);
-  const seed = readIdentitySeed(join(dataDirectory, TOKEN_KEY_FILE));
+  const seed = readTokenSeed(dataDirectory);
   if (seed === undefined)
     throw new LatticeError(
       "failed-precondition",

@@ -122,7 +122,7 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
         warnings.push("the disk is full, so new tokens get the addresses of the last start: free some space");
       },
     );
-    const operations = operationsOf(keeper, { identity: transport.self, directory });
+    const operations = operationsOf(keeper, { address, directory });
     await serveControl(directory, operations).then(
       (stop) => opened.add(stop),
       (error: unknown) =>
