@@ -5,6 +5,7 @@ export { findDamage } from "./disk/check-team.ts";
 export { backupsIn } from "./disk/directory-backup.ts";
 export { KeeperDirectory, readRecords } from "./disk/keeper-directory.ts";
 export { TERMS_FILE } from "./disk/layout.ts";
+export { findMissing } from "./disk/missing-files.ts";
 export { replaceFile } from "./disk/replace-file.ts";
 export { readSealed, writeSealed } from "./disk/sealed-file.ts";
 export { TEAM_TABLES, type KeeperDisk, type Lasting } from "./keeper-disk.ts";

@@ -60,7 +60,8 @@ export interface Backup {
   copyTerms(): Promise<void>;
   /** Returns one line for each damaged file of the newest copy. A line may be wrong if that is replaced meanwhile. */
   check(id: string, signal: AbortSignal): Promise<string[]>;
-  /** Gives a closed team the sound parts of files that it lacks. It frees those that it does not need. */
+  teams(): string[];
+  /** Gives a closed team the databases and the parts of files that are missing. */
   refill(id: string): Promise<void>;
   /** Also from the earlier generations. */
   remove(id: string): Promise<void>;

@@ -62,7 +62,9 @@ export class Upkeep {
       found.push(...lines.map((text) => ({ team, text })));
     });
     if (this.#teams.signal.aborted) throw new LatticeError("closed", "the keeper has stopped: try again");
-    return [...found, ...failed];
+    const lost = this.#options.disk.backup?.teams().filter((id) => !this.#options.disk.has(id)) ?? [];
+    const text = "only the backup has it: stop the keeper, and copy its folder from there, or delete that";
+    return [...found, ...failed, ...lost.map((team) => ({ team, text }))];
   }
 
   /** Copies the teams that have changed. A generation follows if it is asked for, or due. */

@@ -148,6 +148,46 @@ it("a part of a file that a read finds damaged comes back from the backup", asyn
   await mesh.until(() => expect(keeper.figures()).toMatchObject({ damageCount: 1, damagedTeamCount: 0 }));
 });
 
+it.each([
+  ["all stores", /stores$/],
+  ["a log", /intentions$/],
+  ["the list of the stores", /meta\.db$/],
+  ["the parts of a file", /files$/],
+])("the loss of %s counts as damage, and the backup makes up for it", async (_, pattern) => {
+  await using mesh = new Mesh();
+  const backupDirectory = mesh.directoryOf("backup");
+  const { keeper, ann, root, token } = await filled(mesh, { backupDirectory });
+  await putFile(ann, root, "file", CONTENT);
+  await kept(mesh, ann, root);
+  await Promise.all([keeper.backUp(), ann.close()]);
+  await keeper.close();
+  const { directory } = mesh.keeper();
+  const name = readdirSync(directory, { recursive: true, encoding: "utf8" }).find((each) =>
+    pattern.test(each),
+  )!;
+  rmSync(join(directory, name), { recursive: true });
+  const again = mesh.keeper().start({ backupDirectory });
+  expect((await again.backUp()).problems).toMatchObject([
+    { text: expect.stringMatching(/is missing|lacks/) },
+  ]);
+  expect([(await again.backUp()).problems, await again.verify()]).toEqual([[], []]);
+  await expectAllKeys(mesh, token);
+  const newcomer = mesh.device("newcomer").node;
+  expect(equalBytes(await getFile(newcomer, newcomer.open("team"), "file"), CONTENT)).toBe(true);
+});
+
+it("a damaged record comes back from the backup, although no member has it any more", async () => {
+  await using mesh = new Mesh();
+  const backupDirectory = mesh.directoryOf("backup");
+  const { keeper, ann, root, token } = await filled(mesh, { backupDirectory });
+  await keeper.backUp();
+  await keeper.close();
+  damageRecord(logOf(mesh.keeper().directory, root), root, 100, "length");
+  await ann.close();
+  mesh.keeper().start({ backupDirectory });
+  await expectAllKeys(mesh, token);
+});
+
 it("a write that only the keeper has outlasts damage to an earlier one", async () => {
   await using mesh = new Mesh();
   const { keeper, ann, root } = await filled(mesh);

@@ -32,5 +32,6 @@ function copyText({ lackedCount, lackedFileCount }: daemon.Keeper): string {
 
 function quotaText({ quota }: daemon.Keeper): string {
   if (quota === undefined) return "-";
-  return `${sizeText(quota.usedSize)} of ${sizeText(quota.size)}${quota.full ? " (full)" : ""}`;
+  const remark = quota.usedSize < quota.size ? " (takes no writes)" : " (full)";
+  return `${sizeText(quota.usedSize)} of ${sizeText(quota.size)}${quota.full ? remark : ""}`;
 }

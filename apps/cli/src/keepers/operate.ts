@@ -72,7 +72,7 @@ export async function verify(context: Context, args: CommandArguments): Promise<
   if (problems.length > 0)
     throw new LatticeError(
       "corrupt",
-      `${counted(problems.length, "problem")}: check the disk; a running keeper gets what is lost from the members`,
+      `${counted(problems.length, "problem")}: check the disk${problems.some(({ team }) => team !== "") ? "; a running keeper gets what a team has lost from its backup and the members" : ""}`,
     );
   if (!context.output.json) context.output.line("ok");
 }

@@ -1,6 +1,6 @@
 /** Finds the damaged files in the directory of a team, and prepares their repair. */
 import { existsSync } from "node:fs";
-import { copyFile, readdir, readFile, rename, rm } from "node:fs/promises";
+import { readdir, readFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { LatticeError, sha256, systemErrorName, toHex } from "@lattice/model";
 import {
@@ -95,18 +95,7 @@ async function reseal(path: string): Promise<void> {
   else await writeSealed(path, value);
 }
 
-/** Copies the sound chunks that `to` lacks. A store that is gone there stays gone. */
-export async function refillChunks(from: string, to: string): Promise<void> {
-  for (const entry of await readdir(from, { withFileTypes: true }).catch(ifGone([]))) {
-    const [copy, path] = [join(from, entry.name), join(to, entry.name)];
-    if (entry.isDirectory() && existsSync(path)) await refillChunks(copy, path);
-    if (!CHUNK.test(entry.name) || existsSync(path) || (await damageIn(copy)) !== undefined) continue;
-    await copyFile(copy, `${path}.partial`);
-    await rename(`${path}.partial`, path);
-  }
-}
-
-function ifGone<T>(instead: T): (error: unknown) => T {
+export function ifGone<T>(instead: T): (error: unknown) => T {
   return (error) => {
     if (systemErrorName(error) === "ENOENT") return instead;
     throw error;

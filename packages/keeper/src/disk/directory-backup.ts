@@ -11,17 +11,20 @@ import { LatticeError, systemErrorName } from "@lattice/model";
 import { copyLmdbStorage } from "@lattice/storage";
 import type { Backup } from "../keeper-disk.ts";
 import { GENERATION_COUNT } from "../limits.ts";
-import { damageIn, findDamage, refillChunks } from "./check-team.ts";
+import { damageIn, findDamage } from "./check-team.ts";
 import {
   BARS_FILE,
   CHUNK,
   DATABASE,
   GENERATIONS,
+  journalOf,
   RECORD_FILE,
   SET_ASIDE,
+  TEAM_NAME,
   teamsIn,
   TERMS_FILE,
 } from "./layout.ts";
+import { findMissing, refill } from "./missing-files.ts";
 import { syncPath } from "./replace-file.ts";
 import { readSealed, writeSealed } from "./sealed-file.ts";
 
@@ -60,6 +63,9 @@ export class DirectoryBackup implements Backup {
         to: fresh,
         earlier: sharesNothing ? old : target,
       });
+      const [missing] = await findMissing(fresh);
+      if (missing !== undefined)
+        throw new LatticeError("corrupt", missing.replace(fresh, join(teamsIn(this.#from), id)));
       await this.#inTurn(async () => {
         await copySealed(join(teamsIn(this.#from), id, BARS_FILE), join(fresh, BARS_FILE));
         if (existsSync(target)) await rename(target, old);
@@ -78,13 +84,21 @@ export class DirectoryBackup implements Backup {
   }
 
   async check(id: string, signal: AbortSignal): Promise<string[]> {
-    return (await findDamage(join(teamsIn(this.#to), id), { withFiles: true, signal })).map(
-      ({ text }) => text,
-    );
+    const directory = join(teamsIn(this.#to), id);
+    const found = await findDamage(directory, { withFiles: true, signal });
+    return [
+      ...found.map(({ text }) => `${text}, and generations may share it`),
+      ...(await findMissing(directory)),
+    ];
+  }
+
+  teams(): string[] {
+    const teams = teamsIn(this.#to);
+    return existsSync(teams) ? readdirSync(teams).filter((name) => TEAM_NAME.test(name)) : [];
   }
 
   refill(id: string): Promise<void> {
-    return refillChunks(join(teamsIn(this.#to), id), join(teamsIn(this.#from), id));
+    return refill(join(teamsIn(this.#to), id), join(teamsIn(this.#from), id));
   }
 
   remove(id: string): Promise<void> {
@@ -209,7 +223,7 @@ async function shareDatabase(paths: Paths): Promise<boolean> {
 
 /** After a crash or a restore, the journal has rows that the database lacks, although that is closed. */
 function partsOf(database: Paths): Paths[] {
-  const of = (name: keyof Paths): string => database[name].replace(/\.db$/, ".journal");
+  const of = (name: keyof Paths): string => journalOf(database[name]);
   const journal = { from: of("from"), to: of("to"), earlier: of("earlier") };
   return existsSync(journal.from) ? [database, journal] : [database];
 }

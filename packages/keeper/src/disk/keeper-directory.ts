@@ -11,8 +11,8 @@ import { existsSync, readdirSync, statfsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { DirectoryStorage } from "@lattice/files/directory";
-import { formatStoreId, LatticeError, systemErrorName, type Log, type Random } from "@lattice/model";
-import { placesIn } from "@lattice/node";
+import { directoryPlace } from "@lattice/kernel";
+import { LatticeError, systemErrorName, type Log, type Random } from "@lattice/model";
 import { openLmdbStorage } from "@lattice/storage";
 import type { Terms } from "../accounts/customers.ts";
 import { TEAM_TABLES, type Checking, type KeeperDisk, type Lasting, type TeamDisk } from "../keeper-disk.ts";
@@ -20,7 +20,8 @@ import type { TeamRecord } from "../team-record.ts";
 import type { Bar } from "../team/bars.ts";
 import { findDamage, prepareRepair } from "./check-team.ts";
 import { DirectoryBackup, recoverCopies } from "./directory-backup.ts";
-import { BARS_FILE, INVENTORY_FILE, RECORD_FILE, TEAM_NAME, teamsIn, TERMS_FILE } from "./layout.ts";
+import { BARS_FILE, INVENTORY_FILE, RECORD_FILE, storeIn, TEAM_NAME, teamsIn, TERMS_FILE } from "./layout.ts";
+import { countChunks, findMissing } from "./missing-files.ts";
 import { readSealed, writeSealed } from "./sealed-file.ts";
 import { unshare } from "./unshare.ts";
 
@@ -65,12 +66,14 @@ export class KeeperDirectory implements KeeperDisk {
     return existsSync(join(this.#teams, id));
   }
 
-  write(record: TeamRecord): Promise<void> {
-    return writeSealed(join(this.#teams, record.id, RECORD_FILE), { format: FORMAT, ...record });
+  async write(record: TeamRecord): Promise<void> {
+    const directory = join(this.#teams, record.id);
+    const chunkCount = record.isOpen ? undefined : await countChunks(directory);
+    await writeSealed(join(directory, RECORD_FILE), { format: FORMAT, ...record, chunkCount });
   }
 
   open(id: string, onDamage: (error: LatticeError) => void): TeamDisk {
-    const { random, log } = this.#options;
+    const { random, log, backupDirectory } = this.#options;
     const directory = join(this.#teams, id);
     const path = join(directory, INVENTORY_FILE);
     return {
@@ -82,11 +85,13 @@ export class KeeperDirectory implements KeeperDisk {
         closesIdleFile: true,
         onDamage,
       }),
-      placeOf: placesIn(directory, random, {
-        onLogDamage: onDamage,
-        onRepair: (text) => log?.("warn", text, { team: id }),
-      }),
-      blobsOf: (store) => new DirectoryStorage(join(directory, "stores", formatStoreId(store), "files")),
+      placeOf: (store) =>
+        directoryPlace(storeIn(directory, store), random, {
+          onLogDamage: onDamage,
+          onRepair: (text) => log?.("warn", text, { team: id }),
+          backup: backupDirectory && storeIn(join(teamsIn(backupDirectory), id), store),
+        }),
+      blobsOf: (store) => new DirectoryStorage(join(storeIn(directory, store), "files")),
     };
   }
 
@@ -97,9 +102,10 @@ export class KeeperDirectory implements KeeperDisk {
       backup: backupDirectory && join(teamsIn(backupDirectory), id),
     };
     if (repairs) await unshare(places.directory);
+    const missing = await findMissing(places.directory);
     const found = await findDamage(places.directory, how);
     for (const { path } of repairs ? found : []) await prepareRepair(path, places);
-    return found.map(({ text }) => text);
+    return [...missing, ...found.map(({ text }) => text)];
   }
 
   barsOf(id: string): Lasting<Bar> {

@@ -1,5 +1,6 @@
 /** The names in the directory of a keeper. A backup has the same, and so has each of its generations. */
 import { join } from "node:path";
+import { formatStoreId, type StoreId } from "@lattice/model";
 
 export const TEAM_NAME: RegExp = /^[0-9a-f]{64}$/;
 export const RECORD_FILE = "team.json";
@@ -18,4 +19,12 @@ export const SET_ASIDE: RegExp = /damaged-\d+$/;
 
 export function teamsIn(directory: string): string {
   return join(directory, "teams");
+}
+
+export function journalOf(database: string): string {
+  return database.replace(/\.db$/, ".journal");
+}
+
+export function storeIn(team: string, id: StoreId): string {
+  return join(team, "stores", formatStoreId(id));
 }

@@ -37,6 +37,8 @@ interface DepositsPorts {
   readonly storage: Storage;
   readonly quota: Quota;
   readonly onDamage: (text: string) => void;
+  /** Called for the first file that there is no room for. */
+  readonly onUnfit?: (bytes: number) => void;
   /** Whether recent damage may have taken a deposit or a file. Nothing is freed then, because a writer may ask again. */
   readonly isInDoubt: () => boolean;
 }
@@ -47,11 +49,13 @@ export class Deposits implements NodeFeature {
   readonly #quota: Quota;
   readonly #onDamage: (text: string) => void;
   readonly #isInDoubt: DepositsPorts["isInDoubt"];
+  #onUnfit: DepositsPorts["onUnfit"];
   /** They outlast a switch, which opens a new `Store`. */
   readonly #shelves = new Map<string, Shelf>();
   readonly #tendedMs = new WeakMap<Store, number>();
 
-  constructor(parts: NodeParts, { storage, quota, onDamage, isInDoubt }: DepositsPorts) {
+  constructor(parts: NodeParts, { storage, quota, onDamage, onUnfit, isInDoubt }: DepositsPorts) {
+    this.#onUnfit = onUnfit;
     this.#isInDoubt = isInDoubt;
     this.#onDamage = onDamage;
     this.#parts = parts;
@@ -107,7 +111,11 @@ export class Deposits implements NodeFeature {
     const [shelf, file] = [this.#shelfOf(store.id), { hash: hash.slice(), size }];
     const known = shelf.files.get(fileKeyOf(file));
     if (!store.roster.can(peer, "write")) return known !== undefined;
-    if (known === undefined && bytesOf(file) > this.#quota.roomBytes) return false;
+    if (known === undefined && bytesOf(file) > this.#quota.roomBytes) {
+      this.#onUnfit?.(Number(size));
+      this.#onUnfit = undefined;
+      return false;
+    }
     shelf.put({ file, names: [], askedMs: this.#parts.clock.now() });
     this.#quota.setFileBytes(store.id, shelf.bytes, shelf.unlistedBytes);
     // The member may give up its copy after the answer.

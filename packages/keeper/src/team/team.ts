@@ -244,6 +244,8 @@ export class Team {
             storage: inventory,
             quota: this.#quota,
             onDamage,
+            onUnfit: (bytes) =>
+              log?.("info", "a file does not fit", { account: this.#record.grant.account, bytes }),
             isInDoubt: () => (this.#record.damagedMs ?? this.#record.healedMs) !== undefined,
           });
           const paced = { extend: pacer };
@@ -256,6 +258,15 @@ export class Team {
       throw error;
     }
     await healing.start(this.#node, this.#parts, this.#deposits).catch(this.#parts.logged("repair a store"));
+    if (this.#record.genesis !== undefined && !this.lacksWrites) this.#forgetGoneStores();
+  }
+
+  /** A check expects a log for each store in the record. */
+  #forgetGoneStores(): void {
+    const stores = this.#record.stores.filter((hash) => this.#parts.catalog.byGenesis(fromHex(hash) as Hash));
+    if (stores.length === this.#record.stores.length) return;
+    this.#change({ stores });
+    this.#options.onStanding();
   }
 
   /** Enrolments are small and few, so a full team can still be joined and recovered. But each person brings an allowance. */
@@ -334,6 +345,7 @@ export class Team {
       const gone = catalog.subtree(entry!);
       await stores.remove(gone);
       for (const each of gone) this.#quota.forget(each.row.id);
+      this.#forgetGoneStores();
     }
   }
 

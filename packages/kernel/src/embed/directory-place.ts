@@ -45,6 +45,8 @@ export interface DirectoryPlaceOptions {
   readonly onFlush?: ((durationMs: number) => void) | undefined;
   /** Gives the log checksums, and is called if a read finds damage in it. Nothing then works until a rebuild. */
   readonly onLogDamage?: (error: LatticeError) => void;
+  /** The directory of an earlier copy, from which a rebuild takes the records on damaged pages. No write may have been redated since. */
+  readonly backup?: string | undefined;
   /** Called if a state is replaced at opening because it is damaged. */
   readonly onRepair?: (text: string) => void;
 }
@@ -53,7 +55,7 @@ export interface DirectoryPlaceOptions {
 export function directoryPlace(
   directory: string,
   random: Random = systemRandom,
-  { onFlush, onLogDamage, onRepair }: DirectoryPlaceOptions = {},
+  { onFlush, onLogDamage, onRepair, backup }: DirectoryPlaceOptions = {},
 ): StorePlace {
   const paths = storePaths(directory);
   const [fresh, salvaged] = [`${paths.log}.new.db`, `${paths.log}.salvaged.db`];
@@ -98,7 +100,16 @@ export function directoryPlace(
         syncsOnClose: false,
       });
       try {
-        await salvageLmdbStorage(copy, { path: paths.log, tables: LOG_TABLES, selfChecked: ["witness"] });
+        const earlier =
+          backup === undefined
+            ? undefined
+            : { path: storePaths(backup).log, tables: ["witness", "snapshot"] };
+        await salvageLmdbStorage(copy, {
+          path: paths.log,
+          tables: LOG_TABLES,
+          selfChecked: ["witness"],
+          earlier,
+        });
         return copy;
       } catch (error) {
         // The file is removed, so writes that fail do not matter.

@@ -1,7 +1,7 @@
 /** Checks the directory of a keeper, or a backup. */
 import { existsSync } from "node:fs";
 import { join, relative, sep } from "node:path";
-import { findDamage, readRecords, type TeamProblem } from "@lattice/keeper";
+import { findDamage, findMissing, readRecords, type TeamProblem } from "@lattice/keeper";
 import { LatticeError } from "@lattice/model";
 import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 import { reachKeeper } from "./keeper-control.ts";
@@ -34,7 +34,10 @@ async function verifyFiles(directory: string): Promise<TeamProblem[]> {
   const teams = join(directory, "teams");
   for (const { path, text } of await findDamage(teams, { withFiles: true }))
     problems.push({ team: relative(teams, path).split(sep)[0]!, text });
-  for (const { id: team, damagedMs, isChecked } of readRecords(directory, () => undefined))
+  const records = readRecords(directory, () => undefined);
+  for (const { id: team } of records)
+    problems.push(...(await findMissing(join(teams, team))).map((text) => ({ team, text })));
+  for (const { id: team, damagedMs, isChecked } of records)
     if (damagedMs !== undefined)
       problems.push({ team, text: "it was damaged, and waits for its members to send what is lost" });
     else if (isChecked !== true)

@@ -38,6 +38,11 @@ export class RawStorage {
     this.#rowsOf = (this.isInOrder ? first : second!).rowsOf;
   }
 
+  /** A file keeps it for life. */
+  get salt(): Buffer | undefined {
+    return notesIn(this.#rowsOf).get("salt");
+  }
+
   /** Those on sound pages. */
   rows(table: string): Iterable<PageRow> {
     return this.#rowsOf(table);

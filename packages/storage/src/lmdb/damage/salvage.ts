@@ -1,6 +1,7 @@
 /** Copies what is left of a damaged storage into another. */
-import { closeSync, openSync } from "node:fs";
+import { closeSync, existsSync, openSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
+import { LatticeError } from "@lattice/model";
 import { KEY_PART_BYTES } from "../../limits.ts";
 import type { Storage } from "../../storage.ts";
 import { RawStorage } from "./raw-storage.ts";
@@ -13,16 +14,29 @@ export interface SalvageOptions {
   readonly tables: readonly string[];
   /** Tables whose rows the caller checks itself. Others lose a row that does not match its checksum. */
   readonly selfChecked?: readonly string[];
+  /** An earlier copy of the file, and the tables whose rows never change. It is ignored if it is missing, or of another file. */
+  readonly earlier?: { readonly path: string; readonly tables: readonly string[] } | undefined;
 }
 
 /** Leaves out the rows on damaged pages, and those with long keys. Throws `corrupt` if nothing can be read. */
-export async function salvageLmdbStorage(
+export async function salvageLmdbStorage(target: Storage, options: SalvageOptions): Promise<void> {
+  const salt = await copySoundRows(target, options);
+  if (salt === undefined || options.earlier === undefined || !existsSync(options.earlier.path)) return;
+  await copySoundRows(target, options.earlier, salt).catch((error: unknown) => {
+    if (LatticeError.from(error).code !== "corrupt") throw error;
+  });
+}
+
+/** Returns the salt of the file. Copies nothing if that is not the wanted one. */
+async function copySoundRows(
   target: Storage,
   { path, tables, selfChecked = [] }: SalvageOptions,
-): Promise<void> {
+  wantedSalt?: Buffer,
+): Promise<Buffer | undefined> {
   const fd = openSync(path, "r");
   try {
     const raw = new RawStorage(path, fd);
+    if (wantedSalt !== undefined && raw.salt?.equals(wantedSalt) !== true) return raw.salt;
     for (const name of tables) {
       let bytes = 0;
       for (const { key, value } of selfChecked.includes(name) ? raw.rows(name) : raw.checkedRows(name)) {
@@ -41,6 +55,7 @@ export async function salvageLmdbStorage(
           else table(name).put(key, value);
     });
     await target.flush();
+    return raw.salt;
   } finally {
     closeSync(fd);
   }
