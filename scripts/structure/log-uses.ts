@@ -9,8 +9,8 @@ import { parseSync, Visitor, type Node } from "oxc-parser";
 
 /** `wseq` is the kernel's name for a position in the log. */
 const INNER_NAME = /^([Rr]eplica|logRows|WitnessLog|OfferedLog|Witnessed)$|[Ww]seq/;
-/** The `log` of a rebuild is a report. The others take messages or numbers. */
-const NO_STORE = /^(console|Math|invocation|rebuild)$|[Oo]ptions$/;
+/** The `log` of a rebuild is a report, and that of `storePaths` a path. The others take messages or numbers. */
+const NO_STORE = /^(console|Math|invocation|rebuild|storePaths)$|[Oo]ptions$/;
 
 /** Returns the names of the kernel's inner parts that a file uses. */
 export function findLogUses(file: string, text: string): string[] {

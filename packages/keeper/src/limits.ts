@@ -48,7 +48,7 @@ export const CHECKED_BYTES_PER_MS = 128;
 /** That check leaves out the files of a larger team, which would keep its members waiting. */
 export const CHECKED_FILES_BYTES_MAX: number = 32 << 20;
 /** The backup gets a new generation this often, and keeps so many. */
-export const GENERATION_MS: number = DAY_MS;
+export const GENERATION_MS: number = 24 * HOUR_MS;
 export const GENERATION_COUNT = 7;
 
 /** The interval at which stores and files are dropped, and changed teams are backed up. */

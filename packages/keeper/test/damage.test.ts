@@ -207,7 +207,7 @@ it("a write that only the keeper has outlasts damage to an earlier one", async (
   damageRecord(logOf(mesh.keeper().directory, known), known, 100, "content");
   mesh.keeper().start();
   const back = await mesh.node("ann");
-  await mesh.until(async () => (await get(back.open("team"), "only there")) === "v", IDLE_WAIT_MS);
+  await mesh.until(async () => expect(await get(back.open("team"), "only there")).toBe("v"), IDLE_WAIT_MS);
 });
 
 it("a backup keeps its sound copy of a damaged team, and is not called complete", async () => {

@@ -65,7 +65,7 @@ it("an account with many open stores makes room for another", async () => {
   }
   const root = await createTeam(ben, mesh.keeper().token({ account: "small" }));
   await put(root, "key", "v");
-  await kept(mesh, ben, root);
+  await expect(kept(mesh, ben, root)).resolves.toBeUndefined();
 });
 
 it("erased files stop counting at once, and leave the disk although no member comes again", async () => {

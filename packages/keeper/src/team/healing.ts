@@ -94,5 +94,5 @@ export class Healing implements NodeFeature {
 }
 
 export function lacksWrites({ catalog }: NodeParts): boolean {
-  return catalog.entries().some(({ store, row }) => store === undefined || row.isRecovering === true);
+  return catalog.entries().some(({ store, row }) => store === undefined || row.isRecovering);
 }

@@ -8,7 +8,7 @@ import { isErrorCode, LatticeError, systemErrorName } from "@lattice/model";
 import { checkedSocketPath } from "@lattice/api";
 import type { KeeperOperations } from "./keeper-operations.ts";
 
-export const CONTROL_SOCKET = "keeper.sock";
+const CONTROL_SOCKET = "keeper.sock";
 
 type Name = keyof KeeperOperations;
 type Answer = { result?: unknown; code?: string; message?: string };

@@ -94,10 +94,9 @@ function generationIn(notes: ReadonlyMap<string, Buffer>): number | undefined {
 /** Keeps a row whose checksum is lost, because the damage is then not in the row. */
 function* matching(rowsOf: RowsOf, table: string): Iterable<PageRow> {
   const sums = Iterator.from(rowsOf(SUMS_PREFIX + table));
-  let sum = sums.next().value as PageRow | undefined;
+  let sum = sums.next().value;
   for (const row of rowsOf(table)) {
-    while (sum !== undefined && compareBytes(sum.key, row.key) < 0)
-      sum = sums.next().value as PageRow | undefined;
+    while (sum !== undefined && compareBytes(sum.key, row.key) < 0) sum = sums.next().value;
     if (sum === undefined || compareBytes(sum.key, row.key) > 0 || isMatch(row, sum)) yield row;
   }
 }
