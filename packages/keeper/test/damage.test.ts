@@ -106,6 +106,26 @@ it.each([
   await expectAllKeys(mesh, token);
 });
 
+it.each([0, 1, 2])("the loss of a store's row at depth %i closes no store below it", async (depth) => {
+  await using mesh = new Mesh();
+  const { keeper, ann, root } = await keptTeam(mesh);
+  const child = await createChild(ann, root);
+  const stores = [root, child, await createChild(ann, child, "grandchild")];
+  await put(stores[2]!, "k", "v");
+  const token = await invite(ann, root);
+  await kept(mesh, ann, root);
+  await Promise.all([keeper.close(), ann.close()]);
+  const path = join(mesh.keeper().directory, "teams", toHex(root.genesisHash), "meta.db");
+  const [file, row] = [readFileSync(path), `"genesis":"${toHex(stores[depth]!.genesisHash)}`];
+  for (let at = file.indexOf(row); at >= 0; at = file.indexOf(row, at + 1)) flip(path, at);
+  const again = mesh.keeper().start();
+  const newcomer = await mesh.node("newcomer");
+  await redeem(newcomer, token);
+  await mesh.until(async () => expect(await get(newcomer.open("grandchild"), "k")).toBe("v"), IDLE_WAIT_MS);
+  await mesh.until(() => again.figures().damagedTeamCount === 0, IDLE_WAIT_MS);
+  expect(again.figures().damageCount).toBe(1);
+});
+
 it("damage that costs nothing is over without a visit, and a damaged log stays for 30 days", async () => {
   await using mesh = new Mesh();
   const { keeper, ann, root } = await filled(mesh);

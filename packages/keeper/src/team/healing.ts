@@ -7,7 +7,7 @@ import type { Registry } from "../accounts/registry.ts";
 import { FILE_GRACE_MS, SET_ASIDE_KEEP_MS } from "../limits.ts";
 import type { TeamRecord } from "../team-record.ts";
 import type { Deposits } from "./deposits.ts";
-import { repairStores } from "./repair-stores.ts";
+import { openWaiting, repairStores } from "./repair-stores.ts";
 
 interface HealingOptions {
   readonly registry: Registry;
@@ -51,6 +51,7 @@ export class Healing implements NodeFeature {
 
   async onTick(): Promise<void> {
     const { clock } = this.#options;
+    if (this.#team !== undefined) await openWaiting(this.#team.parts);
     if (this.#team === undefined) return;
     const { damagedMs, healedMs = Infinity } = this.#record;
     if (damagedMs !== undefined) return await this.#noteIfWhole(damagedMs);

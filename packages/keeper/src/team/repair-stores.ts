@@ -19,6 +19,7 @@ export async function repairStores(
   const { catalog, stores, logged } = parts;
   // The list of the stores may have lost its rows.
   if (genesis !== undefined) await stores.begin(genesis, { inviter: undefined });
+  await openWaiting(parts);
   for (const { row } of node.entries()) {
     const isDamaged = (): boolean => catalog.get(row.id)?.isDamaged === true;
     if (isDamaged()) onDamage();
@@ -33,6 +34,14 @@ export async function repairStores(
     if (store === undefined)
       log?.("warn", "a store is not open", { store: toHex(row.id), text: say(problem) });
   }
+}
+
+/** Opens the stores that were held back because the list had lost the row of a store above them. */
+export async function openWaiting({ catalog, stores }: NodeParts): Promise<void> {
+  const waiting = catalog
+    .entries()
+    .find(({ waitsForRoot, row }) => waitsForRoot && catalog.rootAbove(row)?.store);
+  if (waiting !== undefined) await stores.followRoot(catalog.rootAbove(waiting.row)!.row);
 }
 
 /** Its files stay, and the members that its row remembers may send the log. */
