@@ -143,7 +143,8 @@ test("the doctor does not call a store ok whose writes a full keeper has refused
   for (let count = 0; count < 12; count++)
     await ann.answer(`put k${count} ${"v".repeat(50_000)} --store notes`);
   const { out } = await ann.run("node doctor");
-  expect(out).toMatch(/^warning +.*notes .*only on this node/m);
+  expect(out).toMatch(/^warning +store team .*12 changes may exist only on this node/m);
+  expect(out).toMatch(/^warning +store notes .*its quota is full/m);
   expect(out).not.toMatch(/^ok +store/m);
   expect((await ann.run("store why --store team")).out).toMatch(/^warning +keeper \w+ .*full quota/m);
 });
