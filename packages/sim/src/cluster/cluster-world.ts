@@ -38,6 +38,7 @@ import { StoreClients } from "./store-clients.ts";
 import { Ways } from "./weather.ts";
 
 const DIES_AT_WRITE = 1 / 300;
+const REPLACE_CALL_MS = 5_000;
 /** The part of the crashes after which a bit of the timelines is flipped. */
 const ROTTEN_TIMELINES_PART = 0.3;
 /** The part of the writes and reads of a plan that also go to the hosted store. */
@@ -367,11 +368,12 @@ export class ClusterWorld {
     const { signal } = new AbortController();
     await askToReplace({
       ...{ cluster: CLUSTER, replaced, by, note: new Uint8Array(), signal },
-      members: this.servers.map(
-        ({ id: to }) =>
-          (method, request) =>
-            peers.introduce({ from: by, to }, { method, request, signal }),
-      ),
+      members: this.servers.map(({ id: to }) => (method, request) => {
+        // The answer is lost if the new server is not running when it comes.
+        const timeout = new AbortController();
+        scheduler.after(REPLACE_CALL_MS, "later", () => timeout.abort());
+        return peers.introduce({ from: by, to }, { method, request, signal: timeout.signal });
+      }),
       clock: new ServerClock({
         scheduler,
         process: new Process(scheduler),
