@@ -22,8 +22,10 @@ export async function restoreUnseen(
 ): Promise<void> {
   const { world } = scene;
   const leader = world.leader!;
-  const { voters } = leader.running!.node.status().membership;
+  const { voters, learners } = leader.running!.node.status().membership;
   if (voters.length < 3 || voters.length % 2 === 0 || world.isReplacing) return;
+  // The leader may be about to promote a replacement, and the majority would then be none.
+  if (world.servers.some(({ id, isReplacement }) => isReplacement && learners.includes(id))) return;
   const followers = world.servers.filter((each) => each !== leader && voters.includes(each.id));
   const restored = followers.pop()!;
   const stale = followers.splice(0, voters.length >> 1);
