@@ -10,6 +10,8 @@ const LARGE_QUOTA_BYTES = 2 ** 40;
 const SMALL_QUOTA_BYTES = 1;
 /** Shorter content could occur by chance, and so could the zeros with which a large file begins. */
 const TELLING_BYTES = 8;
+/** What a keeper logs about a rotten chunk. */
+const FILE_DAMAGE = /^a team is damaged.*"a part of a file of store|^no member has sent the files/;
 
 /** Adds the keeper, or gives it a new token. */
 function addKeeper(team: Team, token = team.keeper!.token(LARGE_QUOTA_BYTES)): Promise<unknown> {
@@ -86,7 +88,7 @@ export function assertNothingLeaked(team: Team): void {
   );
   if (name !== undefined) throw new Violation("leak", `the keeper has the name "${name}"`);
   const isDamaged = team.trace.counts.has("damaged keepers");
-  const wrong = warnings.find((text) => !(isDamaged && text.startsWith("a part of a file is damaged")));
+  const wrong = warnings.find((text) => !(isDamaged && FILE_DAMAGE.test(text)));
   if (wrong !== undefined) throw new Violation("error", `the keeper warns: ${wrong}`);
 }
 
