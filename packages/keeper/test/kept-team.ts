@@ -1,5 +1,6 @@
 /** Teams on the keepers of a mesh. */
-import { cpSync, renameSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
 import type { Store } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import type { Mesh } from "../../../test/harness/nodes/mesh.ts";
@@ -41,4 +42,13 @@ export async function crash(mesh: Mesh): Promise<void> {
   await mesh.keeper().stop();
   rmSync(directory, { recursive: true });
   renameSync(crashed, directory);
+}
+
+/** The content of a team's files on the keeper's disk, whether or not it counts for the quota. */
+export function fileBytesOn(mesh: Mesh, { genesisHash }: { genesisHash: Uint8Array }): number {
+  const team = join(mesh.keeper().directory, "teams", Buffer.from(genesisHash).toString("hex"));
+  return readdirSync(team, { recursive: true, encoding: "utf8" }).reduce(
+    (sum, name) => sum + (/files.[0-9a-f]{64}$/.test(name) ? statSync(join(team, name)).size : 0),
+    0,
+  );
 }

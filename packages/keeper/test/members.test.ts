@@ -15,7 +15,7 @@ import {
   redeem,
   share,
 } from "../../../test/harness/nodes/steps.ts";
-import { createTeam, DAY_MS, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
+import { createTeam, DAY_MS, fileBytesOn, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
 
 const CONTENT = utf8("the content of a file. ".repeat(CHUNK_BYTES / 16));
 
@@ -208,14 +208,13 @@ describe("a team with only a keeper online", () => {
     await putFile(ann, child, "goes", CONTENT);
     await kept(mesh, ann, root);
     await child.call("delete", { key: utf8("goes") });
-    const usedBytes = keeper.figures().usedBytes;
 
     mesh.skip(8 * DAY_MS);
     child = await ann.pruning.prune(child, { isErasure: true });
     await mesh.until(async () => (await ann.sync(child))[0]!.same);
     await putFile(ann, child, "later", utf8("later"));
     await kept(mesh, ann, root);
-    expect(keeper.figures().usedBytes).toBeGreaterThan(2 * CONTENT.length);
+    expect(fileBytesOn(mesh, root)).toBeGreaterThan(2 * CONTENT.length);
     mesh.skip(2 * DAY_MS);
     // A writer would ask for the files again, which protects them for another week.
     const token = await invite(ann, root, Role.READER);
@@ -227,7 +226,7 @@ describe("a team with only a keeper online", () => {
     await redeem(ben, token);
     await mesh.until(async () => (await get(ben.open("child"), "key-that-stays")) === "value-that-stays");
     expect(ben.open("child").history.snapshot).toBeDefined();
-    await mesh.until(() => keeper.figures().usedBytes < usedBytes - CONTENT.length / 2, TICK_WAIT_MS);
+    await mesh.until(() => fileBytesOn(mesh, root) < 1.5 * CONTENT.length, TICK_WAIT_MS);
     expect(equalBytes(await getFile(ben, ben.open("child"), "stays"), CONTENT)).toBe(true);
     expect(await getFile(ben, ben.open("child"), "later")).toEqual(utf8("later"));
     expect(mesh.keeper().leaked(["that-stays"])).toEqual([]);

@@ -1,12 +1,10 @@
 /** One member, team or account cannot stop the others on a keeper. */
-import { statSync, readdirSync } from "node:fs";
-import { join } from "node:path";
-import { say, toHex } from "@lattice/model";
+import { say } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import { createChild, put, putFile, share } from "../../../test/harness/nodes/steps.ts";
 import { KeeperDirectory } from "../src/index.ts";
-import { createTeam, DAY_MS, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
+import { createTeam, DAY_MS, fileBytesOn, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
 
 const MIB = 1 << 20;
 const { signal } = new AbortController();
@@ -90,12 +88,7 @@ it("erased files stop counting at once, and leave the disk although no member co
   await kept(mesh, ann, root);
   expect((await (await ann.keepers()).status(root))[0]!.quota!.usedBytes).toBeLessThan(1.5 * MIB);
   await ann.close();
-  const team = join(mesh.keeper().directory, "teams", toHex(root.genesisHash));
-  const fileBytes = () =>
-    readdirSync(team, { recursive: true, encoding: "utf8" }).reduce(
-      (sum, name) => sum + (/files.[0-9a-f]{64}$/.test(name) ? statSync(join(team, name)).size : 0),
-      0,
-    );
+  const fileBytes = () => fileBytesOn(mesh, root);
   for (let day = 0; day < 5; day++) {
     await mesh.until(() => keeper.figures().openTeamCount === 0, IDLE_WAIT_MS);
     mesh.skip(2 * DAY_MS);
