@@ -18,7 +18,9 @@ for (let at = 0; at < bytes.length; at += PAGE_BYTES) {
 }
 writeFileSync(path, bytes);
 
-const storage = openLmdbStorage({ path, tables: ["t"], durability: "journal" });
+// A file that is not large is otherwise checked whole when it opens.
+const asLarge = process.argv[3] === "large" && { verifiedBytesMax: 0 };
+const storage = openLmdbStorage({ path, tables: ["t"], durability: "journal", ...asLarge });
 const table = storage.table("t");
 for (const read of [() => table.get(u64be(NUMBER)), () => table.has(u64be(NUMBER))]) {
   try {

@@ -169,7 +169,7 @@ it("a file that has lost only its last pages causes an error, not a crash", asyn
 it("damaged pages are reported with their file, table and key, and the others can be read", async () => {
   const path = join(temporaryDirectory(), "log.db");
   await written(path);
-  const child = startChild({ program: "faults/damage.program.ts", args: [path] });
+  const child = startChild({ program: "faults/damage.program.ts", args: [path, "large"] });
   const lines: string[] = [];
   for await (const line of child.lines) lines.push(line);
   const { how, errors } = await child.ended;
