@@ -87,7 +87,7 @@ describe.skipIf(!mayTrace)("new files and their names are flushed to disk", () =
         saved = callsUntilEnd(["cluster", "snapshot", "save", file, "--endpoints", client]);
       },
     );
-    expect(namesIn(member!, calls)).toEqual({ "cluster.json": [] });
+    expect(namesIn(member!, calls)).toEqual({ "cluster.json": [], "log/timelines": [] });
     expect(namesIn(backup!, saved)).toEqual({ "all.snapshot": [] });
     const restoring = callsUntilEnd(["cluster", "snapshot", "restore", file, ...seat(restored!)]);
     expect(namesIn(restored!, restoring)).toEqual({ "cluster.json": [] });

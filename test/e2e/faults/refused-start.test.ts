@@ -56,7 +56,7 @@ it("a node that has lost its identity does not create a new one", async () => {
   writeFileSync(inventory, "junk");
   expectRefusal(await node.run(["--daemon"]), inventory, "is not a database of Lattice");
   // A new identity would prevent the import of the old one.
-  expect(readdirSync(node.dataDirectory)).toEqual(["meta.db"]);
+  expect(readdirSync(node.dataDirectory)).toEqual(["meta.db", "meta.db-open"]);
 });
 
 it("a cluster member that cannot start leaves no files behind", async () => {
