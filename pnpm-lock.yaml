@@ -1098,6 +1098,9 @@ importers:
       '@protobuf-ts/runtime':
         specifier: 2.11.1
         version: 2.11.1
+      fflate:
+        specifier: 0.8.4
+        version: 0.8.4
     devDependencies:
       '@lattice/kvstore':
         specifier: workspace:*
@@ -3861,6 +3864,9 @@ packages:
       picomatch:
         optional: true
 
+  fflate@0.8.4:
+    resolution: {integrity: sha512-31zLjOeUJqsPvFbeH42HtJbWsD1yuoqmx8qkBr34rC7FbWbN8R8wdFydoXLcT2zM+LjOdXZxUQ6e7lcub5vuoQ==}
+
   formatly@0.11.4:
     resolution: {integrity: sha512-TeCC10lP8KCgoX+Fe5lryILIT0/Dy+nP0OSVnsuB5CwXoLuOdqxCYlPFF1inR8S/zTy1ec7TjhS2TeRKWzzImA==}
     engines: {node: '>=18.14.0'}
@@ -6592,6 +6598,8 @@ snapshots:
   fdir@6.5.0(picomatch@4.0.7):
     optionalDependencies:
       picomatch: 4.0.7
+
+  fflate@0.8.4: {}
 
   formatly@0.11.4:
     dependencies:

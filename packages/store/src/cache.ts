@@ -15,6 +15,8 @@ export interface Cache<Payload, Value> {
    * which they were applied. Without `update`, each change builds the value again.
    */
   readonly update?: (value: Value, op: Op<Payload>) => void;
+  /** For how many ordinary operations a large one counts. After a thousand, the value is built again. Default: 1. */
+  readonly weightOf?: (op: Op<Payload>) => number;
 }
 
 export interface CacheSource {
@@ -52,11 +54,18 @@ export class Caches {
     this.#kept = new WeakMap();
   }
 
-  #update<Value>({ update }: Cache<any, Value>, kept: { value: Value; position: Uint8Array }): boolean {
+  #update<Value>(
+    { update, weightOf }: Cache<any, Value>,
+    kept: { value: Value; position: Uint8Array },
+  ): boolean {
     const since = update && this.#source.opsSince(kept.position);
     if (since === undefined) return false;
     const ops: Op<unknown>[] = [];
-    for (const op of since) if (ops.push(op) > UPDATES_MAX) return false;
+    let weight = 0;
+    for (const op of since) {
+      if ((weight += weightOf?.(op) ?? 1) > UPDATES_MAX) return false;
+      ops.push(op);
+    }
     for (const op of ops) update!(kept.value, op);
     return true;
   }

@@ -40,6 +40,8 @@ export interface CommandContext<Payload> extends QueryContext<Payload> {
   readonly author: PubKey;
   /** This node's role now. It only allows an early error: other nodes run `apply`, not the command. */
   readonly role: AuthorRole | "reader";
+  /** The first key of this node's person. Absent in a cluster. */
+  readonly person?: PubKey | undefined;
   /** Resolves when the operation is on disk. In a pipeline, it resolves at once and the reply waits for the disk. */
   readonly submit: (payload: Payload) => Promise<Submitted>;
   /**

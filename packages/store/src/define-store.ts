@@ -29,7 +29,7 @@ import type { StoreIndexes } from "./indexes.ts";
 import { roleProblem } from "./method-role.ts";
 import type { PruningHooks } from "./pruning.ts";
 import type { PastUse } from "./past-use.ts";
-import type { AppliedOp, AuthorRole, Op, Seeing, StateReader, StateTx } from "./state.ts";
+import type { AppliedOp, Authority, AuthorRole, Op, Seeing, StateReader, StateTx } from "./state.ts";
 
 type Awaitable<T> = T | Promise<T>;
 type Reply<T> = T extends object ? PartialReply<T> : never;
@@ -64,6 +64,11 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
    * rebuilds its state.
    */
   readonly layout?: number;
+  /**
+   * Gives stores with a newer schema a higher layout, while the others still share digests and snapshots with older code.
+   * `apply` must then write each `op.layout`. Snapshots in a higher layout than `layout` are compressed.
+   */
+  readonly layoutOf?: (schema: number) => number;
   /** The client class that protobuf-ts generates for the service. */
   readonly service: ServiceClass<Client>;
   /** The message of an operation. */
@@ -102,6 +107,11 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
    * the same state. Throw `Refusal` to reject one.
    */
   apply(tx: StateTx, op: Op<Payload> & Seeing & { readonly role: AuthorRole }): readonly Event[];
+  /**
+   * Whether its author may write this operation. If not, it is cut: see `applyCut`. The answer may depend only on `op`, whose
+   * payload nobody has checked, and it must not throw. A cluster has no people, and does not ask.
+   */
+  readonly allows?: (op: Op<Payload> & Authority) => boolean;
   /**
    * Called instead of `apply` for an operation beyond the cut of a revoked member. It must show nowhere, but later
    * operations may refer to it. The rules of `apply` hold. Default: the operation is ignored.
@@ -182,6 +192,7 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
   readonly firstSchema?: number | undefined;
   /** Default: 1. */
   readonly layout?: number | undefined;
+  readonly layoutOf?: ((schema: number) => number) | undefined;
   readonly service: ServiceInfo;
   readonly payload: IMessageType<any>;
   readonly payloadOf?: ((schema: number) => IMessageType<any>) | undefined;
@@ -196,6 +207,7 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
   readonly beforeRecreate?: (() => Promise<unknown>) | undefined;
   /** An operation without a role counts as a writer's. */
   apply(tx: StateTx, op: Op<any>): readonly unknown[];
+  readonly allows?: ((op: Op<any> & Authority) => boolean) | undefined;
   readonly applyCut?: ((tx: StateTx, op: Op<any>) => readonly unknown[]) | undefined;
   readonly undo?: Undo<any> | undefined;
   /** Methods by camelCase name, such as `put`. */
@@ -216,6 +228,8 @@ const CONTRACT = 1;
  * `hasSeen`, and so show another state.
  */
 const CONTRACT_WITH_SEEN = 2;
+/** Marks types with `allows` or `layoutOf` likewise, because release 0.3 would ignore those. */
+const CONTRACT_WITH_RULES = 3;
 /** Larger numbers in an operation are protocol levels of the store, not schemas of its type. */
 const SCHEMA_MAX = 2 ** 30 - 1;
 
@@ -223,7 +237,7 @@ const SCHEMA_MAX = 2 ** 30 - 1;
 export function isStoreType(value: unknown): value is StoreType {
   if (typeof value !== "object" || value === null) return false;
   const contract = (value as { [BRAND]?: unknown })[BRAND];
-  return contract === CONTRACT || contract === CONTRACT_WITH_SEEN;
+  return contract === CONTRACT || contract === CONTRACT_WITH_SEEN || contract === CONTRACT_WITH_RULES;
 }
 
 /** Defines a store type. Throws `invalid-argument` if the definition is invalid or a method has no handler. */
@@ -260,6 +274,7 @@ export function defineStore<Client, Payload extends object, Event>(
     firstSchema,
     replaceIds: definition.replaceIds,
     layout,
+    layoutOf: definition.layoutOf,
     service,
     payload,
     payloadOf: definition.payloadOf,
@@ -276,6 +291,7 @@ export function defineStore<Client, Payload extends object, Event>(
         tx,
         (hasRole(op) ? op : { ...op, role: "writer" }) as Op<any> & Seeing & { role: AuthorRole },
       ),
+    allows: definition.allows,
     applyCut: applyCut as StoreType["applyCut"],
     undo: definition.undo,
     methods,
@@ -287,7 +303,12 @@ export function defineStore<Client, Payload extends object, Event>(
     beforeErasure: definition.beforeErasure,
     convertRow: definition.convertRow,
   };
-  return Object.assign(defined, { [BRAND]: tracksSeen === true ? CONTRACT_WITH_SEEN : CONTRACT });
+  return Object.assign(defined, { [BRAND]: contractOf(defined) });
+}
+
+function contractOf({ allows, layoutOf, tracksSeen }: StoreType): number {
+  if (allows !== undefined || layoutOf !== undefined) return CONTRACT_WITH_RULES;
+  return tracksSeen === true ? CONTRACT_WITH_SEEN : CONTRACT;
 }
 
 function hasRole(op: Op<any>): op is Op<any> & { readonly role: AuthorRole } {

@@ -4,4 +4,6 @@ export interface Effect {
   readonly action: string;
   /** The data that it changes, such as a key. People filter by the start of it. */
   readonly subject: Uint8Array | string;
+  /** The parts of it that change, such as the fields of a row. */
+  readonly parts?: readonly string[];
 }

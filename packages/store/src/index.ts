@@ -52,6 +52,7 @@ export type { PruningHooks, StateRow } from "./pruning.ts";
 export {
   Refusal,
   type AppliedOp,
+  type Authority,
   type AuthorRole,
   type Op,
   type Seeing,

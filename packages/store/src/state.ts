@@ -43,6 +43,8 @@ export interface Op<Payload> extends Partial<Seeing> {
   readonly timestamp: Hlc;
   /** Its author's role when it wrote the operation, equal on all nodes. Only `apply` gets it. */
   readonly role?: AuthorRole | undefined;
+  /** The layout in which `apply` and `applyCut` must write. Only a type with `layoutOf` gets it, and not in a cluster. */
+  readonly layout?: number | undefined;
   readonly payload: Payload;
 }
 
@@ -50,6 +52,13 @@ export interface Op<Payload> extends Partial<Seeing> {
 export interface Seeing {
   /** Whether the operation `id` is in the causal past of this one. The answer is the same on all nodes. */
   readonly hasSeen: (id: Uint8Array) => boolean;
+}
+
+/** Who has written an operation. It is the same on all nodes. */
+export interface Authority {
+  readonly role: AuthorRole;
+  /** The first key of each person in which the author could write. Only a hostile author has several. */
+  readonly people: readonly PubKey[];
 }
 
 /** The roles that may write, in ascending order. */

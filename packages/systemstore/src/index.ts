@@ -1,6 +1,7 @@
 export { decodeInviteToken, encodeInviteToken, type InviteHelper, type InviteToken } from "./invite-token.ts";
 export {
   agreedAt,
+  agreedNow,
   isLevel,
   LEVEL_BASE,
   PEOPLE_LEVEL,
@@ -55,6 +56,7 @@ export {
   isOfDevice,
   leadingTerm,
   isUncut,
+  peopleOfWrite,
   rankOf,
   type Rank,
   remainingRole,

@@ -11,9 +11,9 @@
  * A grant includes all lower roles, and each of them can end on its own: an admin can be lowered to a writer and removed
  * later. An op has the highest role that any grant still gives it. The stored form of a grant is `weaver.Term`.
  */
-import { compareBytes, equalBytes, type IntentionId } from "@lattice/model";
+import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import { weaver } from "@lattice/proto";
-import { Role } from "./roles.ts";
+import { mayWrite, Role } from "./roles.ts";
 
 export type Standing = weaver.Standing;
 export const RevocationKind = weaver.Revocation_Kind;
@@ -47,6 +47,13 @@ export function roleOfWrite({ terms }: Standing, position: ChainPosition): Role 
     if (compareBytes(term.id, position.id) < 0) return roleUnder(term, position);
     return !term.isReturn && holds(term, Role.WRITER, position) ? Role.WRITER : Role.UNSPECIFIED;
   });
+}
+
+/** The people of the grants under which a write of `author` counts. */
+export function peopleOfWrite({ terms }: Standing, author: PubKey, position: ChainPosition): PubKey[] {
+  return terms
+    .filter((term) => mayWrite(roleOfWrite({ terms: [term], revocations: [] }, position)))
+    .map(({ person = author }) => person as PubKey);
 }
 
 /** The member's best rank now. Its role is none if the member was removed or has left. */

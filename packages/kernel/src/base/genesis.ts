@@ -33,6 +33,8 @@ export interface NewGenesis {
   readonly parent?: Hash | undefined;
   /** How long a child store keeps its writes before a checkpoint may replace them. Default: for ever. */
   readonly windowMs?: number | undefined;
+  /** Default: that of the type. */
+  readonly schema?: number | undefined;
   /** Whether the signer is a recovery key, which must then admit a device. */
   readonly isByRecoveryKey?: boolean;
 }
@@ -45,11 +47,12 @@ export function createGenesis({
   random,
   parent,
   windowMs,
+  schema = type.firstSchema ?? type.schema,
   isByRecoveryKey,
 }: NewGenesis): Offered & { hash: Hash } {
   const genesis = {
     storeType: joinTypeName(type, windowMs),
-    schema: type.firstSchema ?? type.schema,
+    schema,
     nonce: random.bytes(NONCE_BYTES),
     parent: parent ?? new Uint8Array(0),
     ...(isByRecoveryKey && { isByRecoveryKey }),

@@ -90,3 +90,5 @@ export const SEEN_CHAINS_MAX = 256;
 export const SPANS_MAX = 1_000;
 /** A part of a snapshot has rows of up to this size in total, or a single larger one. */
 export const PART_BYTES = 128 << 10;
+/** The largest row of a storage fits. */
+export const EXPANDED_PART_BYTES_MAX = (2 << 20) + (16 << 10);

@@ -54,6 +54,11 @@ export class Roster {
     return this.#roles.roleNow(member);
   }
 
+  /** The first key of this node's person. */
+  get person(): PubKey {
+    return this.#table.personOf(this.#self);
+  }
+
   /** Whether a member has this role or a higher one. */
   hasRole(member: PubKey, role: Role): boolean {
     return this.roleOf(member) >= role;

@@ -121,7 +121,10 @@ export async function openStoreAt<Client>(options: OpenStoreAtOptions<Client>): 
     }
     const openState = () => place.openState(stateTables(type), { hasCrashed: before.boot !== "", onDamage });
     state = openState();
-    if (!new Projection({ storage: state, log: new WitnessLog(log), type }).belongsToLog()) {
+    const found = new Projection({ storage: state, log: new WitnessLog(log), type });
+    // A file keeps its size, and the tables that only older code has declared.
+    const isOutgrown = !lacksType && type.layoutOf !== undefined && found.cursor.code.schema !== type.schema;
+    if (isOutgrown || !found.belongsToLog()) {
       // Removing the file is much faster than removing its rows.
       await state.close().catch(() => undefined);
       place.removeState();

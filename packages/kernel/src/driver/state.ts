@@ -136,6 +136,9 @@ export class State<Client = unknown> {
       get role() {
         return ownRole(options.replica);
       },
+      get person() {
+        return options.replica.roster.person;
+      },
       submit: (payload) => options.writer.submit(payload as object),
     };
     this.methods = this.#bind();
@@ -321,6 +324,7 @@ export class State<Client = unknown> {
       ...this.#queryContext,
       author: this.#replica.self,
       role: ownRole(this.#replica),
+      person: this.#replica.roster.person,
       submit,
       holdFile,
     };

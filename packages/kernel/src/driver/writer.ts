@@ -35,7 +35,9 @@ export class Writer {
   /** Writes an op of the store type. The only member of a store raises the schema along with it, if necessary. */
   async submit(payload: object, onWritten?: WriteOptions["onWritten"]): Promise<Submitted> {
     const { type, replica } = this.#options;
-    const schema = type.schemaOf?.(payload) ?? type.schema;
+    // Older code would show the right data in its own layout, but take the other digests for damage. So it must pause.
+    const schemaMin = type.layoutOf === undefined ? 1 : (replica.system.raises()[0]?.schema ?? 1);
+    const schema = Math.max(type.schemaOf?.(payload) ?? type.schema, Math.min(schemaMin, type.schema));
     const app = sealPayload(type, encodePayload(type, payload, schema), replica.origin);
     let raising: Promise<void> | undefined;
     if (schema > replica.system.schemaNow()) {

@@ -23,8 +23,9 @@ import {
 import { checkpoint } from "@lattice/proto";
 import type { Row, Storage } from "@lattice/storage";
 import type { IMessageType } from "@protobuf-ts/runtime";
-import { SPANS_PART, SYSTEM_OPS_TABLE } from "../base/tables.ts";
+import { isSecretPart, SPANS_PART, SYSTEM_OPS_TABLE } from "../base/tables.ts";
 import { Coverage, decodeSpan, SPAN_BYTES, type Span } from "./coverage.ts";
+import { expandPart } from "./expand-part.ts";
 import { corrupt } from "./records.ts";
 
 const KEY = utf8("checkpoint");
@@ -91,8 +92,10 @@ export class Snapshot {
 
   #decode<T extends object>(type: IMessageType<T>, index: number, open?: OpenPart): T {
     const part = open === undefined ? this.part(index) : open(this.part(index));
+    const isCompressed =
+      index > 0 && this.manifest.isCompressed && isSecretPart(this.manifest.parts[index - 1]!.table);
     try {
-      return type.fromBinary(part!);
+      return type.fromBinary(isCompressed ? expandPart(part!) : part!);
     } catch {
       throw corrupt("snapshot", u64be(index), "the part is malformed");
     }

@@ -29,8 +29,7 @@ export async function auditSnapshot(
 ): Promise<AuditVerdict> {
   const { type, outerRoles: roles, place } = store;
   const [snapshot, log, pacer] = [store.log.snapshot!, new WitnessLog(archive), store.pacer(signal)];
-  if (type instanceof MissingType || snapshot.manifest.layout !== (type.layout ?? 1)) return "unknown";
-  if (!(await hasExactly(log, snapshot, pacer))) return "unknown";
+  if (type instanceof MissingType || !(await hasExactly(log, snapshot, pacer))) return "unknown";
   const tables = stateTables(type);
   const draft = place?.openDraftState?.(tables);
   try {
@@ -41,7 +40,8 @@ export async function auditSnapshot(
       projection.step();
       await storage.flush();
     }
-    if (projection.missingSchema !== undefined) return "unknown";
+    if (projection.missingSchema !== undefined || projection.layout !== snapshot.manifest.layout)
+      return "unknown";
     if (await hasRows(snapshot, { read: projection.app, store, pacer })) return "same";
     const hasDoubts = Iterator.from(log.ids()).some(
       (id) => isInDoubt(projection.poisonReason(id)) && isCovered(id),

@@ -15,6 +15,7 @@ import { cipherOf } from "../base/cipher.ts";
 import { isSecretPart, stateTables } from "../base/tables.ts";
 import type { Store } from "../driver/store.ts";
 import { Projection } from "../state/projection.ts";
+import { compressPart } from "./compress-part.ts";
 import { snapshotRows, type SnapshotRow } from "./snapshot-rows.ts";
 import { copiedSnapshot, type SnapshotSource } from "./snapshot-source.ts";
 import { withArchive } from "./switch-store.ts";
@@ -45,8 +46,9 @@ export async function writeSnapshot(store: Store, options: WriteSnapshotOptions)
   const draft = place?.openDraftState?.(stateTables(type));
   try {
     const state = draft?.storage ?? new MemoryStorage({ tables: stateTables(type) });
-    const schema = await project(store, { state, lastWseq, endWseq, pause });
-    const parts = new Parts(put, store);
+    const versions = await project(store, { state, lastWseq, endWseq, pause });
+    const isCompressed = versions.layout > (type.layout ?? 1);
+    const parts = new Parts(put, { ...versions, ...(isCompressed && { isCompressed }) }, store);
     // Keepers free what the list lacks, so an incomplete state gives none.
     const isListed = cipherOf(store) !== undefined && nowMs !== undefined && store.state?.isComplete === true;
     const files = isListed ? [u64be(Math.floor(nowMs)), ...presentFiles(store)] : undefined;
@@ -54,7 +56,7 @@ export async function writeSnapshot(store: Store, options: WriteSnapshotOptions)
       if (row === undefined) await pause();
       else if (!parts.add(row)) await parts.beginWith(row);
     }
-    return await parts.finish({ schema, layout: type.layout ?? 1 });
+    return await parts.finish();
   } finally {
     await draft?.discard();
   }
@@ -78,7 +80,7 @@ export function emptySnapshot({
   put,
   type,
 }: Pick<WriteSnapshotOptions, "put"> & Pick<Store, "type">): Promise<Hash> {
-  return new Parts(put).finish({ schema: 1, layout: type.layout ?? 1 });
+  return new Parts(put, { schema: 1, layout: type.layout ?? 1 }).finish();
 }
 
 /** Undefined if the archive's snapshot has no such part. */
@@ -87,11 +89,11 @@ export function archivedPart(archive: Storage, index: number): Uint8Array | unde
   return snapshot !== undefined && index < snapshot.partCount ? snapshot.part(index).slice() : undefined;
 }
 
-/** Folds the system ops of the whole log first, so that every cut counts. Returns the schema that the rows may need. */
+/** Folds the system ops of the whole log first, so that every cut counts. Returns the schema that the rows may need, and their layout. */
 async function project(
   { log, type, outerRoles: roles }: Store,
   options: { state: Storage; lastWseq: number; endWseq: number; pause: () => Promise<void> },
-): Promise<number> {
+): Promise<{ schema: number; layout: number }> {
   const { state: storage, lastWseq, endWseq, pause } = options;
   const whole = new Projection({ storage, log, type, roles, lastWseq: endWseq });
   whole.advance(1);
@@ -103,16 +105,19 @@ async function project(
   }
   if (covered.missingSchema !== undefined)
     throw new LatticeError("failed-precondition", `this node cannot write a checkpoint: ${covered.paused}`);
-  return Math.min(type.schema, covered.system.schemaNow());
+  return { schema: Math.min(type.schema, covered.system.schemaNow()), layout: covered.layout };
 }
 
 function presentFiles({ type, replica }: Store): Uint8Array[] {
   return Array.from(type.files?.inState(replica.projection.app) ?? [], encodeFileRef);
 }
 
+type Format = Omit<checkpoint.Manifest, "parts">;
+
 /** Cuts rows into parts, each of one table. */
 class Parts {
   readonly #put: WriteSnapshotOptions["put"];
+  readonly #format: Format;
   readonly #store: Store | undefined;
   readonly #entries: checkpoint.ManifestEntry[] = [];
   #open: checkpoint.SnapshotRows & { table: string; bytes: number } = {
@@ -122,8 +127,9 @@ class Parts {
     values: [],
   };
 
-  constructor(put: WriteSnapshotOptions["put"], store?: Store) {
+  constructor(put: WriteSnapshotOptions["put"], format: Format, store?: Store) {
     this.#put = put;
+    this.#format = format;
     this.#store = store;
   }
 
@@ -143,9 +149,9 @@ class Parts {
     this.add(row);
   }
 
-  async finish(versions: Pick<checkpoint.Manifest, "schema" | "layout">): Promise<Hash> {
+  async finish(): Promise<Hash> {
     if (this.#open.keys.length > 0) await this.#end();
-    const manifest = checkpoint.Manifest.toBinary({ ...versions, parts: this.#entries });
+    const manifest = checkpoint.Manifest.toBinary({ ...this.#format, parts: this.#entries });
     await this.#put(0, manifest);
     return sha256(manifest);
   }
@@ -153,7 +159,8 @@ class Parts {
   async #end(): Promise<void> {
     const { table, keys, values } = this.#open;
     this.#open = { table: "", bytes: 0, keys: [], values: [] };
-    const rows = encodeMessage(checkpoint.SnapshotRows, { keys, values });
+    const plain = encodeMessage(checkpoint.SnapshotRows, { keys, values });
+    const rows = this.#format.isCompressed && isSecretPart(table) ? compressPart(plain) : plain;
     const cipher = this.#store && isSecretPart(table) ? cipherOf(this.#store) : undefined;
     const part = cipher
       ? await cipher.sealWhenReady(rows, { storeId: this.#store!.id, purpose: "snapshot" })

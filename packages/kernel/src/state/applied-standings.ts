@@ -7,7 +7,7 @@
  *   "rejudge/" ‖ author  → first seq u64 ‖ seq u64 ‖ wseq u64 ‖ the Standing before
  *
  * Invariants
- *  1. Each projected write has the role that its author's row gives it, unless it has yet to be reapplied.
+ *  1. Each projected write has the rights that its author's row gives it, unless it has yet to be reapplied.
  *  2. Reapplying runs from the author's latest write backwards. Meanwhile nothing is projected, and the row does not change.
  */
 import {
@@ -25,7 +25,14 @@ import {
 import { weaver } from "@lattice/proto";
 import type { Table, TableReader } from "@lattice/storage";
 import { damagedState } from "@lattice/store";
-import { mayWrite, Role, roleOfWrite, tipsOfWrites, type Standing } from "@lattice/systemstore";
+import {
+  mayWrite,
+  peopleOfWrite,
+  Role,
+  roleOfWrite,
+  tipsOfWrites,
+  type Standing,
+} from "@lattice/systemstore";
 import { authorKey } from "../base/author-key.ts";
 import type { Lineage } from "../log/lineage.ts";
 import type { WitnessLog } from "../log/log.ts";
@@ -42,7 +49,17 @@ const WRITER: Standing = {
   revocations: [],
 };
 
+/** With what a write counts. Its role is none if it is cut. */
+export interface Rights {
+  readonly role: Role;
+  readonly people: readonly PubKey[];
+}
+
+const NOBODY: readonly PubKey[] = [];
+
 export interface AppliedStandingsOptions {
+  /** Whether the store type asks for the people of a write. */
+  readonly hasPeople: boolean;
   readonly log: WitnessLog;
   readonly lineage: Lineage;
   readonly meta: Pick<TableReader, "range">;
@@ -74,9 +91,11 @@ export class AppliedStandings {
     this.#isReapplying = [...this.#options.meta.range(REAPPLY_RANGE)].length > 0;
   }
 
-  /** Returns the role with which a write counts; none if it is cut. */
-  roleOf(meta: Table, record: Witnessed): Role {
-    const { author } = record.intention;
+  rightsOf(meta: Table, record: Witnessed): Rights {
+    return this.#rightsUnder(this.#standingOf(meta, record.intention.author), record);
+  }
+
+  #standingOf(meta: Table, author: PubKey): Standing {
     let standing = this.#cache.get(authorKey(author));
     if (standing === undefined) {
       const row = meta.get(concatBytes(STANDING, author));
@@ -84,7 +103,7 @@ export class AppliedStandings {
       this.#cache.set(authorKey(author), standing);
       if (row === undefined) meta.put(concatBytes(STANDING, author), weaver.Standing.toBinary(standing));
     }
-    return this.#roleUnder(standing, record);
+    return standing;
   }
 
   /** Compares all standings with their rows. The state has the log up to `wseq`. */
@@ -115,7 +134,7 @@ export class AppliedStandings {
     this.#isReapplying = true;
   }
 
-  /** Yields the intentions up to `wseq` whose role has changed, until the budget is spent. Each must be applied again at once. */
+  /** Yields the intentions up to `wseq` whose rights have changed, until the budget is spent. Each must be applied again at once. */
   *reapply(meta: Table, wseq: number, budget: StepBudget): Iterable<Witnessed> {
     while (this.#isReapplying) {
       const [job] = meta.range(REAPPLY_RANGE);
@@ -132,7 +151,7 @@ export class AppliedStandings {
       for (const at of wseq === 0 ? [] : this.#options.log.chainBackwards(author, range)) {
         const record = this.#options.log.at(at.wseq);
         budget.spendOnRow(record.intention.body.length);
-        if (at.wseq <= wseq && this.#roleUnder(before, record) !== this.roleOf(meta, record)) yield record;
+        if (at.wseq <= wseq && this.#differs(record, before, this.#standingOf(meta, author))) yield record;
         if (!budget.isSpent) continue;
         row.set(concatBytes(u64be(at.seq), u64be(at.wseq)), 8);
         return meta.put(key, row);
@@ -158,14 +177,24 @@ export class AppliedStandings {
       .sort((a, b) => a - b)
       .find((seq) => {
         const record = seq > lastSeq ? undefined : log.at(lineage.positionsAt(author, seq)[0]!);
-        return record !== undefined && this.#roleUnder(before, record) !== this.#roleUnder(after, record);
+        return record !== undefined && this.#differs(record, before, after);
       });
     return Math.min(first ?? Infinity, lineage.firstForkOf(author) ?? Infinity);
   }
 
-  #roleUnder(standing: Standing, record: Witnessed): Role {
-    const role = roleOfWrite(standing, this.#options.lineage.positionOfRecord(record));
-    return mayWrite(role) ? role : Role.UNSPECIFIED;
+  #differs(record: Witnessed, before: Standing, after: Standing): boolean {
+    const [a, b] = [this.#rightsUnder(before, record), this.#rightsUnder(after, record)];
+    const isWithin = ({ people }: Rights, other: Rights): boolean =>
+      people.every((person) => other.people.some((each) => equalBytes(each, person)));
+    return a.role !== b.role || !isWithin(a, b) || !isWithin(b, a);
+  }
+
+  #rightsUnder(standing: Standing, record: Witnessed): Rights {
+    const { lineage, hasPeople } = this.#options;
+    const position = lineage.positionOfRecord(record);
+    const role = roleOfWrite(standing, position);
+    const people = hasPeople ? peopleOfWrite(standing, record.intention.author, position) : NOBODY;
+    return { role: mayWrite(role) ? role : Role.UNSPECIFIED, people };
   }
 }
 

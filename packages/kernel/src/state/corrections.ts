@@ -100,13 +100,13 @@ export class Corrections {
    * type's part restarts, which it does if another schema now applies to one of its writes.
    */
   refold({ fromGenesis }: { fromGenesis: boolean }): boolean {
-    const { log, context, system, ledger } = this.#options;
+    const { log, type, context, system, ledger } = this.#options;
     this.#options.standings.isReviewed = false;
     return this.#correct((tx, table) => {
       const before = system.raises();
       if (fromGenesis) this.#foldFromGenesis(tx);
       else refold(tx, context);
-      const projected = { log, poison: table(POISON_TABLE), latestOp: ledger().cursor.latestOp };
+      const projected = { log, type, poison: table(POISON_TABLE), latestOp: ledger().cursor.latestOp };
       return { restarts: isJudgedOtherwise(before, new SystemState(tx).raises(), projected) };
     }).restarts;
   }

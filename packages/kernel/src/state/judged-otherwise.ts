@@ -1,6 +1,6 @@
 /**
- * Finds out whether a change of the agreed schemas changes the verdict on ops that are already projected.
- * Only then must the state be rebuilt. Core.
+ * Finds out whether a change of the agreed schemas changes the verdict on ops that are already projected,
+ * or the layout of their rows. Only then must the state be rebuilt. Core.
  *
  * An op is valid if a raise with a lower id covers its schema. An honest author has seen that raise, so its
  * op always comes after it, and its verdict never changes.
@@ -8,7 +8,9 @@
 import { compareBytes, concatBytes, type IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { TableReader } from "@lattice/storage";
+import type { StoreType } from "@lattice/store";
 import { agreedAt, LEVEL_BASE } from "@lattice/systemstore";
+import { layoutUnder } from "../base/layout.ts";
 import { decodeOps } from "./decode-ops.ts";
 import type { WitnessLog } from "../log/log.ts";
 import { PoisonReason } from "./poison-reasons.ts";
@@ -16,6 +18,7 @@ import { PoisonReason } from "./poison-reasons.ts";
 type Raises = readonly weaver.SchemaRaise[];
 
 export interface Projected {
+  readonly type: StoreType;
   readonly log: WitnessLog;
   readonly poison: Pick<TableReader, "range">;
   /** The greatest id of all projected ops. */
@@ -23,6 +26,7 @@ export interface Projected {
 }
 
 export function isJudgedOtherwise(before: Raises, after: Raises, projected: Projected): boolean {
+  if (layoutUnder(before, projected) !== layoutUnder(after, projected)) return true;
   const changedAt = firstDifference(before, after);
   if (changedAt === undefined || compareBytes(changedAt, projected.latestOp) >= 0) return false;
   return isLowered(before, after, projected.latestOp) || isPoisonLifted(after, changedAt, projected);

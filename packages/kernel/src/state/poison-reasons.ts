@@ -22,7 +22,7 @@ export function describePoison(reason: string): string {
     case PoisonReason.undecodable:
       return "it cannot be decoded";
     case PoisonReason.cut:
-      return "its author's role was revoked";
+      return "its author's role was revoked, or does not allow it";
     case PoisonReason.locked:
       return "this node lacks its key";
     case PoisonReason.secondGenesis:

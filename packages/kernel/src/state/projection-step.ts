@@ -32,6 +32,7 @@ import type { PendingSums } from "./pending-sums.ts";
 import { PoisonReason } from "./poison-reasons.ts";
 import { isMerge } from "../log/citations.ts";
 import { beginLoading, loadSystemOps } from "./snapshot-loader.ts";
+import { layoutUnder } from "../base/layout.ts";
 import { StepBudget } from "../base/step-budget.ts";
 import { systemTx } from "./system-tx.ts";
 import { META_TABLE, POISON_TABLE } from "../base/tables.ts";
@@ -82,7 +83,10 @@ export class ProjectionStep {
     this.#type = options.type;
     this.#context = options.context;
     this.#standings = options.standings;
-    this.#writes = new WriteApplier(options);
+    this.#writes = new WriteApplier({
+      ...options,
+      layout: () => layoutUnder((this.#raises ??= this.#state.raises()), options),
+    });
     this.#system = systemTx(options.table, options.sums);
     this.#state = options.system;
   }
@@ -110,7 +114,11 @@ export class ProjectionStep {
   reapply(): void {
     if (!this.#standings.isReapplying || this.restart) return;
     for (const record of this.#standings.reapply(this.#meta, this.wseq, new StepBudget())) {
-      const outcome = this.#writes.applyAgain(record, this.#standings.roleOf(this.#meta, record), this.wseq);
+      const outcome = this.#writes.applyAgain(
+        record,
+        this.#standings.rightsOf(this.#meta, record),
+        this.wseq,
+      );
       this.hasReapplied ||= outcome !== "same";
       this.restart ||= outcome === "impossible";
       if (this.restart) return;
@@ -196,7 +204,12 @@ export class ProjectionStep {
   /** Must be called after every change of the agreed schemas. */
   #noteRaises(before: readonly weaver.SchemaRaise[]): void {
     this.#raises = this.#state.raises();
-    const projected = { log: this.#log, poison: this.#table(POISON_TABLE), latestOp: this.latestOp };
+    const projected = {
+      log: this.#log,
+      type: this.#type,
+      poison: this.#table(POISON_TABLE),
+      latestOp: this.latestOp,
+    };
     this.restart ||= isJudgedOtherwise(before, this.#raises, projected);
   }
 
@@ -213,7 +226,7 @@ export class ProjectionStep {
     // A fence has no effect except that older software waits.
     if (isAgreed && isLevel(schema)) return true;
     if (!isAgreed) return this.#poison(intention, PoisonReason.schemaAboveAgreed);
-    this.#writes.apply(record, app, this.#standings.roleOf(this.#meta, record));
+    this.#writes.apply(record, app, this.#standings.rightsOf(this.#meta, record));
     return true;
   }
 

@@ -45,6 +45,7 @@ import { Corrections, forgetApp } from "./corrections.ts";
 import type { Cursor } from "./cursor.ts";
 import type { Sealable } from "../base/cipher.ts";
 import { PROJECT_COUNT_MAX, STEP_BYTES, STEP_ROW_BYTES } from "../base/limits.ts";
+import { layoutUnder } from "../base/layout.ts";
 import { Lineage } from "../log/lineage.ts";
 import type { WitnessLog } from "../log/log.ts";
 import { ProjectionStep } from "./projection-step.ts";
@@ -132,6 +133,7 @@ export class Projection {
       (name) => this.#type.cipher?.openName(name) ?? name,
     );
     this.#standings = new AppliedStandings({
+      hasPeople: options.type.allows !== undefined,
       log: options.log,
       lineage: this.lineage,
       meta: { range: (range) => this.#storage.table(META_TABLE).range(range) },
@@ -154,6 +156,11 @@ export class Projection {
 
   get cursor(): Cursor {
     return this.#ledger.cursor;
+  }
+
+  /** Of the store type's rows. */
+  get layout(): number {
+    return layoutUnder(this.system.raises(), { type: this.#type, log: this.#log });
   }
 
   /** The schema or level of the next write, if this program is too old for it. The store type's part then waits. */
@@ -357,7 +364,7 @@ export class Projection {
     const sums = this.#ledger.pendingSums();
     this.#transaction((table) => {
       const storeId = storeIdOf(this.#log.at(1).intention.hash);
-      loadNextPart(this.#log.snapshot!, { table, sums, type: this.#type, storeId });
+      loadNextPart(this.#log.snapshot!, { table, sums, type: this.#type, storeId, layout: this.layout });
       this.#ledger.indexes.markOutdated(table(META_TABLE));
       sums.write(table(META_TABLE));
     });

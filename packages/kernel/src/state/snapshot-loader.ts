@@ -9,6 +9,7 @@ import type { Table, TableReader } from "@lattice/storage";
 import type { StateTx, StoreType } from "@lattice/store";
 import { appTable, META_TABLE, SEEN_TABLE, SYSTEM_OPS_TABLE } from "../base/tables.ts";
 import type { Sealable } from "../base/cipher.ts";
+import { newestLayout } from "../base/layout.ts";
 import type { OpenPart, Snapshot } from "../log/snapshot.ts";
 import { AppTx } from "./app-tx.ts";
 import { DigestTable } from "./digest-table.ts";
@@ -19,8 +20,8 @@ const NEXT_KEY = utf8("loading");
 
 /** Throws `failed-precondition` unless this code can read the rows. */
 export function assertReadable({ manifest }: Snapshot, type: StoreType): void {
-  const { schema, layout = 1 } = type;
   if (type instanceof MissingType) return;
+  const [schema, layout] = [type.schema, newestLayout(type)];
   if (manifest.schema > schema || manifest.layout > layout)
     throw new LatticeError(
       "failed-precondition",
@@ -66,9 +67,12 @@ interface LoadOptions {
   readonly sums: PendingSums;
   readonly type: StoreType;
   readonly storeId: Uint8Array;
+  /** Of the state. */
+  readonly layout: number;
 }
 
-export function loadNextPart(snapshot: Snapshot, { table, sums, type, storeId }: LoadOptions): void {
+export function loadNextPart(snapshot: Snapshot, options: LoadOptions): void {
+  const { table, sums, type, storeId } = options;
   const open = partOpener(type, storeId);
   const meta = table(META_TABLE);
   const index = readSeqBe(meta.get(NEXT_KEY)!);
@@ -80,7 +84,7 @@ export function loadNextPart(snapshot: Snapshot, { table, sums, type, storeId }:
     for (const [id, row] of snapshot.rowsAt(index, open)) table(SEEN_TABLE).put(id, row);
   if (!name.startsWith(appTable("")) || type instanceof MissingType) return;
   const own = name.slice(appTable("").length);
-  if (layout < (type.layout ?? 1)) {
+  if (layout < options.layout) {
     const tx = new AppTx(table, sums, type);
     for (const [key, value] of snapshot.rowsAt(index, open))
       type.convertRow!(tx, { table: own, key, value }, layout);

@@ -9,8 +9,9 @@ import { ID_BYTES, LatticeError, utf8, type IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Table } from "@lattice/storage";
 import { Refusal, type AppliedOp, type AuthorRole, type Seeing } from "@lattice/store";
-import { isLevel, mayWrite, roleName, type Role } from "@lattice/systemstore";
+import { isLevel, mayWrite, roleName } from "@lattice/systemstore";
 import { AppTx } from "./app-tx.ts";
+import type { Rights } from "./applied-standings.ts";
 import { citedSeeing } from "./cited-seeing.ts";
 import { decodeOps } from "./decode-ops.ts";
 import { decodeOp } from "./payload.ts";
@@ -28,6 +29,7 @@ export interface WriteApplierOptions {
   readonly sums: PendingSums;
   readonly type: Sealable;
   readonly log: WitnessLog;
+  readonly layout: () => number;
 }
 
 const DECODER = new TextDecoder();
@@ -47,17 +49,19 @@ export class WriteApplier {
     this.#options = options;
   }
 
-  /** Applies a write with its author's role at that point of its chain. Below the role of a writer, the write is cut. */
-  apply(record: Witnessed, app: weaver.AppOp, role: Role): void {
+  /** Applies a write with its author's rights at that point of its chain. It is cut if they, or the type, do not allow it. */
+  apply(record: Witnessed, app: weaver.AppOp, { role, people }: Rights): void {
     const { intention } = record;
-    const { type } = this.#options;
-    const isCut = !mayWrite(role);
-    const decoded = decodeOp(type, intention, app, isCut ? undefined : (roleName(role) as AuthorRole));
+    const { type, layout } = this.#options;
+    const named = mayWrite(role) ? (roleName(role) as AuthorRole) : undefined;
+    const decoded = decodeOp(type, intention, app, named);
     if (decoded === undefined) {
       const isLocked = type.cipher?.isLocked(app.payload) === true;
       return this.poison(intention.id, isLocked ? PoisonReason.locked : PoisonReason.undecodable);
     }
-    const op = type.tracksSeen === true ? { ...decoded, ...this.#seeingAt(record) } : decoded;
+    const isCut = named === undefined || type.allows?.({ ...decoded, role: named, people }) === false;
+    const seeing = type.tracksSeen === true ? { ...decoded, ...this.#seeingAt(record) } : decoded;
+    const op = type.layoutOf === undefined ? seeing : { ...seeing, layout: layout() };
     const tx = this.#begin();
     try {
       const events = isCut ? (type.applyCut?.(tx, op) ?? []) : type.apply(tx, op);
@@ -83,8 +87,8 @@ export class WriteApplier {
     return isDamage(error) && !mayBeForged;
   }
 
-  /** Undoes a projected intention and applies it with another role. The state has the log up to `lastWseq`. */
-  applyAgain(record: Witnessed, role: Role, lastWseq: number): "same" | "changed" | "impossible" {
+  /** Undoes a projected intention and applies it with other rights. The state has the log up to `lastWseq`. */
+  applyAgain(record: Witnessed, rights: Rights, lastWseq: number): "same" | "changed" | "impossible" {
     const { intention } = record;
     const { type } = this.#options;
     const ops = decodeOps(intention)?.op;
@@ -102,7 +106,7 @@ export class WriteApplier {
     if (this.#reason(intention.id) === PoisonReason.cut)
       this.#options.sums.of(CUT_SUM).remove(intention.hash);
     this.#poison.delete(intention.id);
-    this.apply(record, ops.app, role);
+    this.apply(record, ops.app, rights);
     return "changed";
   }
 

@@ -93,7 +93,8 @@ export class StoreFactory {
     while (isDestroyed(catalog.rootOf(parent)?.store, genesis.hash))
       genesis = derivedGenesis({ ...child, generation: ++child.generation });
     const isListed = (): boolean => parent.system.child(genesis.hash) !== undefined;
-    if (!isListed()) {
+    const isNew = !isListed();
+    if (isNew) {
       assertAdmin(parent, "create a child store");
       const childAdd = { genesisBody: genesis.body, genesisSignature: genesis.signature!, alias: name };
       const submitted = await parent.submitSystem({ oneofKind: "childAdd", childAdd });
@@ -103,6 +104,12 @@ export class StoreFactory {
     // Unlike a new store, this one may have earlier writes of this node.
     const entry = await adoption.adopt(parent, genesis);
     await upgrades.followRoots();
+    if (
+      isNew &&
+      entry.store?.gate.check("system-write") === undefined &&
+      !upgrades.needsFirstLayout(parent, child.type)
+    )
+      await upgrades.raiseLayout(entry.store!);
     return entry;
   }
 
@@ -129,7 +136,8 @@ export class StoreFactory {
     await clockRepair.notice();
     if (parent !== undefined) assertAdmin(parent, "create a child store");
     const hlc = this.#clockOfGenesis(parent);
-    const wanted = { type, hlc, random, parent: parent?.genesisHash, windowMs };
+    const schema = parent && upgrades.needsFirstLayout(parent, type) ? 1 : undefined;
+    const wanted = { type, hlc, random, parent: parent?.genesisHash, windowMs, schema };
     const { phraseKey, ...founder } = this.#options.people.newcomer;
     const founding =
       parent === undefined && phraseKey

@@ -12,6 +12,8 @@ export interface MemoryOp {
   readonly parents: readonly IntentionId[];
   /** Default: writer. */
   readonly role?: OpRole;
+  /** Default: the author. */
+  readonly person?: PubKey;
 }
 
 export interface OpFields {

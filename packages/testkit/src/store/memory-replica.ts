@@ -51,6 +51,10 @@ export interface ReplicaOptions {
   readonly clock?: bigint;
   /** The role with which its operations count. Default: writer. The option `role` of methods is not enforced. */
   readonly role?: AuthorRole;
+  /** The name of its person's first device. Default: `author`. */
+  readonly person?: string;
+  /** That of its store, for a type with `layoutOf`. Default: that of a new store. */
+  readonly schema?: number;
   /** Whether its store has a window, which `prune` needs. */
   readonly hasWindow?: boolean;
 }
@@ -126,7 +130,7 @@ export class MemoryReplica<Client = unknown> {
   /** Returns undefined if the replica does not have the operation, if it is cut or covered, or if it cannot be decoded. */
   op(id: IntentionId): Op<any> | undefined {
     const entry = this.#uncovered(id);
-    return entry === undefined || entry.role === "cut" ? undefined : readOp(this.type, entry);
+    return entry === undefined || this.#isCut(entry) ? undefined : readOp(this.type, entry);
   }
 
   /** Creates an operation that this replica would write now, without applying it. */
@@ -137,8 +141,8 @@ export class MemoryReplica<Client = unknown> {
     const timestamp = (this.#clock + 1n) as Hlc;
     const parents = [...this.#heads.values()].sort(compareBytes);
     const composed = composeOp(this.type, { author, seq, timestamp, parents, bytes });
-    const { role } = this.#options;
-    return role === undefined ? composed : { ...composed, role };
+    const { role, person } = this.#options;
+    return { ...composed, ...(role && { role }), ...(person && { person: authorNamed(person) }) };
   }
 
   /** Throws `too-large` if the payload does not fit into an intention. */
@@ -160,7 +164,7 @@ export class MemoryReplica<Client = unknown> {
     if (this.has(entry.op.id)) return false;
     this.#note(entry);
     // `applyCut` may write rows, and a cache is not told of cut operations.
-    if (entry.role === "cut") this.#caches.clear();
+    if (this.#isCut(entry)) this.#caches.clear();
     this.#publish({ kind: "change", events: this.#applyToState(entry), position: this.position() });
     return true;
   }
@@ -252,6 +256,7 @@ export class MemoryReplica<Client = unknown> {
       ...this.queryContext(),
       author: this.author,
       role: this.#options.role ?? "writer",
+      person: authorNamed(this.#options.person ?? this.#options.author),
       submit: (payload) => this.#submitted(payload),
     };
   }
@@ -312,7 +317,9 @@ export class MemoryReplica<Client = unknown> {
 
   #cutOp(id: IntentionId): Op<any> | undefined {
     const entry = this.#uncovered(id);
-    return entry?.role === "cut" && !this.refused.has(toHex(id)) ? readOp(this.type, entry) : undefined;
+    return entry !== undefined && this.#isCut(entry) && !this.refused.has(toHex(id))
+      ? readOp(this.type, entry)
+      : undefined;
   }
 
   #changeRole({ id, role }: RoleChange): MemoryOp {
@@ -328,7 +335,7 @@ export class MemoryReplica<Client = unknown> {
   #applied(id: IntentionId): AppliedOp<any> | undefined {
     const entry = this.#byId.get(bytesKey(id));
     if (entry === undefined || this.refused.has(toHex(id))) return undefined;
-    const isCut = entry.role === "cut";
+    const isCut = this.#isCut(entry);
     const op = isCut && this.type.applyCut === undefined ? undefined : readOp(this.type, entry);
     return op && { ...op, isCut };
   }
@@ -339,10 +346,14 @@ export class MemoryReplica<Client = unknown> {
     try {
       if (decoded === undefined) throw new Refusal("undecodable");
       const hasSeen = (id: Uint8Array): boolean => this.#hasSeen(entry, id);
-      const op = { ...decoded, hasSeen };
+      const { layoutOf, firstSchema, schema } = this.type;
+      const layout = layoutOf?.(this.#options.schema ?? firstSchema ?? schema);
+      const op = { ...decoded, hasSeen, ...(layout && { layout }) };
       return this.state.transaction((tx) => {
         const events: unknown =
-          role === "cut" ? (this.type.applyCut?.(tx, op) ?? []) : this.type.apply(tx, { ...op, role });
+          role === "cut" || this.#isCut(entry)
+            ? (this.type.applyCut?.(tx, op) ?? [])
+            : this.type.apply(tx, { ...op, role });
         assertEvents(events);
         return events;
       });
@@ -351,6 +362,13 @@ export class MemoryReplica<Client = unknown> {
       this.refused.set(toHex(entry.op.id), error.message);
       return [];
     }
+  }
+
+  #isCut({ op, role = "writer", person = op.author }: MemoryOp): boolean {
+    return (
+      role === "cut" ||
+      (op.payload !== undefined && this.type.allows?.({ ...op, role, people: [person] }) === false)
+    );
   }
 
   #hasSeen({ op, parents }: MemoryOp, id: Uint8Array): boolean {

@@ -5,6 +5,7 @@
 import { reason, advice, equalBytes, LatticeError, type PubKey } from "@lattice/model";
 import { assertMayUseSchema, STORE_LEVEL, type Store } from "@lattice/kernel";
 import { cipherOf, blockError, assertAdmin } from "@lattice/kernel/internal";
+import type { StoreType } from "@lattice/store";
 import { PEOPLE_LEVEL, REVOCATION_LEVEL, TICKET_LEVEL } from "@lattice/systemstore";
 import type { Inventory } from "../../stores/inventory.ts";
 import type { Membership } from "../../stores/membership.ts";
@@ -65,7 +66,11 @@ export class Upgrades implements NodeFeature {
   /** Returns what an upgrade would raise, and which members would have to update. Either step may be empty. */
   plan(store: Store, { levelMax = STORE_LEVEL }: UpgradeLimit = {}): Upgrade {
     const { self } = this.#options;
-    const schema = stepTo(store.system.schemaNow(), store.type.schema);
+    // Older members could not read the snapshots of a new layout.
+    const schema = stepTo(
+      store.system.schemaNow(),
+      store.type.layoutOf && levelMax < STORE_LEVEL ? 1 : store.type.schema,
+    );
     // Only a root has people, so a child would pause older members for nothing.
     const level = stepTo(
       store.system.levelNow(),
@@ -78,7 +83,7 @@ export class Upgrades implements NodeFeature {
 
   /**
    * Raises the schema and level of a store to what this software supports. This cannot be undone. It also
-   * raises the level of all stores below, which have the same members. Throws `permission-denied` or
+   * raises the level of all stores below, which have the same members, and the schema of their tables. Throws `permission-denied` or
    * `unsupported-schema`.
    */
   async apply(store: Store, limit?: UpgradeLimit): Promise<Upgrade> {
@@ -92,8 +97,29 @@ export class Upgrades implements NodeFeature {
     for (const child of this.#options.catalog.below(store)) {
       await this.raiseLevel(child, level.to);
       await this.allowFiles(child);
+      // All software with this level has the layouts of the built-in types.
+      if (level.to === STORE_LEVEL && child.type.type.startsWith("core:")) await this.raiseLayout(child);
     }
     return upgrade;
+  }
+
+  /** Raises the schema of a store whose type has a layout for each. */
+  async raiseLayout(store: Store): Promise<void> {
+    const { schema, layoutOf } = store.type;
+    // `raise` would date it ahead, and this node's next writes would win against later ones of others.
+    if (layoutOf !== undefined && store.system.schemaNow() < schema)
+      await store.submitSystem({ oneofKind: "setSchema", setSchema: { schema } });
+  }
+
+  /** Whether a new child must keep the first layout of its type, because a member is known to lack the newest. */
+  needsFirstLayout(parent: Store, { type, schema, layoutOf }: StoreType): boolean {
+    const { membership, inventory } = this.#options;
+    const lacks = (peer: PubKey): boolean => {
+      const software = inventory.software(peer);
+      if (software === undefined || membership.isKeeper(parent, peer)) return false;
+      return (software.schemas[type] ?? (software.level < STORE_LEVEL ? 1 : schema)) < schema;
+    };
+    return layoutOf !== undefined && membership.peersOf(parent).some(lacks);
   }
 
   /**

@@ -98,6 +98,12 @@ export interface Manifest {
      * @generated from protobuf field: repeated lattice.weaver.v1.ManifestEntry parts = 3
      */
     parts: ManifestEntry[];
+    /**
+     * The parts of "seen" and of the store type are compressed, before any encryption.
+     *
+     * @generated from protobuf field: optional bool is_compressed = 4
+     */
+    isCompressed?: boolean;
 }
 /**
  * @generated from protobuf message lattice.weaver.v1.ManifestEntry
@@ -292,7 +298,8 @@ class Manifest$Type extends MessageType<Manifest> {
         super("lattice.weaver.v1.Manifest", [
             { no: 1, name: "schema", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 2, name: "layout", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 3, name: "parts", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ManifestEntry }
+            { no: 3, name: "parts", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ManifestEntry },
+            { no: 4, name: "is_compressed", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Manifest>): Manifest {
@@ -318,6 +325,9 @@ class Manifest$Type extends MessageType<Manifest> {
                 case /* repeated lattice.weaver.v1.ManifestEntry parts */ 3:
                     message.parts.push(ManifestEntry.internalBinaryRead(reader, reader.uint32(), options));
                     break;
+                case /* optional bool is_compressed */ 4:
+                    message.isCompressed = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -339,6 +349,9 @@ class Manifest$Type extends MessageType<Manifest> {
         /* repeated lattice.weaver.v1.ManifestEntry parts = 3; */
         for (let i = 0; i < message.parts.length; i++)
             ManifestEntry.internalBinaryWrite(message.parts[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
+        /* optional bool is_compressed = 4; */
+        if (message.isCompressed !== undefined)
+            writer.tag(4, WireType.Varint).bool(message.isCompressed);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
