@@ -29,8 +29,8 @@ export const rowsMutants: readonly Mutant[] = [
   {
     name: "row-counted-twice",
     file: APPLY,
-    find: "indexes.replace(before[at],",
-    replace: "indexes.replace(before[at] && { ...before[at], counts: [] },",
+    find: "new StoredRow(tx, row)), before[at]);",
+    replace: "new StoredRow(tx, row)), before[at] && { ...before[at], counts: [] });",
     about: "the index counts a row again with each write",
   },
   {

@@ -40,6 +40,9 @@ const TEXT_CHARS_MAX = 200;
 /** The creator of an encrypted root writes a level, keys and a recovery key between the names. */
 const ENCRYPTED_CREATION_SEQ_MAX = 8;
 const STATUS_VERBS = ["unarchived", "archived", "destroyed"];
+/** The parts of a subject that a text names. */
+const PART_COUNT_MAX = 4;
+
 const UNKNOWN_CHANGE = sentence("data", "made", "a change");
 const DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -88,8 +91,11 @@ function kindOf(intention: Intention): string | undefined {
 }
 
 /** Such as "deleted customers/1003". */
-export function effectText({ action, subject }: Effect): string {
-  const text = `${action} ${subjectText(subject)}`.trimEnd();
+export function effectText({ action, subject, parts = [] }: Effect): string {
+  const others = parts.length > PART_COUNT_MAX ? `, ${parts.length - PART_COUNT_MAX} more` : "";
+  const named =
+    parts.length === 0 ? "" : ` (${parts.slice(0, PART_COUNT_MAX).map(subjectText).join(", ")}${others})`;
+  const text = `${action} ${subjectText(subject)}${named}`.trimEnd();
   return cutText(text, TEXT_CHARS_MAX, () => 1);
 }
 
@@ -127,8 +133,11 @@ function describeAppOp({ type }: Store, app: weaver.AppOp | undefined): Descript
 }
 
 function isEffect(value: unknown): value is Effect {
-  const { action, subject } = (value ?? {}) as Partial<Effect>;
-  return typeof action === "string" && (typeof subject === "string" || subject instanceof Uint8Array);
+  const { action, subject, parts = [] } = (value ?? {}) as Partial<Effect>;
+  const hasParts = Array.isArray(parts) && parts.every((part) => typeof part === "string");
+  return (
+    typeof action === "string" && (typeof subject === "string" || subject instanceof Uint8Array) && hasParts
+  );
 }
 
 function describeSystemOp(

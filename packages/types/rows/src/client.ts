@@ -20,4 +20,13 @@ export {
 export { checkFieldName, checkRowId, checkTableName } from "./names.ts";
 export * from "./query.ts";
 export { newRowId } from "./row-id.ts";
+export {
+  authorIn,
+  authorsId,
+  forbiddenText,
+  mayWriteRow,
+  storedName,
+  WRITE_RULES,
+  type WriteRule,
+} from "./rules.ts";
 export { ROWS_TYPE } from "./type-name.ts";

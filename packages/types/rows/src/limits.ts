@@ -65,7 +65,16 @@ export const STEP_WRITE_COUNT_MAX = 5000;
 
 /** The rows in one write of an import or a copy. */
 export const BATCH_ROW_COUNT_MAX = 250;
-/** The work between two pauses. Reading a key of an index costs 1. */
+/** The work between two pauses. Passing a small entry of the state costs 1. */
 export const TURN_COST_MAX = 4000;
-/** The UTF-16 code units of a text that an index keeps. */
-export const SORTED_UNIT_COUNT_MAX = 48;
+
+/** The cells that a record lists, and the largest value that it holds itself. Both are part of layout 2. */
+export const RECORD_CELL_COUNT_MAX = 64;
+export const RECORD_VALUE_BYTES_MAX = 2 << 10;
+
+/** The UTF-16 code units of a text that an index keeps, and the elements of an array or a set. */
+export const INDEXED_UNIT_COUNT_MAX = 64;
+export const INDEXED_ELEMENT_COUNT_MAX = 16;
+/** The conditions of one query that get an index, and the indexes that one table keeps. */
+export const INDEXED_CONDITION_COUNT_MAX = 8;
+export const INDEX_COUNT_MAX = 24;

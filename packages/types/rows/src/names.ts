@@ -1,9 +1,15 @@
 /** What tables, fields and rows may be called. Core; no I/O. */
 import { LatticeError } from "@lattice/model";
 import { ID_BYTES_MAX, NAME_BYTES_MAX } from "./limits.ts";
+import { splitName } from "./rules.ts";
 
 export function checkTableName(name: string): void {
   check(tableProblem(name));
+}
+
+/** Also accepts the stored name of a table with a rule. */
+export function checkStoredName(table: string): void {
+  checkTableName(typeof table === "string" ? splitName(table).name : table);
 }
 
 export function checkFieldName(name: string): void {

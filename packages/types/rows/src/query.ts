@@ -2,6 +2,7 @@
  * What a query means. Core; no I/O. Nodes select rows with these rules, and apps use them to place their own writes before a
  * node has answered.
  */
+import { plainLetters } from "./plain-letters.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 export type Scalar = null | boolean | number | string;
@@ -18,6 +19,8 @@ export interface Operators {
   readonly has?: Scalar;
   /** A part of a text, in upper or lower case. */
   readonly contains?: string;
+  /** The same, with or without accents: "cafe" finds "Café". */
+  readonly search?: string;
 }
 
 /** A scalar means "equal". A missing field equals null. */
@@ -36,19 +39,24 @@ export function matches(where: Where, read: FieldReader): boolean {
 
 export function holds(condition: Condition, value: Json): boolean {
   if (typeof condition !== "object" || condition === null) return value === condition;
-  const { in: among, not, gt, gte, lt, lte, has, contains } = condition;
-  const from = (bound: Scalar): number => (typeof value === typeof bound ? compareValues(value, bound) : NaN);
+  const { in: among, not, gt, gte, lt, lte, has, contains, search } = condition;
   return (
     (among === undefined || among.includes(value as Scalar)) &&
     (not === undefined || value !== not) &&
-    (gt === undefined || from(gt) > 0) &&
-    (gte === undefined || from(gte) >= 0) &&
-    (lt === undefined || from(lt) < 0) &&
-    (lte === undefined || from(lte) <= 0) &&
+    (gt === undefined || compareToBound(value, gt) > 0) &&
+    (gte === undefined || compareToBound(value, gte) >= 0) &&
+    (lt === undefined || compareToBound(value, lt) < 0) &&
+    (lte === undefined || compareToBound(value, lte) <= 0) &&
     (has === undefined || (Array.isArray(value) && value.includes(has))) &&
     (contains === undefined ||
-      (typeof value === "string" && value.toLowerCase().includes(contains.toLowerCase())))
+      (typeof value === "string" && value.toLowerCase().includes(contains.toLowerCase()))) &&
+    (search === undefined ||
+      (typeof value === "string" && plainLetters(value).includes(plainLetters(search))))
   );
+}
+
+function compareToBound(value: Json, bound: number | string): number {
+  return typeof value === typeof bound ? compareValues(value, bound) : NaN;
 }
 
 /** A "-" before a name reverses its order. The id decides last, in the direction of the first name. */
@@ -64,8 +72,7 @@ export function compareRows(orderBy: readonly string[], a: FieldReader, b: Field
 
 /** Null, then booleans, numbers and texts. Arrays and objects come last, and are all equal. Texts sort by UTF-16 code units. */
 export function compareValues(a: Json, b: Json): number {
-  const order = rankOf(a) - rankOf(b);
-  if (order !== 0 || typeof a === "object") return order;
+  if (typeof a !== typeof b || typeof a === "object") return rankOf(a) - rankOf(b);
   return a < (b as typeof a) ? -1 : a > (b as typeof a) ? 1 : 0;
 }
 

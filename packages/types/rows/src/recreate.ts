@@ -8,12 +8,14 @@ import { assert } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { CellWrite, RowsOp, RowWrite } from "./gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "./limits.ts";
+import { shownName } from "./rules.ts";
 import { contentFields, PRESENT, REMOVED } from "./state/content.ts";
 import { rowKey } from "./state/keys.ts";
-import { allRows, versionsOf, type StoredRow } from "./state/stored-row.ts";
+import { allRows } from "./state/scan.ts";
+import { versionsOf, type StoredRow } from "./state/stored-row.ts";
 import { documentName, textFieldsOf, textWriteOf } from "./text/document-name.ts";
 import { loadedEditing } from "./text/load-editing.ts";
-import { cellBytes, rowBytes } from "./write/submit.ts";
+import { cellBytes, opOf, rowBytes } from "./write/submit.ts";
 
 type Warn = (text: string) => void;
 
@@ -24,19 +26,19 @@ export function* recreate(read: StateReader, warn: Warn): Iterable<RowsOp> {
     if (!row.exists) continue;
     if (row.isCropped)
       warn(
-        `the row "${row.id}" of "${row.table}" is over its limits, so the copy has only the part that it shows`,
+        `the row "${row.id}" of "${shownName(row.table)}" is over its limits, so the copy has only the part that it shows`,
       );
     for (const write of writesOf(read, row, warn)) {
       const isRepeated = rows.length > 0 && rowKey(rows.at(-1)!) === rowKey(write);
       if (isRepeated || rows.length === BATCH_ROW_COUNT_MAX || bytes + rowBytes(write) > WRITE_BYTES_MAX) {
-        yield { rows };
+        yield opOf(rows);
         [rows, bytes] = [[], 0];
       }
       rows.push(write);
       bytes += rowBytes(write);
     }
   }
-  if (rows.length > 0) yield { rows };
+  if (rows.length > 0) yield opOf(rows);
 }
 
 function* writesOf(read: StateReader, row: StoredRow, warn: Warn): Iterable<RowWrite> {

@@ -6,82 +6,87 @@
  *
  * There is no `undo`, because a snapshot of a rich text cannot be taken back. After a revocation, the node rebuilds the state.
  */
-import { obsoleteRegisterRows, registerTables } from "@lattice/kvstore/internal";
+import { registerTables } from "@lattice/kvstore/internal";
 import { defineStore, type StoreType } from "@lattice/store";
 import { CUTS, updateIds, UPDATES } from "@lattice/yjs/internal";
 import { follow } from "./follow/follow.ts";
 import { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
-import { RowsOp } from "./gen/lattice/rows/v1/rows.ts";
+import { RowsOp, RowsOp1 } from "./gen/lattice/rows/v1/rows.ts";
 import { attach, insert, remove, restore, update } from "./people/commands.ts";
+import { describe } from "./people/describe.ts";
 import { dump } from "./people/dump.ts";
 import { explain } from "./people/explain.ts";
 import { load } from "./people/load.ts";
 import { conflicts, count, download, fields, get, list, tables } from "./people/queries.ts";
+import { byName } from "./people/table-names.ts";
 import { watch } from "./people/watch.ts";
 import { followPresence, setPresence } from "./presence.ts";
 import { recreate } from "./recreate.ts";
+import { mayWriteRow } from "./rules.ts";
 import { apply, applyCut, namesFile, replaceIds } from "./state/apply.ts";
-import { filesInState, indexes } from "./state/indexes.ts";
-import { CELLS, isElementKey } from "./state/keys.ts";
+import { convertRow, isObsolete, RECORD_LAYOUT } from "./state/cells.ts";
+import { indexes } from "./state/fill-indexes.ts";
+import { filesInState } from "./state/indexes.ts";
+import { CELLS } from "./state/keys.ts";
 import { loadedEditing, loadEditing } from "./text/load-editing.ts";
 import { forget } from "./write/forget.ts";
+import { restoreRows } from "./write/restore-rows.ts";
 import { write } from "./write/write.ts";
 import { ROWS_TYPE } from "./type-name.ts";
 
+/** Release 0.3 knows only schema 1: no write rules, and an entry for each register. */
+const RULES_SCHEMA = 2;
+
 export const rows: StoreType<RowsClient> = defineStore({
   type: ROWS_TYPE,
-  schema: 1,
+  schema: RULES_SCHEMA,
+  schemaOf: ({ hasRules }) => (hasRules ? RULES_SCHEMA : 1),
+  layoutOf: (schema) => (schema < RULES_SCHEMA ? 1 : RECORD_LAYOUT),
   service: RowsClient,
   payload: RowsOp,
+  payloadOf: (schema) => (schema < RULES_SCHEMA ? (RowsOp1 as typeof RowsOp) : RowsOp),
   tables: [...registerTables(CELLS), UPDATES, CUTS],
   indexes,
   files: { inOp: namesFile, inState: filesInState },
   tracksSeen: true,
   asksSeen: (op) => op.rows.some(({ texts }) => texts.some(({ snapshot }) => snapshot !== undefined)),
   idsInState: updateIds,
-  isObsolete: obsoleteRegisterRows(CELLS, isElementKey),
+  isObsolete,
+  convertRow,
   beforeErasure: forget,
+  allows: (op) => op.payload.rows.every((row) => mayWriteRow(row, op)),
   apply,
   applyCut,
   replaceIds,
   beforeRecreate: loadEditing,
   recreate,
-  describe: (op) =>
-    op.rows.map(({ table, id, isDeleted, birth, supersedes }) => ({
-      action: isDeleted
-        ? supersedes.length > 0
-          ? "deleted"
-          : "compacted"
-        : birth === undefined
-          ? "changed"
-          : "added",
-      subject: `${table}/${id}`,
-    })),
+  describe,
+  past: { restore: restoreRows },
   commands: {
-    insert,
-    update,
-    delete: remove,
-    restore,
-    attach,
-    load,
+    insert: byName(insert),
+    update: byName(update),
+    delete: byName(remove),
+    restore: byName(restore),
+    attach: byName(attach),
+    load: byName(load),
     write,
     pushText: async (context, request) =>
       await (loadedEditing() ?? (await loadEditing())).pushText(context, request),
   },
   queries: {
     tables,
-    fields,
-    download,
-    dump,
-    list,
-    get,
+    fields: byName(fields),
+    download: byName(download),
+    dump: byName(dump),
+    list: byName(list),
+    get: byName(get),
     count,
-    conflicts,
+    conflicts: byName(conflicts),
     setPresence,
     setCursor: async (context, request) => (await loadEditing()).setCursor(context, request),
   },
   streams: {
-    watch,
+    watch: byName(watch),
     follow,
     followPresence,
     async *followText(context, request, signal) {

@@ -1,11 +1,14 @@
-import { readHeads, readRegisters } from "@lattice/kvstore/internal";
+import { readHeads } from "@lattice/kvstore/internal";
 import type { IntentionId, StoreMethod } from "@lattice/store";
 import { describeStore, PHANTOM_IDS } from "@lattice/testkit";
 import fc from "fast-check";
 import * as Y from "yjs";
 import { effort } from "../../../../test/harness/effort.ts";
 import { rows, type RowsClient, type rowsV1 } from "../src/index.ts";
-import { BIRTH, cellKey, cellOf, CELLS, EXISTENCE } from "../src/state/keys.ts";
+import { RECORD_VALUE_BYTES_MAX } from "../src/limits.ts";
+import { storedName } from "../src/rules.ts";
+import { readCells } from "../src/state/cells.ts";
+import { BIRTH, cellKey, cellOf, EXISTENCE } from "../src/state/keys.ts";
 import { loadEditing } from "../src/text/load-editing.ts";
 import { changeOf, DELETE, fileNamed, INSERT, RESTORE, UPSERT, type Replica } from "./replicas.ts";
 
@@ -16,9 +19,12 @@ const id = fc.constantFrom("a", "a", "b");
 const field = fc.constantFrom("f", "f", "g");
 const sometimes = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined, freq: 2 });
 
+/** It does not fit into a record. */
+const LARGE = JSON.stringify("x".repeat(RECORD_VALUE_BYTES_MAX));
+
 /** The same names are values, sets, files and texts. */
 const cell = fc.oneof(
-  fc.record({ field, value: fc.constantFrom("", "1", "2", '"x"', "[1]", "null") }),
+  fc.record({ field, value: fc.constantFrom("", "1", "2", '"x"', "[1]", "null", LARGE) }),
   fc.record({ field, element: fc.constantFrom("1", '"x"'), value: fc.constantFrom("", "true") }),
   fc.record({ field, file: fc.nat(1).map((byte) => fileNamed("a", byte)) }),
 );
@@ -54,12 +60,20 @@ const ops = (picks: fc.Arbitrary<number[] | undefined>) =>
           ...part,
           supersedes:
             named?.map((pick) => pool[pick % pool.length]!) ??
-            readHeads(readRegisters(on.state, CELLS), cellKey(each, name), 9).map((head) => head.id),
+            readHeads(readCells(on.state), cellKey(each, name), 9).map((head) => head.id),
         });
         const cells = each.cells.map((one) => naming(one, cellOf(one)));
         return { ...naming(each, EXISTENCE), birth: each.birth && naming(each.birth, BIRTH), cells };
       }),
     }));
+
+/** Those of writers are cut. */
+const ruled = ops(anyNamed).map((opOf) => (on: Replica, world: readonly IntentionId[]) => ({
+  hasRules: true,
+  rows: opOf(on, world).rows.map((each, at) =>
+    at === 0 ? { ...each, table: storedName("t", "admins"), texts: [] } : each,
+  ),
+}));
 
 const invalid = fc
   .constantFrom<Partial<rowsV1.CellWrite>>(
@@ -114,7 +128,11 @@ describeStore<RowsClient>(
   { ...rows, methods },
   {
     runs: effort(4, 16),
-    ops: fc.oneof({ weight: 9, arbitrary: ops(anyNamed) }, { weight: 1, arbitrary: invalid }),
+    ops: fc.oneof(
+      { weight: 8, arbitrary: ops(anyNamed) },
+      { weight: 1, arbitrary: ruled },
+      { weight: 1, arbitrary: invalid },
+    ),
     pruning: { ops: ops(fc.constant(undefined)) },
     requests: {
       fields: any,

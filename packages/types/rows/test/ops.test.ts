@@ -3,11 +3,17 @@ import { toHex, utf8, ZERO_ID } from "@lattice/model";
 import { MemoryReplica } from "@lattice/testkit";
 import { describe, expect, test } from "vitest";
 import { rows, rowsV1 } from "../src/index.ts";
-import { ELEMENT_BYTES_MAX, FILE_LABEL_BYTES_MAX, TIME_MS_MAX, VALUE_BYTES_MAX } from "../src/limits.ts";
+import {
+  ELEMENT_BYTES_MAX,
+  FILE_LABEL_BYTES_MAX,
+  RECORD_VALUE_BYTES_MAX,
+  TIME_MS_MAX,
+  VALUE_BYTES_MAX,
+} from "../src/limits.ts";
 import { valueOf } from "../src/state/content.ts";
 import { textOf } from "../src/state/keys.ts";
+import { decodeRecord } from "../src/state/record.ts";
 import { conflictOf, rowMessage } from "../src/state/row-message.ts";
-import { isCut, sortKey } from "../src/state/sort-key.ts";
 import { StoredRow } from "../src/state/stored-row.ts";
 import {
   DELETE,
@@ -56,13 +62,30 @@ test.each<[string, object[], boolean]>([
   expect(ann.refused.size).toBe(Number(!isAccepted));
 });
 
-test("the keys of the registers stay as snapshots have them", async () => {
-  const ann = replica("ann");
-  await write(ann, { kind: INSERT, fields: { n: 1 }, sets: [{ field: "s", add: ["2"] }] });
+test.each([
+  [1, ["t a a", "t a b", "t a flarge", "t a fn", "t a ss 2"]],
+  [2, ["t a ", "t a flarge", "t a ss 2"]],
+])("the keys of schema %i stay as snapshots have them", async (schema, expected) => {
+  const ann = new MemoryReplica(rows, { author: "ann", schema });
+  const fields = { n: 1, large: "x".repeat(RECORD_VALUE_BYTES_MAX) };
+  await write(ann, { kind: INSERT, fields, sets: [{ field: "s", add: ["2"] }] });
   const keys = Array.from(ann.state.reader.table("cells").range(), ([key]) =>
     Buffer.from(key).toString().replaceAll("\0", " "),
   );
-  expect(keys).toEqual(["t a a", "t a b", "t a fn", "t a ss 2"]);
+  expect(keys).toEqual(expected);
+});
+
+test("a record names each write once, and a damaged one is reported", async () => {
+  const ann = replica("ann");
+  await write(ann, { kind: INSERT, fields: { n: 1, o: 2 } });
+  const [[, record]] = [...ann.state.reader.table("cells").range()] as [[Uint8Array, Uint8Array]];
+  const cell = (name: string, value: string) =>
+    `${toHex(Uint8Array.of(name.length, ...utf8(name)))}01000001${toHex(utf8(value))}`;
+  expect(toHex(record)).toBe(
+    `000104${toHex(ann.log[0]!.op.id)}${toHex(ann.author)}${cell("a", "1")}${cell("b", "0")}${cell("fn", "1")}${cell("fo", "2")}`,
+  );
+  for (const damaged of [record.subarray(0, -1), record.with(2, 3), record.with(1, 2)])
+    expect(() => decodeRecord(damaged)).toThrow(expect.objectContaining({ code: "corrupt" }));
 });
 
 test("a row has the times of its writes, or the time of creation that an import has given it", async () => {
@@ -159,7 +182,8 @@ describe("the indexes", () => {
       ann,
       { files: [file], sets: [{ field: "s", add: ["1", "2"] }] },
       { kind: INSERT, id: "b" },
-      { kind: INSERT, id: "c" },
+      { kind: INSERT, id: "c", fields: { large: "x".repeat(VALUE_BYTES_MAX - 2) } },
+      { kind: INSERT, id: "d", fields: { large: "x".repeat(VALUE_BYTES_MAX - 2) } },
     );
     await write(ann, { sets: [{ field: "s", remove: ["1"] }] }, { kind: DELETE, id: "c" });
     ann.pull(ben);
@@ -177,44 +201,9 @@ describe("the indexes", () => {
     expect([contentOf(), await fieldsOf(ann), await tablesOf(ann)]).toMatchObject([
       before,
       { s: [2] },
-      ["t 2 image:file:1 large:string:1 s:set:1"],
+      ["t 3 image:file:1 large:string:2 s:set:1"],
     ]);
-    expect(steps.filter((stage) => stage === 2)).toHaveLength(3);
-  });
-
-  test("sort values by their keys, and cut long texts", () => {
-    const long = "x".repeat(48);
-    const sorted = [
-      null,
-      false,
-      true,
-      -1e9,
-      -1.5,
-      0,
-      1,
-      256,
-      "",
-      "\x02",
-      "a",
-      "a\0",
-      "a\x02",
-      long,
-      `${long}a`,
-      "\x7f",
-      "\x80",
-      "é",
-      "😀",
-      "\uffff",
-      [],
-    ];
-    const keys = sorted.map(sortKey);
-    expect([[...new Set(keys)].sort(), sortKey(-0), sortKey({})]).toEqual([keys, sortKey(0), sortKey([])]);
-    expect(sorted.filter((value) => isCut(sortKey(value)))).toEqual(["a\0", `${long}a`]);
-    expect([sortKey("a\x01"), sortKey(`${long}b`), isCut(sortKey(Number.MIN_VALUE))]).toEqual([
-      sortKey("a\0"),
-      sortKey(`${long}a`),
-      false,
-    ]);
+    expect(steps.filter((stage) => stage === 2)).toHaveLength(2);
   });
 });
 

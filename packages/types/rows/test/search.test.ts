@@ -1,8 +1,13 @@
 /** What a query finds, and how little it reads for that. `select.property.test.ts` compares random queries with the plain rules. */
-import type { StateRange, StateReader } from "@lattice/store";
+import { Caches, type Cache, type StateRange, type StateReader } from "@lattice/store";
 import { describe, expect, test } from "vitest";
 import type { Json } from "../src/index.ts";
-import { CHOICE_COUNT_MAX, CONDITION_COUNT_MAX, ORDER_COUNT_MAX } from "../src/limits.ts";
+import {
+  CHOICE_COUNT_MAX,
+  CONDITION_COUNT_MAX,
+  INDEXED_UNIT_COUNT_MAX,
+  ORDER_COUNT_MAX,
+} from "../src/limits.ts";
 import { countRows, selectRows } from "../src/select/select.ts";
 import { selectionOf } from "../src/select/selection.ts";
 import { DELETE, INSERT, replica, write, type Replica } from "./replicas.ts";
@@ -16,7 +21,7 @@ interface Query {
   readonly after?: Record<string, Json>;
 }
 
-const LONG = "x".repeat(48);
+const LONG = "x".repeat(INDEXED_UNIT_COUNT_MAX);
 
 function selection({ where = {}, orderBy, limit = 0, defaults = {}, after }: Query) {
   const query = {
@@ -29,32 +34,43 @@ function selection({ where = {}, orderBy, limit = 0, defaults = {}, after }: Que
   return { ...selectionOf(query), after: after && ((name: string) => after[name]) };
 }
 
+/** It has indexes of its own. `rows` counts those that it reads one by one, and `scanned` the entries that it passes. */
 function readerOf(on: Replica, onPause: () => unknown = () => {}) {
-  const counts = { rows: 0, keys: 0, pauses: 0 };
+  const counts = { rows: 0, scanned: 0, pauses: 0 };
   const read: StateReader = {
     table: (name) => {
       const real = on.state.reader.table(name);
-      const range = (given?: StateRange) => {
-        const found = [...real.range(given)];
-        counts.rows += Number(name === "cells");
-        counts.keys += name === "values" ? found.length : 0;
-        return found;
+      function* range(given?: StateRange) {
+        for (const entry of real.range(given)) {
+          counts.scanned += Number(name === "cells" && entry[0].at(-1) === 0);
+          yield entry;
+        }
+      }
+      const get = (key: Uint8Array) => {
+        counts.rows += Number(name === "cells" && key.at(-1) === 0);
+        return real.get(key);
       };
-      const has = (key: Uint8Array) => {
-        counts.keys += Number(name === "values");
-        return real.has(key);
-      };
-      return { range, has, get: (key) => real.get(key), count: () => real.count() };
+      return { range, get, has: (key) => real.has(key), count: () => real.count() };
     },
   };
-  const context = { read, pause: async () => void (++counts.pauses && (await onPause())) };
+  const caches = new Caches({ read, position: () => on.position(), opsSince: (from) => on.opsSince(from) });
+  const context = {
+    read,
+    cached: <Value>(cache: Cache<any, Value>) => caches.get(cache),
+    pause: async () => void (++counts.pauses && (await onPause())),
+  };
   const ids = async (query: Query, count = query.limit, signal?: AbortSignal): Promise<string> => {
     const found: string[] = [];
     for await (const { id } of selectRows(context, selection(query), signal))
       if (found.push(id) === count) break;
     return found.join(" ");
   };
-  return { counts, ids, count: (where: object) => countRows(context, selection({ where })) };
+  const take = () => {
+    const taken = { ...counts };
+    Object.assign(counts, { rows: 0, scanned: 0, pauses: 0 });
+    return taken;
+  };
+  return { take, ids, count: (where: object) => countRows(context, selection({ where })) };
 }
 
 async function tableOf(count: number, fieldsOf: (n: number) => object): Promise<Replica> {
@@ -82,77 +98,118 @@ async function seventyRows(): Promise<Replica> {
 }
 
 // prettier-ignore
-test.each<[string, [query: Query, ids: string, rowCount: number, keyCountMax: number][]]>([
-  ["a rare condition chooses the rows", [
-    [{ where: { n: 7 } }, "07", 1, 2],
-    [{ where: { odd: 1, ten: 3 }, orderBy: "-n" }, "39 37 35 33 31", 5, 65],
-    [{ where: { n: { in: [9, 3, 3, "3"] } } }, "03 09", 2, 6],
-    [{ where: { n: { gt: 66, lt: 69 } } }, "67 68", 4, 4],
-    [{ where: { n: { lte: 1 } } }, "00 01", 2, 2],
-    [{ where: { text: { gte: "x" } } }, "00 01 02", 3, 3],
-    [{ where: { text: { lt: "t31" } } }, "69", 2, 2],
-    [{ where: { n: { gt: "" } } }, "", 0, 0],
-    [{ where: { n: { gt: 1, lt: 0 } } }, "", 0, 0],
-    [{ where: { tags: { has: "12" } } }, "12", 1, 2],
-    [{ where: { few: 35 } }, "35", 1, 2],
-    [{ where: { most: 6 }, defaults: { most: 7 } }, "06", 1, 2],
+test.each<[string, [query: Query, ids: string, rowCount: number][]]>([
+  ["a condition chooses the rows", [
+    [{ where: { n: 7 } }, "07", 1],
+    [{ where: { odd: 1, ten: 3 }, orderBy: "-n" }, "39 37 35 33 31", 5],
+    [{ where: { n: { in: [9, 3, 3, "3"] } } }, "03 09", 2],
+    [{ where: { n: { gt: 66, lt: 69 } } }, "67 68", 2],
+    [{ where: { n: { lte: 1 } } }, "00 01", 2],
+    [{ where: { text: { gte: "x" } } }, "00 01 02", 6],
+    [{ where: { text: { lt: "t31" } } }, "69", 1],
+    [{ where: { n: { gt: "" } } }, "", 0],
+    [{ where: { n: { gt: 1, lt: 0 } } }, "", 0],
+    [{ where: { tags: { has: "12" } } }, "12", 1],
+    [{ where: { list: { has: 1 } } }, "13", 1],
+    [{ where: { few: 35 } }, "35", 1],
+    [{ where: { most: 6 }, defaults: { most: 7 } }, "06", 1],
   ]],
   ["a walk ends at the limit", [
-    [{ limit: 2 }, "00 01", 2, 64],
-    [{ orderBy: "-n", limit: 2, where: { odd: 0 } }, "68 66", 2, 105],
-    [{ orderBy: "n", limit: 1, where: { n: { gte: 60 } } }, "60", 1, 20],
-    [{ orderBy: "ten", limit: 2, where: { ten: { in: [5, 2] } } }, "20 21", 2, 35],
-    [{ orderBy: "-ten", limit: 2, where: { ten: { in: [2, 5] } } }, "59 58", 2, 35],
-    [{ orderBy: "ten -n", limit: 2 }, "09 08", 10, 64],
-    [{ orderBy: "id n", limit: 1, where: { n: { not: 0 } } }, "01", 2, 64],
-    [{ orderBy: "-text", limit: 4 }, "00 01 02 03", 4, 64],
-    [{ where: { list: { has: 1 } } }, "13", 70, 70],
-    [{ orderBy: "-id", where: { n: { not: 0 }, text: { contains: "X" } } }, "02 01", 70, 70],
+    [{ orderBy: "-n", limit: 2, where: { odd: 0 } }, "68 66", 2],
+    [{ orderBy: "n", limit: 1, where: { n: { gte: 60 } } }, "60", 1],
+    [{ orderBy: "ten", limit: 2, where: { ten: { in: [5, 2] } } }, "20 21", 2],
+    [{ orderBy: "-ten", limit: 2, where: { ten: { in: [2, 5] } } }, "59 58", 2],
+    [{ orderBy: "ten -n", limit: 2 }, "09 08", 2],
+    [{ orderBy: "id n", limit: 1, where: { n: { not: 0 } } }, "01", 1],
+    [{ orderBy: "-text", limit: 4 }, "00 01 02 03", 7],
   ]],
   ["rows without the field sort at its default", [
-    [{ orderBy: "most", limit: 4 }, "05 35 65 00", 4, 205],
-    [{ orderBy: "-most", limit: 6, defaults: { most: 67 } }, "69 68 67 65 35 05", 6, 140],
-    [{ orderBy: "most -n", limit: 5, defaults: { most: 0.5 } }, "00 65 35 05 01", 5, 205],
-    [{ orderBy: "few", limit: 2 }, "00 01", 2, 64],
-    [{ orderBy: "few", limit: 6 }, "00 01 02 03 04 06", 7, 64],
-    [{ where: { most: null } }, "05 35 65", 70, 70],
-    [{ where: { most: 6 }, defaults: { most: 6 } }, "05 06 35 65", 70, 70],
-    [{ orderBy: "most", limit: 1, where: { most: { gte: 60 } } }, "60", 1, 20],
+    [{ orderBy: "most", limit: 4 }, "05 35 65 00", 4],
+    [{ orderBy: "-most", limit: 6, defaults: { most: 67 } }, "69 68 67 65 35 05", 6],
+    [{ orderBy: "most -n", limit: 5, defaults: { most: 0.5 } }, "00 65 35 05 01", 5],
+    [{ orderBy: "few", limit: 6 }, "00 01 02 03 04 06", 6],
+    [{ where: { most: null } }, "05 35 65", 3],
+    [{ where: { most: 6 }, defaults: { most: 6 } }, "05 06 35 65", 4],
+    [{ orderBy: "most", limit: 1, where: { most: { gte: 60 } } }, "60", 1],
   ]],
   ["a page begins at its cursor", [
-    [{ limit: 2, after: { id: "66" } }, "67 68", 2, 3],
-    [{ orderBy: "-ten", limit: 2, after: { id: "02", ten: 0 } }, "01 00", 2, 2],
-    [{ orderBy: "ten -n", limit: 2, after: { id: "62", ten: 6, n: 62 } }, "61 60", 10, 10],
-    [{ orderBy: "-ten n", limit: 2, after: { id: "02", ten: 0, n: 2 } }, "03 04", 10, 10],
-    [{ orderBy: "few", limit: 3, after: { id: "68" } }, "69 05 35", 3, 4],
-    [{ orderBy: "few", limit: 1, after: { id: "05", few: 5 } }, "35", 1, 2],
-    [{ orderBy: "-few", limit: 2, after: { id: "05", few: 5 } }, "69 68", 2, 64],
+    [{ orderBy: "-ten", limit: 2, after: { id: "02", ten: 0 } }, "01 00", 2],
+    [{ orderBy: "ten -n", limit: 2, after: { id: "62", ten: 6, n: 62 } }, "61 60", 2],
+    [{ orderBy: "-ten n", limit: 2, after: { id: "02", ten: 0, n: 2 } }, "03 04", 2],
+    [{ orderBy: "few", limit: 3, after: { id: "68" } }, "69 05 35", 3],
+    [{ orderBy: "few", limit: 1, after: { id: "05", few: 5 } }, "35", 1],
+    [{ orderBy: "-few", limit: 2, after: { id: "05", few: 5 } }, "69 68", 2],
   ]],
-])("%s", async (_, cases) => {
+])("%s, after one scan for the index", async (_, cases) => {
   const ann = await seventyRows();
   const results = [];
-  for (const [query, , , keyCountMax] of cases) {
-    const { ids, counts } = readerOf(ann);
-    results.push([query, await ids(query), counts.rows, Math.max(counts.keys, keyCountMax), counts.pauses]);
+  for (const [query] of cases) {
+    const { ids, take } = readerOf(ann);
+    const [first, { scanned }, second, counts] = [await ids(query), take(), await ids(query), take()];
+    expect([query, second, scanned, counts.scanned]).toEqual([query, first, 70, 0]);
+    results.push([query, first, counts.rows]);
   }
-  expect(results).toEqual(cases.map((each) => [...each, 0]));
+  expect(results).toEqual(cases);
 });
 
-test("a count reads no row if the indexes can tell", async () => {
+test("a list by id, and a search in texts, need no index", async () => {
+  const { ids, take } = readerOf(await seventyRows());
+  expect([await ids({ limit: 2, after: { id: "66" } }), take()]).toMatchObject([
+    "67 68",
+    { rows: 2, scanned: 3 },
+  ]);
+  const query = { orderBy: "-id", where: { text: { contains: "X" } } };
+  expect([await ids(query), take()]).toMatchObject(["02 01 00", { rows: 3, scanned: 70 }]);
+  expect([await ids({ where: { id: { in: ["03", "x"] } } }), take()]).toMatchObject(["03", { scanned: 0 }]);
+});
+
+test("an index reads only the rows that were written since the last query", async () => {
+  const ann = await seventyRows();
+  const { ids, take } = readerOf(ann);
+  const query = { orderBy: "-n", where: { odd: 0 }, limit: 3 };
+  expect([await ids(query), take().scanned]).toEqual(["68 66 64", 70]);
+  await write(
+    ann,
+    { id: "02", fields: { n: 67 } },
+    { id: "66", kind: DELETE },
+    { id: "64", fields: { odd: 1 } },
+  );
+  expect([await ids(query), take()]).toMatchObject(["68 02 62", { rows: 3 + 3, scanned: 0 }]);
+});
+
+test("a count reads no row if the index can tell", async () => {
   const ann = await seventyRows();
   const cases: [where: object, count: number, rowCount: number][] = [
     [{}, 70, 0],
     [{ odd: 1, ten: 3 }, 5, 0],
     [{ n: null }, 0, 0],
-    [{ odd: 1, n: { lt: 4 } }, 2, 2],
+    [{ odd: { not: 0 }, n: { lt: 4 } }, 2, 0],
     [{ odd: 0, text: `${LONG}9` }, 1, 2],
-    [{ odd: 1, most: null }, 3, 35],
-    [{ most: null }, 3, 70],
+    [{ odd: 1, most: null }, 3, 0],
+    [{ odd: 0, text: { search: "X" } }, 2, 0],
   ];
   for (const [where, ...expected] of cases) {
-    const { count, counts } = readerOf(ann);
-    expect([where, await count(where), counts.rows, counts.pauses]).toEqual([where, ...expected, 0]);
+    const { count, take } = readerOf(ann);
+    expect([where, await count(where), take().rows]).toEqual([where, ...expected]);
   }
+});
+
+test.each([
+  ["cafe", ["Café", "CAFE\u0301", "cafe"]],
+  ["é", ["Café", "CAFE\u0301", "cafe", "Straße", "ﬁve"]],
+  ["strasse", ["Straße"]],
+  ["lodz", ["Łódź"]],
+  ["fi", ["ﬁve"]],
+  ["ΟΔΟΣ", ["οδός"]],
+  ["कल", ["कल"]],
+  ["ㅎ", []],
+])("a search for %s ignores accents, but no letters of other scripts", async (search, expected) => {
+  const texts = ["Café", "CAFE\u0301", "cafe", "Straße", "Łódź", "ﬁve", "οδός", "कल", "कुल", "한"];
+  const { ids } = readerOf(await tableOf(texts.length, (n) => ({ text: texts[n] })));
+  const found = async (text: object) =>
+    (await ids({ where: { text } })).match(/\d+/g)?.map((n) => texts[Number(n)]) ?? [];
+  expect(await found({ search })).toEqual(expected);
+  expect(await found({ contains: "café" })).toEqual(["Café"]);
 });
 
 test("a caller may take more rows than its limit", async () => {
@@ -161,23 +218,35 @@ test("a caller may take more rows than its limit", async () => {
 });
 
 describe("a search through large rows", () => {
-  const largeRows = () => tableOf(5, (n) => ({ n, same: 1, text: "x".repeat(130_000) }));
+  async function largeRows(): Promise<Replica> {
+    const ann = await tableOf(7, (n) => ({ n, same: 1 }));
+    for (let n = 0; n < 7; n++) await write(ann, { id: `0${n}`, fields: { text: "x".repeat(260_000) } });
+    return ann;
+  }
 
   test("pauses, and can be cancelled then", async () => {
     const [ann, stop] = [await largeRows(), new AbortController()];
-    const { count, counts } = readerOf(ann);
-    expect([await count({ n: { gte: 0 } }), counts.pauses]).toEqual([5, 2]);
-    expect(await readerOf(ann, () => stop.abort()).ids({}, 9, stop.signal)).toBe("00 01");
+    const { count, take } = readerOf(ann);
+    expect([await count({ text: { contains: "x" } }), take().pauses > 0]).toEqual([7, true]);
+    expect(await readerOf(ann, () => stop.abort()).ids({ orderBy: "n" }, 9, stop.signal)).toBe("00 01");
   });
 
   test("gives no row twice, and none at a place that it has left meanwhile", async () => {
     const ann = await largeRows();
-    const moved = readerOf(ann, () => write(ann, { id: "00", fields: { n: 7 } }, { id: "01", kind: DELETE }));
-    expect(await moved.ids({ orderBy: "same n" })).toBe("02 03 04");
-    const twice = readerOf(ann, () => write(ann, { id: "02", fields: { n: 9 } }));
-    expect(await twice.ids({ orderBy: "n", where: { n: { in: [2, 3, 4, 9] } }, limit: 1 }, 9)).toBe(
-      "02 03 04",
-    );
+    let onPause = (): unknown => undefined;
+    const { ids } = readerOf(ann, () => onPause());
+    expect(await ids({ orderBy: "same n" })).toBe("00 01 02 03 04 05 06");
+    onPause = () => {
+      onPause = () => undefined;
+      return write(
+        ann,
+        { id: "00", fields: { n: 9 } },
+        { id: "05", fields: { n: -1 } },
+        { id: "06", kind: DELETE },
+      );
+    };
+    expect(await ids({ orderBy: "same n" })).toBe("00 01 02 03 04");
+    expect(await ids({ orderBy: "same n" })).toBe("05 01 02 03 04 00");
   });
 });
 
@@ -200,6 +269,7 @@ test.each<[string, Query, string]>([
     { has: {} },
     { gt: true },
     { contains: 1 },
+    { search: 1 },
     { like: 1 },
   ].map((n): [string, Query, string] => [
     `a wrong operand of ${Object.keys(n).join()}`,

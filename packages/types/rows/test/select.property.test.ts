@@ -8,9 +8,10 @@ import {
   type Json,
   type Where,
 } from "../src/index.ts";
-import { DELETE, firstStep, INSERT, replica, select, write, type Draft, type Replica } from "./replicas.ts";
+import { INDEXED_UNIT_COUNT_MAX } from "../src/limits.ts";
+import { DELETE, firstStep, INSERT, replica, write, type Draft, type Replica } from "./replicas.ts";
 
-const LONG = "x".repeat(48);
+const LONG = "x".repeat(INDEXED_UNIT_COUNT_MAX);
 const texts = [
   "",
   "a",
@@ -50,6 +51,7 @@ const operator = fc.oneof(
   fc.record({ has: few }),
   fc.record({ not: scalar }),
   fc.record({ contains: fc.constant("a") }),
+  fc.record({ search: fc.constant("e") }),
   fc.dictionary(fc.constantFrom("gt", "gte", "lt", "lte"), bound, { maxKeys: 2 }),
 );
 const condition = fc.oneof(
@@ -142,42 +144,3 @@ async function pagesOf(on: Replica, request: object): Promise<string[]> {
   } while (cursor.length > 0);
   return ids;
 }
-
-test("a filtered and sorted screen reads its own rows and a few hundred keys", async () => {
-  const ann = replica("ann");
-  const count = 2000;
-  const all = Array.from({ length: count }, (_, at) => ({
-    id: `i${at}`,
-    status: at % 3,
-    rank: (at * 7919) % count,
-    issue: at % 400,
-  }));
-  await write(ann, ...all.map(({ id, ...fields }) => ({ kind: INSERT, id, fields })));
-  const { reader } = ann.state;
-  const read = { rows: 0, keys: 0 };
-  const context = ann.streamContext();
-  const counted = <T>(found: T): T => {
-    read.keys += 1;
-    return found;
-  };
-  const table = (name: string) => {
-    const real = reader.table(name);
-    return {
-      count: () => real.count(),
-      get: (key: Uint8Array) => counted(real.get(key)),
-      has: (key: Uint8Array) => counted(real.has(key)),
-      *range(range?: object) {
-        read.rows += Number(name === "cells");
-        for (const entry of real.range(range)) yield name === "cells" ? entry : counted(entry);
-      },
-    };
-  };
-  ann.streamContext = () => ({ ...context, read: { table } });
-  expect(await select(ann, { where: '{"status":1}', orderBy: ["-rank"], limit: 60 })).toHaveLength(60);
-  expect(read.rows).toBe(61);
-  expect(read.keys).toBeLessThan(600);
-  Object.assign(read, { rows: 0, keys: 0 });
-  expect(await select(ann, { where: '{"issue":7}', orderBy: ["$created"] })).toHaveLength(5);
-  expect(read.rows).toBe(5);
-  expect(read.keys).toBeLessThan(20);
-});

@@ -7,7 +7,7 @@
 import { LatticeError } from "@lattice/model";
 import type { FollowEvent, FollowRequest } from "../gen/lattice/rows/v1/rows.ts";
 import { QUERY_COUNT_MAX, STEP_BYTES_MAX } from "../limits.ts";
-import { checkTableName } from "../names.ts";
+import { checkStoredName } from "../names.ts";
 import { selectRows } from "../select/select.ts";
 import { selectionOf, type Selection } from "../select/selection.ts";
 import type { RowName } from "../state/keys.ts";
@@ -27,7 +27,7 @@ export async function* follow(
   const { queries, since } = request;
   if (queries.length > QUERY_COUNT_MAX)
     throw new LatticeError("too-large", `one stream may load at most ${QUERY_COUNT_MAX} queries`);
-  request.tables.forEach(checkTableName);
+  request.tables.forEach(checkStoredName);
   const [tables, selections] = [new Set(request.tables), queries.map(selectionOf)];
   const left = new AbortController();
   try {

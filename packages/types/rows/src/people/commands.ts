@@ -1,9 +1,10 @@
 /** The methods with which people change one row. */
-import { LatticeError, systemClock, systemRandom } from "@lattice/model";
+import { LatticeError, systemClock, systemRandom, toHex } from "@lattice/model";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
 import { isObject, parseObject, type JsonObject } from "../json.ts";
 import type { Json } from "../query.ts";
 import { newRowId } from "../row-id.ts";
+import { authorIn, authorsId, splitName } from "../rules.ts";
 import { isTime } from "../state/check-op.ts";
 import type { RowName } from "../state/keys.ts";
 import { contentsOf } from "../write/contents.ts";
@@ -23,8 +24,9 @@ export interface PlainRecord {
 export async function insert(context: Context, request: v1.InsertRequest): Promise<v1.InsertReply> {
   const { table, files } = request;
   const record = recordOf(request.fields);
-  const id = request.id || (record.id ?? freshId());
-  assertSameId(record, id);
+  const given = request.id || (record.id ?? freshId());
+  assertSameId(record, given);
+  const id = idIn(context, table, given);
   const editor = await TableEditor.open(context.read, request, [record]);
   await change(context, { table, id }, (draft) => {
     draft.insert(record.createdMs);
@@ -107,6 +109,11 @@ const ISO_TIME = /^[+-]?\d{4,6}-\d\d-\d\d/;
 
 export function freshId(): string {
   return newRowId(systemClock.now(), systemRandom.bytes(16));
+}
+
+/** Under the rule `author`, an id that names nobody becomes one of this node's person. */
+export function idIn({ author, person = author }: Context, table: string, id: string): string {
+  return splitName(table).rule === "author" && authorIn(id) === undefined ? authorsId(toHex(person), id) : id;
 }
 
 async function change(context: Context, name: RowName, edit: (draft: RowDraft) => void): Promise<object> {

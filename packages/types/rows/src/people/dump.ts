@@ -1,14 +1,14 @@
 /** The method `Dump`, for exports. Loading its rows into an empty table gives the same rows. */
 import { LatticeError } from "@lattice/model";
 import type { QueryContext, StateReader } from "@lattice/store";
-import type { DumpReply, DumpRequest } from "../gen/lattice/rows/v1/rows.ts";
+import type { DumpReply, DumpRequest, RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import type { JsonObject } from "../json.ts";
 import { BATCH_ROW_COUNT_MAX, REPLY_BYTES_MAX, TEXTS_BYTES_MAX } from "../limits.ts";
 import { byteCount } from "../names.ts";
 import { selectRows } from "../select/select.ts";
 import { selectionOf } from "../select/selection.ts";
 import { kindsOf } from "../state/catalog.ts";
-import { NOTHING } from "../state/indexes.ts";
+import { NOTHING } from "../state/keys.ts";
 import { rowMessage } from "../state/row-message.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 import { documentName } from "../text/document-name.ts";
@@ -19,7 +19,7 @@ import { shownTextsOf } from "./plain-row.ts";
 import type { Form } from "./table-editor.ts";
 
 export async function dump(
-  context: QueryContext<unknown>,
+  context: QueryContext<RowsOp>,
   { table, cursor }: DumpRequest,
 ): Promise<DumpReply> {
   const { read } = context;

@@ -1,10 +1,11 @@
 /** Explains the conflict of a field. Core; no I/O. */
 import { cutText, LatticeError, sizeText, utf8 } from "@lattice/model";
 import type { Contest, ContestResolution, QueryContext } from "@lattice/store";
-import { checkFieldName, checkRowId, checkTableName } from "../names.ts";
+import { checkFieldName, checkRowId, checkStoredName } from "../names.ts";
 import { fileOf, isFile, REMOVED } from "../state/content.ts";
 import { textOf, type RowName } from "../state/keys.ts";
 import { StoredRow, versionsOf } from "../state/stored-row.ts";
+import { tableCalled } from "./table-names.ts";
 
 const RULE =
   "a value wins over a removal that had not seen it. Among several values, the latest wins; if the times are " +
@@ -17,10 +18,11 @@ export function explain({ read }: QueryContext<unknown>, subject: Uint8Array): C
     /^([^/]+)\/(.+)\/([^/]+)$/.exec(textOf(subject.subarray(0, 1024))) ?? [];
   if (table === undefined)
     throw new LatticeError("invalid-argument", "name a field as TABLE/ID/FIELD, such as issues/a1/title");
-  checkTableName(table);
+  const name = { table: tableCalled(read, table), id };
+  checkStoredName(name.table);
   checkRowId(id);
   checkFieldName(field);
-  const row = new StoredRow(read, { table, id });
+  const row = new StoredRow(read, name);
   const versions = row.exists ? versionsOf(read, row, field) : [];
   return {
     heads: versions.map(({ head, content }) => ({

@@ -1,22 +1,24 @@
 /** People mistype names, and a node has no schema. So their methods accept only the names that rows have. Core; no I/O. */
 import { advice, didYouMean, LatticeError, reason } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
-import { checkTableName } from "../names.ts";
+import { checkStoredName } from "../names.ts";
 import type { Condition, Scalar } from "../query.ts";
+import { shownName, splitName } from "../rules.ts";
 import { BUILT_IN_FIELDS, orderedField, type Selection } from "../select/selection.ts";
-import { fieldsOf, kindsOf, rowCount, tableNames } from "../state/catalog.ts";
-import { kindOf } from "../state/indexes.ts";
-import { below, CELLS } from "../state/keys.ts";
+import { fieldsOf, isKnownTable, kindsOf, rowCount, tableNames } from "../state/catalog.ts";
+import { kindOf } from "../state/content.ts";
 
 const ALLOW = advice("field", "the option new", "new");
 
-/** A table whose rows are all deleted is still known. */
 export function assertTable(read: StateReader, table: string, { mayCreate = false } = {}): void {
-  checkTableName(table);
-  const [first] = read.table(CELLS).range({ ...below(table), limit: 1 });
-  if (first !== undefined) return;
-  const guess = didYouMean(table, tableNames(read));
-  const start = `there is no table "${table}"`;
+  checkStoredName(table);
+  if (isKnownTable(read, table)) return;
+  const names = tableNames(read);
+  const ruled = names.find((each) => splitName(each).name === splitName(table).name);
+  const guess = ruled
+    ? `; did you mean "${shownName(ruled)}"?`
+    : didYouMean(shownName(table), names.map(shownName));
+  const start = `there is no table "${shownName(table)}"`;
   throw new LatticeError(
     "not-found",
     mayCreate ? reason`${start}${guess || "."} To create it, pass ${ALLOW}` : start + guess,
@@ -30,7 +32,7 @@ export function assertField(read: StateReader, table: string, { field = "", mayC
     field,
     fieldsOf(read, table).map(({ name }) => name),
   );
-  const start = `"${table}" has no field "${field}"`;
+  const start = `"${shownName(table)}" has no field "${field}"`;
   throw new LatticeError(
     "invalid-argument",
     mayCreate ? reason`${start}${guess || "."} To add it, pass ${ALLOW}` : start + guess,

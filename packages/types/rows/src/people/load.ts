@@ -2,10 +2,10 @@
 import { counted, LatticeError } from "@lattice/model";
 import type { LoadReply, LoadRequest, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
-import { checkTableName } from "../names.ts";
+import { checkStoredName } from "../names.ts";
 import { RowDraft } from "../write/row-draft.ts";
-import { checkSize, rowBytes, type Context } from "../write/submit.ts";
-import { freshId, recordOf, type PlainRecord } from "./commands.ts";
+import { assertAllowed, checkSize, opOf, rowBytes, type Context } from "../write/submit.ts";
+import { freshId, idIn, recordOf, type PlainRecord } from "./commands.ts";
 import { TableEditor } from "./table-editor.ts";
 
 type NamedRecord = PlainRecord & { readonly id: string };
@@ -16,14 +16,14 @@ interface Batch {
 }
 
 export async function load(context: Context, request: LoadRequest): Promise<LoadReply> {
-  checkTableName(request.table);
+  checkStoredName(request.table);
   const records = await parse(context, request.rows);
   const editor = await TableEditor.open(context.read, request, records);
   const loader = new Loader(context, { table: request.table, editor, records });
   const checked = await loader.run(async () => await context.pause?.());
   if (request.dryRun) return checked;
   return await loader.run(async (rows) => {
-    if (rows.length > 0) await context.submit({ rows });
+    if (rows.length > 0) await context.submit(opOf(rows));
     await context.pause?.();
   });
 }
@@ -94,11 +94,16 @@ class Loader {
 
   #plan(at: number): RowWrite | undefined {
     const { id, createdMs, ...given } = this.#records[at]!;
-    const draft = new RowDraft(this.#context.read, { table: this.#table, id });
+    const draft = new RowDraft(this.#context.read, {
+      table: this.#table,
+      id: idIn(this.#context, this.#table, id),
+    });
     if (!draft.exists) draft.insert(createdMs);
     this.#editor.edit(draft, given);
     const write = draft.write();
-    if (write !== undefined) checkSize([write]);
+    if (write === undefined) return undefined;
+    checkSize([write]);
+    assertAllowed(this.#context, write);
     return write;
   }
 }

@@ -1,5 +1,5 @@
 /** The methods with which people read. */
-import { readRegister, readRegisters } from "@lattice/kvstore/internal";
+import { readRegister } from "@lattice/kvstore/internal";
 import { compareBytes, LatticeError } from "@lattice/model";
 import type { QueryContext } from "@lattice/store";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
@@ -16,15 +16,16 @@ import { checkFieldName, checkRowId } from "../names.ts";
 import { countRows, selectRows } from "../select/select.ts";
 import { selectionOf } from "../select/selection.ts";
 import { fieldsOf, rowCount, tableNames } from "../state/catalog.ts";
+import { readCells } from "../state/cells.ts";
 import { fileOf, isFile } from "../state/content.ts";
-import { NOTHING } from "../state/indexes.ts";
-import { below, CELLS, FIELD, textOf } from "../state/keys.ts";
+import { below, FIELD, NOTHING, textOf } from "../state/keys.ts";
 import { conflictOf } from "../state/row-message.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { decodeCursor, encodeCursor, invalidCursor } from "./cursor.ts";
 import { assertField, assertSelectable, assertTable } from "./known-names.ts";
 import { plainRow } from "./plain-row.ts";
+import { nameOfTable, tableCalled } from "./table-names.ts";
 
 type Context = QueryContext<v1.RowsOp>;
 
@@ -35,12 +36,14 @@ const ROWS_PER_TURN = 50;
 /** Beyond the size of a reply, the tables come without their fields. */
 export function tables({ read }: Context, { prefix }: v1.TablesRequest): v1.TablesReply {
   let bytes = 0;
-  const names = prefix.length > NAME_BYTES_MAX ? [] : tableNames(read, prefix);
+  const start = prefix.split("@")[0]!;
+  const all = start.length > NAME_BYTES_MAX ? [] : tableNames(read, start);
+  const names = all.filter((table) => nameOfTable(read, table).startsWith(prefix));
   return {
     tables: names.map((name) => {
       const own = bytes > 2 * REPLY_BYTES_MAX ? [] : fieldsOf(read, name);
       bytes += own.length * ENTRY_WEIGHT;
-      return { name, count: rowCount(read, name), fields: own };
+      return { name: nameOfTable(read, name), count: rowCount(read, name), fields: own };
     }),
   };
 }
@@ -89,8 +92,11 @@ export function download({ read }: Context, { table, id, field }: v1.DownloadReq
 
 /** Apps give `defaults`. They know their schema, and count tables and fields that have no rows yet. */
 export async function count(context: Context, request: v1.CountRequest): Promise<v1.CountReply> {
-  const selection = selectionOf(request);
-  if (request.defaults === "") assertSelectable(context.read, selection);
+  const isOfPeople = request.defaults === "";
+  const selection = selectionOf(
+    isOfPeople ? { ...request, table: tableCalled(context.read, request.table) } : request,
+  );
+  if (isOfPeople) assertSelectable(context.read, selection);
   return { count: await countRows(context, selection) };
 }
 
@@ -107,7 +113,7 @@ export function conflicts(
     (cursor.length > KEY_BYTES_MAX || compareBytes(cursor, gte) < 0 || compareBytes(cursor, lt) >= 0)
   )
     throw invalidCursor();
-  const registers = readRegisters(read, CELLS);
+  const registers = readCells(read);
   const found: v1.RowConflict[] = [];
   let [bytes, cost] = [0, 0];
   let row: StoredRow | undefined;
@@ -125,7 +131,7 @@ export function conflicts(
     if (!row.exists || row.sets.has(field)) continue;
     const conflict = conflictOf(read, row, { field, bytesMax: CONFLICTS_BYTES_MAX });
     bytes += conflict.bytes;
-    found.push({ table: name, id, ...conflict.message });
+    found.push({ table: nameOfTable(read, name), id, ...conflict.message });
   }
   return { conflicts: found, next: NOTHING, partial: false, conflicted: found.length > 0 };
 }

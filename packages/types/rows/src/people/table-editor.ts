@@ -3,13 +3,10 @@ import { LatticeError } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import { PART_BYTES_MAX } from "@lattice/yjs/internal";
 import type { Json } from "../query.ts";
-import { FieldIndex, spanOf } from "../select/field-index.ts";
 import { kindsOf } from "../state/catalog.ts";
-import { isValue, REMOVED } from "../state/content.ts";
-import { kindOf } from "../state/indexes.ts";
-import { RANK } from "../state/sort-key.ts";
+import { isValue, kindOf, REMOVED } from "../state/content.ts";
 import { StoredRow } from "../state/stored-row.ts";
-import { documentName, hasTexts } from "../text/document-name.ts";
+import { documentName, documentsOf, generationOf, hasTexts } from "../text/document-name.ts";
 import { loadEditing, type Editing } from "../text/load-editing.ts";
 import { contentsOf, elementOf, type Given } from "../write/contents.ts";
 import type { RowDraft } from "../write/row-draft.ts";
@@ -94,8 +91,10 @@ export class TableEditor {
       throw new LatticeError("conflict", `"${field}" has just become a rich text: try again`);
     const { table, id } = draft.stored;
     const { generation } = draft;
-    const [other] = new FieldIndex(this.#read, { table, field }).entries([spanOf(RANK.text)]);
-    const sample = other && documentName(new StoredRow(this.#read, { table, id: other.id }), field);
+    const sample = Iterator.from(documentsOf(this.#read, table, field)).find((each) => {
+      const row = new StoredRow(this.#read, generationOf(each));
+      return row.exists && row.generation === generationOf(each).generation;
+    });
     const name = documentName({ table, id, generation }, field);
     const update = this.#editing.replacement(this.#read, {
       name,

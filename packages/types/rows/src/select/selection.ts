@@ -3,7 +3,7 @@ import { didYouMean, LatticeError } from "@lattice/model";
 import type { Query } from "../gen/lattice/rows/v1/rows.ts";
 import { isObject, parseObject } from "../json.ts";
 import { CHOICE_COUNT_MAX, CONDITION_COUNT_MAX, ORDER_COUNT_MAX } from "../limits.ts";
-import { checkFieldName, checkTableName } from "../names.ts";
+import { checkFieldName, checkStoredName } from "../names.ts";
 import type { FieldReader, Json, Where } from "../query.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 
@@ -41,13 +41,14 @@ const OPERATORS = new Map<string, Operand>([
   ["lte", BOUND],
   ["has", SCALAR],
   ["contains", ["a text", (part) => typeof part === "string"]],
+  ["search", ["a text", (part) => typeof part === "string"]],
 ]);
 
 export const BUILT_IN_FIELDS: readonly string[] = ["id", "$created", "$updated"];
 
 export function selectionOf(query: Partial<Query> & Pick<Query, "table">): Selection {
   const { table, orderBy = [], limit = 0 } = query;
-  checkTableName(table);
+  checkStoredName(table);
   const where = parseObject(query.where ?? "", "where");
   if (orderBy.length > ORDER_COUNT_MAX || Object.keys(where).length > CONDITION_COUNT_MAX)
     throw new LatticeError(
@@ -71,7 +72,7 @@ export function orderedField(order: string): string {
   return order.startsWith("-") ? order.slice(1) : order;
 }
 
-export function readerOf(row: StoredRow, { defaults }: Selection): FieldReader {
+export function readerOf(row: Pick<StoredRow, "value">, { defaults }: Selection): FieldReader {
   return (name) => {
     const value = row.value(name);
     return value === undefined ? defaults.get(name) : value;

@@ -1,15 +1,16 @@
 /** The ops of core:rows. Core; no I/O. */
 import { applyCutWrite, applyWrite, openRegisters } from "@lattice/kvstore/internal";
-import { compareBytes, utf8 } from "@lattice/model";
+import { utf8 } from "@lattice/model";
 import { Refusal, type Op, type Seeing, type StateTx } from "@lattice/store";
 import * as documents from "@lattice/yjs/internal";
 import type { Birth, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { documentOpOf } from "../text/document-name.ts";
+import { OpenRecord, RECORD_LAYOUT, withCells } from "./cells.ts";
 import { refusalOfOp } from "./check-op.ts";
 import { fileContent, REMOVED } from "./content.ts";
-import { entriesOf, IndexWriter, NOTHING } from "./indexes.ts";
-import { BIRTH, cellKey, cellOf, CELLS, ELEMENTS, EXISTENCE, rowKey } from "./keys.ts";
-import { isWritten, StoredRow, type Cell } from "./stored-row.ts";
+import { entriesOf, IndexWriter } from "./indexes.ts";
+import { BIRTH, cellKey, cellOf, CELLS, ELEMENTS, EXISTENCE, NOTHING, rowKey, TEXTS } from "./keys.ts";
+import { StoredRow } from "./stored-row.ts";
 
 type Write = Op<RowsOp> & Seeing;
 
@@ -27,21 +28,17 @@ function applyRows(tx: StateTx, op: Write, isCut: boolean): string[] {
   if (refusal !== undefined) throw new Refusal(refusal);
   const { rows } = op.payload;
   // A range is slow after a write to its table, so all reads come before the writes or after them.
-  const before = rows.map((row) => (isWritten(tx, row) ? entriesOf(tx, new StoredRow(tx, row)) : undefined));
-  const cells = rows.map((row) => applyRow(tx, row, { op, isCut }));
+  const before = rows.map((row) => entriesOf(tx, new StoredRow(tx, row)));
+  for (const row of rows) applyRow(tx, row, { op, isCut });
   const indexes = new IndexWriter(tx);
-  for (const [at, row] of rows.entries()) {
-    const all = before[at] === undefined ? cells[at]!.sort(([a], [b]) => compareBytes(a, b)) : undefined;
-    indexes.replace(before[at], entriesOf(tx, new StoredRow(tx, row, all)));
-  }
+  for (const [at, row] of rows.entries()) indexes.replace(entriesOf(tx, new StoredRow(tx, row)), before[at]);
   indexes.finish();
   return rows.map(rowKey);
 }
 
-/** Returns the registers that it has written. A new row has no others. */
-function applyRow(tx: StateTx, row: RowWrite, { op, isCut }: { op: Write; isCut: boolean }): Cell[] {
-  const registers = openRegisters(tx, CELLS);
-  const cells: Cell[] = [];
+function applyRow(tx: StateTx, row: RowWrite, { op, isCut }: { op: Write; isCut: boolean }): void {
+  const record = op.layout === RECORD_LAYOUT ? new OpenRecord(tx, cellKey(row, "")) : undefined;
+  const registers = openRegisters(record ? withCells(tx, record) : tx, CELLS);
   const write = (key: Uint8Array, content: string, { supersedes }: Pick<RowWrite, "supersedes">) => {
     const head = {
       id: op.id,
@@ -49,9 +46,7 @@ function applyRow(tx: StateTx, row: RowWrite, { op, isCut }: { op: Write; isCut:
       value: content === REMOVED ? undefined : utf8(content),
       supersedes,
     };
-    const { after } = (isCut ? applyCutWrite : applyWrite)(registers, key, head);
-    if (after !== undefined) cells.push([key, after]);
-    return after;
+    return (isCut ? applyCutWrite : applyWrite)(registers, key, head).after;
   };
   write(cellKey(row, EXISTENCE), row.isDeleted ? REMOVED : String(op.seq), row);
   if (row.birth !== undefined) write(cellKey(row, BIRTH), birthContent(row.birth), row.birth);
@@ -62,21 +57,27 @@ function applyRow(tx: StateTx, row: RowWrite, { op, isCut }: { op: Write; isCut:
     if (after?.shown.value === undefined) tx.table(ELEMENTS).delete(key);
     else tx.table(ELEMENTS).put(key, NOTHING);
   }
-  for (const text of row.texts)
-    (isCut ? documents.applyCut : documents.apply)(tx, { ...op, payload: documentOpOf(row, text) });
-  return cells;
+  record?.save();
+  for (const text of row.texts) {
+    const payload = documentOpOf(row, text);
+    (isCut ? documents.applyCut : documents.apply)(tx, { ...op, payload });
+    // A document that has had an update never loses its last.
+    if (tx.table(documents.UPDATES).has(documents.keyOf(payload.name, op.id)))
+      tx.table(TEXTS).put(utf8(payload.name), NOTHING);
+  }
 }
 
 function birthContent({ generation, createdMs }: Birth): string {
   return createdMs === undefined ? String(generation) : `${generation} ${createdMs}`;
 }
 
-export function replaceIds({ rows }: RowsOp, newIdOf: (id: Uint8Array) => Uint8Array): RowsOp {
+export function replaceIds({ rows, hasRules }: RowsOp, newIdOf: (id: Uint8Array) => Uint8Array): RowsOp {
   const renamed = <Part extends Pick<RowWrite, "supersedes">>(part: Part): Part => ({
     ...part,
     supersedes: part.supersedes.map(newIdOf),
   });
   return {
+    ...(hasRules && { hasRules }),
     rows: rows.map((row) => ({
       ...renamed(row),
       ...(row.birth && { birth: renamed(row.birth) }),

@@ -3,8 +3,17 @@ import { readSeqBe, utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { Field } from "../gen/lattice/rows/v1/rows.ts";
 import { NAME_COUNT_MAX } from "../limits.ts";
-import { COUNTS, NOTHING } from "./indexes.ts";
-import { below, rowNameOf, textOf } from "./keys.ts";
+import { below, CELLS, NOTHING, rowNameOf, textOf } from "./keys.ts";
+
+export const COUNTS = "counts";
+/** Counts the ids with letters from U+D800 on. Keys sort those in another order than queries do. */
+export const WIDE_IDS = "$wide";
+
+/** A table whose rows are all deleted is still known. */
+export function isKnownTable(read: StateReader, table: string): boolean {
+  const [first] = read.table(CELLS).range({ ...below(table), limit: 1 });
+  return first !== undefined;
+}
 
 export function rowCount(read: StateReader, table: string): number {
   return readSeqBe(read.table(COUNTS).get(utf8(`${table}\0id\0string`)) ?? NOTHING);
@@ -25,7 +34,7 @@ export function fieldsOf(read: StateReader, table: string): Field[] {
   return Array.from(read.table(COUNTS).range({ ...below(table), limit: NAME_COUNT_MAX }), ([key, count]) => {
     const [, name = "", kind = ""] = textOf(key).split("\0");
     return { name, kind, count: readSeqBe(count) };
-  }).filter(({ name }) => name !== "id");
+  }).filter(({ name }) => name !== "id" && name !== WIDE_IDS);
 }
 
 export function tableNames(read: StateReader, prefix = ""): string[] {

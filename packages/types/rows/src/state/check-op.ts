@@ -5,13 +5,14 @@ import type { CellWrite, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts
 import { isCanonical } from "../json.ts";
 import { ELEMENT_BYTES_MAX, TIME_MS_MAX, VALUE_BYTES_MAX } from "../limits.ts";
 import { byteCount, fieldProblem, idProblem, tableProblem } from "../names.ts";
+import { splitName } from "../rules.ts";
 import { fileProblem, PRESENT } from "./content.ts";
 import { cellOf, rowKey } from "./keys.ts";
 
-export function refusalOfOp(id: IntentionId, { rows }: RowsOp): string | undefined {
+export function refusalOfOp(id: IntentionId, { rows, hasRules = false }: RowsOp): string | undefined {
   if (rows.length === 0) return "it writes nothing";
   if (repeats(rows, rowKey)) return "it writes a row twice";
-  return firstOf(rows, (row) => rowProblem(id, row));
+  return firstOf(rows, (row) => tableRefusal(row, hasRules) ?? rowProblem(id, row));
 }
 
 export function isTime(ms: number): boolean {
@@ -22,10 +23,16 @@ export function isElement(json: string): boolean {
   return !"[{n".includes(json[0]!) && byteCount(json) <= ELEMENT_BYTES_MAX && isCanonical(json);
 }
 
+/** The problems of names quote them, which older and newer engines might do differently. */
+function tableRefusal({ table, texts }: RowWrite, hasRules: boolean): string | undefined {
+  const { name, rule } = hasRules ? splitName(table) : { name: table, rule: undefined };
+  if (tableProblem(name) !== undefined) return "the name of a table is invalid";
+  // A cut edit could blank the letters that the author types next.
+  return rule !== undefined && texts.length > 0 ? "a table with a rule has no rich texts" : undefined;
+}
+
 function rowProblem(id: IntentionId, row: RowWrite): string | undefined {
   const { birth, cells, texts } = row;
-  // The problems of names quote them, which older and newer engines might do differently.
-  if (tableProblem(row.table) !== undefined) return "the name of a table is invalid";
   if (idProblem(row.id) !== undefined) return "the id of a row is invalid";
   if (firstOf([...cells, ...texts], ({ field }) => fieldProblem(field)) !== undefined)
     return "the name of a field is invalid";

@@ -26,7 +26,27 @@ export function isValue(content: string): boolean {
   return content !== REMOVED && !isFile(content);
 }
 
+const KINDS: Readonly<Record<string, string>> = {
+  '"': "string",
+  "[": "array",
+  "{": "object",
+  t: "boolean",
+  f: "boolean",
+  n: "null",
+  [FILE_MARK]: "file",
+};
+
+/** Requires a content that is not a removal. */
+export function kindOfContent(content: string): string {
+  return KINDS[content[0]!] ?? "number";
+}
+
+export function kindOf(value: Json): string {
+  return value === null ? "null" : Array.isArray(value) ? "array" : typeof value;
+}
+
 export function valueOf(content: string): Json {
+  if (content[0] === '"' && !content.includes("\\")) return content.slice(1, -1);
   try {
     return JSON.parse(content) as Json;
   } catch (error) {

@@ -1,6 +1,7 @@
 /**
  * The registers of a row. They lie side by side, so one range reads the row. Core; no I/O.
  *
+ *   table 0 id 0                      → in layout 2: a record, which holds most of the next three; see record.ts
  *   table 0 id 0 "a"                  → the sequence number of the write; a removal deletes the row
  *   table 0 id 0 "b"                  → generation, and the time of creation if it is not that of the write
  *   table 0 id 0 "f" field            → content; see content.ts
@@ -16,6 +17,11 @@ import type { StateRange } from "@lattice/store";
 export const CELLS = "cells";
 /** An index: the keys of the elements that sets have now, so that readers need not skip the removed ones. */
 export const ELEMENTS = "elements";
+
+/** An index: the names of the rich texts, so that readers need not skip their updates. */
+export const TEXTS = "texts";
+
+export const NOTHING: Uint8Array = new Uint8Array();
 
 export const EXISTENCE = "a";
 export const BIRTH = "b";
@@ -54,7 +60,16 @@ export function cellOf({
 }
 
 export function isElementKey(key: Uint8Array): boolean {
-  return textOf(key).split("\0")[2]![0] === ELEMENT;
+  return key[cellAt(key)] === ELEMENT.charCodeAt(0);
+}
+
+export function isRecordKey(key: Uint8Array): boolean {
+  return key.at(-1) === 0;
+}
+
+/** Where the key of the record ends, and the name of the cell begins. */
+export function cellAt(key: Uint8Array): number {
+  return key.indexOf(0, key.indexOf(0) + 1) + 1;
 }
 
 /** The keys that continue `start` with a zero. */
@@ -66,11 +81,11 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 /** A decoder is slower for shorter texts. */
 const SHORT_BYTES = 12;
 
-export function textOf(bytes: Uint8Array, from = 0): string {
-  if (bytes.length - from <= SHORT_BYTES) {
+export function textOf(bytes: Uint8Array, from = 0, to: number = bytes.length): string {
+  if (to - from <= SHORT_BYTES) {
     let text = "";
-    for (let at = from; at < bytes.length && bytes[at]! < 0x80; at++) text += String.fromCharCode(bytes[at]!);
-    if (text.length === bytes.length - from) return text;
+    for (let at = from; at < to && bytes[at]! < 0x80; at++) text += String.fromCharCode(bytes[at]!);
+    if (text.length === to - from) return text;
   }
-  return decoder.decode(from === 0 ? bytes : bytes.subarray(from));
+  return decoder.decode(to - from === bytes.length ? bytes : bytes.subarray(from, to));
 }

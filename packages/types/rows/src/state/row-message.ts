@@ -1,11 +1,12 @@
 /** A row as replies have it. Core; no I/O. */
-import { readHeads, readRegisters, type Head } from "@lattice/kvstore/internal";
+import { readHeads, type Head } from "@lattice/kvstore/internal";
 import { bytesKey } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { Conflict, FieldWrite, FileField, Row, Tip, Version } from "../gen/lattice/rows/v1/rows.ts";
 import { CONFLICTS_BYTES_MAX, ENTRY_WEIGHT, TIP_COUNT_MAX } from "../limits.ts";
+import { readCells } from "./cells.ts";
 import { contentFields, contentOf, fileOf, isFile, REMOVED } from "./content.ts";
-import { cellKey, CELLS, EXISTENCE, type RowName } from "./keys.ts";
+import { cellKey, EXISTENCE, type RowName } from "./keys.ts";
 import { timeOf, versionsOf, type StoredRow } from "./stored-row.ts";
 
 export interface Sized<Message> {
@@ -84,9 +85,7 @@ export function conflictOf(
 function tipsOf(read: StateReader, row: StoredRow): Tip[] {
   const { winner, loserCount } = row.existence!;
   const heads: readonly Head[] =
-    loserCount === 0
-      ? [winner]
-      : readHeads(readRegisters(read, CELLS), cellKey(row, EXISTENCE), TIP_COUNT_MAX);
+    loserCount === 0 ? [winner] : readHeads(readCells(read), cellKey(row, EXISTENCE), TIP_COUNT_MAX);
   return heads
     .filter(({ value }) => value !== undefined)
     .map((head) => ({ author: head.author, seq: Number(contentOf(head)) }));

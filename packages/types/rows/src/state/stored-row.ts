@@ -2,29 +2,35 @@
 import {
   rangeRegisters,
   readHeads,
+  readRegister,
   readRegisters,
+  toRegister,
   type Head,
   type Register,
+  type RegisterReader,
 } from "@lattice/kvstore/internal";
-import type { IntentionId } from "@lattice/model";
-import type { StateReader } from "@lattice/store";
-import { ENTRY_WEIGHT, READ_WEIGHT_MAX, VERSION_COUNT_MAX } from "../limits.ts";
+import { concatBytes, type IntentionId } from "@lattice/model";
+import { damagedState, type StateReader } from "@lattice/store";
+import { ENTRY_WEIGHT, READ_WEIGHT_MAX, RECORD_CELL_COUNT_MAX, VERSION_COUNT_MAX } from "../limits.ts";
 import { compareValues, type Json } from "../query.ts";
+import { readCells } from "./cells.ts";
 import { contentOf, isValue, valueOf } from "./content.ts";
 import {
   below,
   BIRTH,
+  cellAt,
   cellKey,
   cellOf,
   CELLS,
-  ELEMENT,
   ELEMENTS,
   EXISTENCE,
+  isElementKey,
+  NOTHING,
   rowKey,
-  rowNameOf,
   textOf,
   type RowName,
 } from "./keys.ts";
+import { decodeRecord } from "./record.ts";
 
 export interface StoredField {
   readonly content: string;
@@ -36,16 +42,12 @@ export interface StoredVersion {
   readonly content: string;
 }
 
-export type Cell = readonly [key: Uint8Array, register: Register];
-
 /** A row that exists, is deleted, or was never written. */
 export class StoredRow implements RowName {
   readonly table: string;
   readonly id: string;
-  /** Undefined if the row was never written. */
-  readonly existence: Register | undefined;
-  /** Also undefined if a revocation has cut the insertion, and another member has edited the row. */
-  readonly birth: Register | undefined;
+  #existence: Register | undefined;
+  #birth: Register | undefined;
   /** Includes removed fields. A set with elements hides a field of the same name. */
   readonly fields = new Map<string, StoredField>();
   /** The JSON of the elements. */
@@ -55,23 +57,34 @@ export class StoredRow implements RowName {
   #entryCount = 0;
   #weight = 0;
 
-  /** `cells` saves reading the registers, if the caller has all of them in order. */
-  constructor(read: StateReader, { table, id }: RowName, cells?: readonly Cell[]) {
+  /** `record` saves reading that, if the caller has it. */
+  constructor(read: StateReader, { table, id }: RowName, record?: Uint8Array) {
     this.table = table;
     this.id = id;
-    const range = below(rowKey(this));
-    const cellAt = range.gte.length;
-    for (const [key, register] of cells ?? rangeRegisters(readRegisters(read, CELLS), range)) {
-      const kind = String.fromCharCode(key[cellAt]!);
-      if (kind === EXISTENCE) this.existence = register;
-      else if (kind === BIRTH) this.birth = register;
-      else if (kind === ELEMENT) {
-        this.#readElements(read.table(ELEMENTS).range(range), cellAt + 1);
-        break;
-      } else if (this.#takes(key.length - cellAt - 1, register.shown.value?.length ?? 0))
-        this.fields.set(textOf(key, cellAt + 1), { content: contentOf(register.shown), register });
-      else break;
+    const start = cellKey(this, "");
+    const stored = record ?? read.table(CELLS).get(start);
+    if (stored === undefined && !read.table(CELLS).has(cellKey(this, EXISTENCE))) return;
+    const { cells = [], hasElements = false } = stored === undefined ? {} : decodeRecord(stored);
+    const registers = readRegisters(read, CELLS);
+    for (const { name, row } of cells) {
+      const key = row?.loserCount === 0 ? start : concatBytes(start, name);
+      const register = row === undefined ? readRegister(registers, key) : toRegister(registers, key, row);
+      if (register === undefined) throw damagedState("a record lists a missing cell");
+      if (!this.#add(name, register)) return;
     }
+    const hasAll = stored !== undefined && cells.length < RECORD_CELL_COUNT_MAX;
+    if (hasAll ? hasElements : this.#addLoose(registers, concatBytes(start, cells.at(-1)?.name ?? NOTHING)))
+      this.#addElements(read.table(ELEMENTS).range(below(rowKey(this))), start.length + 1);
+  }
+
+  /** Undefined if the row was never written. */
+  get existence(): Register | undefined {
+    return this.#existence;
+  }
+
+  /** Also undefined if a revocation has cut the insertion, and another member has edited the row. */
+  get birth(): Register | undefined {
+    return this.#birth;
   }
 
   get exists(): boolean {
@@ -98,7 +111,7 @@ export class StoredRow implements RowName {
 
   /** The work of reading it; see `TURN_COST_MAX`. */
   get cost(): number {
-    return 10 + Math.ceil(this.#weight / 64);
+    return 2 + Math.ceil(this.#weight / 256);
   }
 
   get generation(): number {
@@ -130,7 +143,26 @@ export class StoredRow implements RowName {
     return content !== undefined && isValue(content) ? valueOf(content) : undefined;
   }
 
-  #readElements(keys: Iterable<readonly [Uint8Array, Uint8Array]>, fieldAt: number): void {
+  /** Returns false if the row is cropped here. */
+  #add(name: Uint8Array, register: Register): boolean {
+    const kind = String.fromCharCode(name[0]!);
+    if (kind === EXISTENCE) this.#existence = register;
+    else if (kind === BIRTH) this.#birth = register;
+    else if (!this.#takes(name.length - 1, register.shown.value?.length ?? 0)) return false;
+    else this.fields.set(textOf(name, 1), { content: contentOf(register.shown), register });
+    return true;
+  }
+
+  /** Adds the cells after a key. Returns whether elements follow them. */
+  #addLoose(registers: RegisterReader, gt: Uint8Array): boolean {
+    for (const [key, register] of rangeRegisters(registers, { gt, lt: below(rowKey(this)).lt })) {
+      if (isElementKey(key)) return true;
+      if (!this.#add(key.subarray(cellAt(gt)), register)) break;
+    }
+    return false;
+  }
+
+  #addElements(keys: Iterable<readonly [Uint8Array, Uint8Array]>, fieldAt: number): void {
     for (const [key] of keys) {
       const fieldBytes = key.indexOf(0, fieldAt) - fieldAt;
       if (!this.#takes(fieldBytes, key.length - fieldAt - fieldBytes - 1)) return;
@@ -152,30 +184,10 @@ export class StoredRow implements RowName {
   }
 }
 
-/** Cheaper than reading the row. */
-export function isWritten(read: StateReader, row: RowName): boolean {
-  return read.table(CELLS).has(cellKey(row, EXISTENCE));
-}
-
-/** Yields the rows that were ever written, deleted ones too, in the order of their keys. It keeps no range open. */
-export function* allRows(read: StateReader, from?: Uint8Array): Iterable<StoredRow> {
-  for (let gte = from; ;) {
-    const [first] = read.table(CELLS).range({ ...(gte && { gte }), limit: 1 });
-    if (first === undefined) return;
-    const name = rowNameOf(textOf(first[0]));
-    gte = below(rowKey(name)).lt;
-    yield new StoredRow(read, name);
-  }
-}
-
 /** Returns the heads of a field whose contents differ, the shown one first. */
 export function versionsOf(read: StateReader, row: RowName, field: string): StoredVersion[] {
   const versions = new Map<string, StoredVersion>();
-  for (const head of readHeads(
-    readRegisters(read, CELLS),
-    cellKey(row, cellOf({ field })),
-    VERSION_COUNT_MAX,
-  )) {
+  for (const head of readHeads(readCells(read), cellKey(row, cellOf({ field })), VERSION_COUNT_MAX)) {
     const content = contentOf(head);
     if (!versions.has(content)) versions.set(content, { head, content });
   }

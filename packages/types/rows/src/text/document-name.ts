@@ -4,10 +4,10 @@
  */
 import { utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
-import { namesFrom, UPDATES, type DocumentOp } from "@lattice/yjs/internal";
+import { UPDATES, type DocumentOp } from "@lattice/yjs/internal";
 import type { TextWrite } from "../gen/lattice/rows/v1/rows.ts";
-import { TEXT_COUNT_MAX } from "../limits.ts";
-import { below, type RowName } from "../state/keys.ts";
+import { NAME_COUNT_MAX, TEXT_COUNT_MAX } from "../limits.ts";
+import { below, textOf, TEXTS, type RowName } from "../state/keys.ts";
 
 export interface Generation extends RowName {
   readonly generation: number;
@@ -39,13 +39,23 @@ export function hasTexts(read: StateReader): boolean {
 }
 
 export function textFieldsOf(read: StateReader, row: Generation): string[] {
-  const fields: string[] = [];
-  if (!hasTexts(read)) return fields;
-  const start = documentName(row, "");
-  for (const name of namesFrom(read, utf8(start))) {
-    if (!name.startsWith(start) || fields.push(name.slice(start.length)) === TEXT_COUNT_MAX) break;
-  }
-  return fields;
+  if (!hasTexts(read)) return [];
+  const range = namesWithin(`${row.table}\t${row.id}\t${row.generation}`);
+  const names = read.table(TEXTS).range({ ...range, limit: TEXT_COUNT_MAX });
+  return Array.from(names, ([key]) => textOf(key, range.gte.length));
+}
+
+/** Yields the first documents of a table that belong to a field. */
+export function* documentsOf(read: StateReader, table: string, field: string): Iterable<string> {
+  const keys = [...read.table(TEXTS).range({ ...namesWithin(table), limit: NAME_COUNT_MAX })];
+  for (const [key] of keys) if (textOf(key).endsWith(`\t${field}`)) yield textOf(key);
+}
+
+function namesWithin(start: string): { gte: Uint8Array; lt: Uint8Array } {
+  return {
+    gte: utf8(`${start}\t`),
+    lt: utf8(`${start}\n`),
+  };
 }
 
 /** The id of the last write of each rich text of a row. */

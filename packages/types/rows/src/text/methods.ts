@@ -14,7 +14,7 @@ import { TEXT_COUNT_MAX } from "../limits.ts";
 import { checkFieldName } from "../names.ts";
 import { rowKey, type RowName } from "../state/keys.ts";
 import { RowDraft } from "../write/row-draft.ts";
-import type { Context } from "../write/submit.ts";
+import { opOf, type Context } from "../write/submit.ts";
 import { documentName, documentOpOf, textFieldsOf, textWriteOf } from "./document-name.ts";
 
 type Place = RowName & { readonly field: string };
@@ -30,7 +30,7 @@ export async function pushText(context: Context, request: PushTextRequest): Prom
   const submit = (op: DocumentOp) => {
     const next = new RowDraft(read, request);
     next.addText(textWriteOf(op));
-    return context.submit({ rows: [next.write()!] });
+    return context.submit(opOf([next.write()!]));
   };
   await push(
     { ...forDocuments(context), author, role, submit },

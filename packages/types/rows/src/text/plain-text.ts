@@ -3,8 +3,8 @@ import type { StateReader } from "@lattice/store";
 import { readDocument } from "@lattice/yjs/internal/editing";
 import * as Y from "yjs";
 
-const TEXT = "text";
-const FRAGMENT = "default";
+export const TEXT = "text";
+export const FRAGMENT = "default";
 
 export interface Replacement {
   readonly name: string;
@@ -82,7 +82,7 @@ function paragraphOf(line: string): Y.XmlElement {
 }
 
 /** Counts the equal items at the start, and then those at the end. */
-function commonEnds(a: readonly unknown[], b: readonly unknown[]): [start: number, end: number] {
+export function commonEnds(a: readonly unknown[], b: readonly unknown[]): [start: number, end: number] {
   const length = Math.min(a.length, b.length);
   let [start, end] = [0, 0];
   while (start < length && a[start] === b[start]) start++;

@@ -6,16 +6,16 @@
  */
 import {
   HEAD_COUNT_MAX,
-  rangeRegisters,
   readHeads,
   readRegister,
-  readRegisters,
+  toRegister,
   type Register,
 } from "@lattice/kvstore/internal";
 import type { StateReader } from "@lattice/store";
 import { namesFrom } from "@lattice/yjs/internal";
 import type { CellWrite, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { WRITE_BYTES_MAX } from "../limits.ts";
+import { cellsIn, readCells } from "../state/cells.ts";
 import {
   cellKey,
   CELLS,
@@ -30,14 +30,14 @@ import {
 import { StoredRow } from "../state/stored-row.ts";
 import { generationOf, hasTexts, textWriteOf } from "../text/document-name.ts";
 import { loadEditing } from "../text/load-editing.ts";
-import { rowBytes, type Context } from "./submit.ts";
+import { opOf, rowBytes, type Context } from "./submit.ts";
 
-const STEP_CELL_COUNT = 1000;
+const STEP_ENTRY_COUNT = 1000;
 
 export async function forget(context: Context): Promise<void> {
   for (let after: Uint8Array | undefined = new Uint8Array(); after !== undefined; await context.pause?.()) {
     const step = planStep(context.read, after);
-    if (step.rows.length > 0) await context.submit({ rows: step.rows });
+    if (step.rows.length > 0) await context.submit(opOf(step.rows));
     after = step.last;
   }
   if (hasTexts(context.read)) await forgetTexts(context);
@@ -46,18 +46,22 @@ export async function forget(context: Context): Promise<void> {
 /** `last` is undefined after the last step. */
 function planStep(read: StateReader, after: Uint8Array): { rows: RowWrite[]; last: Uint8Array | undefined } {
   const rows: RowWrite[] = [];
-  const range = { ...(after.length > 0 && { gt: after }), limit: STEP_CELL_COUNT };
+  const range = { ...(after.length > 0 && { gt: after }), limit: STEP_ENTRY_COUNT };
   let last: Uint8Array | undefined;
   let bytes = 0;
-  for (const [key, register] of rangeRegisters(readRegisters(read, CELLS), range)) {
-    last = key.slice();
-    const row = rowNameOf(textOf(key));
-    const cell = removalOf(read, { row, key, register });
-    if (cell === undefined) continue;
-    if (rows.length === 0 || rowKey(rows.at(-1)!) !== rowKey(row)) rows.push(neutralWrite(row));
-    rows.at(-1)!.cells.push(cell);
-    bytes += rowBytes({ ...neutralWrite(row), cells: [cell] });
-    if (bytes > WRITE_BYTES_MAX / 2) break;
+  for (const [at, value] of read.table(CELLS).range(range)) {
+    const row = rowNameOf(textOf(at));
+    const exists = readRegister(readCells(read), cellKey(row, EXISTENCE))?.shown.value !== undefined;
+    for (const [key, stored] of cellsIn(at, value)) {
+      // The next step finds the other cells of this record.
+      if (bytes > WRITE_BYTES_MAX / 2) return { rows, last: last ?? after };
+      const cell = removalOf(read, { exists, key, register: toRegister(readCells(read), key, stored) });
+      if (cell === undefined) continue;
+      if (rows.length === 0 || rowKey(rows.at(-1)!) !== rowKey(row)) rows.push(neutralWrite(row));
+      rows.at(-1)!.cells.push(cell);
+      bytes += rowBytes({ ...neutralWrite(row), cells: [cell] });
+    }
+    last = at.slice();
   }
   return { rows, last };
 }
@@ -65,17 +69,13 @@ function planStep(read: StateReader, after: Uint8Array): { rows: RowWrite[]; las
 /** The key of an element is its text, and a snapshot drops it only if a single removal is left. */
 function removalOf(
   read: StateReader,
-  { row, key, register }: { row: RowName; key: Uint8Array; register: Register },
+  { exists, key, register }: { exists: boolean; key: Uint8Array; register: Register },
 ): CellWrite | undefined {
-  const registers = readRegisters(read, CELLS);
   const [, , cell = "", element = ""] = textOf(key).split("\0");
   if (!cell.startsWith(FIELD) && !cell.startsWith(ELEMENT)) return undefined;
-  const isLeftOver =
-    register.shown.value === undefined
-      ? element !== "" && register.loserCount > 0
-      : readRegister(registers, cellKey(row, EXISTENCE))?.shown.value === undefined;
+  const isLeftOver = register.shown.value === undefined ? element !== "" && register.loserCount > 0 : !exists;
   if (!isLeftOver) return undefined;
-  const supersedes = readHeads(registers, key, HEAD_COUNT_MAX).map(({ id }) => id);
+  const supersedes = readHeads(readCells(read), key, HEAD_COUNT_MAX).map(({ id }) => id);
   return { field: cell.slice(1), element, value: "", supersedes };
 }
 
@@ -88,7 +88,7 @@ async function forgetTexts(context: Context): Promise<void> {
     const isShown = row.exists && row.generation === place.generation;
     const ops = (isShown ? withoutDeletedText : withoutAnyText)(read, name);
     await Promise.all(
-      ops.map(async (op) => context.submit({ rows: [{ ...neutralWrite(place), texts: [textWriteOf(op)] }] })),
+      ops.map(async (op) => context.submit(opOf([{ ...neutralWrite(place), texts: [textWriteOf(op)] }]))),
     );
     await context.pause?.();
   }

@@ -1,21 +1,17 @@
 /** A row while a command changes it. Only the difference from the stored row is written. Core; no I/O. */
-import {
-  HEAD_COUNT_MAX,
-  readHeads,
-  readRegister,
-  readRegisters,
-  type Register,
-} from "@lattice/kvstore/internal";
+import { HEAD_COUNT_MAX, readHeads, readRegister, type Register } from "@lattice/kvstore/internal";
 import { LatticeError, sizeText } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { CellWrite, FileField, RowWrite, TextWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { ROW_BYTES_MAX, ROW_ENTRY_COUNT_MAX } from "../limits.ts";
-import { byteCount, checkRowId, checkTableName } from "../names.ts";
+import { byteCount, checkRowId, checkStoredName } from "../names.ts";
 import type { Json } from "../query.ts";
+import { hasRule, shownName } from "../rules.ts";
+import { readCells } from "../state/cells.ts";
 import { isElement } from "../state/check-op.ts";
 import { contentFields, contentOf, fileOf, isFile, PRESENT, REMOVED, valueOf } from "../state/content.ts";
-import { BIRTH, cellKey, cellOf, CELLS, EXISTENCE, type RowName } from "../state/keys.ts";
-import { isWritten, StoredRow, type StoredVersion } from "../state/stored-row.ts";
+import { BIRTH, cellKey, cellOf, EXISTENCE, type RowName } from "../state/keys.ts";
+import { StoredRow, type StoredVersion } from "../state/stored-row.ts";
 
 /** Chooses the heads that a change replaces. The others stay, as a conflict. */
 export type Scope = (heads: readonly StoredVersion[]) => readonly StoredVersion[];
@@ -46,10 +42,10 @@ export class RowDraft {
   #birth: { readonly createdMs?: number } | undefined;
 
   constructor(read: StateReader, name: RowName) {
-    checkTableName(name.table);
+    checkStoredName(name.table);
     checkRowId(name.id);
     this.#read = read;
-    this.stored = new StoredRow(read, name, isWritten(read, name) ? undefined : []);
+    this.stored = new StoredRow(read, name);
     this.#exists = this.stored.exists;
   }
 
@@ -68,7 +64,7 @@ export class RowDraft {
 
   /** For errors. */
   get label(): string {
-    return `the row "${this.stored.id}" of "${this.stored.table}"`;
+    return `the row "${this.stored.id}" of "${shownName(this.stored.table)}"`;
   }
 
   assertExists(): void {
@@ -76,7 +72,7 @@ export class RowDraft {
     const { table, id } = this.stored;
     const message = this.isDeleted
       ? `${this.label} is deleted: restore it first`
-      : `"${table}" has no row "${id}"`;
+      : `"${shownName(table)}" has no row "${id}"`;
     throw new LatticeError("not-found", message);
   }
 
@@ -135,6 +131,11 @@ export class RowDraft {
   }
 
   addText(text: TextWrite): void {
+    if (hasRule(this.stored))
+      throw new LatticeError(
+        "invalid-argument",
+        `"${shownName(this.stored.table)}" has a write rule, so it cannot have rich texts: use a plain text`,
+      );
     this.#texts.push(text);
   }
 
@@ -269,7 +270,7 @@ export class RowDraft {
     const { stored } = this;
     if (stored.existence === undefined) return undefined;
     if (cell.element === "" && !stored.isCropped) return stored.fields.get(cell.field)?.register;
-    return readRegister(readRegisters(this.#read, CELLS), cellKey(stored, cellOf(cell)));
+    return readRegister(readCells(this.#read), cellKey(stored, cellOf(cell)));
   }
 
   #heads(cell: string, register: Register | undefined): StoredVersion[] {
@@ -277,7 +278,7 @@ export class RowDraft {
     const heads =
       register.loserCount === 0
         ? [register.winner]
-        : readHeads(readRegisters(this.#read, CELLS), cellKey(this.stored, cell), HEAD_COUNT_MAX);
+        : readHeads(readCells(this.#read), cellKey(this.stored, cell), HEAD_COUNT_MAX);
     return heads.map((head) => ({ head, content: contentOf(head) }));
   }
 }

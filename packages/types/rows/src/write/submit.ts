@@ -4,6 +4,8 @@ import type { CommandContext } from "@lattice/store";
 import type { CellWrite, FileField, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { WRITE_BYTES_MAX } from "../limits.ts";
 import { byteCount } from "../names.ts";
+import { forbiddenText, hasRule, mayWriteRow } from "../rules.ts";
+import type { RowName } from "../state/keys.ts";
 import type { RowDraft } from "./row-draft.ts";
 
 export type Context = CommandContext<RowsOp>;
@@ -26,6 +28,7 @@ export async function submitDrafts(
     const drafts = plan();
     const rows = drafts.flatMap((draft) => draft.write() ?? []);
     checkSize(rows);
+    for (const row of rows) assertAllowed(context, row);
     let hasWaited = false;
     for (const [draft, files] of drafts.map((each) => [each, each.newFiles()] as const)) {
       for (const file of files) {
@@ -36,9 +39,19 @@ export async function submitDrafts(
       }
     }
     if (hasWaited) continue;
-    if (rows.length > 0) await context.submit({ rows });
+    if (rows.length > 0) await context.submit(opOf(rows));
     return drafts;
   }
+}
+
+export function opOf(rows: RowWrite[]): RowsOp {
+  return rows.some(hasRule) ? { rows, hasRules: true } : { rows };
+}
+
+/** Every node would cut the write. A reader gets the error of its role later. */
+export function assertAllowed({ role, author, person = author }: Context, row: RowName): void {
+  if (role !== "reader" && !mayWriteRow(row, { role, people: [person] }))
+    throw new LatticeError("permission-denied", forbiddenText(row));
 }
 
 export function checkSize(rows: readonly RowWrite[]): void {

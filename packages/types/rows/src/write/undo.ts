@@ -1,9 +1,10 @@
 /** The changes that take a write back. Core; no I/O. */
-import { HEAD_COUNT_MAX, rangeRegisters, readHeads, readRegisters } from "@lattice/kvstore/internal";
+import { HEAD_COUNT_MAX, readHeads } from "@lattice/kvstore/internal";
 import { bytesKey, equalBytes } from "@lattice/model";
 import { Change_Kind, type Change, type FileField, type SetChange } from "../gen/lattice/rows/v1/rows.ts";
 import { ENTRY_WEIGHT, UNDO_BYTES_MAX } from "../limits.ts";
 import { byteCount } from "../names.ts";
+import { cellsIn, readCells } from "../state/cells.ts";
 import { fileOf, isFile, isValue, REMOVED } from "../state/content.ts";
 import { below, CELLS, rowKey } from "../state/keys.ts";
 import type { StoredRow } from "../state/stored-row.ts";
@@ -40,9 +41,11 @@ export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] 
 /** The ids of the writes of other members that the row has. A rich text does not keep its authors, so its last write counts too. */
 export function foreignWrites(row: StoredRow, { read, author }: Context): Uint8Array[] {
   if (row.existence === undefined) return [];
-  const registers = readRegisters(read, CELLS);
-  const heads = [...rangeRegisters(registers, below(rowKey(row)))].flatMap(([key, { winner, loserCount }]) =>
-    loserCount === 0 ? [winner] : readHeads(registers, key, HEAD_COUNT_MAX),
+  const cells = [...read.table(CELLS).range(below(rowKey(row)))].flatMap(([key, value]) =>
+    cellsIn(key, value),
+  );
+  const heads = cells.flatMap(([key, { winner, loserCount }]) =>
+    loserCount === 0 ? [winner] : readHeads(readCells(read), key, HEAD_COUNT_MAX),
   );
   const ids = heads.filter((head) => !equalBytes(head.author, author)).map(({ id }) => id);
   return [...new Map([...ids, ...lastTextWrites(read, row)].map((id) => [bytesKey(id), id])).values()];

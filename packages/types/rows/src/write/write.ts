@@ -9,6 +9,7 @@ import {
 } from "../gen/lattice/rows/v1/rows.ts";
 import { parseJson, parseObject } from "../json.ts";
 import { checkFieldName } from "../names.ts";
+import { shownName } from "../rules.ts";
 import { REMOVED } from "../state/content.ts";
 import { rowKey, type RowName } from "../state/keys.ts";
 import { contentsOf, elementOf } from "./contents.ts";
@@ -47,7 +48,7 @@ class Transaction {
       if (this.#draft(to).exists) continue;
       throw new LatticeError(
         "not-found",
-        `"${to.table}" has no row "${to.id}", to which ${from.label} refers`,
+        `"${shownName(to.table)}" has no row "${to.id}", to which ${from.label} refers`,
       );
     }
     return [...this.#drafts.values()];
@@ -60,7 +61,7 @@ class Transaction {
   }
 
   /** Returns whether the change goes on to the fields. */
-  #begin(draft: RowDraft, { kind, seen, expected }: Change): boolean {
+  #begin(draft: RowDraft, { kind, seen, expected, defaults = "" }: Change): boolean {
     switch (kind) {
       case Change_Kind.UPDATE:
         if (expected === undefined) draft.assertExists();
@@ -69,7 +70,10 @@ class Transaction {
       case Change_Kind.UPSERT:
         if (expected !== undefined && kind === Change_Kind.INSERT && (draft.exists || draft.isDeleted))
           return false;
-        if (kind === Change_Kind.INSERT || !draft.exists) draft.insert();
+        if (kind === Change_Kind.UPSERT && draft.exists) return true;
+        draft.insert();
+        for (const [field, content] of contentsOf({ values: parseObject(defaults, "the defaults") }))
+          draft.set(field, content);
         return true;
       case Change_Kind.DELETE: {
         const known = new Set(seen?.ids.map(bytesKey));

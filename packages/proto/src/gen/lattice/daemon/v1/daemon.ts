@@ -2363,7 +2363,7 @@ export interface Change {
      */
     hash: Uint8Array;
     /**
-     * It has no effect, because its author's role was revoked.
+     * It has no effect, because its author's role was revoked, or does not allow it.
      *
      * @generated from protobuf field: bool cut = 9
      */
@@ -2536,7 +2536,7 @@ export interface IntentionInfo {
      */
     payload: Uint8Array;
     /**
-     * It has no effect, because its author's role was revoked.
+     * It has no effect, because its author's role was revoked, or does not allow it.
      *
      * @generated from protobuf field: bool cut = 15
      */

@@ -868,6 +868,12 @@ export interface Change {
      * @generated from protobuf field: lattice.rows.v1.Expected expected = 10
      */
     expected?: Expected;
+    /**
+     * A JSON object with values for the fields that the change leaves out. They count only if it inserts the row.
+     *
+     * @generated from protobuf field: optional string defaults = 11
+     */
+    defaults?: string;
 }
 /**
  * @generated from protobuf enum lattice.rows.v1.Change.Kind
@@ -1315,6 +1321,23 @@ export interface SetCursorReply {
  * @generated from protobuf message lattice.rows.v1.RowsOp
  */
 export interface RowsOp {
+    /**
+     * @generated from protobuf field: repeated lattice.rows.v1.RowWrite rows = 1
+     */
+    rows: RowWrite[];
+    /**
+     * It may write tables with a rule. This needs schema 2.
+     *
+     * @generated from protobuf field: optional bool has_rules = 2
+     */
+    hasRules?: boolean;
+}
+/**
+ * A RowsOp as schema 1 reads it.
+ *
+ * @generated from protobuf message lattice.rows.v1.RowsOp1
+ */
+export interface RowsOp1 {
     /**
      * @generated from protobuf field: repeated lattice.rows.v1.RowWrite rows = 1
      */
@@ -4063,7 +4086,8 @@ class Change$Type extends MessageType<Change> {
             { no: 7, name: "sets", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => SetChange },
             { no: 8, name: "references", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Reference },
             { no: 9, name: "seen", kind: "message", T: () => Seen },
-            { no: 10, name: "expected", kind: "message", T: () => Expected }
+            { no: 10, name: "expected", kind: "message", T: () => Expected },
+            { no: 11, name: "defaults", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "object" } }
         ]);
     }
     create(value?: PartialMessage<Change>): Change {
@@ -4115,6 +4139,9 @@ class Change$Type extends MessageType<Change> {
                 case /* lattice.rows.v1.Expected expected */ 10:
                     message.expected = Expected.internalBinaryRead(reader, reader.uint32(), options, message.expected);
                     break;
+                case /* optional string defaults */ 11:
+                    message.defaults = reader.string();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -4157,6 +4184,9 @@ class Change$Type extends MessageType<Change> {
         /* lattice.rows.v1.Expected expected = 10; */
         if (message.expected)
             Expected.internalBinaryWrite(message.expected, writer.tag(10, WireType.LengthDelimited).fork(), options).join();
+        /* optional string defaults = 11; */
+        if (message.defaults !== undefined)
+            writer.tag(11, WireType.LengthDelimited).string(message.defaults);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -5480,7 +5510,8 @@ export const SetCursorReply = /* @__PURE__ */ new SetCursorReply$Type();
 class RowsOp$Type extends MessageType<RowsOp> {
     constructor() {
         super("lattice.rows.v1.RowsOp", [
-            { no: 1, name: "rows", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => RowWrite }
+            { no: 1, name: "rows", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => RowWrite },
+            { no: 2, name: "has_rules", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<RowsOp>): RowsOp {
@@ -5491,6 +5522,59 @@ class RowsOp$Type extends MessageType<RowsOp> {
         return message;
     }
     internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RowsOp): RowsOp {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.rows.v1.RowWrite rows */ 1:
+                    message.rows.push(RowWrite.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* optional bool has_rules */ 2:
+                    message.hasRules = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: RowsOp, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.rows.v1.RowWrite rows = 1; */
+        for (let i = 0; i < message.rows.length; i++)
+            RowWrite.internalBinaryWrite(message.rows[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* optional bool has_rules = 2; */
+        if (message.hasRules !== undefined)
+            writer.tag(2, WireType.Varint).bool(message.hasRules);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.RowsOp
+ */
+export const RowsOp = /* @__PURE__ */ new RowsOp$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RowsOp1$Type extends MessageType<RowsOp1> {
+    constructor() {
+        super("lattice.rows.v1.RowsOp1", [
+            { no: 1, name: "rows", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => RowWrite }
+        ]);
+    }
+    create(value?: PartialMessage<RowsOp1>): RowsOp1 {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.rows = [];
+        if (value !== undefined)
+            reflectionMergePartial<RowsOp1>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: RowsOp1): RowsOp1 {
         let message = target ?? this.create(), end = reader.pos + length;
         while (reader.pos < end) {
             let [fieldNo, wireType] = reader.tag();
@@ -5509,7 +5593,7 @@ class RowsOp$Type extends MessageType<RowsOp> {
         }
         return message;
     }
-    internalBinaryWrite(message: RowsOp, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+    internalBinaryWrite(message: RowsOp1, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
         /* repeated lattice.rows.v1.RowWrite rows = 1; */
         for (let i = 0; i < message.rows.length; i++)
             RowWrite.internalBinaryWrite(message.rows[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
@@ -5520,9 +5604,9 @@ class RowsOp$Type extends MessageType<RowsOp> {
     }
 }
 /**
- * @generated MessageType for protobuf message lattice.rows.v1.RowsOp
+ * @generated MessageType for protobuf message lattice.rows.v1.RowsOp1
  */
-export const RowsOp = /* @__PURE__ */ new RowsOp$Type();
+export const RowsOp1 = /* @__PURE__ */ new RowsOp1$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class RowWrite$Type extends MessageType<RowWrite> {
     constructor() {

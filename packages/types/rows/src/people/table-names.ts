@@ -1,0 +1,38 @@
+/** The names by which people call tables. They write a rule as in `posts@author`. Core; no I/O. */
+import type { StateReader } from "@lattice/store";
+import { shownName, storedName, type WriteRule } from "../rules.ts";
+import { isKnownTable } from "../state/catalog.ts";
+
+const WITH_RULE = /^(.+)@(author|admins)$/;
+/** A table without a rule can be called `posts@author` too. Where both exist, its name gets this end. */
+const WITHOUT_RULE = "@writers";
+
+export function tableCalled(read: StateReader, name: string): string {
+  const plain = name.slice(0, -WITHOUT_RULE.length);
+  if (name.endsWith(WITHOUT_RULE) && ruledTable(plain) !== undefined && !isKnownTable(read, name))
+    return plain;
+  const ruled = ruledTable(name);
+  return ruled !== undefined && (isKnownTable(read, ruled) || !isKnownTable(read, name)) ? ruled : name;
+}
+
+export function nameOfTable(read: StateReader, table: string): string {
+  const ruled = ruledTable(table);
+  return ruled !== undefined && isKnownTable(read, ruled) ? table + WITHOUT_RULE : shownName(table);
+}
+
+/** Lets a method take the name that people use. */
+export function byName<
+  Context extends { readonly read: StateReader },
+  Request extends { table: string },
+  Rest extends unknown[],
+  Reply,
+>(method: (context: Context, request: Request, ...rest: Rest) => Reply): typeof method {
+  return (context, request, ...rest) =>
+    method(context, { ...request, table: tableCalled(context.read, request.table) }, ...rest);
+}
+
+function ruledTable(name: string): string | undefined {
+  // A longer one is invalid, and too long for a key.
+  const [, plain, rule] = (name.length < 100 && WITH_RULE.exec(name)) || [];
+  return plain && storedName(plain, rule as WriteRule);
+}

@@ -1,0 +1,28 @@
+/** Turns a text into the form in which the operator `search` compares it. Core; no I/O. */
+
+const BEYOND_ASCII = /[^\0-\x7f]/;
+/** The marks of other scripts, such as the vowels of Hindi, are letters of their own. */
+const ACCENTS = /[\u0300-\u036f]/g;
+/** Unicode does not decompose these. */
+const SPELLINGS: Readonly<Record<string, string>> = {
+  ß: "ss",
+  æ: "ae",
+  œ: "oe",
+  ø: "o",
+  đ: "d",
+  ħ: "h",
+  ı: "i",
+  ł: "l",
+  ς: "σ",
+};
+const SPELLED = /[ßæœøđħıłς]/g;
+
+export function plainLetters(text: string): string {
+  if (!BEYOND_ASCII.test(text)) return text.toLowerCase();
+  return text
+    .normalize("NFKD")
+    .toLowerCase()
+    .replace(ACCENTS, "")
+    .replace(SPELLED, (letter) => SPELLINGS[letter]!)
+    .normalize();
+}
