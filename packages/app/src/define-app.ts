@@ -1,5 +1,5 @@
 /** An app is a schema, and the ways to a team that uses it. The calls are the same in a page and in Node. */
-import { defaultDevice, takeInvite } from "#device";
+import { defaultDevice, previewPlace, takeInvite } from "#device";
 import {
   windowMsOf,
   type Device,
@@ -10,7 +10,7 @@ import {
 import { checkOptions, LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import type { PlaceOptions } from "./devices/place-options.ts";
-import { openTeam, type TeamOptions } from "./open-team.ts";
+import { openTeam, previewTeam, type TeamOptions } from "./open-team.ts";
 import { rowsService } from "./rows-service.ts";
 import { invalid, TableSchema } from "./schema/table-schema.ts";
 import { isSchema } from "./schema/validate.ts";
@@ -74,17 +74,19 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
   if (window !== undefined) windowMsOf(window);
   if (presence !== undefined && !isSchema(presence))
     throw invalid("presence must be a Standard Schema, such as z.object({ … })");
-  const schemas = Object.entries(tables).map(
-    ([name, table]) => new TableSchema(name, table, Object.keys(tables)),
-  );
+  const schemas = Object.keys(tables).map((name) => new TableSchema(name, tables));
+  const teamOptions = async (options: OpenOptions): Promise<TeamOptions> => {
+    const device = await deviceOf(options);
+    const previews = options.device === undefined ? previewPlace(options) : undefined;
+    return { device, schemas, presence, window, previews, signal: options.signal };
+  };
   const open = async (
     options: OpenOptions,
     storeOf: (device: Device) => Promise<StoreHandle<RowsClient>>,
     join?: TeamOptions["join"],
   ) => {
-    const device = await deviceOf(options);
-    const given = { device, schemas, presence, window, join, signal: options.signal };
-    return (await openTeam(await storeOf(device), given)) as unknown as Team<Schema>;
+    const given = await teamOptions(options);
+    return (await openTeam(await storeOf(given.device), { ...given, join })) as unknown as Team<Schema>;
   };
   const app: App<Schema> = {
     schema,
@@ -93,6 +95,10 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
       return invite === undefined ? app.resume(options) : app.join(invite, options);
     },
     async resume(options = {}) {
+      const given = await teamOptions(options);
+      const saved = await given.previews?.read(options.store);
+      options.signal?.throwIfAborted();
+      if (saved !== undefined) return (await previewTeam(saved, given)) as unknown as Team<Schema>;
       try {
         return await open(options, (device) =>
           device.open(options.store, { type: rowsService, signal: options.signal }),

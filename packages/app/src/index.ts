@@ -16,7 +16,14 @@ export {
 export type { Me, Member, MemberDevice, Person } from "./people/people.ts";
 export type { Present } from "./people/presence.ts";
 export { file, ref, richText, setOf, table, type Fields } from "./schema/fields.ts";
-export type { FileField, RefField, RichTextField, SetField, TableDefinition } from "./schema/fields.ts";
+export type {
+  FileField,
+  RefField,
+  RichTextField,
+  SetField,
+  TableDefinition,
+  TableOptions,
+} from "./schema/fields.ts";
 export type {
   InvalidRow,
   NewRow,

@@ -9,3 +9,11 @@ export const LINGER_MS = 5_000;
 export const SPARE_ROW_COUNT = 10;
 /** The pause before a broken stream is started again. */
 export const RETRY_MS = 1_000;
+
+/** A page saves its rows this long after a change. */
+export const PREVIEW_SAVE_MS = 1_000;
+/** A preview leaves out the queries with more rows, and those beyond this many letters. */
+export const PREVIEW_ROW_COUNT_MAX = 500;
+export const PREVIEW_LENGTH_MAX = 500_000;
+/** The node starts this long after a preview, so that the page can draw that first. */
+export const PREVIEW_HEAD_START_MS = 50;

@@ -5,8 +5,12 @@ import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { storedFileOf } from "./content/stored-file.ts";
+import { PREVIEW_HEAD_START_MS } from "./limits.ts";
 import { Presence } from "./people/presence.ts";
 import { derived } from "./people/watched.ts";
+import { openingHandle } from "./preview/opening-handle.ts";
+import { keepPreview, type PreviewPlace, type SavedPreview } from "./preview/saved-preview.ts";
+import { rowsService } from "./rows-service.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
 import { tableOf } from "./tables/table.ts";
 import { tablesByName } from "./tables/tables-by-name.ts";
@@ -21,17 +25,53 @@ export interface TeamOptions {
   readonly presence: StandardSchemaV1 | undefined;
   readonly window: AppSchema["window"];
   readonly signal: AbortSignal | undefined;
+  readonly previews: PreviewPlace | undefined;
   /** Set for a join, which must not end with tables that have not arrived. */
   readonly join?: { readonly isFirst: boolean } | undefined;
 }
 
+type Stores = Pick<TeamParts, "store" | "tablesStore">;
+
 /** Closes the store if it fails. */
 export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOptions): Promise<Team> {
+  return await teamOver(await storesOf(store, options), options);
+}
+
+/** Returns before the node has started. If that does not find the team, the team counts as closed. */
+export function previewTeam(saved: SavedPreview, options: TeamOptions): Promise<Team> {
+  const opening = new Promise((resolve) => setTimeout(resolve, PREVIEW_HEAD_START_MS))
+    .then(() => options.device.open(saved.store.id, { type: rowsService }))
+    .then((store) => storesOf(store, { ...options, signal: undefined }))
+    .catch((cause: unknown) => {
+      options.previews?.write();
+      const { code, message } = LatticeError.from(cause);
+      throw new LatticeError("closed", `the team could not be opened: ${message}`, {
+        cause,
+        details: { opening: code },
+      });
+    });
+  const [store, tablesStore] = (["store", "tablesStore"] as const).map((name) =>
+    openingHandle(
+      opening.then((stores) => stores[name]),
+      saved[name],
+      saved,
+    ),
+  );
+  const isOne = saved.store.id === saved.tablesStore.id;
+  return teamOver({ store: store!, tablesStore: isOne ? store! : tablesStore! }, options, saved);
+}
+
+async function storesOf(store: StoreHandle<RowsClient>, options: TeamOptions): Promise<Stores> {
   const tablesStore = await tablesStoreOf(store, options).catch(async (error: unknown) => {
     await store.close();
     throw error;
   });
-  const parts = new TeamParts({ store, tablesStore }, options.schemas);
+  return { store, tablesStore };
+}
+
+async function teamOver(stores: Stores, options: TeamOptions, preview?: SavedPreview): Promise<Team> {
+  const { store, tablesStore } = stores;
+  const parts = new TeamParts(stores, options.schemas, preview);
   try {
     if (options.join !== undefined && tablesStore !== store) await fetchTables(tablesStore, options);
     // So that the first rows have the names of their authors, and do not pass for unsaved.
@@ -43,11 +83,29 @@ export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOpti
       flush: () => parts.flush(),
       closed: parts.closed,
     });
+    if (options.previews !== undefined) followWithPreview(parts, options.previews);
     return teamOf(parts, options);
   } catch (error) {
     await parts.close();
     throw error;
   }
+}
+
+function followWithPreview(parts: TeamParts, place: PreviewPlace): void {
+  const { store, tablesStore, follower, members, holdings } = parts;
+  const onChange = keepPreview(
+    place,
+    () => ({
+      store,
+      tablesStore,
+      members: members.read().value,
+      holdings: holdings.read().value,
+      slices: (follower.error ?? members.read().error) === undefined ? follower.slices : undefined,
+    }),
+    parts.closed,
+  );
+  parts.steps.add(onChange);
+  members.watch(onChange);
 }
 
 async function fetchTables(
@@ -66,13 +124,13 @@ async function fetchTables(
   });
 }
 
-function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOptions): Team {
+function teamOf(parts: TeamParts, { device, schemas, presence: schema, previews }: TeamOptions): Team {
   const { store, tablesStore, people, members, status, writer, texts, closed, errorListeners } = parts;
   const { client } = tablesStore;
   const own = { watch: (onChange: () => void) => parts.listeners.add(onChange) };
   const presence = new Presence({ client, schema, people, names: members, closed });
   const tables = schemas.map((each) =>
-    tableOf(each, { client, writer, queries: parts.queries.get(each.name)! }),
+    tableOf(each, { client, writer, people, queries: parts.queries.get(each.storedName)! }),
   );
   const live = <Value>(sources: Parameters<typeof derived>[0], compute: () => Value) =>
     liveOf(derived(sources, compute));
@@ -132,6 +190,7 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema }: TeamOpt
       await parts.flush();
       await device.signOut(options);
       await parts.close();
+      previews?.write();
     },
     close: () => parts.close(),
   });

@@ -1,14 +1,16 @@
 /** Connects the parts of a team to each other and to its store. */
-import type { StoreHandle, StoreStatus } from "@lattice/handle";
-import { fromHex, LatticeError } from "@lattice/model";
-import { rowsV1, type RowsClient } from "@lattice/rows/client";
+import type { Holding, MemberInfo, StoreHandle, StoreStatus } from "@lattice/handle";
+import { counted, fromHex, LatticeError, type PubKey } from "@lattice/model";
+import { forbiddenText, mayWriteRow, rowsV1, type RowsClient } from "@lattice/rows/client";
 import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
 import { Watched } from "./people/watched.ts";
+import { savedRows, type SavedPreview } from "./preview/saved-preview.ts";
 import { Follower } from "./reading/follower.ts";
+import type { RowSlice } from "./reading/row-slice.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
 import { LiveQueries } from "./tables/live-queries.ts";
 import type { TeamStatus } from "./team.ts";
@@ -34,20 +36,25 @@ export class TeamParts {
   readonly errorListeners = new Set<(error: LatticeError) => void>();
   readonly people = new People();
   readonly queries = new Map<string, LiveQueries>();
-  readonly members: Watched<unknown>;
-  readonly holdings: Watched<unknown>;
+  readonly members: Watched<MemberInfo[]>;
+  readonly holdings: Watched<Holding[]>;
   readonly status: Watched<StoreStatus>;
   readonly follower: Follower;
   readonly writer: Writer;
   readonly texts: Texts;
   readonly download: Download;
+  /** Hear of each step of the follower. */
+  readonly steps = new Listeners();
+  readonly #schemas: readonly TableSchema[];
   #unsavedTextCount = 0;
   #ended: Promise<void> | undefined;
 
   constructor(
     { store, tablesStore }: Pick<TeamParts, "store" | "tablesStore">,
     schemas: readonly TableSchema[],
+    preview?: SavedPreview,
   ) {
+    this.#schemas = schemas;
     this.store = store;
     this.tablesStore = tablesStore;
     const [{ client }, { closed, people, listeners }] = [tablesStore, this];
@@ -82,17 +89,21 @@ export class TeamParts {
       closed,
     });
     this.download = (file, options) => tablesStore.downloadFile(file, options);
+    let hasAnswered = false;
+    const previewOf = (slice: RowSlice) => (hasAnswered ? undefined : preview && savedRows(preview, slice));
     const follower = (this.follower = new Follower({
       client,
       onRow: (table, id, row) => this.queries.get(table)!.noteRow(id, row),
       onStep: (tables) => {
         for (const table of tables) this.queries.get(table)!.noteChange();
+        hasAnswered = true;
         onChange();
+        this.steps.notify();
       },
     }));
     const writer = (this.writer = new Writer({
       client,
-      assertWritable: () => this.#assertWritable(),
+      assertWritable: (change) => this.#assertWritable(change),
       show: (change) => this.#show(change),
       whenCurrent: (callback) => this.#afterWrite(callback),
       onChange,
@@ -114,8 +125,17 @@ export class TeamParts {
       },
       onError: (error) => void (onError(error) || Promise.reject(error)),
     }));
-    const services = { people, holders, writer, texts, download: this.download, follower, listeners };
-    for (const schema of schemas) this.queries.set(schema.name, new LiveQueries(schema, services));
+    const services = {
+      people,
+      holders,
+      writer,
+      texts,
+      download: this.download,
+      follower,
+      listeners,
+      previewOf,
+    };
+    for (const schema of schemas) this.queries.set(schema.storedName, new LiveQueries(schema, services));
   }
 
   /** The node's status, with what the node does not have yet. */
@@ -123,8 +143,13 @@ export class TeamParts {
     const status = this.status.read().value;
     const unsavedCount = this.writer.unsavedCount + this.#unsavedTextCount;
     const unconfirmedCount = status.unconfirmedCount + unsavedCount;
+    const invalid = this.#schemas
+      .map(({ name, storedName }) => ({ name, problems: this.queries.get(storedName)!.problems }))
+      .filter(({ problems }) => problems.size > 0);
     return {
       ...status,
+      invalidRowCount: invalid.reduce((sum, { problems }) => sum + problems.size, 0),
+      warnings: [...status.warnings, ...invalid.map(({ name, problems }) => invalidText(name, problems))],
       unconfirmedCount,
       isInSync: status.isInSync && unsavedCount === 0,
       isSaved: this.status.isCurrent && unconfirmedCount + status.unconfirmedFileCount === 0,
@@ -158,19 +183,27 @@ export class TeamParts {
   }
 
   /** A node would refuse the write too, but only after the app has shown it. */
-  #assertWritable(): void {
+  #assertWritable(change: rowsV1.Change): void {
     if (this.#ended !== undefined) throw closedError();
-    if (this.people.me().role === "reader")
+    const { role, id } = this.people.me();
+    if (role === "reader")
       throw new LatticeError(
         "permission-denied",
         "this device may only read: ask an admin for the role writer",
       );
+    if (role !== undefined && !mayWriteRow(change, { role, people: [fromHex(id) as PubKey] }))
+      throw new LatticeError("permission-denied", forbiddenText(change));
   }
 
   #report(error: LatticeError): boolean {
     for (const listener of this.errorListeners) queueMicrotask(() => listener(error));
     return this.errorListeners.size > 0;
   }
+}
+
+function invalidText(table: string, problems: ReadonlyMap<string, string>): string {
+  const [first] = problems.values();
+  return `${counted(problems.size, `row of "${table}" is`, `rows of "${table}" are`)} left out (${first}). A newer version of this app may have written that: reload or update it`;
 }
 
 function closedError(): LatticeError {

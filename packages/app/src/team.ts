@@ -45,6 +45,11 @@ interface SignalOptions {
 export interface TeamStatus extends StoreStatus {
   /** Whether another member or a keeper has confirmed all writes and files of this device. */
   readonly isSaved: boolean;
+  /**
+   * The rows that this page or program has met and leaves out, because they fail its schema. Usually a newer version of the app
+   * has written them. Lists and sums are then incomplete, and `warnings` says so.
+   */
+  readonly invalidRowCount: number;
 }
 
 /** The functions need no `this`. */

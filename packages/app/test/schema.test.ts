@@ -174,3 +174,45 @@ describe("rows of another version of the app", () => {
     await expect(ours.get(invalid[0]!.id)).rejects.toThrow("fails the schema: title: ");
   });
 });
+
+describe("a default", () => {
+  it("is drawn for each new row and stored, and an upsert does not draw it again", async () => {
+    let count = 0;
+    const app = defineApp({
+      tables: { notes: table({ text: z.string(), code: z.number().default(() => ++count) }) },
+    });
+    await using team = await inMemory(app, "ann", "ben");
+    const [ann, ben] = team.members.map(({ tables }) => tables.notes);
+    await ann!.insert({ id: "a", text: "one" });
+    for (const id of ["b", "c"]) await ann!.upsert({ id, text: "one" });
+    const codes = async (notes = ann!) => (await notes.list({ orderBy: "id" })).map(({ code }) => code);
+    const first = await codes();
+    await team.settled();
+    await ben!.upsert({ id: "b", text: "two" });
+    await team.settled();
+    expect([new Set(first).size, await codes(), await codes(ben)]).toEqual([3, first, first]);
+  });
+});
+
+it("an old version of an app says that it leaves rows out", async () => {
+  const withCurrencies = (...all: [string, ...string[]]) =>
+    defineApp({ tables: { costs: table({ currency: z.enum(all) }) } });
+  await using team = await inMemory(withCurrencies("EUR", "USD"), "ann", {
+    name: "ben",
+    app: withCurrencies("EUR"),
+  });
+  const [ann, ben] = team.members;
+  const [status, costs] = [await watched(ben.status), await watched(ben.tables.costs.query())];
+  const id = await ann.tables.costs.insert({ currency: "USD" });
+  await team.settled();
+  expect([costs.now(), status.now()]).toMatchObject([
+    [],
+    {
+      invalidRowCount: 1,
+      warnings: [expect.stringMatching(/^1 row of "costs" is left out .* A newer version/)],
+    },
+  ]);
+  await ann.tables.costs.update(id, { currency: "EUR" });
+  await team.settled();
+  expect(status.now()).toMatchObject({ invalidRowCount: 0, warnings: [] });
+});

@@ -1,6 +1,7 @@
 /** Counts the references to the `Tab` of a database. Each open store has a share, and the tab closes with the last one. */
 import { closedError, Share, type CalledType } from "@lattice/handle";
 import { KVSTORE_TYPE } from "@lattice/kvstore/internal";
+import { removePreview } from "./preview-key.ts";
 import type { Calls } from "./tabs/calls.ts";
 import { Tab, type TabOptions } from "./tabs/tab.ts";
 import type { NamedType } from "./tabs/term.ts";
@@ -47,6 +48,7 @@ export class TabShare extends Share {
     await call;
     this.#shared.tab.endIdentity();
     await this.#shared.tab.close();
+    removePreview(this.#options.database);
   }
 
   protected async release(): Promise<void> {

@@ -126,15 +126,18 @@ export class TeamSession {
     const before = this.#state.team;
     this.#stopWatching?.();
     this.#stopWatching = team?.me.subscribe(({ error }) => {
-      // This tab or another one has signed out.
-      if (error?.code === "closed") void this.#enqueue(target!, () => this.#drop(team));
+      // This tab or another one has signed out, or the team had only a preview.
+      if (error?.code === "closed") void this.#enqueue(target!, () => this.#drop(team, error));
     });
     this.#set({ target, team, isJoining: false, progress: undefined });
     if (before !== team) await this.#attempt(async () => before?.close().then(() => undefined));
   }
 
-  async #drop(team: Team): Promise<void> {
-    if (this.#state.team === team) await this.#show(this.#state.target, undefined);
+  async #drop(team: Team, error: LatticeError): Promise<void> {
+    if (this.#state.team !== team) return;
+    await this.#show(this.#state.target, undefined);
+    if ((error.details["opening"] ?? "not-found") !== "not-found")
+      await this.#attempt(() => Promise.reject(error));
   }
 
   #enqueue({ options }: Target, step: () => Promise<void>): Promise<void> {

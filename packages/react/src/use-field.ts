@@ -107,7 +107,9 @@ function stillValid(draft: Draft, { place, stored }: { place: string; stored: st
 /** The values that a text can stand for, the best first. */
 function meaningsOf(text: string, isNumber: boolean): unknown[] {
   if (text === "") return ["", undefined, null];
-  return isNumber && text.trim() !== "" && Number.isFinite(Number(text)) ? [Number(text), text] : [text];
+  if (text.trim() === "" || !Number.isFinite(Number(text))) return [text];
+  // A select does not say what it holds, and neither does an empty field.
+  return isNumber ? [Number(text), text] : [text, Number(text)];
 }
 
 /** Writes the first value that the schema accepts. Returns the problem if nothing was written. */

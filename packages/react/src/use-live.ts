@@ -4,7 +4,7 @@ import { useContext, useSyncExternalStore } from "react";
 import { suspend } from "./suspend.ts";
 import { TeamContext } from "./team-context.ts";
 
-/** Suspends until the value is ready, and throws its error to an error boundary. */
+/** Suspends until the value is ready or has a preview, and throws its error to an error boundary. */
 export function useLive<Value>(live: Live<Value>): Value {
   return useValueOf(live, useSnapshot(live));
 }
@@ -14,9 +14,13 @@ export function useSnapshot<Shot extends Snapshot<unknown>>(live: Live<Shot["val
   return useSyncExternalStore(live.subscribe, live.getSnapshot, live.getSnapshot);
 }
 
-export function useValueOf<Value>(live: Live<Value>, { value, isReady, error }: Snapshot<Value>): Value {
+export function useValueOf<Value>(
+  live: Live<Value>,
+  snapshot: Snapshot<Value> & { isPreview?: true },
+): Value {
+  const { value, isReady, isPreview, error } = snapshot;
   // After a sign-out, a query can learn of it before the provider does, which then replaces the view.
   const isLeaving = useContext(TeamContext)?.app !== undefined && error?.code === "closed" && isReady;
   if (error !== undefined && !isLeaving) throw error;
-  return isReady ? value : suspend(live);
+  return isReady || isPreview ? value : suspend(live);
 }

@@ -27,7 +27,8 @@ export function useRows<Own extends Fields>(table: Table<Own>, query: Query<Own>
   const snapshot = useSyncExternalStore(watch, wanted.getSnapshot, wanted.getSnapshot);
   const committed = useRef<Shown<Own>>(undefined);
   const last = committed.current?.table === table ? committed.current : undefined;
-  const previous = snapshot.isReady || snapshot.error !== undefined ? undefined : last?.live;
+  const previous =
+    snapshot.isReady || snapshot.isPreview || snapshot.error !== undefined ? undefined : last?.live;
   const kept = useSnapshot<Snapshot<unknown>>(previous ?? NOTHING) as typeof snapshot;
   const live = previous ?? wanted;
   const value = useValueOf(live, previous === undefined ? snapshot : kept);

@@ -65,6 +65,30 @@ describe("useField", () => {
     expect([input.value, input.selectionStart, input.hasAttribute("error")]).toEqual(["AlXYpha", 4, false]);
   });
 
+  it("fills an empty number from a select", async () => {
+    const { ann } = await twoMembers();
+    function Points() {
+      const field = useField(useRow(useTeam(app).tables.issues, "a"), "points");
+      return h(
+        "select",
+        field as object,
+        ...["", "1", "2"].map((value) => h("option", { key: value }, value)),
+      );
+    }
+    await ann.tables.issues.update("a", { points: undefined });
+    const page = await render(h(TeamProvider<typeof schema>, { team: ann }, h(Points)));
+    await until(() => expect(page.container.querySelector("select")).not.toBeNull());
+    const select = page.container.querySelector("select")!;
+    for (const [value, points] of [
+      ["2", 2],
+      ["", undefined],
+    ] as const) {
+      select.value = value;
+      act(() => void select.dispatchEvent(new window.Event("change", { bubbles: true })));
+      expect((await ann.tables.issues.get("a"))!.points).toBe(points);
+    }
+  });
+
   it("keeps the selection at its letters when a remote change arrives", async () => {
     const { input, type, remote } = await editor();
     type("Alpha!", 6);

@@ -1,6 +1,7 @@
 /** The device of an app in Node. The node loads on first use, so a server that only renders pages does not need it. */
 import type { Device } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
+import type { PreviewPlace } from "../preview/saved-preview.ts";
 import type { PlaceOptions } from "./place-options.ts";
 
 export async function defaultDevice({ folder }: PlaceOptions): Promise<Device> {
@@ -16,6 +17,11 @@ export async function defaultDevice({ folder }: PlaceOptions): Promise<Device> {
     });
   });
   return folderDevice(folder);
+}
+
+/** A program opens its store as fast as it could read a preview. */
+export function previewPlace(_options: PlaceOptions): PreviewPlace | undefined {
+  return undefined;
 }
 
 /** Finds nothing on a server. A test with a simulated DOM has an address, as a page does. */

@@ -76,6 +76,12 @@ export class People {
     return this.#byKey.get(hex)!;
   }
 
+  /** The signer, unless it has written for the person whose id starts with `named`, as an admin can. */
+  authorOf(signer: Uint8Array, named: string | undefined): Person {
+    const candidates = [this.get(signer), ...(named === undefined ? [] : this.#byKey.values())];
+    return candidates.find(({ id }) => id.startsWith(named ?? "")) ?? this.get(named!);
+  }
+
   addKeeper(key: string): void {
     if (this.#byKey.get(key)?.isKeeper) return;
     const name = `keeper ${key.slice(0, SHORT_KEY_LENGTH)}`;

@@ -15,7 +15,7 @@ import { StoredRow } from "./stored-row.ts";
 
 export interface FollowerOptions {
   readonly client: Pick<Methods<RowsClient>, "follow">;
-  /** Gets each row that has changed, also if no slice has it. */
+  /** Gets each row that was loaded or has changed, also if no slice has it. */
   readonly onRow: (table: string, id: string, row: StoredRow | undefined) => void;
   /** Called after each step, with the tables whose slices may have changed. */
   readonly onStep: (tables: ReadonlySet<string>) => void;
@@ -112,10 +112,8 @@ export class Follower {
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    const schemas = new Map([...this.#slices.keys()].map((schema) => [schema.name, schema]));
-    const loading = this.#all()
-      .filter(({ needsLoad }) => needsLoad)
-      .slice(0, QUERY_COUNT_MAX);
+    const schemas = new Map([...this.#slices.keys()].map((schema) => [schema.storedName, schema]));
+    const loading = this.slices.filter(({ needsLoad }) => needsLoad).slice(0, QUERY_COUNT_MAX);
     const request = {
       tables: [...schemas.keys()],
       queries: loading.map(({ query }) => query),
@@ -159,20 +157,23 @@ export class Follower {
   }
 
   #apply({ results, changes }: Step, schemas: ReadonlyMap<string, TableSchema>): Set<string> {
-    for (const [slice, { rows, hasMore }] of results) slice.load(rows, hasMore);
+    for (const [slice, { rows, hasMore }] of results) {
+      slice.load(rows, hasMore);
+      for (const row of rows) this.#options.onRow(slice.schema.storedName, row.id, row);
+    }
     for (const [table, id, row] of changes) {
       for (const slice of this.#slices.get(schemas.get(table)!) ?? []) slice.change(id, row);
       this.#options.onRow(table, id, row);
     }
     return new Set([
-      ...[...results.keys()].map(({ schema }) => schema.name),
+      ...[...results.keys()].map(({ schema }) => schema.storedName),
       ...changes.map(([table]) => table),
     ]);
   }
 
   #endStep(tables: ReadonlySet<string>, waiterCount: number): void {
     if (this.#state === "loading") this.#state = "following";
-    const slices = this.#all();
+    const slices = this.slices;
     // A slice without its first rows may be showing an own write, which must stay until that slice has it too.
     const done = slices.every(({ isLoaded }) => isLoaded) ? this.#waiters.splice(0, waiterCount) : [];
     if (slices.length === 0 || this.#waiters.length > 0 || slices.some(({ needsLoad }) => needsLoad))
@@ -182,7 +183,7 @@ export class Follower {
 
   #startOver(): void {
     this.#position = NOWHERE;
-    for (const slice of this.#all()) slice.outdate();
+    for (const slice of this.slices) slice.outdate();
     if (this.#state === "loading") this.#state = "following";
     this.refresh();
   }
@@ -205,7 +206,7 @@ export class Follower {
     this.#options.onStep(tables);
   }
 
-  #all(): RowSlice[] {
+  get slices(): RowSlice[] {
     return [...this.#slices.values()].flatMap((slices) => [...slices]);
   }
 }

@@ -22,6 +22,7 @@ export class RowSlice {
   #edge: StoredRow | undefined;
   #wantedCount: number;
   #state: "empty" | "outdated" | "current" = "empty";
+  #hasPreview = false;
 
   constructor(schema: TableSchema, selection: Selection) {
     this.schema = schema;
@@ -55,7 +56,19 @@ export class RowSlice {
     return this.#byId.get(id);
   }
 
+  get hasPreview(): boolean {
+    return this.#hasPreview;
+  }
+
+  /** Shows saved rows until the first load. */
+  preview(rows: StoredRow[] | undefined): void {
+    this.#hasPreview = rows !== undefined;
+    this.#rows = rows ?? [];
+    this.#byId = new Map(rows?.map((row) => [row.id, row]));
+  }
+
   load(rows: StoredRow[], hasMore: boolean): void {
+    this.#hasPreview = false;
     this.#edge = hasMore ? rows.at(-1) : undefined;
     this.#byId = new Map(rows.map((row) => [row.id, row]));
     this.#rows = rows;

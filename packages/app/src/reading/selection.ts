@@ -26,13 +26,14 @@ export interface Selection {
 const BUILT_IN = ["id", "$created", "$updated"];
 const OPTIONS = ["where", "orderBy", "limit", "filter"];
 
-const isBound = (value: unknown): boolean => typeof value === "string" || Number.isFinite(value);
+const isText = (value: unknown): boolean => typeof value === "string";
+const isBound = (value: unknown): boolean => isText(value) || Number.isFinite(value);
 const isScalar = (value: unknown): boolean => isBound(value) || typeof value === "boolean" || value === null;
 const OPERATORS = new Map<string, (operand: unknown) => boolean>([
   ["in", (operand) => Array.isArray(operand) && operand.every(isScalar)],
   ["not", isScalar],
   ["has", isScalar],
-  ["contains", (operand) => typeof operand === "string"],
+  ...["contains", "search"].map((name) => [name, isText] as const),
   ...["gt", "gte", "lt", "lte"].map((name) => [name, isBound] as const),
 ]);
 
@@ -66,7 +67,7 @@ export function filterOf(
   const names = [...Object.keys(where), ...orderBy.map((name) => name.replace(/^-/, ""))];
   const defaults = [...schema.defaults].filter(([name]) => names.includes(name));
   return {
-    table: schema.name,
+    table: schema.storedName,
     where: JSON.stringify(where),
     defaults: JSON.stringify(Object.fromEntries(defaults)),
   };

@@ -19,7 +19,7 @@ export class StoredRow {
       if (name === "id") return message.id;
       if (name === "$created") return message.createdMs;
       if (name === "$updated") return message.updatedMs;
-      return Object.hasOwn(fields, name) ? fields[name] : schema.defaults.get(name);
+      return Object.hasOwn(fields, name) ? fields[name] : schema.defaultOf(name);
     };
     this.values = schema.read(this.read);
   }

@@ -1,5 +1,8 @@
 /** The words in which an app describes its tables. A field is any Standard Schema, or one of the kinds here. */
+import { LatticeError } from "@lattice/model";
+import { WRITE_RULES, type WriteRule } from "@lattice/rows/client";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { isPlainObject } from "./validate.ts";
 
 export type Field = StandardSchemaV1 | SetField | RichTextField | FileField;
 export type Fields = Readonly<Record<string, Field>>;
@@ -7,6 +10,15 @@ export type Fields = Readonly<Record<string, Field>>;
 export interface TableDefinition<Own extends Fields = Fields> {
   readonly "~lattice": "table";
   readonly fields: Own;
+  readonly write?: WriteRule | undefined;
+}
+
+export interface TableOptions {
+  /**
+   * Who may write a row: its `author` and admins, or only `admins`. Default: every writer. All nodes enforce it. It is part of
+   * the table's name, so another rule starts another table.
+   */
+  readonly write?: WriteRule | undefined;
 }
 
 export interface SetField<Element extends StandardSchemaV1 = StandardSchemaV1> {
@@ -27,8 +39,22 @@ export interface RefField<Id = string> extends StandardSchemaV1<Id> {
   readonly table: string;
 }
 
-export function table<const Own extends Fields>(fields: Own): TableDefinition<Own> {
-  return { "~lattice": "table", fields };
+export function table<const Own extends Fields>(
+  fields: Own,
+  options: TableOptions = {},
+): TableDefinition<Own> {
+  // A slip must not leave a table open to all.
+  const isValid =
+    isPlainObject(options) &&
+    Object.entries(options).every(
+      ([name, rule]) => name === "write" && [...WRITE_RULES, undefined].includes(rule as WriteRule),
+    );
+  if (!isValid)
+    throw new LatticeError(
+      "invalid-argument",
+      'the options of a table must be { write: "author" } or { write: "admins" }',
+    );
+  return { "~lattice": "table", fields, ...options };
 }
 
 /** A set of texts, numbers or booleans. An addition wins over a removal that had not seen it. */

@@ -39,7 +39,7 @@ export type Row<Own extends Fields = Fields> = {
 
 export interface RowExtras<Own extends Fields> {
   readonly id: string;
-  /** Who inserted the row. */
+  /** Who inserted the row. Under the rule `author`, the person that its id names. */
   readonly $author: Person;
   /** In milliseconds since 1970, by the clock of the author. */
   readonly $created: number;
@@ -111,6 +111,8 @@ export interface Operators<Value> {
   readonly has?: (Value extends readonly (infer Element)[] ? Scalar<Element> : never) | undefined;
   /** A part of a text, in upper or lower case. */
   readonly contains?: Extract<Bound<Value>, string> | undefined;
+  /** The same, with or without accents: "cafe" finds "Café". */
+  readonly search?: Extract<Bound<Value>, string> | undefined;
 }
 
 /** All conditions must hold. One that is `undefined` is ignored. */

@@ -1,14 +1,16 @@
 /** The fields of one table, checked and sorted by kind. Reads stored values with them. */
 import { didYouMean, LatticeError } from "@lattice/model";
-import { checkFieldName, checkTableName, type Json } from "@lattice/rows/client";
+import { checkFieldName, checkTableName, storedName, type Json, type WriteRule } from "@lattice/rows/client";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { RefField, SetField, TableDefinition } from "./fields.ts";
 import { isPlainObject, isSchema, validate, validateToStore, type Verdict } from "./validate.ts";
 
+type Tables = Readonly<Record<string, TableDefinition>>;
+
 export interface Validated {
   /** For a set, that of an element. */
   readonly schema: StandardSchemaV1;
-  /** The table, if the value is a reference. */
+  /** The stored name of the table, if the value is a reference. */
   readonly refersTo: string | undefined;
 }
 
@@ -20,26 +22,52 @@ export type FieldSchema =
 
 export class TableSchema {
   readonly name: string;
+  readonly rule: WriteRule | undefined;
+  /** What nodes call it. */
+  readonly storedName: string;
   readonly fields = new Map<string, FieldSchema>();
   /** What counts for a field that a row lacks, in rows and in queries alike. */
   readonly defaults = new Map<string, Json>();
+  /** The defaults that no row has needed yet. */
+  readonly #unchecked = new Set<string>();
 
-  constructor(name: string, definition: TableDefinition, tableNames: readonly string[]) {
+  constructor(name: string, tables: Tables) {
+    const definition = tables[name]!;
     this.name = name;
     checkTableName(name);
     if (!isPlainObject((definition as Partial<TableDefinition> | undefined)?.fields))
       throw invalid(`${name} must be a table({ … })`);
+    this.rule = definition.write;
+    this.storedName = storedName(name, this.rule);
     for (const [fieldName, each] of Object.entries(definition.fields)) {
       checkFieldName(fieldName);
       if (fieldName in Object.prototype)
         throw invalid(`${name}.${fieldName}: every object has that name; use another`);
-      const field = fieldSchemaOf(`${name}.${fieldName}`, each, tableNames);
+      const field = fieldSchemaOf(`${name}.${fieldName}`, each, tables);
+      if (field.kind === "text" && this.rule !== undefined)
+        throw invalid(
+          `${name}.${fieldName}: a table with a write rule cannot have a rich text; use a plain text`,
+        );
       this.fields.set(fieldName, field);
       if (field.kind !== "value") continue;
       const verdict = validateToStore(field.schema, undefined);
-      if (verdict.problem === undefined && verdict.value !== undefined)
-        this.defaults.set(fieldName, verdict.value as Json);
+      if (verdict.problem !== undefined || verdict.value === undefined) continue;
+      this.defaults.set(fieldName, verdict.value as Json);
+      this.#unchecked.add(fieldName);
     }
+  }
+
+  /** Returns what counts for a field that a row lacks. Warns once if other devices would show something else. */
+  defaultOf(name: string): Json | undefined {
+    const value = this.defaults.get(name);
+    if (!this.#unchecked.delete(name)) return value;
+    const again = validateToStore((this.fields.get(name) as Validated).schema, undefined);
+    if (JSON.stringify(again) !== JSON.stringify({ value }))
+      // oxlint-disable-next-line no-console
+      console.warn(
+        `Lattice: older rows lack ${this.name}.${name}, and its default differs on each device: update those rows, or make the field optional`,
+      );
+    return value;
   }
 
   /** Throws `invalid-argument` if there is none. */
@@ -82,7 +110,8 @@ function readSet(element: StandardSchemaV1, stored: Json | undefined = []): Verd
   return { value };
 }
 
-function fieldSchemaOf(path: string, field: unknown, tableNames: readonly string[]): FieldSchema {
+function fieldSchemaOf(path: string, field: unknown, tables: Tables): FieldSchema {
+  const tableNames = Object.keys(tables);
   const kind = (field as { "~lattice"?: string } | undefined)?.["~lattice"];
   if (kind === "text" || kind === "file") return { kind };
   const schema = kind === "set" ? (field as SetField).element : field;
@@ -94,7 +123,11 @@ function fieldSchemaOf(path: string, field: unknown, tableNames: readonly string
     (schema as Partial<RefField>)["~lattice"] === "ref" ? (schema as RefField).table : undefined;
   if (refersTo !== undefined && !tableNames.includes(refersTo))
     throw invalid(`${path} refers to "${refersTo}", which is not a table${didYouMean(refersTo, tableNames)}`);
-  return { kind: kind === "set" ? "set" : "value", schema, refersTo };
+  return {
+    kind: kind === "set" ? "set" : "value",
+    schema,
+    refersTo: refersTo && storedName(refersTo, tables[refersTo]?.write),
+  };
 }
 
 export function invalid(message: string): LatticeError {

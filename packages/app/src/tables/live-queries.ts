@@ -2,13 +2,14 @@
  * The live queries of one table. Each shows a slice of rows from the node, with own writes over it, and without the rows that
  * fail the schema or the predicate. Queries that differ only in their predicate share a slice.
  */
+import type { rowsV1 } from "@lattice/rows/client";
 import { liveOf, type Listeners, type Live, type LiveSource, type Snapshot } from "@lattice/store/live";
 import { later } from "../later.ts";
 import { LINGER_MS } from "../limits.ts";
 import type { Follower } from "../reading/follower.ts";
 import { RowSlice } from "../reading/row-slice.ts";
 import type { Selection } from "../reading/selection.ts";
-import type { StoredRow } from "../reading/stored-row.ts";
+import { StoredRow } from "../reading/stored-row.ts";
 import type { InvalidRow, Row } from "../schema/row-types.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
 import { Overlay, type OwnChange } from "../writing/overlay.ts";
@@ -17,6 +18,8 @@ import { RowObjects, type RowServices } from "./row-objects.ts";
 export interface RowsSnapshot<Value> extends Snapshot<Value> {
   /** Rows that the query would show if they passed the schema. */
   readonly invalid: readonly InvalidRow[];
+  /** Set while `value` is not ready, but has what this query showed when a page was last open. */
+  readonly isPreview?: true;
 }
 
 export interface LiveRows<Value> extends Live<Value, RowsSnapshot<Value>> {
@@ -30,6 +33,8 @@ export interface LiveRows<Value> extends Live<Value, RowsSnapshot<Value>> {
 export interface QueryServices extends RowServices {
   readonly follower: Follower;
   readonly listeners: Listeners;
+  /** The saved rows of a query, while its node has not answered. */
+  readonly previewOf: (slice: RowSlice) => readonly rowsV1.Row[] | undefined;
 }
 
 type Filter = ((row: Row) => boolean) | undefined;
@@ -50,6 +55,8 @@ export class LiveQueries {
   readonly #shared = new Map<string, Shared>();
   /** So that a component gets the same object in each render. They are forgotten with their slice. */
   readonly #lives = new Map<string, { rows?: LiveRows<readonly Row[]>; row?: LiveRows<Row | undefined> }>();
+  /** By id: the problems of the rows that have failed the schema since the team was opened. */
+  readonly problems = new Map<string, string>();
   #version = 0;
 
   constructor(schema: TableSchema, services: QueryServices) {
@@ -98,6 +105,8 @@ export class LiveQueries {
 
   noteRow(id: string, row: StoredRow | undefined): void {
     this.#overlay.rebase(id, row);
+    if (typeof row?.values === "string") this.problems.set(id, row.values);
+    else this.problems.delete(id);
   }
 
   noteChange(): void {
@@ -140,6 +149,9 @@ export class LiveQueries {
       cancelRelease: () => undefined,
     };
     this.#shared.set(key, shared);
+    shared.slice.preview(
+      this.#services.previewOf(shared.slice)?.map((row) => new StoredRow(this.#schema, row)),
+    );
     this.#services.follower.add(shared.slice);
     this.#releaseLater(key, shared);
     this.noteChange();
@@ -168,7 +180,8 @@ export class LiveQueries {
       const wasReady = last.isReady && slice === lastSlice;
       const found = this.#evaluate(slice, filter);
       const isReady = wasReady || found.isComplete;
-      const value = !isReady ? sameOr(last.value, []) : sameOr(last.value, found.value);
+      const isPreview = !isReady && slice.hasPreview && error === undefined;
+      const value = sameOr(last.value, isReady || isPreview ? found.value : []);
       const invalid =
         !isReady || JSON.stringify(found.invalid) === JSON.stringify(last.invalid)
           ? last.invalid
@@ -177,9 +190,10 @@ export class LiveQueries {
         value !== last.value ||
         invalid !== last.invalid ||
         isReady !== last.isReady ||
+        isPreview !== (last.isPreview ?? false) ||
         error !== last.error
       )
-        last = { value, invalid, isReady, error };
+        last = { value, invalid, isReady, error, ...(isPreview && { isPreview }) };
       [lastVersion, lastSlice] = [version, slice];
       return last;
     };
@@ -200,13 +214,27 @@ export class LiveQueries {
       slice.grow();
       this.#services.follower.refresh();
     }
-    const isOwnRow = typeof where["id"] === "string" && rows.length === 1;
+    const isOwnRow = typeof where["id"] === "string" && rows.length === 1 && !slice.hasPreview;
     return { value, invalid, isComplete: (slice.isLoaded && !isShort) || isOwnRow };
   }
 }
 
 function liveRowsOf<Value>(source: LiveSource<RowsSnapshot<Value>>): LiveRows<Value> {
-  return { ...liveOf(source), watch: (onChange) => source.watch(onChange) };
+  const live = liveOf(source);
+  return {
+    ...live,
+    subscribe(listener) {
+      const [stop, first] = [live.subscribe(listener), source.read()];
+      let isSubscribed = true;
+      // A listener hears only of changes, but it must not miss the preview.
+      if (first.isPreview) queueMicrotask(() => isSubscribed && source.read() === first && listener(first));
+      return () => {
+        isSubscribed = false;
+        stop();
+      };
+    },
+    watch: (onChange) => source.watch(onChange),
+  };
 }
 
 function sameOr(before: readonly Row[], now: readonly Row[]): readonly Row[] {

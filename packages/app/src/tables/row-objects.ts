@@ -1,6 +1,6 @@
 /** Makes the objects that an app sees as rows. A row stays the same object until anything that it tells has changed. */
 import { LatticeError } from "@lattice/model";
-import { rowsV1, type Json } from "@lattice/rows/client";
+import { authorIn, rowsV1, type Json } from "@lattice/rows/client";
 import { storedFileOf, type Download } from "../content/stored-file.ts";
 import type { Texts } from "../content/texts.ts";
 import type { Holders } from "../people/holders.ts";
@@ -44,7 +44,9 @@ export class RowObjects {
     this.#schema = schema;
     this.#services = services;
     const { people, writer, texts } = services;
-    this.#define("$author", ({ stored }) => people.get(stored.message.author));
+    this.#define("$author", ({ stored }) =>
+      people.authorOf(stored.message.author, schema.rule === "author" ? authorIn(stored.id) : undefined),
+    );
     this.#define("$created", ({ stored }) => stored.message.createdMs);
     this.#define("$updated", ({ stored }) => stored.message.updatedMs);
     this.#define("$authors", ({ stored }) => this.#authorsOf(stored));

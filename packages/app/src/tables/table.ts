@@ -1,11 +1,12 @@
 /** One table of a team, as an app uses it. */
 import { LatticeError } from "@lattice/model";
-import { newRowId, rowsV1, type RowsClient } from "@lattice/rows/client";
+import { authorIn, authorsId, newRowId, rowsV1, type RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
+import type { People } from "../people/people.ts";
 import { filterOf, selectionOf, type Selection } from "../reading/selection.ts";
 import type { Fields } from "../schema/fields.ts";
 import type { NewRow, Query, Row, RowPatch, Where } from "../schema/row-types.ts";
-import type { FieldSchema, TableSchema } from "../schema/table-schema.ts";
+import { invalid, type FieldSchema, type TableSchema } from "../schema/table-schema.ts";
 import { isPlainObject } from "../schema/validate.ts";
 import { bareChange, withFields } from "../writing/changes.ts";
 import type { Writer } from "../writing/writer.ts";
@@ -21,6 +22,8 @@ export interface Table<Own extends Fields = Fields> {
   readonly name: string;
   /** The kind of each field, for code that works with any table. */
   readonly fields: { readonly [Name in keyof Own]: FieldSchema["kind"] };
+  /** Returns the id that a row of this person needs: under the rule `author`, `name` with a prefix, and otherwise `name`. */
+  readonly ownId: (name: string) => string;
   /** Resolves to the id, which the promise also has at once. Rejects with `already-exists` if the given id is taken. */
   readonly insert: (row: NewRow<Own>) => Promise<string> & { readonly id: string };
   /** Changes only the given fields. Rejects with `not-found` if there is no such row. */
@@ -53,19 +56,31 @@ export interface TableParts {
   readonly client: Pick<Methods<RowsClient>, "count">;
   readonly queries: LiveQueries;
   readonly writer: Writer;
+  readonly people: People;
 }
 
-export function tableOf(schema: TableSchema, { client, queries, writer }: TableParts): Table {
+export function tableOf(schema: TableSchema, { client, queries, writer, people }: TableParts): Table {
+  const ownId = (name: string): string => (schema.rule === "author" ? authorsId(people.me().id, name) : name);
   const whole = (kind: rowsV1.Change_Kind, row: unknown): rowsV1.Change => {
-    const { id = kind === Kind.INSERT ? nextId() : undefined, ...fields } = isPlainObject(row)
+    const { id = kind === Kind.INSERT ? ownId(nextId()) : undefined, ...fields } = isPlainObject(row)
       ? row
       : { id: "-" };
-    return withFields(schema, bareChange(schema, kind, id as string), isPlainObject(row) ? fields : row);
+    const change = withFields(
+      schema,
+      bareChange(schema, kind, id as string),
+      isPlainObject(row) ? fields : row,
+    );
+    if (schema.rule === "author" && authorIn(change.id) === undefined)
+      throw invalid(
+        `the id of a row of ${schema.name} must name its author: pass ownId(${JSON.stringify(id)}) of the table`,
+      );
+    return change;
   };
   const byId = (id: string): Selection => ({ where: { id: String(id) }, orderBy: [], limit: 1 });
   return Object.freeze<Table>({
     name: schema.name,
     fields: Object.fromEntries(Array.from(schema.fields, ([name, { kind }]) => [name, kind])),
+    ownId,
     insert(row) {
       const change = whole(Kind.INSERT, row);
       return Object.assign(writer.writeWith(change, change.id), { id: change.id });
@@ -83,11 +98,11 @@ export function tableOf(schema: TableSchema, { client, queries, writer }: TableP
     },
     async get(id) {
       await writer.flush();
-      const { value, invalid } = await queries.once(byId(id), undefined);
-      if (invalid[0] === undefined) return value[0];
+      const { value, invalid: failed } = await queries.once(byId(id), undefined);
+      if (failed[0] === undefined) return value[0];
       throw new LatticeError(
         "failed-precondition",
-        `row ${id} of ${schema.name} fails the schema: ${invalid[0].problem}`,
+        `row ${id} of ${schema.name} fails the schema: ${failed[0].problem}`,
       );
     },
     async count(where) {

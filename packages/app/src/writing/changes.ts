@@ -11,7 +11,7 @@ export function bareChange(schema: TableSchema, kind: rowsV1.Change_Kind, id: st
   if (typeof id !== "string")
     throw invalid(`the id of a row of ${schema.name} must be a text, not ${kindOf(id)}`);
   checkRowId(id);
-  return Change.create({ kind, table: schema.name, id });
+  return Change.create({ kind, table: schema.storedName, id });
 }
 
 /**
@@ -21,16 +21,16 @@ export function bareChange(schema: TableSchema, kind: rowsV1.Change_Kind, id: st
 export function withFields(schema: TableSchema, change: rowsV1.Change, input: unknown): rowsV1.Change {
   if (!isPlainObject(input))
     throw invalid(`a row of ${schema.name} must be a plain object, not ${kindOf(input)}`);
-  const values: Record<string, Json> = {};
+  const [values, defaults]: [Record<string, Json>, Record<string, Json>] = [{}, {}];
   const isWhole = change.kind !== Kind.UPDATE;
   for (const name of new Set([...Object.keys(input), ...(isWhole ? schema.fields.keys() : [])])) {
     const [field, given] = [schema.field(name), input[name]];
-    const writer = new FieldWriter(change, name);
-    // An upsert must not reset the fields that it leaves out. Readers fill in their defaults.
+    const writer = new FieldWriter(change, name, `${schema.name}.${name}`);
+    // An upsert must not reset the fields that it leaves out.
     const isNeeded = change.kind === Kind.INSERT || Object.hasOwn(input, name);
     if (field.kind === "value") {
       const value = writer.checked(field, given);
-      if (isNeeded && value !== undefined) values[name] = value;
+      if (value !== undefined) (isNeeded ? values : defaults)[name] = value;
       else if (isNeeded) writer.unset();
     } else if (field.kind === "set") writer.set(field, given);
     else if (field.kind === "file" && isNeeded) writer.file(given);
@@ -38,16 +38,19 @@ export function withFields(schema: TableSchema, change: rowsV1.Change, input: un
       writer.refuse("a rich text is edited through its document: use open() of the field");
   }
   change.fields = JSON.stringify(values);
+  if (change.kind === Kind.UPSERT) change.defaults = JSON.stringify(defaults);
   return change;
 }
 
 class FieldWriter {
   readonly #change: rowsV1.Change;
   readonly #name: string;
+  readonly #path: string;
 
-  constructor(change: rowsV1.Change, name: string) {
+  constructor(change: rowsV1.Change, name: string, path: string) {
     this.#change = change;
     this.#name = name;
+    this.#path = path;
   }
 
   checked({ schema, refersTo }: Validated, given: unknown): Json | undefined {
@@ -93,7 +96,7 @@ class FieldWriter {
   }
 
   refuse(problem: string, code: "invalid-argument" | "too-large" = "invalid-argument"): never {
-    throw new LatticeError(code, `${this.#change.table}.${this.#name}: ${problem}`, {
+    throw new LatticeError(code, `${this.#path}: ${problem}`, {
       details: { field: this.#name, problem },
     });
   }

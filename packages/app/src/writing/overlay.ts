@@ -91,7 +91,8 @@ export class Overlay {
     if (change.kind === Kind.DELETE || (change.kind === Kind.UPDATE && row === undefined)) return undefined;
     if (change.kind === Kind.RESTORE || (change.kind === Kind.INSERT && row !== undefined)) return row;
     const before = row?.message ?? Row.create({ id: change.id, author, createdMs: timeMs });
-    const values = JSON.parse(change.fields || "{}") as Record<string, Json>;
+    const parsed = (json: string | undefined) => JSON.parse(json || "{}") as Record<string, Json>;
+    const values = { ...(row === undefined && parsed(change.defaults)), ...parsed(change.fields) };
     const written = [...Object.keys(values), ...change.files.map(({ field }) => field)];
     const isKept = ({ field }: { field: string }): boolean =>
       !written.includes(field) && !change.unset.includes(field);

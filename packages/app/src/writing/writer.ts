@@ -14,8 +14,8 @@ import { UndoHistory } from "./undo-history.ts";
 
 export interface WriterOptions {
   readonly client: Pick<Methods<RowsClient>, "write">;
-  /** Throws if this device may not write now. */
-  readonly assertWritable: () => void;
+  /** Throws if this device may not write that now. */
+  readonly assertWritable: (change: rowsV1.Change) => void;
   /** Lays a change over the rows, and returns a function that takes it away. */
   readonly show: (change: rowsV1.Change) => () => void;
   /** Calls back when the slices have all that the node has now. */
@@ -69,7 +69,7 @@ export class Writer {
   }
 
   writeWith<Result>(change: rowsV1.Change, result: Result): Promise<Result> {
-    this.#options.assertWritable();
+    this.#options.assertWritable(change);
     const batch = this.#transaction ?? new Batch();
     const promise = batch.promise(result);
     batch.changes.push(change);
@@ -81,7 +81,7 @@ export class Writer {
   type(change: rowsV1.Change, before: Readonly<Record<string, Json>>): Promise<void> {
     const target = this.#transaction === undefined ? typingTarget(change) : undefined;
     if (target === undefined) return this.write(change);
-    this.#options.assertWritable();
+    this.#options.assertWritable(change);
     const typing = this.#typing?.target === target ? this.#typing : undefined;
     if (typing === undefined) this.#hurry();
     const batch = typing?.held ?? new Batch();

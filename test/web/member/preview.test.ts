@@ -1,0 +1,68 @@
+/** An app shows its last rows before its node has started. Each test continues from the previous one. */
+import { join } from "node:path";
+import type { Page } from "playwright-core";
+import { expect, it } from "vitest";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { run } from "../in-tab.ts";
+import { KeeperForPages } from "../keeper-for-pages.ts";
+import { bundled } from "../page-files.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+const entryPoints = {
+  main: join(ROOT, "test/released/app.program.ts"),
+  "page-worker": join(ROOT, "packages/app/src/devices/page-worker.ts"),
+};
+const OPEN = `team = await app.resume(); list = team.tables.issues.query({ orderBy: "id" }); list.subscribe(() => {});`;
+const SHOWN = `const { value, isReady, isPreview = false } = list.getSnapshot();
+  return { titles: value.map(({ title }) => title), isReady, isPreview };`;
+
+describeInBrowser("the preview of an app", () => {
+  const [site, keeper, browser] = [
+    new Site(() => bundled({ entryPoints }, {})),
+    new KeeperForPages(),
+    new Profile(),
+  ];
+  let page: Page;
+  const hasSaved = (title: string): Promise<boolean> =>
+    run(page, `return JSON.stringify(localStorage).includes("${Buffer.from(title).toString("hex")}")`);
+
+  it("shows the rows at once after a reload, and a write meanwhile is saved", async () => {
+    page = await browser.open(site.url());
+    await run(
+      page,
+      `team = await app.create({ name: "Acme", token: "${keeper.token()}" });
+      for (const id of ["first", "second"]) await team.tables.issues.insert({ id, title: id + " title" });
+      await team.close(); ${OPEN} await list.ready();`,
+    );
+    await until(async () => expect(await hasSaved("second title")).toBe(true));
+    await page.reload();
+    const write = `written = team.tables.issues.update("first", { title: "edited" });`;
+    expect(await run(page, `${OPEN} ${write} ${SHOWN}`)).toEqual({
+      titles: ["edited", "second title"],
+      isReady: false,
+      isPreview: true,
+    });
+    expect(await run(page, `await written; await list.ready(); ${SHOWN}`)).toEqual({
+      titles: ["edited", "second title"],
+      isReady: true,
+      isPreview: false,
+    });
+  });
+
+  it("does not outlast the deletion of a row", async () => {
+    await until(async () => expect(await hasSaved("edited")).toBe(true));
+    await run(page, `await team.tables.issues.delete("second"); await team.flush()`);
+    expect(await hasSaved("second title")).toBe(false);
+  });
+
+  it("goes with the identity", async () => {
+    await until(async () => expect(await hasSaved("edited")).toBe(true));
+    await run(page, "await team.confirmed(); await team.signOut({ force: true })");
+    expect(await hasSaved("edited")).toBe(false);
+    await page.reload();
+    expect([await run(page, "return await app.resume()"), browser.errors]).toEqual([undefined, []]);
+  });
+});
