@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { until } from "../../../test/harness/until.ts";
 import { splitWords } from "../src/line/tokenizer.ts";
 import type { Result } from "./harness.ts";
 import { RealNode } from "./real-node.ts";
@@ -296,4 +297,61 @@ describe("files of rows", () => {
     await answer("store import ~/scores.csv --skip-invalid");
     expect(await valuesOf("scores")).toEqual([{ n: 2 }, { n: 3 }]);
   });
+});
+
+describe("a column of numbers with a few texts", () => {
+  const imported = async (name: string, content: string, flags = "") => {
+    save(`${name}.csv`, content);
+    const { code, err } = await lattice(`store import ~/${name}.csv --new ${flags}`);
+    expect(code, err).toBe(0);
+    return { notes: err, values: await valuesOf(name) };
+  };
+
+  test.each([
+    ["units", "item,mass,cost\n,kg,EUR\nrye,1.5,2.25\noat,2,3\n", 2],
+    ["remark", "item,mass,cost\nrye,1.5,2.25\nsee below,about,none yet\noat,2,3\n", 3],
+  ])("names the line that is not data: %s", async (name, content, line) => {
+    expect((await imported(name, content)).notes).toContain(`--skip-line ${line} leaves it out`);
+    expect((await imported(`${name}2`, content, `--skip-line ${line}`)).values).toEqual([
+      { item: "rye", mass: 1.5, cost: 2.25 },
+      { item: "oat", mass: 2, cost: 3 },
+    ]);
+  });
+
+  test.each([
+    ["n/a", "--missing 'n/a'", undefined],
+    ["#DIV/0!", "--missing '#DIV/0!'", undefined],
+    ["1,234.50", "--decimal point", 1234.5],
+    ["1'234", "--decimal point", 1234],
+  ])("names the cell %s, and the flag that reads it", async (cell, flag, n) => {
+    const [name, content] = [`cell${cell.length}`, `k,n\na,1.5\nb,"${cell}"\nc,3\n`];
+    const { notes, values } = await imported(name, content);
+    expect(notes).toContain(`column "n" stays text, because "${cell}" in line 3 is not a number; ${flag}`);
+    expect(values[1]).toEqual({ k: "b", n: cell });
+    expect((await imported(`${name}b`, content, flag)).values).toEqual([
+      { k: "a", n: 1.5 },
+      { k: "b", n },
+      { k: "c", n: 3 },
+    ]);
+  });
+
+  test("takes numbers as spreadsheets write them, and leaves codes alone without a note", async () => {
+    const { notes, values } = await imported("spelled", "n,code\n1.2345E+03,12e34\n\u22122,1200\n.5,1300\n");
+    expect(values).toEqual([
+      { n: 1234.5, code: "12e34" },
+      { n: -2, code: "1200" },
+      { n: 0.5, code: "1300" },
+    ]);
+    expect(notes).not.toContain('"code"');
+  });
+});
+
+test("a table is restored, and its activity names the fields", async () => {
+  await answer("insert undone --new id=a title=one rank=1");
+  const time = new Date(Date.now() + 1);
+  await until(() => Date.now() > time.getTime());
+  await answer("update undone a title=two");
+  expect(await answer("store activity --key undone/")).toContain("changed undone/a (title)");
+  await answer(`store restore ${time.toISOString()} undone/ --yes`);
+  expect(await valuesOf("undone")).toEqual([{ title: "one", rank: 1 }]);
 });

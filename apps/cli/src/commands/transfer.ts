@@ -66,8 +66,15 @@ export const transferCommands: readonly Command[] = [
       {
         name: "decimal",
         value: "MODE",
-        help: "CSV: comma turns 1,5 into 1.5; keep leaves numbers as written",
+        help: "CSV: comma reads 1.234,5 as 1234.5, point does so with 1,234.5; keep leaves numbers as written",
       },
+      {
+        name: "skip-line",
+        value: "LINE",
+        repeated: true,
+        help: "CSV: leave this line out, such as one of units",
+      },
+      { name: "missing", value: "TEXT", repeated: true, help: "CSV: read cells with this text as empty" },
     ],
     run: async (context, args) => (await import("../transfer/import.ts")).importFiles(context, args),
   },

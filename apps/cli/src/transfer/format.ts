@@ -23,7 +23,11 @@ const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Form
     formats: ["jsonl", "csv", "tsv"],
     text: "JSON Lines and CSV",
   },
-  { flags: ["delimiter", "header", "decimal", "bare", "text"], formats: ["csv", "tsv"], text: "CSV" },
+  {
+    flags: ["delimiter", "header", "decimal", "bare", "text", "skip-line", "missing"],
+    formats: ["csv", "tsv"],
+    text: "CSV",
+  },
 ];
 
 /** Returns the format that `--format` or the extension names. */

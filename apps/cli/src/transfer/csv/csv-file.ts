@@ -4,7 +4,7 @@ import type { CommandArguments } from "../../commands/command.ts";
 import { UsageError } from "../../errors.ts";
 import { findName, type Problem } from "../entry-fields.ts";
 import type { TextFile } from "../text-file.ts";
-import { findCommaColumns, namesQuantity, withDecimalPoint } from "./decimal-commas.ts";
+import { findCommaColumns, namesQuantity, withDecimalPoint, withoutThousands } from "./decimal-commas.ts";
 import { findLayout, type Layout, type LayoutChoice } from "./layout.ts";
 import { csvRecords, extentOf, type CsvRecord } from "./records.ts";
 
@@ -21,20 +21,33 @@ export interface CsvLine {
 
 type Purpose = Pick<LayoutChoice, "format" | "isTable">;
 
+interface Choices {
+  readonly decimal: string | undefined;
+  /** Lines that are not data. */
+  readonly skipped: ReadonlySet<number>;
+  /** Cells that count as empty. */
+  readonly missing: ReadonlySet<string>;
+}
+
+const DECIMALS = ["comma", "point", "keep"];
+
 export class CsvFile {
   readonly notes: string[] = [];
   readonly layout: Layout;
   readonly #file: TextFile;
-  readonly #decimal: string | undefined;
+  readonly #choices: Choices;
+  /** The columns whose commas have a note. */
+  readonly ambiguous = new Set<string>();
   /** People leave out the last cells, which only an import needs, when they add rows to an export. */
   readonly #cellCountMin: number;
-  readonly #commaColumns = new Set<number>();
+  /** By column: what turns its numbers into those of JSON. */
+  readonly #converters = new Map<number, (cell: string) => string>();
 
-  private constructor(file: TextFile, layout: Layout, decimal: string | undefined) {
+  private constructor(file: TextFile, layout: Layout, choices: Choices) {
     const { names, header, hasTitle } = layout;
     this.#file = file;
     this.layout = layout;
-    this.#decimal = decimal;
+    this.#choices = choices;
     const neededCount = 1 + names.findLastIndex((name) => !/_base64$|^\$(created|kinds)$/.test(name));
     this.#cellCountMin = Math.max(Math.min(2, names.length), neededCount);
     if (hasTitle)
@@ -43,9 +56,16 @@ export class CsvFile {
 
   static async open(file: TextFile, args: CommandArguments, purpose: Purpose): Promise<CsvFile> {
     const decimal = args.value("decimal");
-    if (decimal !== undefined && decimal !== "comma" && decimal !== "keep")
-      throw new UsageError(`--decimal: "${decimal}" is not one of: comma, keep`);
-    return new CsvFile(file, await findLayout(await sampleOf(file), choiceOf(args, purpose)), decimal);
+    if (decimal !== undefined && !DECIMALS.includes(decimal))
+      throw new UsageError(`--decimal: "${decimal}" is not one of: ${DECIMALS.join(", ")}`);
+    const skipped = args.values("skip-line");
+    if (skipped.some((line) => !/^\d+$/.test(line))) throw new UsageError("--skip-line needs a line number");
+    const choices = {
+      decimal,
+      skipped: new Set(skipped.map(Number)),
+      missing: new Set(args.values("missing")),
+    };
+    return new CsvFile(file, await findLayout(await sampleOf(file), choiceOf(args, purpose)), choices);
   }
 
   /** Finds a column by its name or number. */
@@ -64,18 +84,25 @@ export class CsvFile {
   ): Promise<void> {
     const { names, delimiter } = this.layout;
     const columns = [...names.keys()].filter((at) => mayHoldNumbers(names[at]!));
-    if (this.#decimal === "comma") for (const at of columns) this.#commaColumns.add(at);
-    if (this.#decimal !== undefined || isExport) return;
+    const { decimal } = this.#choices;
+    if (decimal === "comma" || decimal === "point")
+      for (const at of columns)
+        this.#converters.set(at, decimal === "comma" ? withDecimalPoint : withoutThousands);
+    if (decimal !== undefined || isExport) return;
     const found = await findCommaColumns(this.#records("reading"), columns);
     for (const { index, example, line, isCertain, mayBeLists } of found) {
       const holdsNumbers = !mayBeLists || namesQuantity(names[index]!);
       // Spreadsheets that write decimal commas separate cells by something else.
       const converts = isCertain && holdsNumbers && delimiter !== ",";
-      if (converts) this.#commaColumns.add(index);
+      if (converts) this.#converters.set(index, withDecimalPoint);
+      else this.ambiguous.add(names[index]!);
+      const grouped = withoutThousands(example);
+      const orPoint =
+        example.includes(",") && grouped !== example ? `, and --decimal point as ${grouped}` : "";
       this.notes.push(
         converts
           ? `numbers like "${example}" in column "${names[index]}", line ${line}, get a decimal point; --decimal keep leaves them as written`
-          : `column "${names[index]}" stays as written, because "${example}" in line ${line} is ambiguous; --decimal comma reads it as ${withDecimalPoint(example)}`,
+          : `column "${names[index]}" stays as written, because "${example}" in line ${line} is ambiguous; --decimal comma reads it as ${withDecimalPoint(example)}${orPoint}`,
       );
     }
   }
@@ -87,7 +114,7 @@ export class CsvFile {
   async *#records(activity: string): AsyncGenerator<CsvRecord[]> {
     const { delimiter, trim, firstLine } = this.layout;
     for await (const records of csvRecords(this.#file.parts(activity), { delimiter, trim }))
-      yield records.filter(({ line }) => line >= firstLine);
+      yield records.filter(({ line }) => line >= firstLine && !this.#choices.skipped.has(line));
   }
 
   #lineOf(record: CsvRecord): CsvLine | Problem {
@@ -96,8 +123,8 @@ export class CsvFile {
     const problem = this.#file.problemOf(cells.join("")) ?? this.#columnProblemOf(record);
     if (problem !== undefined) return { line, problem };
     const fields = this.layout.names.map((name, at) => {
-      const cell = cells[at] ?? "";
-      return [name, this.#commaColumns.has(at) ? withDecimalPoint(cell) : cell] as const;
+      const cell = this.#choices.missing.has(cells[at]?.trim() ?? "") ? "" : (cells[at] ?? "");
+      return [name, this.#converters.get(at)?.(cell) ?? cell] as const;
     });
     return { line, cells: Object.fromEntries(fields), doubt: strayQuotes && KEPT_QUOTES };
   }

@@ -2,6 +2,7 @@
 import type { CsvRecord } from "./records.ts";
 
 const COMMA_NUMBER = /^[-+]?(\d+|[1-9]\d{0,2}([.' \u00a0\u202f]\d{3})+)(,\d+)?(e[-+]?\d+)?$/i;
+const GROUPED_NUMBER = /^-?[1-9]\d{0,2}([,' \u00a0\u202f]\d{3})+(\.\d+)?$/;
 /** `1,234` may be more than a thousand, `3.141` a fraction, and `192.168.100.200` not a number at all. */
 const AMBIGUOUS = /^[-+]?[1-9]\d{0,2}(,\d{3}|[.'\s][^,]*)$/;
 /** `3,10` may be rooms 3 and 10. A list has no sign, no exponent, no groups of thousands, and no part that starts with 0. */
@@ -60,4 +61,9 @@ export function namesQuantity(name: string): boolean {
 /** Turns `1.234,50` into `1234.50`. Leaves cells that are not numbers unchanged. */
 export function withDecimalPoint(cell: string): string {
   return COMMA_NUMBER.test(cell.trim()) ? cell.replace(/[.'\s]/g, "").replace(",", ".") : cell;
+}
+
+/** Turns `1,234.50` into `1234.50`. Leaves other cells unchanged. */
+export function withoutThousands(cell: string): string {
+  return GROUPED_NUMBER.test(cell.trim()) ? cell.replace(/[,'\s]/g, "") : cell;
 }

@@ -9,6 +9,9 @@ import type { Json } from "../../fields/json.ts";
 import { decodePrintable, escapeCode, escapeText, jsonText } from "../../print/text.ts";
 import { isFormula } from "../csv/formulas.ts";
 
+/** As spreadsheets and people write them, but JSON does not: `1.2345E+03`, `.5`. `12e34` may be a code. */
+const SPELLED_NUMBER = /^-?(\d\.\d{1,16}e[-+]?\d+|\d{1,15}e[-+]\d+|\.\d{1,15})$/i;
+
 export function cellOfValue(
   value: Json | undefined,
   { isId, guards }: { isId: boolean; guards: boolean },
@@ -38,5 +41,11 @@ export function valueOfCell(cell: string): Json {
 
 /** Returns the value of a cell in a column that is not text. */
 export function valueOfTypedCell(cell: string): Json | undefined {
-  return cell.trim() === "" ? undefined : valueOfCell(cell.trim());
+  const text = cell.trim();
+  if (text === "") return undefined;
+  // Documents have a minus sign of their own.
+  const number = text.replace(/^\u2212/, "-");
+  const value =
+    SPELLED_NUMBER.test(number) && Number.isFinite(Number(number)) ? Number(number) : valueOfCell(number);
+  return typeof value === "number" ? value : valueOfCell(text);
 }

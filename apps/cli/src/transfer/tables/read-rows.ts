@@ -9,6 +9,7 @@ import { digitsOf, jsonLines, type JsonLine } from "../read-json-lines.ts";
 import type { RowSource } from "../row-source.ts";
 import type { TextFile } from "../text-file.ts";
 import { nameOfCell, valueOfCell, valueOfTypedCell } from "./cells.ts";
+import { isSpoiled, notesOn, surveyColumns } from "./column-survey.ts";
 import type { Table } from "./table.ts";
 
 interface Input {
@@ -50,12 +51,20 @@ async function readCsvRows(input: Input, format: "csv" | "tsv"): Promise<RowSour
   await file.findDecimalCommas((name) => !isText(name), { isExport });
   const open = isExport ? [] : names.filter((name) => !isText(name));
   const unsure = open.filter((name) => heldKinds(name).length === 0 || heldKinds(name).some(isTextKind));
-  const guessed = await typedColumns(file, unsure);
+  const { surveys, firstLine } = await surveyColumns(file, open);
+  const guessed = surveys
+    .filter(({ name, valueCount, textCount }) => unsure.includes(name) && valueCount > 0 && textCount === 0)
+    .map(({ name }) => name);
   const typed = new Set(open.filter((name) => !unsure.includes(name) || guessed.includes(name)));
   if (guessed.length > 0)
     file.notes.push(
       `taken as numbers or other JSON values: ${guessed.join(", ")}; --text NAME keeps a column as text`,
     );
+  const spoiled = surveys.filter((survey) => isSpoiled(survey) && !file.ambiguous.has(survey.name));
+  const outcome = (name: string): string => (typed.has(name) ? "mixes numbers and text" : "stays text");
+  file.notes.push(...notesOn(spoiled, { firstLine, outcome }));
+  if (spoiled.some(({ name }) => !typed.has(name)) && !args.has("dry-run"))
+    file.notes.push("a table keeps a column of text as it is, so repeat the import with another --table");
 
   const valueOf = (name: string, cell: string): unknown => {
     if (cell === "") return undefined;
@@ -86,23 +95,6 @@ async function readCsvRows(input: Input, format: "csv" | "tsv"): Promise<RowSour
 
 function isTextKind(kind: string): boolean {
   return kind === "string" || kind === "text";
-}
-
-/** Returns the columns that have values, and no text among them. */
-async function typedColumns(file: CsvFile, names: readonly string[]): Promise<string[]> {
-  const [open, filled] = [new Set(names), new Set<string>()];
-  for await (const lines of file.lines("reading")) {
-    for (const each of lines) {
-      if ("problem" in each) continue;
-      for (const name of open) {
-        const value = valueOfTypedCell(each.cells[name]!);
-        if (typeof value === "string") open.delete(name);
-        else if (value !== undefined) filled.add(name);
-      }
-    }
-    if (open.size === 0) break;
-  }
-  return [...open].filter((name) => filled.has(name));
 }
 
 /**
