@@ -29,7 +29,7 @@ async function measure(data: string): Promise<void> {
       timed(() => spawnSync(process.execPath, ["-e", "0"]).status),
     );
     const [get, node] = [median(single), median(bare)].map((ms) => ms.toFixed(0));
-    report("lattice get as a separate command", `${get} ms (Node alone ${node})`, "≤ 250 ms");
+    report("lattice get as a separate command", `${get} ms (Node alone ${node})`, "≤ 2 × Node alone");
     const answers = await atThePrompt(env);
     report("get at the prompt, until the next prompt", `${median(answers).toFixed(1)} ms`, "≤ 20 ms");
     const input = Array.from({ length: SCRIPT_LINES }, (_, at) => `put key/${at} ${"v".repeat(256)}\n`).join(

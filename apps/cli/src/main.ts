@@ -1,30 +1,44 @@
 /** Runs a command line and returns its exit code. */
+import { LatticeError, withOutcome } from "@lattice/model";
 import { streamConsole } from "./terminal/console.ts";
 import { exitCodeOf, formatError, ReportedError } from "./errors.ts";
 import { readInvocation, type Invocation } from "./line/invocation.ts";
 import { flushLogs } from "./process/log-output.ts";
 import type { ColorChoice } from "./print/paint.ts";
+import { mayWrite } from "./relay/simple-command.ts";
 import { packageVersion } from "./version.ts";
 import type { World } from "./world.ts";
 
-export async function main(world: World): Promise<number> {
+export async function main(
+  world: World,
+  logs: { flushLogs(): Promise<void> } = { flushLogs },
+): Promise<number> {
   let color: ColorChoice = "auto";
   try {
     const isTerminal = world.input.isTTY === true;
     const invocation = readInvocation(world.argv, { env: world.env, isTerminal });
     ({ color } = invocation);
     const code = await run(world, invocation);
-    await flushLogs();
+    await logs.flushLogs();
     return code;
   } catch (error) {
     // The error must be the last line.
-    await flushLogs();
+    await logs.flushLogs();
     if (!(error instanceof ReportedError)) {
       const console = streamConsole(world, color);
       console.err(formatError(error, { json: world.argv.includes("--json"), paint: console.paintError }));
     }
     return exitCodeOf(error);
   }
+}
+
+/** For a command that the daemon has taken, and has not finished. */
+export function reportLost(world: World): number {
+  const lost = new LatticeError("unavailable", "the connection to the node was lost");
+  const error = mayWrite(world.argv) ? withOutcome(lost, "unknown") : lost;
+  const console = streamConsole(world);
+  console.err(formatError(error, { json: world.argv.includes("--json"), paint: console.paintError }));
+  return exitCodeOf(error);
 }
 
 /** Loads only what the mode needs, so that help appears immediately. */

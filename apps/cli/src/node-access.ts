@@ -2,12 +2,12 @@
  * Connects the command line to a node, over its socket or in this process. Both packages are large, so each
  * is loaded on demand.
  */
-import { homedir, platform } from "node:os";
-import { isAbsolute, join } from "node:path";
+import { join } from "node:path";
 import type { LatticeClient } from "@lattice/rpc";
 import type { Log } from "@lattice/model";
 import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import type { ClusterSettings } from "./cluster/endpoint-words.ts";
+import { socketPath } from "./data-directory.ts";
 import { COMMAND_WORDING } from "./print/wording.ts";
 
 export interface ListenAddress {
@@ -108,17 +108,3 @@ export const systemNodeAccess: NodeAccess = {
   },
   reflect: async (descriptors) => (await import("@lattice/rpc/connecting")).messageTypesOf(descriptors),
 };
-
-// The next two functions duplicate rules of the runtime, because loading a node only for a path would be
-// slow. A test compares them.
-
-export function defaultDataDirectory(env: NodeJS.ProcessEnv): string {
-  const { LATTICE_DATA: own = "", XDG_DATA_HOME: shared = "" } = env;
-  if (own !== "") return own;
-  if (platform() === "darwin") return join(homedir(), "Library", "Application Support", "lattice");
-  return join(isAbsolute(shared) ? shared : join(homedir(), ".local", "share"), "lattice");
-}
-
-export function socketPath(dataDirectory: string): string {
-  return join(dataDirectory, "lattice.sock");
-}

@@ -1,54 +1,68 @@
-/** Runs `main` with the streams, signals and exit code of this process. */
+/** Runs `main`, unless the daemon does, with the streams, signals and exit code of this process. */
 import { constants } from "node:os";
 import process from "node:process";
+import { isatty } from "node:tty";
 import { argumentsOf } from "./process/etcd-link.ts";
 import { endOnUnhandledSignals } from "./process/first-process.ts";
-import { keepHeapSmall } from "./process/keep-heap-small.ts";
-import { withinFlushTime } from "./process/log-output.ts";
 import { settleServerMemory } from "./process/server-memory.ts";
+import { relay } from "./relay/client.ts";
 import type { SignalName } from "./world.ts";
 
 export async function start(): Promise<void> {
   const argv = argumentsOf(process.argv[1] ?? "", process.argv.slice(2));
   settleServerMemory(argv);
   endOnUnhandledSignals();
-  const [{ main }, { systemNodeAccess }, { writeError }] = await Promise.all([
-    import("./main.ts"),
-    import("./node-access.ts"),
-    import("./written-files.ts"),
-  ]);
   const unread = new AbortController();
-  let isCutOff = false;
+  let cutOff: Promise<void> | undefined;
   let outlivesReader = false;
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     // The reader may stop early, as in `lattice … | head`. The command still completes and sets its own exit
     // code.
     if (error.code === "EPIPE") return unread.abort();
     if (outlivesReader) return;
-    isCutOff = true;
-    const { message } = writeError("the output", error, "redirect it to another place") as Error;
-    process.stderr.write(`error: ${message}\n`, () => process.exit(1));
+    cutOff ??= reportCutOff(error);
   });
   process.stderr.on("error", () => {});
-  const code = await main({
+  const caller = {
     argv,
     env: process.env,
-    input: process.stdin,
     output: process.stdout,
     errors: process.stderr,
     unread: unread.signal,
-    outliveReader: () => {
-      outlivesReader = true;
-    },
-    keepHeapSmall,
-    node: systemNodeAccess,
-    onSignal: (name, handler) => listen(name, handler),
-    interrupt: () => void process.kill(0, "SIGINT"),
-  });
+    onSignal: listen,
+  };
+  const relayed = await relay({ ...caller, isInputTerminal: isatty(0) });
+  const runHere = async (): Promise<number> => {
+    const [{ main, reportLost }, { systemNodeAccess }, { keepHeapSmall }] = await Promise.all([
+      import("./main.ts"),
+      import("./node-access.ts"),
+      import("./process/keep-heap-small.ts"),
+    ]);
+    return (relayed === "lost" ? reportLost : main)({
+      ...caller,
+      input: process.stdin,
+      outliveReader: () => {
+        outlivesReader = true;
+      },
+      keepHeapSmall,
+      node: systemNodeAccess,
+      serveCommands: async (directory) => await (await import("./relay/server.ts")).serveCommands(directory),
+      interrupt: () => void process.kill(0, "SIGINT"),
+    });
+  };
+  const code = typeof relayed === "number" ? relayed : await runHere();
   const drained = Promise.all([drain(process.stdout), drain(process.stderr)]);
   // A server must end even if nobody reads its log.
-  await (outlivesReader ? withinFlushTime(drained) : drained);
-  end(isCutOff ? 1 : code);
+  await (outlivesReader ? (await import("./process/log-output.ts")).withinFlushTime(drained) : drained);
+  await cutOff;
+  end(code);
+}
+
+async function reportCutOff(error: Error): Promise<void> {
+  const { writeError } = await import("./written-files.ts");
+  const { message } = writeError("the output", error, "redirect it to another place") as Error;
+  await new Promise((resolve) => process.stderr.write(`error: ${message}\n`, resolve));
+  process.exit(1);
 }
 
 function listen(name: SignalName, handler: () => void): () => void {

@@ -19,6 +19,8 @@ export interface World {
   /** Tunes the garbage collector for a node that has started or a long download, if the process is its own. */
   readonly keepHeapSmall?: () => void;
   readonly node: NodeAccess;
+  /** Lets a daemon run the simple commands of other processes, if the process is its own. */
+  readonly serveCommands?: (dataDirectory: string) => Promise<Disposable>;
   /** Returns a function that removes the handler. */
   onSignal(name: SignalName, handler: () => void): () => void;
   /** Sends SIGINT to the whole foreground job, like Ctrl-C at a terminal. */

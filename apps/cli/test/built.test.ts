@@ -1,6 +1,6 @@
 /** Tests the built command like a user. It needs `pnpm build`. */
 import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from "node:child_process";
-import { accessSync, closeSync, constants, existsSync, openSync } from "node:fs";
+import { accessSync, closeSync, constants, existsSync, openSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { once } from "node:events";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -92,6 +92,32 @@ describe("the built command", () => {
     daemon.kill("SIGTERM");
     expect(await once(daemon, "close")).toEqual([0, null]);
     expect(log).toContain("node stops");
+  });
+
+  test("hands simple commands to the daemon, and gets what it would have printed itself", async () => {
+    const data = temporaryDirectory();
+    const daemon = await startDaemon(data);
+    lattice(data, ["store", "create", "--root"]);
+    const loadsLittle = (...argv: string[]): boolean => {
+      const env = { ...process.env, NODE_DEBUG: "esm" };
+      return !spawnSync(process.execPath, [ENTRY, "--data", data, ...argv], { env }).stderr.includes(
+        "node:http2",
+      );
+    };
+    expect([loadsLittle("put", "a", "1"), loadsLittle("store", "list")]).toEqual([true, false]);
+    expect(statSync(join(data, "command.sock")).mode & 0o077).toBe(0);
+    const lines = ["get a", "get b", "list --json", "count --store nowhere", "get", "put a", "put b -"];
+    const answers = () => lines.map((line) => lattice(data, line.split(" "), "piped"));
+    const relayed = answers();
+    expect(relayed.slice(0, 2)).toMatchObject([{ code: 0, out: "1\n" }, { code: 1 }]);
+    renameSync(join(data, "command.sock"), join(data, "moved.sock"));
+    lattice(data, ["delete", "b"]);
+    expect(answers()).toEqual(relayed);
+    renameSync(join(data, "moved.sock"), join(data, "command.sock"));
+    daemon.kill("SIGKILL");
+    await once(daemon, "close");
+    expect(lattice(data, ["--embedded", "get", "a"]).out).toBe("1\n");
+    expect(lattice(data, ["get", "a"]).err).not.toContain("command.sock");
   });
 
   test("also ends the calling script at Ctrl-C", async () => {

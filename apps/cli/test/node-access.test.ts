@@ -2,7 +2,7 @@ import { homedir, platform } from "node:os";
 import { join } from "node:path";
 import { defaultDataDirectory as ofRuntime, socketPath as socketOfRuntime } from "@lattice/runtime";
 import { expect, test } from "vitest";
-import { defaultDataDirectory, socketPath } from "../src/node-access.ts";
+import { defaultDataDirectory, socketPath } from "../src/data-directory.ts";
 
 test.each([
   {},

@@ -3,7 +3,7 @@ import { statfsSync, statSync, type Stats } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { counted } from "@lattice/model";
-import { socketPath } from "../node-access.ts";
+import { socketPath } from "../data-directory.ts";
 import { quoteForShell } from "../line/quote.ts";
 import { ok, problem, warning, type Finding } from "@lattice/model/internal/finding";
 

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type { CommandArguments } from "../commands/command.ts";
 import { UsageError } from "../errors.ts";
 import type { Context } from "../line/context.ts";
-import { defaultDataDirectory } from "../node-access.ts";
+import { defaultDataDirectory } from "../data-directory.ts";
 
 const UNITS = "KMGT";
 

@@ -12,7 +12,7 @@ import { candidates, typedWords, type TypedWords } from "../completion/completio
 import { streamConsole } from "../terminal/console.ts";
 import { takeFlags } from "../line/flags.ts";
 import { LINE_FLAGS, PROCESS_FLAGS, type Invocation } from "../line/invocation.ts";
-import { defaultDataDirectory, socketPath } from "../node-access.ts";
+import { defaultDataDirectory, socketPath } from "../data-directory.ts";
 import { oneLine } from "../print/text.ts";
 import { Session } from "../session/session.ts";
 import { StateFiles } from "../session/state-files.ts";

@@ -1,0 +1,37 @@
+/** Tells whether the daemon can run a command line. It has neither the caller's files, nor its input. */
+
+const QUERIES = ["get", "list", "count", "tables", "fields"];
+const COMMANDS = ["put", "delete", "append", "insert", "update"];
+const SWITCHES = /^--(json|raw|hex|base64|verbose|stale|new)$/;
+const WITH_VALUE = /^--(store|color|limit|order-by|where|unset|prefix|id)$/;
+/** A file, the standard input, or a flag that is not listed here. */
+const LOCAL = /^[-@]|=@|=-$/;
+
+export interface SimpleCommand {
+  /** Without `--data`. */
+  readonly argv: string[];
+  readonly data: string | undefined;
+  readonly method: string;
+}
+
+export function simpleCommand(words: readonly string[]): SimpleCommand | undefined {
+  const argv: string[] = [];
+  let [data, method]: (string | undefined)[] = [];
+  for (let at = 0; at < words.length; at++) {
+    const [word, next = "@"] = [words[at]!, words[at + 1]];
+    if (word === "--data" && data === undefined && !LOCAL.test(next)) data = words[++at];
+    else if (WITH_VALUE.test(word) && !LOCAL.test(next.replace(/^-(?=\$?\w)/, "")))
+      argv.push(word, words[++at]!);
+    else if (SWITCHES.test(word)) argv.push(word);
+    else if (LOCAL.test(word)) return undefined;
+    else {
+      method ??= word;
+      argv.push(word);
+    }
+  }
+  return [...QUERIES, ...COMMANDS].includes(method!) ? { argv, data, method: method! } : undefined;
+}
+
+export function mayWrite(words: readonly string[]): boolean {
+  return COMMANDS.includes(simpleCommand(words)?.method ?? "");
+}
