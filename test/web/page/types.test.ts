@@ -71,6 +71,38 @@ describeOnScreens("the data of other types", (screen) => {
     expect(await inTracker(ada, "get", "issues", "1")).toContain("doing");
   });
 
+  it("filters, sorts, edits and adds rows, and asks before it replaces a change of somebody else", async () => {
+    const path = await create("menu", "rows");
+    const inMenu = (line: string) => ada.answer(...line.split(" "), "--store", "menu");
+    for (const row of ["id=a name=Café price=3", "id=b name=Tea price=2", "id=c name=Decafeinated price=4"])
+      await inMenu(`insert drinks --new ${row}`);
+    const page = await screen.open(ada, path);
+    const expectIds = (...ids: string[]) =>
+      until(async () => expect(await page.locator(".row-id").allInnerTexts()).toEqual(ids));
+    await page.getByLabel("Sort by").selectOption("-price");
+    await expectIds("c", "a", "b");
+    await screen.type(page.getByRole("searchbox"), "cafe");
+    await expectIds("c", "a");
+
+    await screen.use(page.getByRole("button", { name: "Open row a" }));
+    const dialog = page.getByRole("dialog");
+    await dialog.getByLabel("price").fill("cheap");
+    await expectShown(dialog.getByText("This must be a number"));
+    await dialog.getByLabel("price").fill("5");
+    await screen.check("row");
+    await inMenu("update drinks a price=6 name=Cafe");
+    await screen.use(dialog.getByRole("button", { name: /^Keep/ }));
+    await screen.use(dialog.getByRole("button", { name: "Save" }));
+    await expectIds("a", "c");
+    expect(await inMenu("count drinks name=Cafe price=5")).toBe("1");
+
+    await screen.use(page.getByRole("button", { name: "Add a row" }));
+    await dialog.getByLabel("name").fill("007");
+    await screen.use(dialog.getByRole("button", { name: "Save" }));
+    await expectShown(page.getByRole("heading", { name: "menu has 4 rows in 1 table" }));
+    expect(await inMenu("count drinks name=007")).toBe("1");
+  });
+
   it("follows a log, appends to it and searches it", async () => {
     const page = await screen.open(ada, await create("journal", "core:logstore"));
     await expectShown(page.getByRole("heading", { name: "journal is empty" }));

@@ -3,7 +3,7 @@
 export interface Table {
   readonly name: string;
   readonly count: number;
-  readonly fields: readonly { readonly name: string }[];
+  readonly fields: readonly { readonly name: string; readonly kind: string; readonly count: number }[];
 }
 
 export interface FileField {
@@ -21,6 +21,17 @@ export interface Row {
   readonly files: readonly FileField[];
   readonly updatedMs: number;
   readonly conflicts: readonly { readonly field: string }[];
+}
+
+/** As `Get` has it. */
+export interface WholeRow extends Row {
+  readonly author: Uint8Array;
+  readonly createdMs: number;
+  readonly writes: readonly {
+    readonly author: Uint8Array;
+    readonly timeMs: number;
+    readonly fields: readonly string[];
+  }[];
 }
 
 export interface Version {

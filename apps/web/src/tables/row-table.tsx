@@ -2,21 +2,29 @@ import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { reloadStores } from "../data/queries.ts";
 import { usePages } from "../data/use-pages.ts";
+import { Button } from "../parts/button.tsx";
+import { Empty } from "../parts/loading.tsx";
 import { Menu } from "../parts/menu.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Paged } from "../parts/paged.tsx";
 import { Ago } from "../parts/time.tsx";
 import { toast } from "../parts/toast.ts";
+import { UserText } from "../parts/user-text.tsx";
+import { useParam } from "../routing/navigation.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { shownText } from "../text/shown-text.ts";
 import { FieldValue } from "./field-value.tsx";
+import { RowDialog } from "./row-dialog.tsx";
+import { useRowFilter } from "./row-filter.tsx";
 import type { Row, Table } from "./row-messages.ts";
 
 const PAGE_ROW_COUNT = 100;
 
 export function RowTable({ id, methods, table }: StoreTabProps & { readonly table: Table }): ReactNode {
-  const request = { table: table.name, limit: PAGE_ROW_COUNT };
+  const filter = useRowFilter(table);
+  const [openId, setOpenId] = useParam("row");
+  const request = { table: table.name, limit: PAGE_ROW_COUNT, ...filter.request };
   const query = usePages<{ rows: Row[] }>({ id, methods, method: "List", request });
   const { mayWrite } = useStoreAccess(id);
   const columns = [...new Set(table.fields.map(({ name }) => name))];
@@ -31,56 +39,76 @@ export function RowTable({ id, methods, table }: StoreTabProps & { readonly tabl
       }),
   });
   return (
-    <Paged what="the rows" query={query}>
-      {(pages) => (
-        <>
-          <Problem what="Could not delete the row" error={remove.error} />
-          <div
-            className="table-scroll row-table"
-            role="region"
-            aria-label={shownText(table.name)}
-            tabIndex={0}
-            data-focus-home=""
-          >
-            <table className="table">
-              <thead>
-                <tr>
-                  {[...columns, "changed"].map((name, at) => (
-                    <th key={at} scope="col">
-                      {shownText(name)}
-                    </th>
-                  ))}
-                  <th scope="col">
-                    <span className="hidden-text">Actions</span>
-                  </th>
-                </tr>
-              </thead>
-              <tbody>
-                {pages.flatMap(({ rows }) =>
-                  rows.map((row) => (
-                    <tr key={row.id}>
-                      <Cells store={id} row={row} columns={columns} />
-                      <td>
-                        <Menu
-                          label={`Actions for row ${shownText(row.id)}`}
-                          items={[
-                            mayWrite && {
-                              label: "Delete",
-                              isDangerous: true,
-                              onSelect: () => remove.mutate(row.id),
-                            },
-                          ]}
-                        />
-                      </td>
-                    </tr>
-                  )),
-                )}
-              </tbody>
-            </table>
-          </div>
-        </>
+    <>
+      {filter.controls}
+      {openId !== "" && (
+        <RowDialog {...{ id, methods, table }} rowId={openId} onClose={() => setOpenId("")} />
       )}
-    </Paged>
+      <Paged what="the rows" query={query}>
+        {(pages) =>
+          pages[0]!.rows.length === 0 ? (
+            <Empty>No row meets this condition.</Empty>
+          ) : (
+            <>
+              <Problem what="Could not delete the row" error={remove.error} />
+              <div
+                className="table-scroll row-table"
+                role="region"
+                aria-label={shownText(table.name)}
+                tabIndex={0}
+                data-focus-home=""
+              >
+                <table className="table">
+                  <thead>
+                    <tr>
+                      {["id", ...columns, "changed"].map((name, at) => (
+                        <th key={at} scope="col">
+                          {shownText(name)}
+                        </th>
+                      ))}
+                      <th scope="col">
+                        <span className="hidden-text">Actions</span>
+                      </th>
+                    </tr>
+                  </thead>
+                  <tbody>
+                    {pages.flatMap(({ rows }) =>
+                      rows.map((row) => (
+                        <tr key={row.id}>
+                          <td>
+                            <Button
+                              variant="quiet"
+                              className="row-id"
+                              aria-label={`Open row ${shownText(row.id)}`}
+                              onClick={() => setOpenId(row.id)}
+                            >
+                              <UserText text={row.id} clip />
+                            </Button>
+                          </td>
+                          <Cells store={id} row={row} columns={columns} />
+                          <td>
+                            <Menu
+                              label={`Actions for row ${shownText(row.id)}`}
+                              items={[
+                                mayWrite && {
+                                  label: "Delete",
+                                  isDangerous: true,
+                                  onSelect: () => remove.mutate(row.id),
+                                },
+                              ]}
+                            />
+                          </td>
+                        </tr>
+                      )),
+                    )}
+                  </tbody>
+                </table>
+              </div>
+            </>
+          )
+        }
+      </Paged>
+    </>
   );
 }
 

@@ -1,15 +1,18 @@
 /** Shows the tables of a store of rows. */
-import type { ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { usePages } from "../data/use-pages.ts";
+import { Button } from "../parts/button.tsx";
 import { Lead } from "../parts/lead.tsx";
 import { Paged } from "../parts/paged.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { Link, useParam } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
+import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 import { countOf, countText } from "../text/numbers.ts";
 import { RowConflicts } from "./row-conflicts.tsx";
+import { RowDialog } from "./row-dialog.tsx";
 import type { Table } from "./row-messages.ts";
 import { RowTable } from "./row-table.tsx";
 import "./tables.css";
@@ -28,10 +31,19 @@ function Tables({ tables, ...props }: StoreTabProps & { readonly tables: readonl
   const [filter] = useParam("filter");
   const open = filter === "conflicts" ? undefined : (tables.find(({ name }) => name === item) ?? tables[0]);
   const rowCount = tables.reduce((sum, { count }) => sum + count, 0);
+  const { mayWrite } = useStoreAccess(id);
+  const [isAdding, setIsAdding] = useState(false);
   const change = (
-    <Link className="button" to={storePath(id, "methods")}>
-      Call a method
-    </Link>
+    <>
+      {mayWrite && open && (
+        <Button variant="primary" onClick={() => setIsAdding(true)}>
+          Add a row
+        </Button>
+      )}
+      <Link className="button" to={storePath(id, "methods")}>
+        Call a method
+      </Link>
+    </>
   );
   return (
     <>
@@ -59,6 +71,9 @@ function Tables({ tables, ...props }: StoreTabProps & { readonly tables: readonl
             Conflicts
           </Link>
         </nav>
+      )}
+      {isAdding && open && (
+        <RowDialog {...props} table={open} rowId={undefined} onClose={() => setIsAdding(false)} />
       )}
       {open === undefined ? (
         tables.length > 0 && <RowConflicts {...props} />
