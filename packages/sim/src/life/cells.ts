@@ -12,13 +12,13 @@ import {
   type StoreId,
 } from "@lattice/model";
 import { rowsV1 } from "@lattice/rows";
+import { authorIn, authorsId, storedName } from "@lattice/rows/client";
 import { isLevel } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { labelOf, type Item, type KnownStore } from "./ledger.ts";
 import type { Person } from "./person.ts";
 import { about, allOf, storeOn } from "./step.ts";
 
-export const TABLE = "issues";
 /** The keys of a row that begin with this are elements of its set, and the others are fields. */
 export const ELEMENT = "e";
 
@@ -32,6 +32,21 @@ interface Version {
 
 export function cellText({ store, row, key }: Cell): string {
   return [store.path, row ?? [], key].flat().join(" ");
+}
+
+export function tableOf(row: string): string {
+  return authorIn(row) === undefined ? "issues" : storedName("posts", "author");
+}
+
+/** Its id in hex, as the node sees it. */
+export function personOf(person: Person, store: KnownStore): string | undefined {
+  const opened = storeOn(person, store);
+  return opened?.isOpen === true ? toHex(opened.roster.person) : undefined;
+}
+
+/** Whether a rule gives the row to somebody else. */
+export function isForeign(person: Person, { store, row = "" }: Cell): boolean {
+  return authorIn(row) !== undefined && !row.startsWith(authorsId(personOf(person, store) ?? "", ""));
 }
 
 export async function writeCell(
@@ -50,7 +65,7 @@ export async function writeCell(
   const value = key.startsWith(ELEMENT)
     ? { sets: [{ field: "labels", add: [JSON.stringify(text)] }] }
     : { fields: JSON.stringify({ [key]: text }) };
-  const change = { kind: rowsV1.Change_Kind.UPSERT, table: TABLE, id: row };
+  const change = { kind: rowsV1.Change_Kind.UPSERT, table: tableOf(row), id: row };
   await person
     .rows(store.id)
     .write({ changes: [{ ...change, ...(file ? { files: [{ ...file, field: key }] } : value) }] });
@@ -61,7 +76,7 @@ export async function writeCell(
 export async function deleteCell(person: Person, { store, key, row }: Cell): Promise<Write> {
   if (row === undefined)
     return writeWith(person, store, (await person.keys(store.id).delete({ key: utf8(key) })).hash);
-  await person.rows(store.id).delete({ table: TABLE, id: row });
+  await person.rows(store.id).delete({ table: tableOf(row), id: row });
   return lastWrite(person, store);
 }
 
@@ -109,7 +124,7 @@ export async function versionsOf(
 ): Promise<Version[]> {
   const { key, row: id } = cell;
   if (id === undefined) return (await person.keys(store).inspect({ key: utf8(key) })).heads;
-  const request = { queries: [{ table: TABLE, where: JSON.stringify({ id }) }] };
+  const request = { queries: [{ table: tableOf(id), where: JSON.stringify({ id }) }] };
   for await (const { results } of person.rows(store).follow(request))
     return results[0]?.rows.flatMap((row) => versionsIn(row, key)) ?? [];
   return [];

@@ -95,6 +95,9 @@ type InviteKind =
   | "days";
 const STORY_CHANCE = 0.4;
 
+/** Plans with rows get this story, whose commands all mean one store. */
+const RULES_STORY = ["putOwnRow", "upgradeTables", "putOwnRow", "putOwnRow", "forgeRow", "forgeRow"] as const;
+
 /** What else happens in a short plan that is only about invites. */
 const BESIDE_INVITES: readonly CommandKind[] = [
   "put",
@@ -144,6 +147,7 @@ export type CommandKind =
   | keyof typeof PEOPLE_WEIGHTS
   | keyof typeof KEEPER_WEIGHTS
   | keyof typeof LIAR_WEIGHTS
+  | (typeof RULES_STORY)[number]
   | InviteKind;
 
 export interface Command {
@@ -172,6 +176,8 @@ export interface LifePlan {
   readonly roles: readonly string[];
   /** Whether the stores have rows instead of keys. */
   readonly hasRows?: boolean;
+  /** The schema with which stores of rows begin. Default: the newest. */
+  readonly firstSchema?: number;
   /** Whether most child stores have a window. */
   readonly hasWindows?: boolean;
   /** Whether the stores are encrypted, and have a keeper. */
@@ -216,11 +222,25 @@ export function makeLifePlan(seed: string, forced: Pick<LifePlan, "hasRows" | "i
   const actions = drawKinds(random, features).map((kind, at) => drawCommand(random, kind, at));
   // The owner creates the first child, and it has a window if the plan has any. The first writes go there too.
   for (const at of [0, 1, 2]) actions[at] = { ...actions[at]!, store: at && 1, ...(at === 0 && { pick: 1 }) };
-  if (features.people === undefined) return { seed, ...features, actions, untilMs: 0 };
-  const other = random.fork("invites");
-  const people = { ...features.people, level: other.pick([3, 4, 4]) };
-  const told = other.chance(STORY_CHANCE) ? withStory(other, actions, OPENING.length + 1) : actions;
-  return { seed, ...features, people, actions: told, untilMs: 0 };
+  const plan = withInvites(random.fork("invites"), { seed, ...features, actions, untilMs: 0 });
+  return features.hasRows === true ? withRules(random.fork("rules"), plan) : plan;
+}
+
+function withInvites(random: Prng, plan: LifePlan): LifePlan {
+  if (plan.people === undefined) return plan;
+  const people = { ...plan.people, level: random.pick([3, 4, 4]) };
+  if (!random.chance(STORY_CHANCE)) return { ...plan, people };
+  return { ...plan, people, actions: withStory(random, plan.actions, OPENING.length + 1) };
+}
+
+function withRules(random: Prng, plan: LifePlan): LifePlan {
+  const [actions, store] = [[...plan.actions], random.pick([0, 1, 1])];
+  let at = random.between(OPENING.length, OPENING.length + (actions.length >> 1));
+  for (const kind of RULES_STORY) {
+    actions.splice(at, 0, { ...drawCommand(random, kind, at), store });
+    at += random.between(1, 3);
+  }
+  return { ...plan, firstSchema: random.pick([1, 2]), actions: inOrder(actions) };
 }
 
 /** A small team whose life is short, and all about invites. */
@@ -245,6 +265,10 @@ function withStory(random: Prng, given: readonly Command[], first: number): Comm
     actions.splice(at, 0, drawCommand(random, kind, at));
     at += random.between(1, 2);
   }
+  return inOrder(actions);
+}
+
+function inOrder(actions: readonly Command[]): Command[] {
   return actions.map((command, index) => ({ ...command, atMs: index * 1_000 }));
 }
 

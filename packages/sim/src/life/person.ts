@@ -38,15 +38,20 @@ export class Person implements Holder {
 
   constructor({
     firstLevel,
+    firstSchema = rows.schema,
     ...options
-  }: Pick<MachineOptions, "name" | "scheduler" | "network" | "random"> & { firstLevel: number }) {
+  }: Pick<MachineOptions, "name" | "scheduler" | "network" | "random"> & {
+    firstLevel: number;
+    firstSchema: number | undefined;
+  }) {
     this.#firstLevel = firstLevel;
     this.name = options.name;
     this.user = { name: options.name, phrase: undefined, devices: [this] };
+    const types = [kvstore, { ...rows, firstSchema }];
     this.machine = new Machine({
       ...options,
-      types: [kvstore, rows],
-      olderTypes: [kvstore, rows],
+      types,
+      olderTypes: types,
       isUpdated: true,
       onDeleted: (id) => this.blobs.remove(id),
       onChannel: () => undefined,

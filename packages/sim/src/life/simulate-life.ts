@@ -11,6 +11,7 @@
  *  6. A keeper gets nothing that it can read (commands/keeper.ts).
  *  7. What a liar may not write has no effect (commands/lies.ts).
  *  8. A leaked invite gives no more than it says, and nothing once it is dead (invites/).
+ *  9. Under a write rule, a row shows only writes of its author and of admins (commands/rules.ts).
  */
 import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
 import { loadPhraseCode } from "@lattice/node/internal/people";
@@ -32,6 +33,7 @@ import type { Person } from "./person.ts";
 import { assertErased } from "./commands/pruning.ts";
 import { readBack } from "./commands/read-back.ts";
 import { repair } from "./commands/repairs.ts";
+import { assertRulesHold } from "./commands/rules.ts";
 import { about, allOf, rootOf } from "./step.ts";
 import { Team } from "./team.ts";
 
@@ -62,6 +64,7 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
     await team.finish(readEverything(team));
     await team.finish(assertMembersAgree(team));
     assertInvitesHold(team);
+    await team.finish(assertRulesHold(team));
     await team.finish(
       readBack({ team, person: team.owner, store: rootOf(team), pick: plan.actions.length, insists: false }),
     );

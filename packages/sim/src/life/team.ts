@@ -9,6 +9,7 @@ import { EventQueue, settled } from "../scheduler.ts";
 import { EPOCH_MS } from "../sim-clock.ts";
 import { Trace } from "../trace.ts";
 import { Violation } from "../violation.ts";
+import type { Cell } from "./cells.ts";
 import type { KnownInvite } from "./invites/known-invite.ts";
 import type { Holder } from "./holder.ts";
 import { SimKeeper } from "./keeper/sim-keeper.ts";
@@ -60,6 +61,9 @@ export class Team implements Arena {
   readonly ledger: Ledger;
   /** Whether its stores have rows instead of keys. */
   readonly hasRows: boolean;
+  /** That of its new stores of rows. */
+  readonly firstSchema: number | undefined;
+  readonly forgeries: { readonly cell: Cell; readonly by: Person }[] = [];
   /** Whether most of its child stores have a window. */
   readonly hasWindows: boolean;
   /** What the owner has erased, with her last write in the root at that time. */
@@ -86,6 +90,7 @@ export class Team implements Arena {
   constructor(plan: LifePlan, options: { keepsTimeline: boolean }) {
     this.trace = new Trace(options);
     this.firstLevel = plan.people?.level ?? PEOPLE_LEVEL;
+    this.firstSchema = plan.firstSchema;
     this.random = new Prng(BigInt(`0x${plan.seed}`));
     const { queue: scheduler, trace } = this;
     this.network = new SimNetwork({ scheduler, random: this.random.fork("network"), trace });
@@ -257,6 +262,7 @@ export class Team implements Arena {
       scheduler,
       network,
       firstLevel: this.firstLevel,
+      firstSchema: this.firstSchema,
       random: this.random.fork(name),
     });
     person.machine.clockError.skippedMs = this.#skippedMs;

@@ -7,12 +7,13 @@ import {
   ELEMENT,
   isReadable,
   lastWrite,
-  TABLE,
+  isForeign,
+  tableOf,
   writeCell,
   writeWith,
   type Cell,
 } from "../cells.ts";
-import { isWithin, labelOf, type Item, type KnownStore } from "../ledger.ts";
+import { isWithin, labelOf, type Item } from "../ledger.ts";
 import type { Person } from "../person.ts";
 import { about, picked, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
@@ -36,7 +37,7 @@ export async function put(step: Step, { isFile }: { isFile: boolean }): Promise<
   );
   if (reply instanceof LatticeError && team.isCalm && reply.details["schema"] !== undefined)
     throw new Violation("schema", `all members support files, but ${person.name} gets: ${reply.message}`);
-  if (!isDone(reply) || !isCounted(team, person, store)) return;
+  if (!isDone(reply) || !isCounted(team, person, cell)) return;
   team.ledger.add({ ...cell, author: person, content, ...reply });
   team.trace.count("writes acknowledged");
 }
@@ -108,7 +109,7 @@ async function restoreKey({ team, person, pick }: Step): Promise<void> {
     const { hash } = await person.keys(store.id).restore({ key: utf8(key), version: toHex(idHash(old.id)) });
     return await writeWith(person, store, hash);
   });
-  if (isDone(written) && isCounted(team, person, store))
+  if (isDone(written) && isCounted(team, person, old))
     team.ledger.add({ ...old, ...written, author: person });
 }
 
@@ -118,10 +119,10 @@ async function restoreRow({ team, person, pick }: Step): Promise<void> {
   const store = items[0]?.store;
   if (row === undefined || store === undefined) return;
   const written = await team.ask(person, `restore ${store.path} ${row}`, async () => {
-    await person.rows(store.id).restore({ table: TABLE, id: row });
+    await person.rows(store.id).restore({ table: tableOf(row), id: row });
     return lastWrite(person, store);
   });
-  if (!isDone(written) || !isCounted(team, person, store)) return;
+  if (!isDone(written) || !isCounted(team, person, items[0]!)) return;
   // A later revocation may cut the writes of others.
   const isSafe = ({ author }: Item): boolean => author === team.owner && !team.suspects.has(author);
   const files = new Set(items.filter(({ file }) => file !== undefined).map(({ key }) => key));
@@ -133,12 +134,16 @@ async function restoreRow({ team, person, pick }: Step): Promise<void> {
   }
 }
 
-/** A node that has not heard of a removal or a destruction still takes writes. A liar can spoil its own. */
-function isCounted({ outsiders, destroyed, liar }: Team, author: Person, store: KnownStore): boolean {
+/**
+ * A node that has not heard of a removal or a destruction still takes writes. A liar can spoil its own, and a demotion cuts
+ * what an admin has written into the rows of others.
+ */
+export function isCounted({ outsiders, destroyed, liar }: Team, author: Person, cell: Cell): boolean {
   return (
     !outsiders.has(author) &&
     author.user !== liar?.user &&
-    ![...destroyed].some((top) => isWithin(store, top))
+    !isForeign(author, cell) &&
+    ![...destroyed].some((top) => isWithin(cell.store, top))
   );
 }
 

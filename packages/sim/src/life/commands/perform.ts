@@ -24,6 +24,7 @@ import { archiveFor, erase, prune } from "./pruning.ts";
 import { readBack } from "./read-back.ts";
 import { repair } from "./repairs.ts";
 import { handOver, readmit, revoke, setRole } from "./roles.ts";
+import { forgeRow, putOwnRow, upgradeTables } from "./rules.ts";
 import { about, picked, rootOf, type Step } from "../step.ts";
 import type { Team } from "../team.ts";
 import { leakInvite, steal } from "./theft.ts";
@@ -65,6 +66,9 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
     ),
   upgradeToTickets: ({ team }) =>
     team.ask(team.owner, "upgradeToTickets", (client) => client.store.upgrade(about(rootOf(team)))),
+  upgradeTables,
+  putOwnRow,
+  forgeRow,
   addDevice,
   removeDevice,
   steal,
