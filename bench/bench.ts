@@ -72,8 +72,9 @@ const HELP = `Usage: pnpm bench [NAME ...]
        pnpm bench cluster [options]
        pnpm bench peers [options]
        pnpm bench app [options]
+       pnpm bench tables [options]
 
-Measures performance on this machine. Without a name it runs all benchmarks except cluster, peers and app:
+Measures performance on this machine. Without a name it runs all benchmarks except cluster, peers, app and tables:
   ${Object.keys(benches).join(", ")}
 
 With BENCH_BESIDE=CHECKOUT, put, sync and scale also measure the version that is built there, and cluster compares with it instead of etcd.
@@ -93,7 +94,13 @@ peers compares bulk writes and the first sync with other libraries, which it ins
 
 app compares a list of issues in Chromium with other libraries, which it installs with npm on first use:
   --of NAME,...    some of lattice, tinybase and dexie (default: all)
-  --quick          fewer issues, writes and rounds`;
+  --quick          fewer issues, writes and rounds
+
+tables follows rows through an encrypted team with a keeper, beside other libraries:
+  --of NAME,...    some of lattice, sqlite, tinybase, loro, dexie and text (default: all)
+  --count N,...    the rows (default: 10000,100000)
+  --no-page        leave out Chromium
+  --trace FILE     take the edits of the text from an editing trace: JSON with txns, each with patches`;
 
 const wanted = process.argv.slice(2);
 if (wanted.includes("--help")) console.log(HELP);
@@ -102,7 +109,8 @@ else await runWanted();
 async function runWanted(): Promise<void> {
   console.log(`${cpus().length} cores, ${cpus()[0]?.model.trim() ?? "unknown"}, Node ${process.version}`);
   if (wanted[0] === "cluster") return benchCluster(wanted.slice(1));
-  // It loads Vite, which no other benchmark needs.
+  // These two load Vite, which no other benchmark needs.
+  if (wanted[0] === "tables") return (await import("./tables.ts")).benchTables(wanted.slice(1));
   if (wanted[0] === "app") return (await import("./app.ts")).benchApp(wanted.slice(1));
   if (wanted[0] === "peers") return benchPeers(wanted.slice(1));
   const unknown = wanted.find((name) => benches[name] === undefined);

@@ -24,7 +24,7 @@ const NETWORK = /session-code|page-transport/;
 
 export async function openSite(name: string, folder: string): Promise<Site> {
   const [outDir, library] = [join(folder, "site"), join(folder, "library")];
-  if (name === "lattice") execFileSync(process.execPath, [BUNDLE_APP, library]);
+  if (name.startsWith("lattice")) execFileSync(process.execPath, [BUNDLE_APP, library]);
   await build({
     configFile: false,
     root: import.meta.dirname,

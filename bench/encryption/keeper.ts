@@ -1,6 +1,6 @@
 /** `lattice keeper` with many small teams. The active ones are real. A closed team costs only its record, so the others are only that. */
 import { randomBytes } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sizeText, utf8 } from "@lattice/model";
 import type { Runtime } from "@lattice/runtime";
@@ -10,6 +10,7 @@ import { KeeperDaemon } from "../../test/harness/daemons/keeper-daemon.ts";
 import { timedIn, withPage } from "../member-page.ts";
 import { median, report, timed } from "../report.ts";
 import { withScratch } from "../scratch.ts";
+import { diskBytesOf } from "../tables/figures.ts";
 import { openMember } from "./open-member.ts";
 
 const TEAM_COUNT = 10_000;
@@ -47,7 +48,7 @@ async function measure(directory: string, page: Page): Promise<void> {
       await page.reload();
     }
     await daemon.stop();
-    const teamBytes = Math.round(diskBytes(dataDirectory) / (ACTIVE_COUNT + PAGE_TEAM_COUNT));
+    const teamBytes = Math.round(diskBytesOf(dataDirectory) / (ACTIVE_COUNT + PAGE_TEAM_COUNT));
     report("disk for a team with 20 small writes", sizeText(teamBytes), "-");
     addClosedTeams(join(dataDirectory, "teams"));
     const readyMs = await timed(async () => (keeper = await start(daemon)));
@@ -136,12 +137,4 @@ function memoryOf({ process: { pid } }: Running): string {
   const megabytes = (name: string): number =>
     Math.round((Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)![1]) * 1024) / 1e6);
   return `${megabytes("RssAnon")} MB private, ${megabytes("VmRSS")} MB in all`;
-}
-
-function diskBytes(directory: string): number {
-  const entries = readdirSync(directory, { recursive: true, withFileTypes: true });
-  return entries.reduce(
-    (sum, { parentPath, name }) => sum + 512 * statSync(join(parentPath, name)).blocks,
-    0,
-  );
 }

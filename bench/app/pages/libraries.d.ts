@@ -34,6 +34,7 @@ declare module "dexie" {
     reverse(): this;
     limit(count: number): this;
     toArray(): Promise<Row[]>;
+    count(): Promise<number>;
   }
   export class Dexie {
     constructor(name: string);

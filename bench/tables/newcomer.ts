@@ -1,0 +1,22 @@
+/** Joins the team with the folder and the invite in its arguments, and prints what that took. */
+import { folderDevice } from "@lattice/runtime";
+import { desk } from "./desk.ts";
+import type { Newcomer } from "./lattice.ts";
+
+const [folder, invite] = process.argv.slice(2) as [string, string];
+const startMs = performance.now();
+const team = await desk.join(invite, {
+  device: folderDevice(folder, { listen: [], discovery: false, portMapping: false }),
+});
+const count = await team.tables.tickets.count();
+const editor = await (await team.tables.pages.get("text"))?.body.open();
+const text = editor?.doc.getText("text").toJSON() ?? "";
+const newcomer: Newcomer = {
+  ms: performance.now() - startMs,
+  memoryBytes: process.resourceUsage().maxRSS * 1024,
+  count,
+  text,
+};
+console.log(JSON.stringify(newcomer));
+await editor?.close();
+await team.close();
