@@ -52,8 +52,8 @@ describe.skipIf(isReleasedMissing)("tables of release 0.3", () => {
     expectRefusal(await tablesAt(ann).run("insert costs@author --new amount=60"), "store upgrade");
 
     await tablesAt(ann).answer("store upgrade --yes");
-    await tablesAt(ann).answer("insert costs@author --new amount=60");
     await tablesAt(ben).shows("store status", /paused/);
+    await tablesAt(ann).answer("insert costs@author --new amount=60");
     const newBen = await updated(ben);
     await tablesAt(ann).answer("store erase --yes --force");
     await expectSame(ann, newBen);

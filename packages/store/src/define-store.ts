@@ -66,7 +66,8 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
   readonly layout?: number;
   /**
    * Gives stores with a newer schema a higher layout, while the others still share digests and snapshots with older code.
-   * `apply` must then write each `op.layout`. Snapshots in a higher layout than `layout` are compressed.
+   * `apply` must then write each `op.layout`, and ignore an empty payload, which a node writes after such an upgrade.
+   * Snapshots in a higher layout than `layout` are compressed.
    */
   readonly layoutOf?: (schema: number) => number;
   /** The client class that protobuf-ts generates for the service. */

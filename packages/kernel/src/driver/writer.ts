@@ -58,10 +58,27 @@ export class Writer {
    * rebuild its state. A new store has no such writes, nor has one with a single member.
    */
   async raise(agreement: Agreement): Promise<void> {
-    const { hlc, clock, replica } = this.#options;
-    if (replica.log.head.wseq > 1 && !replica.roster.isSoleAdmin)
+    const { hlc, clock, replica, type } = this.#options;
+    // That release has no type with several layouts.
+    const mayMeetIt = agreement.level !== undefined || type.layoutOf === undefined;
+    if (mayMeetIt && replica.log.head.wseq > 1 && !replica.roster.isSoleAdmin)
       hlc.witness(hlcFromMs(clock.now() + RAISE_AHEAD_MS));
-    await Promise.all(agreementOps(agreement).map((op) => this.write({ op })));
+    const ops = [...agreementOps(agreement), ...this.#layoutFence(agreement)];
+    await Promise.all(ops.map((op) => this.write({ op })));
+  }
+
+  /** An empty write makes older code pause. Later ones keep their low schema, so that they count even if the raise is cut. */
+  #layoutFence({ schema }: Agreement): weaver.Ops["op"][] {
+    const { type, replica } = this.#options;
+    if (schema === undefined || type.layoutOf === undefined || replica.gate.check("write") !== undefined)
+      return [];
+    if (type.layoutOf(schema) <= type.layoutOf(replica.system.schemaNow())) return [];
+    return [
+      {
+        oneofKind: "app",
+        app: sealPayload(type, encodePayload(type, type.payload.create(), schema), replica.origin),
+      },
+    ];
   }
 
   async write(ops: weaver.Ops, { onWritten, cites }: WriteOptions = {}): Promise<Submitted> {

@@ -104,12 +104,14 @@ export class StoreFactory {
     // Unlike a new store, this one may have earlier writes of this node.
     const entry = await adoption.adopt(parent, genesis);
     await upgrades.followRoots();
+    const { store } = entry;
     if (
       isNew &&
-      entry.store?.gate.check("system-write") === undefined &&
+      store !== undefined &&
+      !store.gate.check("system-write") &&
       !upgrades.needsFirstLayout(parent, child.type)
     )
-      await upgrades.raiseLayout(entry.store!);
+      await upgrades.raiseLayout(store);
     return entry;
   }
 

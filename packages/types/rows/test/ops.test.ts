@@ -36,7 +36,6 @@ const jsonOf = (bytes: number) => JSON.stringify("x".repeat(bytes - 2));
 const [file, longest] = [fileNamed("a", 1), "x".repeat(FILE_LABEL_BYTES_MAX)];
 
 test.each<[string, object[], boolean]>([
-  ["no rows", [], false],
   ["a row twice", [at, at], false],
   ["an invalid table", [{ ...at, table: "" }], false],
   ["an invalid id", [{ ...at, id: "\0" }], false],
@@ -60,6 +59,12 @@ test.each<[string, object[], boolean]>([
   const ann = replica("ann");
   ann.submit({ rows: written });
   expect(ann.refused.size).toBe(Number(!isAccepted));
+});
+
+test("an op without rows is only accepted as the fence after an upgrade", () => {
+  const members = [1, 2].map((schema) => new MemoryReplica(rows, { author: "ann", schema }));
+  for (const member of members) member.submit({});
+  expect(members.map(({ refused }) => refused.size)).toEqual([1, 0]);
 });
 
 test.each([

@@ -59,7 +59,7 @@ test("rows keep their conflicts and authors, all members agree, and snapshots sh
 
   ben = await switched(bensDevice, ben, old);
   await ann.raise({ schema: 2 });
-  await ben.ingest(logOf(ann).slice(-1));
+  await ben.ingest(logOf(ann).slice(-2));
   for (const store of [ann, ben]) {
     await store.state!.rebuilt();
     expect([

@@ -106,9 +106,7 @@ export class Upgrades implements NodeFeature {
   /** Raises the schema of a store whose type has a layout for each. */
   async raiseLayout(store: Store): Promise<void> {
     const { schema, layoutOf } = store.type;
-    // `raise` would date it ahead, and this node's next writes would win against later ones of others.
-    if (layoutOf !== undefined && store.system.schemaNow() < schema)
-      await store.submitSystem({ oneofKind: "setSchema", setSchema: { schema } });
+    if (layoutOf !== undefined && store.system.schemaNow() < schema) await store.raise({ schema });
   }
 
   /** Whether a new child must keep the first layout of its type, because a member is known to lack the newest. */

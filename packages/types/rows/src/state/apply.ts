@@ -24,6 +24,7 @@ export function applyCut(tx: StateTx, op: Write): string[] {
 }
 
 function applyRows(tx: StateTx, op: Write, isCut: boolean): string[] {
+  if (op.layout === RECORD_LAYOUT && op.payload.rows.length === 0) return [];
   const refusal = refusalOfOp(op.id, op.payload);
   if (refusal !== undefined) throw new Refusal(refusal);
   const { rows } = op.payload;
