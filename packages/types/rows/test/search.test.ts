@@ -70,7 +70,7 @@ function readerOf(on: Replica, onPause: () => unknown = () => {}) {
     Object.assign(counts, { rows: 0, scanned: 0, pauses: 0 });
     return taken;
   };
-  return { take, ids, count: (where: object) => countRows(context, selection({ where })) };
+  return { take, ids, caches, count: (where: object) => countRows(context, selection({ where })) };
 }
 
 async function tableOf(count: number, fieldsOf: (n: number) => object): Promise<Replica> {
@@ -229,6 +229,19 @@ describe("a search through large rows", () => {
     const { count, take } = readerOf(ann);
     expect([await count({ text: { contains: "x" } }), take().pauses > 0]).toEqual([7, true]);
     expect(await readerOf(ann, () => stop.abort()).ids({ orderBy: "n" }, 9, stop.signal)).toBe("00 01");
+  });
+
+  test("ends although its index keeps getting lost", async () => {
+    const ann = await largeRows();
+    const { ids, count, caches } = readerOf(ann, () => caches.clear());
+    await write(
+      ann,
+      ...Array.from({ length: 3_000 }, (_, at) => ({ kind: INSERT, id: `x${at}`, fields: { same: 2 } })),
+    );
+    expect([await ids({ orderBy: "-n", where: { same: 1 }, limit: 2 }), await count({ same: 2 })]).toEqual([
+      "06 05",
+      3_000,
+    ]);
   });
 
   test("gives no row twice, and none at a place that it has left meanwhile", async () => {

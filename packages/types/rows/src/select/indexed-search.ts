@@ -27,6 +27,7 @@ interface Stretch {
 
 /** Of sorting one row, in an index or in a search. */
 const SORT_COST = 1 / 2;
+const BUILD_COUNT_MAX = 2;
 
 /** An index keeps only the start of a long text, so it does not help to search in texts. */
 export function indexedConditions({ where }: Selection): [field: string, condition: Condition][] {
@@ -37,18 +38,22 @@ export function indexedConditions({ where }: Selection): [field: string, conditi
     .slice(0, INDEXED_CONDITION_COUNT_MAX);
 }
 
-/** Brings the index up to date. Without `isOrdered`, the search can only count. */
+/**
+ * Brings the index up to date. Without `isOrdered`, the search can only count. Returns undefined if its columns keep getting
+ * lost meanwhile, to other searches or to cut writes.
+ */
 export function* indexedSearch(
   context: IndexContext,
   selection: Selection,
   { turn, isOrdered }: { readonly turn: Turn; readonly isOrdered: boolean },
-): Steps<never, IndexedSearch> {
+): Steps<never, IndexedSearch | undefined> {
   const conditions = indexedConditions(selection);
   const ordered = isOrdered ? selection.orderBy.map(orderedField) : [];
   const sorted = [
     ...ordered.slice(0, 1),
     ...conditions.flatMap(([field, each]) => (isNarrow(each) ? field : [])),
   ];
+  const met = new Set<Column>();
   for (; ; yield) {
     const index = indexOf(context, selection.table);
     const columns = new Map(
@@ -57,6 +62,8 @@ export function* indexedSearch(
         index.column(field, selection.defaults.get(field) ?? null),
       ]),
     );
+    for (const column of columns.values()) met.add(column);
+    if (met.size > columns.size * BUILD_COUNT_MAX) return undefined;
     const sortSome = (): number => sorted.reduce((sum, field) => sum || columns.get(field)!.sortSome(), 0);
     let cost: number;
     do cost = index.fillSome([...columns.values()]) || sortSome() * SORT_COST;

@@ -40,7 +40,11 @@ export class Search {
     if (count === 0) return;
     if (this.#isInOrderOfKeys) return yield* this.#read(this.#scan(this.#rest));
     const search = yield* indexedSearch(context, selection, { turn, isOrdered: true });
-    yield* this.#confirmed(search.candidates(), MISSED_COUNT_MIN + count * MISSED_PART_MAX);
+    const scanned = (): Steps<FieldReader> => this.#ordersOf(this.#scan(below(selection.table)));
+    yield* this.#confirmed(
+      search?.candidates() ?? inOrder(scanned, selection),
+      MISSED_COUNT_MIN + count * MISSED_PART_MAX,
+    );
   }
 
   *count(): Steps<never, number> {
@@ -48,8 +52,11 @@ export class Search {
     const [all, { length }] = [rowCount(context.read, selection.table), Object.keys(selection.where)];
     if (all === 0 || length === 0) return all;
     const ids = this.#namedIds();
-    if (ids === undefined && indexedConditions(selection).length === length)
-      return yield* (yield* indexedSearch(context, selection, { turn, isOrdered: false })).count();
+    const isIndexed = ids === undefined && indexedConditions(selection).length === length;
+    const search = isIndexed
+      ? yield* indexedSearch(context, selection, { turn, isOrdered: false })
+      : undefined;
+    if (search !== undefined) return yield* search.count();
     let count = 0;
     for (const found of ids === undefined ? this.#scan(below(selection.table)) : this.#read(ids)) {
       if (found === undefined) yield;
@@ -105,7 +112,7 @@ export class Search {
   }
 
   /** Keeps only the values that decide the order, because rows can be large. */
-  *#ordersOf(ids: readonly string[]): Steps<FieldReader> {
+  *#ordersOf(ids: Iterable<string | undefined>): Steps<FieldReader> {
     const names = ["id", ...this.#selection.orderBy.map(orderedField)];
     for (const row of this.#read(ids)) {
       const read = row && readerOf(row, this.#selection);
