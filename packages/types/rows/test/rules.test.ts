@@ -103,6 +103,18 @@ test("people name a rule with @, and their rows get ids that name them", async (
   );
 });
 
+test("a writer cannot take the name of a table with a rule first", async () => {
+  const [ann, old] = [member("ann", { role: "admin" }), member("old", { schema: 1 })];
+  await write(old, { kind: INSERT, table: "prices@admins" });
+  ann.pull(old);
+  await ann.methods.insert({ table: "prices@admins", fields: '{"amount":5}', new: true });
+  expect([await amountsOf(ann, PRICES), await old.methods.count({ table: "prices@admins" })]).toEqual([
+    [5],
+    { count: 1 },
+  ]);
+  expect((await old.methods.list({ table: "prices@admins" })).rows).toHaveLength(1);
+});
+
 test("real stores cut a forged op alike, and keep the author's rows after a removal", async () => {
   await using ann = await openStore({ directory: temporaryDirectory(), type: rows });
   await using ben = await openStore({ directory: temporaryDirectory(), type: rows, copyOf: ann });

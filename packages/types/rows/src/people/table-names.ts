@@ -2,9 +2,10 @@
 import type { StateReader } from "@lattice/store";
 import { shownName, storedName, type WriteRule } from "../rules.ts";
 import { isKnownTable } from "../state/catalog.ts";
+import { below, CELLS, isRecordKey } from "../state/keys.ts";
 
 const WITH_RULE = /^(.+)@(author|admins)$/;
-/** A table without a rule can be called `posts@author` too. Where both exist, its name gets this end. */
+/** A table without a rule can be called `posts@author` too. It gets this end, so that it cannot pass for one with a rule. */
 const WITHOUT_RULE = "@writers";
 
 export function tableCalled(read: StateReader, name: string): string {
@@ -12,12 +13,19 @@ export function tableCalled(read: StateReader, name: string): string {
   if (name.endsWith(WITHOUT_RULE) && ruledTable(plain) !== undefined && !isKnownTable(read, name))
     return plain;
   const ruled = ruledTable(name);
-  return ruled !== undefined && (isKnownTable(read, ruled) || !isKnownTable(read, name)) ? ruled : name;
+  return ruled === undefined || isOfSchema1(read, name) ? name : ruled;
 }
 
 export function nameOfTable(read: StateReader, table: string): string {
-  const ruled = ruledTable(table);
-  return ruled !== undefined && isKnownTable(read, ruled) ? table + WITHOUT_RULE : shownName(table);
+  return ruledTable(table) === undefined || isOfSchema1(read, table)
+    ? shownName(table)
+    : table + WITHOUT_RULE;
+}
+
+/** Such a store has no rules, so its tables keep the names that release 0.3 knows. */
+function isOfSchema1(read: StateReader, table: string): boolean {
+  const [first] = read.table(CELLS).range({ ...below(table), limit: 1 });
+  return first !== undefined && !isRecordKey(first[0]);
 }
 
 /** Lets a method take the name that people use. */
