@@ -27,7 +27,7 @@ export function FieldInput({
   onSubmit,
 }: FieldInputProps): ReactNode {
   const label = shownText(name);
-  if (kind !== "text" && kind !== "object" && !/[\r\n]/.test(saved + text))
+  if (kind !== "object" && !/[\r\n]/.test(saved + text))
     return <TextField {...{ label, mistake, help, onChange }} dir="auto" value={text} />;
   return (
     <div className="field">

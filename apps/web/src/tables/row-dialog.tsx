@@ -129,7 +129,8 @@ function RowForm({
             )}
           </>
         );
-        if (mayWrite && kind !== "file" && file === undefined)
+        // A rich text would lose its formatting.
+        if (mayWrite && kind !== "file" && kind !== "text" && file === undefined)
           return (
             <FieldInput
               key={name}

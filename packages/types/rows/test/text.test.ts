@@ -133,3 +133,23 @@ test("a copy keeps conflicts, sets, texts and times of creation, and nothing tha
   expect(await bodyOf(copy)).toBe("kept");
   expect(copy.log.some(({ bytes }) => Buffer.from(bytes).includes("secret"))).toBe(false);
 });
+
+test("an update of one line keeps the other blocks, also those with several lines", async () => {
+  const [ann] = await pair();
+  const provider = await open(ann);
+  const element = (name: string, ...children: (Y.XmlElement | string)[]) => {
+    const made = new Y.XmlElement(name);
+    made.insert(
+      0,
+      children.map((child) => (typeof child === "string" ? new Y.XmlText(child) : child)),
+    );
+    return made;
+  };
+  const list = () => element("ul", element("li", "a"), element("li", "b"));
+  const fragment = provider.doc.getXmlFragment("default");
+  fragment.insert(0, [list(), element("p", "Titel"), element("img"), list()]);
+  await provider.flush();
+  await ann.methods.update({ table: "t", id: "a", fields: JSON.stringify({ body: "a\nb\nTitle\n\na\nb" }) });
+  const kept = "<ul><li>a</li><li>b</li></ul>";
+  await until(() => expect(fragment.toJSON()).toBe(`${kept}<paragraph>Title</paragraph><img></img>${kept}`));
+});

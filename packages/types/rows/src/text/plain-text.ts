@@ -67,12 +67,23 @@ function replaceLetters(shared: Y.Text, text: string): void {
 
 function replaceBlocks(fragment: Y.XmlFragment, text: string): void {
   const lines = text === "" ? [] : text.split("\n");
+  // A block such as a list has several lines.
   const blocks = fragment
     .toArray()
-    .map((block) => (block instanceof Y.XmlElement ? textOf(block) : undefined));
-  const [start, end] = commonEnds(blocks, lines);
-  fragment.delete(start, fragment.length - start - end);
-  fragment.insert(start, lines.slice(start, lines.length - end).map(paragraphOf));
+    .map((block) => (block instanceof Y.XmlElement ? textOf(block).split("\n") : [undefined]));
+  const [startMax, endMax] = commonEnds(blocks.flat(), lines);
+  const [start, end] = [wholeBlocks(blocks, startMax), wholeBlocks(blocks.toReversed(), endMax)];
+  fragment.delete(start.length, fragment.length - start.length - end.length);
+  fragment.insert(
+    start.length,
+    lines.slice(start.flat().length, lines.length - end.flat().length).map(paragraphOf),
+  );
+}
+
+/** The first blocks, up to this many lines. */
+function wholeBlocks(blocks: readonly unknown[][], lineCount: number): unknown[][] {
+  let left = lineCount;
+  return blocks.filter(({ length }) => (left -= length) >= 0);
 }
 
 function paragraphOf(line: string): Y.XmlElement {
