@@ -57,8 +57,8 @@ export function previewTeam(saved: SavedPreview, options: TeamOptions): Promise<
       saved,
     ),
   );
-  const isOne = saved.store.id === saved.tablesStore.id;
-  return teamOver({ store: store!, tablesStore: isOne ? store! : tablesStore! }, options, saved);
+  // The tables may have moved to a child meanwhile, so these are two even if the saved ones are one.
+  return teamOver({ store: store!, tablesStore: tablesStore! }, options, saved);
 }
 
 async function storesOf(store: StoreHandle<RowsClient>, options: TeamOptions): Promise<Stores> {

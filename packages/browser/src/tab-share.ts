@@ -48,6 +48,10 @@ export class TabShare extends Share {
     await call;
     this.#shared.tab.endIdentity();
     await this.#shared.tab.close();
+    this.noteParting();
+  }
+
+  override noteParting(): void {
     removePreview(this.#options.database);
   }
 

@@ -12,6 +12,9 @@ export abstract class Share {
   /** Returns a share that is closed on its own, of a node that knows the type. */
   abstract another(type: CalledType): Share;
 
+  /** Hears that this device has given up a store. */
+  noteParting(): void {}
+
   /** Called once, when all writes have ended. */
   protected abstract release(): Promise<void>;
 

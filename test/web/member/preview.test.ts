@@ -58,6 +58,19 @@ describeInBrowser("the preview of an app", () => {
     expect(await hasSaved("second title")).toBe(false);
   });
 
+  it("leaves the last typing for the next start if the node cannot start", async () => {
+    await until(async () => expect(await hasSaved("edited")).toBe(true));
+    await run(page, `void list.getSnapshot().value[0].$set({ title: "edited again" })`);
+    site.blocked = /worker/;
+    await page.reload();
+    await run(page, `try { ${OPEN} await list.ready(); } catch {}`);
+    site.blocked = undefined;
+    await page.reload();
+    await run(page, `${OPEN} await list.ready()`);
+    await until(async () => expect(await run(page, SHOWN)).toMatchObject({ titles: ["edited again"] }));
+    browser.errors.length = 0;
+  });
+
   it("goes with the identity", async () => {
     await until(async () => expect(await hasSaved("edited")).toBe(true));
     await run(page, "await team.confirmed(); await team.signOut({ force: true })");

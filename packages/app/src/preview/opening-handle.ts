@@ -31,7 +31,13 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
       () => undefined,
     );
   return waitingFor(() => opening, {
-    ...store,
+    get id() {
+      return (opened ?? store).id;
+    },
+    get name() {
+      return (opened ?? store).name;
+    },
+    isEncrypted: store.isEncrypted,
     isInviteUnused: false,
     client: waitingFor(async () => (await opening).client),
     at: (time: Date | number) => opened?.at(time) ?? waitingFor(async () => (await opening).at(time)),

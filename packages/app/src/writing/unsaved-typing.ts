@@ -79,7 +79,7 @@ async function attempt(save: () => Promise<object | boolean>): Promise<boolean> 
     const error = LatticeError.from(caught);
     // oxlint-disable-next-line no-console
     console.warn(`Lattice: the last typing before this page was closed could not be saved: ${error.message}`);
-    return !error.retry;
+    return !error.retry && error.code !== "closed";
   }
 }
 
