@@ -335,6 +335,18 @@ describe("a column of numbers with a few texts", () => {
     ]);
   });
 
+  test("keeps ids and declared texts that look like a missing value, and reads a minus sign before groups", async () => {
+    await imported(
+      "lands",
+      "id;name;n\nNA;NA;\u22121.234\nDE;DE;NA\n",
+      "--missing NA --text name --decimal comma",
+    );
+    expect((await rowsOf("lands")).map(({ id, name, n }) => [id, name, n])).toEqual([
+      ["DE", "DE", undefined],
+      ["NA", "NA", -1234],
+    ]);
+  });
+
   test("takes numbers as spreadsheets write them, and leaves codes alone without a note", async () => {
     const { notes, values } = await imported("spelled", "n,code\n1.2345E+03,12e34\n\u22122,1200\n.5,1300\n");
     expect(values).toEqual([

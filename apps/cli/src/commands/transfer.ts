@@ -74,7 +74,12 @@ export const transferCommands: readonly Command[] = [
         repeated: true,
         help: "CSV: leave this line out, such as one of units",
       },
-      { name: "missing", value: "TEXT", repeated: true, help: "CSV: read cells with this text as empty" },
+      {
+        name: "missing",
+        value: "TEXT",
+        repeated: true,
+        help: "CSV: read such cells as empty, except in ids and columns of text",
+      },
     ],
     run: async (context, args) => (await import("../transfer/import.ts")).importFiles(context, args),
   },

@@ -40,6 +40,8 @@ export class CsvFile {
   readonly ambiguous = new Set<string>();
   /** People leave out the last cells, which only an import needs, when they add rows to an export. */
   readonly #cellCountMin: number;
+  /** The columns that may hold numbers. In the others, `--missing` would empty ids and texts. */
+  #open: ReadonlySet<number> = new Set();
   /** By column: what turns its numbers into those of JSON. */
   readonly #converters = new Map<number, (cell: string) => string>();
 
@@ -85,6 +87,7 @@ export class CsvFile {
     const { names, delimiter } = this.layout;
     const columns = [...names.keys()].filter((at) => mayHoldNumbers(names[at]!));
     const { decimal } = this.#choices;
+    this.#open = new Set(columns);
     if (decimal === "comma" || decimal === "point")
       for (const at of columns)
         this.#converters.set(at, decimal === "comma" ? withDecimalPoint : withoutThousands);
@@ -123,7 +126,8 @@ export class CsvFile {
     const problem = this.#file.problemOf(cells.join("")) ?? this.#columnProblemOf(record);
     if (problem !== undefined) return { line, problem };
     const fields = this.layout.names.map((name, at) => {
-      const cell = this.#choices.missing.has(cells[at]?.trim() ?? "") ? "" : (cells[at] ?? "");
+      const cell =
+        this.#open.has(at) && this.#choices.missing.has(cells[at]?.trim() ?? "") ? "" : (cells[at] ?? "");
       return [name, this.#converters.get(at)?.(cell) ?? cell] as const;
     });
     return { line, cells: Object.fromEntries(fields), doubt: strayQuotes && KEPT_QUOTES };

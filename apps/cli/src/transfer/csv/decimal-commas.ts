@@ -1,10 +1,10 @@
 /** Finds the columns whose numbers have decimal commas, and gives them points. */
 import type { CsvRecord } from "./records.ts";
 
-const COMMA_NUMBER = /^[-+]?(\d+|[1-9]\d{0,2}([.' \u00a0\u202f]\d{3})+)(,\d+)?(e[-+]?\d+)?$/i;
-const GROUPED_NUMBER = /^-?[1-9]\d{0,2}([,' \u00a0\u202f]\d{3})+(\.\d+)?$/;
+const COMMA_NUMBER = /^[-+\u2212]?(\d+|[1-9]\d{0,2}([.' \u00a0\u202f]\d{3})+)(,\d+)?(e[-+]?\d+)?$/i;
+const GROUPED_NUMBER = /^[-\u2212]?[1-9]\d{0,2}([,' \u00a0\u202f]\d{3})+(\.\d+)?$/;
 /** `1,234` may be more than a thousand, `3.141` a fraction, and `192.168.100.200` not a number at all. */
-const AMBIGUOUS = /^[-+]?[1-9]\d{0,2}(,\d{3}|[.'\s][^,]*)$/;
+const AMBIGUOUS = /^[-+\u2212]?[1-9]\d{0,2}(,\d{3}|[.'\s][^,]*)$/;
 /** `3,10` may be rooms 3 and 10. A list has no sign, no exponent, no groups of thousands, and no part that starts with 0. */
 const LIST = /^[1-9]\d*,[1-9]\d*$|^[^,]*$/;
 /** Words in the name of a column, in the languages of some countries that write decimal commas. */

@@ -10,7 +10,7 @@ import { decodePrintable, escapeCode, escapeText, jsonText } from "../../print/t
 import { isFormula } from "../csv/formulas.ts";
 
 /** As spreadsheets and people write them, but JSON does not: `1.2345E+03`, `.5`. `12e34` may be a code. */
-const SPELLED_NUMBER = /^-?(\d\.\d{1,16}e[-+]?\d+|\d{1,15}e[-+]\d+|\.\d{1,15})$/i;
+const SPELLED_NUMBER = /^-?(\d\.\d{1,16}e[-+]?\d{1,2}|\d{1,15}e[-+]\d{1,2}|\.\d{1,15})$/i;
 
 export function cellOfValue(
   value: Json | undefined,
