@@ -1,4 +1,5 @@
 /** Joins the team with the folder and the invite in its arguments, and prints what that took. */
+import { readFileSync } from "node:fs";
 import { folderDevice } from "@lattice/runtime";
 import { desk } from "./desk.ts";
 import type { Newcomer } from "./lattice.ts";
@@ -11,9 +12,11 @@ const team = await desk.join(invite, {
 const count = await team.tables.tickets.count();
 const editor = await (await team.tables.pages.get("text"))?.body.open();
 const text = editor?.doc.getText("text").toJSON() ?? "";
+// The peak of `resourceUsage` includes that of the parent.
+const peakKib = Number(/VmHWM:\s+(\d+)/.exec(readFileSync("/proc/self/status", "utf8"))![1]);
 const newcomer: Newcomer = {
   ms: performance.now() - startMs,
-  memoryBytes: process.resourceUsage().maxRSS * 1024,
+  memoryBytes: peakKib * 1024,
   count,
   text,
 };
