@@ -27,6 +27,7 @@ export async function serveCommands(dataDirectory: string): Promise<Disposable> 
     process.umask(mask);
   }
   server.on("error", () => {});
+  // Without the socket, commands run themselves.
   await once(server, "listening").catch(() => undefined);
   return { [Symbol.dispose]: () => void server.close() };
 }

@@ -15,7 +15,7 @@ export function kindIn(value: unknown, usual: string): string {
   return Array.isArray(value) ? "array" : typeof value;
 }
 
-export function isTextKind(kind: string): boolean {
+function isTextKind(kind: string): boolean {
   return kind === "string" || kind === "text";
 }
 

@@ -25,6 +25,7 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
       if (opened === undefined) yield first;
       yield* (await opening)[name](options);
     };
+  // A store that has not opened needs no closing.
   const close = (): Promise<void> =>
     opening.then(
       (handle) => handle.close(),

@@ -37,6 +37,7 @@ interface Previewed extends Omit<SavedPreview, "queries"> {
 /** Programs of two releases may share the entry. */
 const FORMAT = 1;
 
+/** A damaged one counts as none. */
 export function parsePreview(text: string | null | undefined): SavedPreview | undefined {
   try {
     const saved = JSON.parse(text ?? "") as SavedPreview & { format: unknown };
@@ -46,6 +47,7 @@ export function parsePreview(text: string | null | undefined): SavedPreview | un
   }
 }
 
+/** Damaged ones count as none. */
 export function savedRows({ queries }: SavedPreview, slice: RowSlice): rowsV1.Row[] | undefined {
   try {
     return queries[keyOf(slice)]?.map((hex) => rowsV1.Row.fromBinary(fromHex(hex)!));

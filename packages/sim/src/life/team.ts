@@ -9,7 +9,6 @@ import { EventQueue, settled } from "../scheduler.ts";
 import { EPOCH_MS } from "../sim-clock.ts";
 import { Trace } from "../trace.ts";
 import { Violation } from "../violation.ts";
-import type { Cell } from "./cells.ts";
 import type { KnownInvite } from "./invites/known-invite.ts";
 import type { Holder } from "./holder.ts";
 import { SimKeeper } from "./keeper/sim-keeper.ts";
@@ -63,7 +62,7 @@ export class Team implements Arena {
   readonly hasRows: boolean;
   /** That of its new stores of rows. */
   readonly firstSchema: number | undefined;
-  readonly forgeries: { readonly cell: Cell; readonly by: Person }[] = [];
+  readonly forgeries: { readonly cell: Pick<Item, "store" | "key" | "row">; readonly by: Person }[] = [];
   /** Whether most of its child stores have a window. */
   readonly hasWindows: boolean;
   /** What the owner has erased, with her last write in the root at that time. */

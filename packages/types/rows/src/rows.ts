@@ -44,7 +44,7 @@ export const rows: StoreType<RowsClient> = defineStore({
   layoutOf: (schema) => (schema < RULES_SCHEMA ? 1 : RECORD_LAYOUT),
   service: RowsClient,
   payload: RowsOp,
-  payloadOf: (schema) => (schema < RULES_SCHEMA ? (RowsOp1 as typeof RowsOp) : RowsOp),
+  payloadOf: (schema) => (schema < RULES_SCHEMA ? RowsOp1 : RowsOp),
   tables: [...registerTables(CELLS), UPDATES, CUTS],
   indexes,
   files: { inOp: namesFile, inState: filesInState },

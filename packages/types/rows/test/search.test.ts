@@ -1,7 +1,7 @@
 /** What a query finds, and how little it reads for that. `select.property.test.ts` compares random queries with the plain rules. */
 import { Caches, type Cache, type StateRange, type StateReader } from "@lattice/store";
 import { describe, expect, test } from "vitest";
-import type { Json } from "../src/index.ts";
+import type { Json, rowsV1 } from "../src/index.ts";
 import {
   CHOICE_COUNT_MAX,
   CONDITION_COUNT_MAX,
@@ -56,7 +56,7 @@ function readerOf(on: Replica, onPause: () => unknown = () => {}) {
   const caches = new Caches({ read, position: () => on.position(), opsSince: (from) => on.opsSince(from) });
   const context = {
     read,
-    cached: <Value>(cache: Cache<any, Value>) => caches.get(cache),
+    cached: <Value>(cache: Cache<rowsV1.RowsOp, Value>) => caches.get(cache),
     pause: async () => void (++counts.pauses && (await onPause())),
   };
   const ids = async (query: Query, count = query.limit, signal?: AbortSignal): Promise<string> => {

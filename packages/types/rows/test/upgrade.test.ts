@@ -72,5 +72,5 @@ test("rows keep their conflicts and authors, all members agree, and snapshots sh
   const parts = await snapshotOf(ben);
   expect(bytesOf(parts) / bytesOf(old)).toBeLessThan(0.1);
   ann = await switched(annsDevice, ann, parts);
-  expect([await listOf(ann), await ann.state!.digest()]).toEqual([before, await ben.state!.digest()]);
+  expect([await listOf(ann), ann.state!.digest()]).toEqual([before, ben.state!.digest()]);
 });

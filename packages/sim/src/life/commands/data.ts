@@ -27,7 +27,7 @@ const LARGE_EVERY = 60;
 const WINDOW_MS = 15_000n;
 
 export async function put(step: Step, { isFile }: { isFile: boolean }): Promise<void> {
-  const { team, person, store, pick } = step;
+  const { team, person, pick } = step;
   const cell = cellToWrite(step, { isFile });
   const text = utf8(`secret ${team.queue.stepCount}.`);
   // Large files share their first chunk.
