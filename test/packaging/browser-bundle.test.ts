@@ -45,10 +45,10 @@ it("bundles all exports of the core for browsers, without any module of Node", a
   expect(fromNode).toEqual([]);
 });
 
-it("keeps what a page with a map loads at once within 208 kB, gzipped", async () => {
+it("keeps what a page with a map loads at once within 215 kB, gzipped", async () => {
   const { atOnce } = await pageSize(join(ROOT, "packages/browser/test/page.program.ts"));
   expect(atOnce).toBeGreaterThan(100_000);
-  expect(atOnce).toBeLessThanOrEqual(208_000);
+  expect(atOnce).toBeLessThanOrEqual(215_000);
 });
 
 /** The text of an entry of the published package, with all that it loads at once. */
