@@ -367,3 +367,12 @@ test("a table is restored, and its activity names the fields", async () => {
   await answer(`store restore ${time.toISOString()} undone/ --yes`);
   expect(await valuesOf("undone")).toEqual([{ title: "one", rank: 1 }]);
 });
+
+test("a saved export of schema 2 has the rows of its compressed snapshot, and those under rules", async () => {
+  const reader = await RealNode.serving("reader");
+  await reader.answer(`store import ${join(import.meta.dirname, "exports/tables.lattice")}`);
+  expect(await reader.answer("list issues --store tables")).toMatch(/\na1 +\["bug"\] +Hello +4 +rival +ann$/);
+  expect(await reader.answer("count costs@author amount=60 --store tables")).toBe("1");
+  expect(await reader.answer("count prices@admins id=tea --store tables")).toBe("1");
+  await reader.answer("store verify --store tables");
+});
