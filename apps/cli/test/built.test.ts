@@ -98,13 +98,12 @@ describe("the built command", () => {
     const data = temporaryDirectory();
     const daemon = await startDaemon(data);
     lattice(data, ["store", "create", "--root"]);
-    const loadsLittle = (...argv: string[]): boolean => {
+    const moduleCount = (...argv: string[]): number => {
       const env = { ...process.env, NODE_DEBUG: "esm" };
-      return !spawnSync(process.execPath, [ENTRY, "--data", data, ...argv], { env }).stderr.includes(
-        "node:http2",
-      );
+      const { stderr } = spawnSync(process.execPath, [ENTRY, "--data", data, ...argv], { env });
+      return new Set(String(stderr).match(/file:\S+?\.js/g)).size;
     };
-    expect([loadsLittle("put", "a", "1"), loadsLittle("store", "list")]).toEqual([true, false]);
+    expect(2 * moduleCount("put", "a", "1")).toBeLessThan(moduleCount("store", "list"));
     expect(statSync(join(data, "command.sock")).mode & 0o077).toBe(0);
     const lines = ["get a", "get b", "list --json", "count --store nowhere", "get", "put a", "put b -"];
     const answers = () => lines.map((line) => lattice(data, line.split(" "), "piped"));

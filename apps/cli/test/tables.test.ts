@@ -169,6 +169,12 @@ describe("a table", () => {
       .findLast((line) => line.includes("Friday"))!;
     await answer(command.trim().replace(/^lattice /, ""));
     expect(await answer("conflicts")).toBe("");
+
+    const taxi = await answer("insert costs@author --new amount=60 --wait all");
+    save("costs.csv", `id,amount\n,1\n${taxi},0.01\n`);
+    const line = "store import ~/costs.csv --table costs@author";
+    expect((await lattice(line, ben)).err).toContain(`line 3: the row "${taxi}" of "costs" is not yours`);
+    expect(await answer(`${line} --skip-invalid`, ben)).toMatch(/^imported 1 row/);
   });
 });
 

@@ -203,7 +203,7 @@ export class TeamParts {
 
 function invalidText(table: string, problems: ReadonlyMap<string, string>): string {
   const [first] = problems.values();
-  return `${counted(problems.size, `row of "${table}" is`, `rows of "${table}" are`)} left out (${first}). A newer version of this app may have written that: reload or update it`;
+  return `${counted(problems.size, `row of "${table}" is`, `rows of "${table}" are`)} left out (for example, ${first}). A newer version of this app may have written that: reload or update it`;
 }
 
 function closedError(): LatticeError {

@@ -67,7 +67,8 @@ export class BatchWriter {
     } catch (cause) {
       const error = LatticeError.from(cause);
       if (error.details["unknown"] === "table") throw error;
-      if (error.code !== "too-large" && error.code !== "invalid-argument")
+      const isForbidden = error.code === "permission-denied" && error.details["row"] !== undefined;
+      if (error.code !== "too-large" && error.code !== "invalid-argument" && !isForbidden)
         throw new LatticeError(
           error.code,
           `line ${line}: ${error.message}; the same command resumes the import`,

@@ -100,7 +100,8 @@ test("a writer restores nothing that a rule forbids", async () => {
   await write(ann, { kind: INSERT, table: storedName("prices", "admins") });
   ben.pull(ann);
   await expect(restore(ben, replica("empty"), { dryRun: true })).rejects.toThrow("only admins");
-  expect(await restore(ann, replica("empty"), { prefix: "prices@admins/" })).toEqual([
-    "deleted prices@admins/a",
-  ]);
+  for (const prefix of ["prices@admins/", "prices/"])
+    expect(await restore(ann, replica("empty"), { prefix, dryRun: true })).toEqual([
+      "deleted prices@admins/a",
+    ]);
 });

@@ -8,7 +8,7 @@ import type { RestoredItem, RestoreTask, StateRange, StateReader } from "@lattic
 import { PART_BYTES_MAX } from "@lattice/yjs/internal";
 import type { RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
-import { shownName } from "../rules.ts";
+import { shownName, splitName } from "../rules.ts";
 import { isFile, REMOVED } from "../state/content.ts";
 import { below, rowKey, rowNameOf, textOf, type RowName } from "../state/keys.ts";
 import { scanBatch } from "../state/scan.ts";
@@ -34,7 +34,7 @@ export async function* restoreRows(context: Context, given: RestoreTask): AsyncI
   const task = { ...given, context, editing };
   for (let range: StateRange | undefined = {}; range !== undefined;) {
     const { names, rest } = rowsOfBoth([task.past, context.read], range);
-    let left = names.filter((name) => startsWith(subjectOf(name), task.prefix));
+    let left = names.filter((name) => isMeant(name, task.prefix));
     do {
       const { items, count } = await restoreSome(left.slice(0, BATCH_ROW_COUNT_MAX), task);
       left = left.slice(count);
@@ -63,7 +63,8 @@ async function restoreSome(
       ? { item: { subject: subjectOf(name), action: "missing-file" as const }, write: undefined }
       : plan(name, task);
     if (write !== undefined && (bytes += rowBytes(write)) > WRITE_BYTES_MAX && rows.length > 0) break;
-    if (write !== undefined) assertAllowed(context, write);
+    if (write !== undefined)
+      assertAllowed(context, write, "; or restore only your own rows, with the prefix TABLE/ID");
     if (write !== undefined) rows.push(write);
     if (item !== undefined) items.push(item);
     count += 1;
@@ -161,6 +162,9 @@ function subjectOf({ table, id }: RowName): Uint8Array {
   return utf8(`${shownName(table)}/${id}`);
 }
 
-function startsWith(bytes: Uint8Array, prefix: Uint8Array): boolean {
-  return compareBytes(bytes.subarray(0, prefix.length), prefix) === 0;
+/** An app calls its table by the name without the rule. */
+function isMeant(name: RowName, prefix: Uint8Array): boolean {
+  return [name, { ...name, table: splitName(name.table).name }].some(
+    (each) => compareBytes(subjectOf(each).subarray(0, prefix.length), prefix) === 0,
+  );
 }

@@ -49,9 +49,9 @@ export function opOf(rows: RowWrite[]): RowsOp {
 }
 
 /** Every node would cut the write. A reader gets the error of its role later. */
-export function assertAllowed({ role, author, person = author }: Context, row: RowName): void {
+export function assertAllowed({ role, author, person = author }: Context, row: RowName, advice = ""): void {
   if (role !== "reader" && !mayWriteRow(row, { role, people: [person] }))
-    throw new LatticeError("permission-denied", forbiddenText(row));
+    throw new LatticeError("permission-denied", forbiddenText(row) + advice);
 }
 
 export function checkSize(rows: readonly RowWrite[]): void {
