@@ -5,6 +5,7 @@ import { authorsId } from "@lattice/rows/client";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
 import { cellText, isForeign, personOf, tableOf, versionsOf, writeCell } from "../cells.ts";
+import { isWithin, type KnownStore } from "../ledger.ts";
 import { picked, rootOn, storeOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
 import { isCounted, newCell } from "./data.ts";
@@ -56,7 +57,8 @@ export async function forgeRow(step: Step): Promise<void> {
 
 /** A promotion covers the earlier writes of its member too. */
 export async function assertRulesHold(team: Team): Promise<void> {
-  for (const { cell, by } of team.forgeries)
+  const isKept = (store: KnownStore): boolean => ![...team.destroyed].some((top) => isWithin(store, top));
+  for (const { cell, by } of team.forgeries.filter((each) => isKept(each.cell.store)))
     for (const person of team.people.filter((each) => storeOn(each, cell.store)?.isOpen)) {
       if ((rootOn(team, person)?.replica.roles.highestRole!(by.machine.key) ?? Role.OWNER) >= Role.ADMIN)
         continue;
