@@ -62,7 +62,7 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
   get(key: Uint8Array): Uint8Array | undefined {
     const { cells, hasElements } = this.#record;
     if (isElementKey(key)) return hasElements ? this.#table.get(key) : undefined;
-    const [at, isListed] = this.#find(key.subarray(this.#key.length));
+    const [at, isListed] = this.#find(this.#nameIn(key));
     const row = isListed ? cells[at]!.row : undefined;
     if (row !== undefined) return encodeRow(row);
     return isListed || at === RECORD_CELL_COUNT_MAX ? this.#table.get(key) : undefined;
@@ -75,7 +75,7 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
       this.#record.hasElements = true;
       return this.#table.put(key, stored);
     }
-    const name = key.subarray(this.#key.length);
+    const name = this.#nameIn(key);
     const [at, isListed] = this.#find(name);
     if (at === RECORD_CELL_COUNT_MAX) return this.#table.put(key, stored);
     const row = decodeRow(stored);
@@ -94,6 +94,11 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
 
   save(): void {
     if (this.#isChanged) this.#table.put(this.#key, encodeRecord(this.#record));
+  }
+
+  /** V8 keeps short arrays on its heap, and a view would first move this one out. */
+  #nameIn(key: Uint8Array): Uint8Array {
+    return key.slice(this.#key.length);
   }
 
   #find(name: Uint8Array): [at: number, isListed: boolean] {
