@@ -26,8 +26,8 @@ const owners = {
   node: {
     words: () => ["--daemon"],
     files: [
-      ...["identity.key", "lattice.lock", "lattice.lock.held", "lattice.sock"],
-      ...["meta.db", "meta.db-lock", "meta.journal"],
+      ...["command.sock", "identity.key", "lattice.lock", "lattice.lock.held", "lattice.sock"],
+      ...["meta.db", "meta.db-lock", "meta.db-open", "meta.journal"],
     ],
   },
   member: {
