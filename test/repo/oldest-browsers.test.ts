@@ -19,7 +19,7 @@ const BUNDLES = [
     files: "packages/browser/dist/page/*.js",
     harmless: [
       ...["Uint8Array.fromHex", "Error.captureStackTrace", ".toHex(", ".fromHex("],
-      ...["new WebSocketStream", "new Directory", ".adopt("],
+      ...["new WebSocketStream", "new Directory", ".adopt(", ".captureStackTrace("],
     ],
   },
   // Its client has a method under that symbol, which the page does not call.
