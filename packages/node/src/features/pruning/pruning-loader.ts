@@ -80,6 +80,10 @@ export class PruningLoader implements NodeFeature {
     if (this.#waiting.size > 0) this.load().catch(() => undefined);
   }
 
+  findings(store: Store): Reason[] {
+    return this.warnings(store);
+  }
+
   warnings(store: Store): Reason[] {
     return this.#hasFailed && this.#waiting.has(store) ? [NOT_LOADED] : [];
   }
