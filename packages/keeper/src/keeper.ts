@@ -63,7 +63,7 @@ export class Keeper implements AsyncDisposable {
 
   /** It takes channels from now on, and closes the transport when it closes. */
   constructor(options: KeeperOptions) {
-    const { disk, transport, clock, allowList } = options;
+    const { disk, transport, clock, allowList, log } = options;
     const registry = new Registry(new Customers(disk.terms.read()));
     const teams = new Teams(registry, options);
     this.#options = options;
@@ -74,7 +74,14 @@ export class Keeper implements AsyncDisposable {
     // A backup may have a team that was deleted later.
     for (const record of disk.records((id) => this.#unusable.push(id)))
       if (registry.customers.isDeleted(record.id, record.grant))
-        void teams.inTurn(record.id, () => teams.drop(record.id)).catch(() => undefined);
+        teams
+          .inTurn(record.id, () => teams.drop(record.id))
+          .catch((error: unknown) =>
+            log?.("warn", "cannot remove a deleted team", {
+              team: record.id,
+              text: LatticeError.from(error).message,
+            }),
+          );
       else registry.put(record);
     for (const key of allowList?.keys ?? []) {
       const { quotaBytes, teamCountMax } = allowList!;
