@@ -57,6 +57,8 @@ describe("names of store types and their methods", () => {
   const own = new Set(ofNode.flatMap((command) => command.path));
   /** Clusters have keys and values of their own, with the terms of etcd. */
   const ofCluster = /^apps\/cli\/src\/(cluster\/|commands\/cluster\.ts)/;
+  /** Chooses the process that runs a command, before reflection is loaded. The command does the same in both. */
+  const ofRelay = "apps/cli/src/relay/simple-command.ts";
   const methods = protos
     .flatMap((proto) => [...proto.matchAll(/rpc (\w+)/g)].map((match) => match[1]!.toLowerCase()))
     .filter((name) => !own.has(name));
@@ -68,7 +70,7 @@ describe("names of store types and their methods", () => {
   test.each(sources)("are not mentioned in %s", (path) => {
     const source = sourceOf(path).replace(/^## Clusters$[^]*?^## /m, "## ");
     expect(source).not.toMatch(/core:\w|kvstore|logstore|systemstore/i);
-    if (ofCluster.test(path)) return;
+    if (ofCluster.test(path) || path === ofRelay) return;
     // In code, a name would be in quotes; in text, in backquotes or after a prompt.
     const withoutAdvice = source.replace(/"restore (?=[a-z])/g, "");
     for (const name of methods)
