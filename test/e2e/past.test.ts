@@ -114,7 +114,7 @@ describe("the past", () => {
     expect(await ann.answer("count", "--at", then, ...child)).toBe("0");
   });
 
-  it("is read in a store of any type, which may not be able to restore it", async () => {
+  it("is read and restored in tables", async () => {
     const node = await startNode(IN_PROCESS);
     await node.answer("store", "create", "shop", "--root", "--type", "core:rows");
     await node.answer("insert", "items", "id=tea", "price=3", "--new");
@@ -125,7 +125,8 @@ describe("the past", () => {
     expect(await node.json("dump", "items", "--at", then)).toMatchObject({
       rows: [{ id: "tea", price: 3 }],
     });
-    expectRefusal(await node.run(["store", "restore", then]), "a core:rows cannot be restored");
+    await node.answer("store", "restore", then, "--yes");
+    expect(await node.json("dump", "items")).toMatchObject({ rows: [{ id: "tea", price: 3 }] });
   });
 
   it("is read and restored over HTTP", async () => {

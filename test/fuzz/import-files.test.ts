@@ -12,7 +12,7 @@ import { outcomeLater } from "./outcome.ts";
 
 type Read = (file: TextFile) => Promise<RowSource>;
 
-const NO_FLAGS = { value: () => undefined } as unknown as CommandArguments;
+const NO_FLAGS = { value: () => undefined, values: () => [] } as unknown as CommandArguments;
 const csv: Read = (file) => readCsv(file, NO_FLAGS, "csv");
 const jsonLines: Read = (file) => readJsonLines(file, NO_FLAGS);
 

@@ -119,8 +119,8 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "cut-never-lifted",
     file: APPLIED,
-    find: "this.#roleUnder(before, record) !== this.roleOf(meta, record)",
-    replace: "this.#roleUnder(before, record) > this.roleOf(meta, record)",
+    find: "return a.role !== b.role || ",
+    replace: "return a.role > b.role || ",
     about: "a write stays cut after the revocation has lost its effect",
   },
   {

@@ -284,7 +284,7 @@ export const pruneMutants: readonly Mutant[] = [
   {
     name: "audit-of-other-writes",
     file: AUDIT,
-    find: 'if (!(await hasExactly(log, snapshot, pacer))) return "unknown";',
+    find: " || !(await hasExactly(log, snapshot, pacer))",
     replace: "",
     about: "an audit accuses a snapshot although the archive lacks some of its writes",
   },

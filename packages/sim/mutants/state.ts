@@ -19,7 +19,7 @@ export const stateMutants: readonly Mutant[] = [
   {
     name: "schema-not-named",
     file: "packages/kernel/src/driver/writer.ts",
-    find: "const schema = type.schemaOf?.(payload) ?? type.schema;",
+    find: "const schema = Math.max(type.schemaOf?.(payload) ?? type.schema, Math.min(schemaMin, type.schema));",
     replace: "const schema = Math.min(type.schema, replica.system.schemaNow());",
     about: "an operation names the agreed schema, so older software misreads it",
   },
