@@ -341,6 +341,22 @@ describe("a column of numbers with a few texts", () => {
     ]);
   });
 
+  test("does not take 12.000 for twelve where points may group thousands", async () => {
+    const content = "n;lat\n3;52.5\n12.000;13.405\n";
+    const { notes, values } = await imported("grouped", content);
+    expect(notes).toContain(
+      '"12.000" in line 3 is ambiguous; --decimal comma reads it as 12000, and --decimal point as 12.000',
+    );
+    expect(values[1]).toEqual({ n: "12.000", lat: 13.405 });
+    expect((await imported("groupedB", "n;k\n12.000;a\n", "--decimal comma")).values[0]).toHaveProperty(
+      "n",
+      12_000,
+    );
+    expect((await imported("groupedC", content, "--decimal point")).values[1]).toHaveProperty("n", 12);
+    expect((await imported("groupedD", content.replaceAll(";", ","))).values[1]).toHaveProperty("n", 12);
+    expect((await imported("groupedE", "n\tm\n12.000\t0,5\n")).values).toEqual([{ n: "12.000", m: 0.5 }]);
+  });
+
   test("keeps ids and declared texts that look like a missing value, and reads a minus sign before groups", async () => {
     await imported(
       "lands",

@@ -36,7 +36,7 @@ export class CsvFile {
   readonly layout: Layout;
   readonly #file: TextFile;
   readonly #choices: Choices;
-  /** The columns whose commas have a note. */
+  /** The columns whose commas or points have a note. */
   readonly ambiguous = new Set<string>();
   /** People leave out the last cells, which only an import needs, when they add rows to an export. */
   readonly #cellCountMin: number;
@@ -82,7 +82,7 @@ export class CsvFile {
   /** An export must come back as it was, so it gets decimal points only on request. */
   async findDecimalCommas(
     mayHoldNumbers: (name: string) => boolean,
-    { isExport }: { isExport: boolean },
+    { isExport, isTable = false }: { isExport: boolean; isTable?: boolean },
   ): Promise<void> {
     const { names, delimiter } = this.layout;
     const columns = [...names.keys()].filter((at) => mayHoldNumbers(names[at]!));
@@ -93,7 +93,11 @@ export class CsvFile {
         this.#converters.set(at, decimal === "comma" ? withDecimalPoint : withoutThousands);
     if (decimal !== undefined || isExport) return;
     const found = await findCommaColumns(this.#records("reading"), columns);
-    for (const { index, example, line, isCertain, mayBeLists } of found) {
+    // Only a table turns cells into numbers.
+    const doubtsPoints =
+      isTable && (delimiter === ";" || (delimiter !== "," && found.some(({ hasCommas }) => hasCommas)));
+    for (const { index, example, line, hasCommas, isCertain, mayBeLists } of found) {
+      if (!hasCommas && !doubtsPoints) continue;
       const holdsNumbers = !mayBeLists || namesQuantity(names[index]!);
       // Spreadsheets that write decimal commas separate cells by something else.
       const converts = isCertain && holdsNumbers && delimiter !== ",";
@@ -101,7 +105,9 @@ export class CsvFile {
       else this.ambiguous.add(names[index]!);
       const grouped = withoutThousands(example);
       const orPoint =
-        example.includes(",") && grouped !== example ? `, and --decimal point as ${grouped}` : "";
+        !hasCommas || (example.includes(",") && grouped !== example)
+          ? `, and --decimal point as ${grouped}`
+          : "";
       this.notes.push(
         converts
           ? `numbers like "${example}" in column "${names[index]}", line ${line}, get a decimal point; --decimal keep leaves them as written`

@@ -5,6 +5,8 @@ const COMMA_NUMBER = /^[-+\u2212]?(\d+|[1-9]\d{0,2}([.' \u00a0\u202f]\d{3})+)(,\
 const GROUPED_NUMBER = /^[-\u2212]?[1-9]\d{0,2}([,' \u00a0\u202f]\d{3})+(\.\d+)?$/;
 /** `1,234` may be more than a thousand, `3.141` a fraction, and `192.168.100.200` not a number at all. */
 const AMBIGUOUS = /^[-+\u2212]?[1-9]\d{0,2}(,\d{3}|[.'\s][^,]*)$/;
+/** `12.000` is a number in JSON too, but a thousandth of what it is beside decimal commas. */
+const ONE_POINT = /^[-+\u2212]?[1-9]\d{0,2}\.\d{3}$/;
 /** `3,10` may be rooms 3 and 10. A list has no sign, no exponent, no groups of thousands, and no part that starts with 0. */
 const LIST = /^[1-9]\d*,[1-9]\d*$|^[^,]*$/;
 /** Words in the name of a column, in the languages of some countries that write decimal commas. */
@@ -16,21 +18,23 @@ export interface CommaColumn {
   /** The first ambiguous cell, or else the first one with a comma, and its line. */
   readonly example: string;
   readonly line: number;
+  readonly hasCommas: boolean;
   /** Whether none of its cells is ambiguous. */
   readonly isCertain: boolean;
   /** Whether each cell with a comma could also be a list of two whole numbers. */
   readonly mayBeLists: boolean;
 }
 
-/** Returns those of `columns` that have commas, and no digits outside of such numbers. */
+/** Returns those of `columns` that have commas or a cell such as `12.000`, and no digits outside of such numbers. */
 export async function findCommaColumns(
   records: AsyncIterable<readonly CsvRecord[]>,
   columns: readonly number[],
 ): Promise<CommaColumn[]> {
-  const numeric = new Map<number, Omit<CommaColumn, "mayBeLists"> | undefined>(
+  const numeric = new Map<number, Omit<CommaColumn, "hasCommas" | "mayBeLists"> | undefined>(
     columns.map((index) => [index, undefined]),
   );
   const withCommas = new Set<number>();
+  const withOnePoint = new Set<number>();
   const withFractions = new Set<number>();
   for await (const some of records) {
     for (const { line, cells } of some) {
@@ -38,6 +42,7 @@ export async function findCommaColumns(
         if (!numeric.has(index) || !/\d/.test(text)) continue;
         const [cell, found] = [text.trim(), numeric.get(index)];
         if (cell.includes(",")) withCommas.add(index);
+        if (hasOnePoint(cell)) withOnePoint.add(index);
         if (!LIST.test(cell)) withFractions.add(index);
         const isCertain = !AMBIGUOUS.test(cell);
         const isExample = isCertain ? found === undefined && cell.includes(",") : found?.isCertain !== false;
@@ -49,8 +54,16 @@ export async function findCommaColumns(
   }
   return [...numeric.values()]
     .filter((found) => found !== undefined)
-    .filter(({ index }) => withCommas.has(index))
-    .map((found) => ({ ...found, mayBeLists: !withFractions.has(found.index) }));
+    .filter(({ index }) => withCommas.has(index) || withOnePoint.has(index))
+    .map((found) => ({
+      ...found,
+      hasCommas: withCommas.has(found.index),
+      mayBeLists: !withFractions.has(found.index),
+    }));
+}
+
+export function hasOnePoint(cell: string): boolean {
+  return ONE_POINT.test(cell.trim());
 }
 
 /** Whether the name of a column says that it holds numbers. */

@@ -3,6 +3,7 @@ import { sha256, toHex, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
 import { jsonOfWord } from "../../fields/json-words.ts";
 import { CsvFile, type CsvLine } from "../csv/csv-file.ts";
+import { hasOnePoint } from "../csv/decimal-commas.ts";
 import { findName, TOTAL, type Fields, type Row } from "../entry-fields.ts";
 import type { PlainFormat } from "../format.ts";
 import { digitsOf, jsonLines, type JsonLine } from "../read-json-lines.ts";
@@ -48,13 +49,14 @@ async function readCsvRows(input: Input, format: "csv" | "tsv"): Promise<RowSour
     (kinds.get(name) ?? []).filter((kind) => kind !== "null");
   const isText = (name: string): boolean =>
     name === key || declared.has(name) || (heldKinds(name).length > 0 && heldKinds(name).every(isTextKind));
-  await file.findDecimalCommas((name) => !isText(name), { isExport });
+  await file.findDecimalCommas((name) => !isText(name), { isExport, isTable: true });
   const open = isExport ? [] : names.filter((name) => !isText(name));
   const unsure = open.filter((name) => heldKinds(name).length === 0 || heldKinds(name).some(isTextKind));
   const { surveys, firstLine } = await surveyColumns(file, open);
   const guessed = surveys
     .filter(({ name, valueCount, textCount }) => unsure.includes(name) && valueCount > 0 && textCount === 0)
-    .map(({ name }) => name);
+    .map(({ name }) => name)
+    .filter((name) => !file.ambiguous.has(name));
   const typed = new Set(open.filter((name) => !unsure.includes(name) || guessed.includes(name)));
   if (guessed.length > 0)
     file.notes.push(
@@ -68,6 +70,7 @@ async function readCsvRows(input: Input, format: "csv" | "tsv"): Promise<RowSour
 
   const valueOf = (name: string, cell: string): unknown => {
     if (cell === "") return undefined;
+    if (file.ambiguous.has(name) && hasOnePoint(cell)) return cell;
     if (isExport && name === key) return typeof jsonOfWord(cell) === "string" ? jsonOfWord(cell) : cell;
     if (isExport && !declared.has(name)) return valueOfCell(cell);
     return typed.has(name) ? valueOfTypedCell(cell) : cell;
