@@ -32,7 +32,8 @@ function printTable(all: ReadonlyMap<string, Figures>, { issueCount, letterCount
   const row = (title: string, cell: (figures: Figures) => string, goal: string): void =>
     printRow(title, [...all.values()].map(cell), goal);
   printRow(`${count(issueCount)} issues, a list of 50`, [...all.keys()], "goal");
-  row("processor time to the first rows after a reload", (each) => ms(each.firstRowsMs), "0.5 × TinyBase");
+  row("processor time to the first rows after a reload", (each) => ms(each.firstRowsMs), "1 × Dexie");
+  row("the same, until they are current", (each) => ms(each.currentRowsMs), "0.5 × TinyBase");
   row("the same in a second tab", (each) => ms(each.secondTabMs), "1.5 × the first");
   row("longest task while it joins, or inserts all", (each) => ms(each.fillTaskMs), "50 ms");
   row("longest task after a reload", (each) => ms(each.reloadTaskMs), "50 ms");
@@ -46,7 +47,7 @@ function printTable(all: ReadonlyMap<string, Figures>, { issueCount, letterCount
   row(
     "script before the first rows, gzipped",
     (each) => `${(each.scriptBytes / 1000).toFixed(0)} kB`,
-    "120 kB",
+    "70 kB",
   );
 }
 

@@ -12,7 +12,7 @@ export interface Site extends AsyncDisposable {
   readonly url: string;
   /** A page of the same origin without any script. */
   readonly emptyUrl: string;
-  /** Returns the gzipped bytes of the scripts that `load` asks for. The code for connections does not arrive meanwhile. */
+  /** Returns the gzipped bytes of the scripts that `load` asks for. The code of the node does not arrive meanwhile. */
   scriptBytes(load: () => Promise<unknown>): Promise<number>;
 }
 
@@ -20,7 +20,7 @@ const HEAD = '<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,
 /** A package that has the runtime of protobuf. */
 const KVSTORE = join(import.meta.dirname, "../../packages/kvstore/package.json");
 const BUNDLE_APP = join(import.meta.dirname, "../../scripts/package/bundle-app.ts");
-const NETWORK = /session-code|page-transport/;
+const NODE = /page-worker/;
 
 export async function openSite(name: string, folder: string): Promise<Site> {
   const [outDir, library] = [join(folder, "site"), join(folder, "library")];
@@ -46,7 +46,7 @@ export async function openSite(name: string, folder: string): Promise<Site> {
       const script = path === "/" ? '<script type="module" src="/page.js"></script>' : "";
       return void response.setHeader("content-type", "text/html").end(HEAD + script);
     }
-    if (counted !== undefined && NETWORK.test(path)) return void response.destroy();
+    if (counted !== undefined && NODE.test(path)) return;
     counted?.add(path);
     response
       .writeHead(200, {

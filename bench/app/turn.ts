@@ -23,6 +23,7 @@ export interface Sizes {
 
 export interface Figures extends Typed {
   readonly firstRowsMs: number;
+  readonly currentRowsMs: number;
   readonly secondTabMs: number;
   readonly fillTaskMs: number;
   readonly reloadTaskMs: number;
@@ -35,9 +36,12 @@ interface Filled {
   readonly context: BrowserContext;
   readonly page: Page;
   readonly fillTaskMs: number;
-  /** Goes to the page, and checks its first rows. */
-  readonly load: (page: Page) => Promise<void>;
+  /** Goes to the page, and checks its rows. By default it waits for the current ones. */
+  readonly load: (page: Page, rows?: Rows) => Promise<void>;
 }
+
+/** The first rows may be a preview. */
+type Rows = "firstRows" | "currentRows";
 
 export function runTurn(
   name: string,
@@ -45,17 +49,18 @@ export function runTurn(
 ): Promise<Figures> {
   return withFilled(name, sizes, async (filled) => {
     const { site, context, page, fillTaskMs, load } = filled;
-    const firstRowsMs = await startMs(filled, { page, rounds });
+    const firstRowsMs = await startMs(filled, { page, rounds, rows: "firstRows" });
+    const currentRowsMs = await startMs(filled, { page, rounds, rows: "currentRows" });
     const second = await context.newPage();
-    const secondTabMs = await startMs(filled, { page: second, rounds });
+    const secondTabMs = await startMs(filled, { page: second, rounds, rows: "currentRows" });
     await second.close();
     const reloadTaskMs = await longestTaskMs(context.browser()!, () => load(page).then(() => sleep(REST_MS)));
     const heap = await heapOf(page);
     const typed = await page.evaluate<Typed>(`type(${letterCount}, ${LETTER_PAUSE_MS})`);
     await (await context.newCDPSession(page)).send("Network.clearBrowserCache");
     await page.close();
-    const scriptBytes = await site.scriptBytes(async () => await load(await context.newPage()));
-    return { firstRowsMs, secondTabMs, fillTaskMs, reloadTaskMs, heap, scriptBytes, ...typed };
+    const scriptBytes = await site.scriptBytes(async () => await load(await context.newPage(), "firstRows"));
+    return { firstRowsMs, currentRowsMs, secondTabMs, fillTaskMs, reloadTaskMs, heap, scriptBytes, ...typed };
   });
 }
 
@@ -70,7 +75,7 @@ export function heapAfterReload(name: string, sizes: Sizes): Promise<Heap> {
 /** The median, less that of a page without scripts. */
 async function startMs(
   { site, context, load }: Filled,
-  { page, rounds }: { page: Page; rounds: number },
+  { page, rounds, rows }: { page: Page; rounds: number; rows: Rows },
 ): Promise<number> {
   const timed = async (work: () => Promise<unknown>): Promise<number> => {
     await page.goto(site.emptyUrl);
@@ -80,7 +85,9 @@ async function startMs(
   const [empty, full]: [number[], number[]] = [[], []];
   for (let round = 0; round < rounds; round++) {
     empty.push(await timed(() => page.goto(`${site.emptyUrl}?again`).then(() => page.evaluate("0"))));
-    full.push(await timed(() => load(page)));
+    full.push(await timed(() => load(page, rows)));
+    // Or the next load would find no preview.
+    await page.evaluate("currentRows");
   }
   await sleep(REST_MS);
   return median(full) - median(empty);
@@ -113,9 +120,9 @@ function withFilled<T>(name: string, sizes: Sizes, measure: (filled: Filled) => 
       check(page, `fill(${JSON.stringify(source)})`),
     );
     await sleep(REST_MS);
-    const load = async (into: Page): Promise<void> => {
+    const load = async (into: Page, rows: Rows = "currentRows"): Promise<void> => {
       await into.goto(site.url);
-      await check(into, "firstRows");
+      await check(into, rows);
     };
     return await measure({ site, context, page, fillTaskMs, load });
   });

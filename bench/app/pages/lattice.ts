@@ -13,7 +13,7 @@ runPage({
   },
   async open(show) {
     team ??= await tracker.resume();
-    list().subscribe(({ value }) => show(value));
+    list().subscribe(({ value, isReady }) => show(value, !isReady));
   },
   setTitle(id, title) {
     const { value } = list().getSnapshot();

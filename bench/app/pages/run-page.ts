@@ -16,8 +16,8 @@ export type Shown = Pick<Issue, "id" | "title">;
 export interface Contestant {
   /** Gets the issues into this browser. */
   fill(source: Source): Promise<void>;
-  /** Calls `show` with the list, and again after each change. */
-  open(show: (list: readonly Shown[]) => void): Promise<void>;
+  /** Calls `show` with the list, and again after each change. A preview is the list as the page last showed it. */
+  open(show: (list: readonly Shown[], isPreview?: boolean) => void): Promise<void>;
   setTitle(id: string, title: string): void;
   /** The number of writes so far, once they are saved. */
   writeCount(): Promise<number>;
@@ -35,14 +35,17 @@ export interface Typed {
 
 export function runPage(contestant: Contestant): void {
   const first = Promise.withResolvers<string[]>();
-  const show = (list: readonly Shown[]): void => {
+  const current = Promise.withResolvers<string[]>();
+  const show = (list: readonly Shown[], isPreview = false): void => {
     const items = list.map(({ title }) => Object.assign(document.createElement("p"), { textContent: title }));
     document.body.replaceChildren(...items);
-    if (list.length > 0) first.resolve(list.map(({ id }) => id));
+    if (list.length === 0) return;
+    for (const { resolve } of isPreview ? [first] : [first, current]) resolve(list.map(({ id }) => id));
   };
   const open = (): Promise<string[]> => contestant.open(show).then(() => first.promise);
   Object.assign(globalThis, {
     firstRows: location.search === "" ? open() : undefined,
+    currentRows: current.promise,
     fill: (source: Source) => contestant.fill(source).then(open),
     type: async (count: number, pauseMs: number) =>
       await typeInto(contestant, { id: (await first.promise)[0]!, count, pauseMs }),
