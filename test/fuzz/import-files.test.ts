@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { CommandArguments } from "../../apps/cli/src/commands/command.ts";
+import { CommandArguments } from "../../apps/cli/src/commands/command.ts";
 import { readCsv } from "../../apps/cli/src/transfer/csv/read-csv.ts";
 import type { Row } from "../../apps/cli/src/transfer/entry-fields.ts";
 import { readJsonLines } from "../../apps/cli/src/transfer/read-json-lines.ts";
@@ -12,7 +12,7 @@ import { outcomeLater } from "./outcome.ts";
 
 type Read = (file: TextFile) => Promise<RowSource>;
 
-const NO_FLAGS = { value: () => undefined, values: () => [] } as unknown as CommandArguments;
+const NO_FLAGS = new CommandArguments({ positionals: new Map(), values: new Map(), switches: new Set() });
 const csv: Read = (file) => readCsv(file, NO_FLAGS, "csv");
 const jsonLines: Read = (file) => readJsonLines(file, NO_FLAGS);
 
