@@ -122,7 +122,10 @@ export class Stores {
     return beginning;
   }
 
-  /** Closes stores and deletes their files. A crash after the inventory has changed leaves files that are ignored. */
+  /**
+   * Closes stores and deletes their files. A crash after the inventory has changed leaves files that are ignored. If the inventory
+   * refuses the change, the stores stay and are opened again.
+   */
   async remove(entries: readonly Entry[]): Promise<void> {
     this.assertOpen();
     if (entries.some(({ row }) => this.#options.repairs.of(row.id) !== undefined))
@@ -136,7 +139,15 @@ export class Stores {
       this.#toReopen.delete(bytesKey(row.id));
       await this.discard(store);
     }
-    await this.#inventory.removeStores(entries.map(({ row }) => row.id));
+    try {
+      await this.#inventory.removeStores(entries.map(({ row }) => row.id));
+    } catch (error) {
+      for (const { row } of entries) {
+        this.#catalog.put({ row, store: undefined, problem: reasonOf(LatticeError.from(error)) });
+        this.#toReopen.set(bytesKey(row.id), row);
+      }
+      throw error;
+    }
     for (const { row } of entries) {
       this.#options.placeOf(row.id).remove?.();
       this.#catalog.remove(row.id);

@@ -1,6 +1,6 @@
 /** Who holds a store, its children and its files: one scene for each promise, through the API and in simulated time. */
-import { equalBytes, hlcToMs, toHex, utf8, type FileRef } from "@lattice/model";
-import { describe, expect, it } from "vitest";
+import { equalBytes, hlcToMs, LatticeError, toHex, utf8, type FileRef } from "@lattice/model";
+import { describe, expect, it, vi } from "vitest";
 import {
   exportOf,
   headerOf,
@@ -12,6 +12,8 @@ import {
 } from "../../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { Inventory } from "../../src/stores/inventory.ts";
+import { RECONSIDER_MS } from "../../src/limits.ts";
 import { found, stranger, TEAM, type Play } from "./scene.ts";
 
 const PHOTOS = { store: "photos" };
@@ -430,5 +432,38 @@ describe("an export", () => {
       expect((await importInto(guest, before)).warnings).toContain('"scans" is destroyed, so it is left out');
       expect((await keysOf(guest, "notes").count({})).count).toBe(1n);
     },
+  );
+});
+
+describe("a copy that a full disk does not let go", () => {
+  scene("stays usable, and can be deleted later", async (mesh, ann) => {
+    await write(ann, "a");
+    await ann.client.store.syncChildren({ ...TEAM, pattern: "none" });
+    await mesh.pass(3_000);
+    ann.disk.setFault("full");
+    await expect(ann.client.store.delete(PHOTOS)).rejects.toThrow("the disk is full");
+    await mesh.pass(2 * RECONSIDER_MS);
+    ann.disk.setFault("none");
+    await mesh.pass(2 * RECONSIDER_MS);
+    expect(await (await keysOf(ann, "photos")).count({})).toMatchObject({ count: 1n });
+    await ann.client.store.delete(PHOTOS);
+    expect(ann.machine.stores()).toHaveLength(1);
+  });
+
+  scene(
+    "does not fail the removal that has borrowed it",
+    async (mesh, ann, ben) => {
+      await write(ben, "a");
+      await ann.client.store.syncChildren({ ...TEAM, pattern: "none" });
+      await mesh.pass(3_000);
+      await ann.client.store.delete(PHOTOS);
+      using refusal = vi.spyOn(Inventory.prototype, "removeStores");
+      refusal.mockRejectedValueOnce(new LatticeError("disk-full", "the disk is full"));
+      await ann.client.store.revoke({ ...TEAM, member: "ben" });
+      expect(refusal).toHaveBeenCalledOnce();
+      await mesh.pass(2 * RECONSIDER_MS);
+      expect(await (await keysOf(ann, "photos")).count({})).toMatchObject({ count: 1n });
+    },
+    3,
   );
 });

@@ -96,10 +96,11 @@ export class Rescue {
       for (const { row } of borrowed.toReversed()) {
         const entry = catalog.get(row.id);
         if (entry === undefined) continue;
+        const path = catalog.pathOf(entry);
         const letGo = (): Promise<void> => stores.remove(catalog.subtree(entry));
         // The member is removed already, so an error here only leaves the copy.
         const risks = await handover.release(entry, { letGo }).catch(() => undefined);
-        if (risks?.length !== 0) rescued.fetched.push({ path: catalog.pathOf(entry), kind: "store" });
+        if (risks?.length !== 0) rescued.fetched.push({ path, kind: "store" });
       }
     }
     return rescued;
