@@ -5,7 +5,7 @@ import { join, relative } from "node:path";
 import { root, run } from "../run.ts";
 import { wronglySkipped } from "./may-skip.ts";
 import type { StepOutcome } from "./run-steps.ts";
-import { countTests } from "./test-counts.ts";
+import { countTests, failuresIn } from "./test-counts.ts";
 
 const SLOWEST_COUNT = 10;
 
@@ -37,7 +37,7 @@ export async function runTests(
   if (report === undefined) return { ...outcome, counts };
   const summary = slowestFiles(JSON.parse(report) as Report);
   const skipped = outcome.ok ? wronglySkipped(report, root) : [];
-  if (skipped.length === 0) return { ...outcome, counts, summary };
+  if (skipped.length === 0) return { ...outcome, counts, summary, failures: failuresIn(report, root) };
   return {
     ok: false,
     output: [

@@ -1,3 +1,7 @@
+import { relative } from "node:path";
+
+const ERROR_CHARS_MAX = 300;
+
 export interface TestCounts {
   readonly passed: number;
   readonly failed: number;
@@ -12,8 +16,14 @@ interface Report {
   readonly numPendingTests: number;
   readonly numTodoTests: number;
   readonly testResults: readonly {
+    readonly name: string;
     readonly status: string;
-    readonly assertionResults: readonly { readonly status: string }[];
+    readonly message?: string;
+    readonly assertionResults: readonly {
+      readonly status: string;
+      readonly fullName: string;
+      readonly failureMessages?: readonly string[] | null;
+    }[];
   }[];
 }
 
@@ -34,6 +44,20 @@ export function countTests(text: string | undefined, runPassed: boolean): TestCo
     failed: failed === 0 && !runPassed ? 1 : failed,
     skipped: report.numPendingTests + report.numTodoTests,
   };
+}
+
+/** A line for each failed test, and for each file that could not be loaded, with the start of its error. */
+export function failuresIn(text: string, root: string): string[] {
+  const brief = (error = ""): string =>
+    error.split("\n", 2).join(" ").replaceAll(/\s+/g, " ").slice(0, ERROR_CHARS_MAX);
+  return (JSON.parse(text) as Report).testResults.flatMap(({ name, status, message, assertionResults }) => {
+    const file = relative(root, name);
+    const tests = assertionResults.filter((test) => test.status === "failed");
+    if (tests.length === 0) return status === "failed" ? [`${file}: ${brief(message)}`] : [];
+    return tests.map(
+      ({ fullName, failureMessages }) => `${file} > ${fullName}: ${brief(failureMessages?.[0])}`,
+    );
+  });
 }
 
 export function tellCounts({ passed, failed, skipped }: TestCounts): string {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { countTests, tellCounts } from "../../scripts/tiers/test-counts.ts";
+import { countTests, failuresIn, tellCounts } from "../../scripts/tiers/test-counts.ts";
 
 function report(results: readonly { status: string; tests: readonly string[] }[]): string {
   const tests = results.flatMap((result) => result.tests);
@@ -45,4 +45,17 @@ describe("the last line of verify", () => {
     );
     expect(tellCounts(countTests(undefined, false))).toBe("0 passed, 1 failed");
   });
+});
+
+it("the end of verify names each failed test and file", () => {
+  const failed = { status: "failed", fullName: "a sum is right", failureMessages: ["no\n  at x\n  at y"] };
+  const testResults = [
+    { name: "/repo/a.test.ts", status: "failed", assertionResults: [{ status: "passed" }, failed] },
+    { name: "/repo/b.test.ts", status: "failed", message: "cannot load", assertionResults: [] },
+    { name: "/repo/c.test.ts", status: "passed", assertionResults: [{ status: "passed" }] },
+  ];
+  expect(failuresIn(JSON.stringify({ testResults }), "/repo")).toEqual([
+    "a.test.ts > a sum is right: no at x",
+    "b.test.ts: cannot load",
+  ]);
 });
