@@ -445,7 +445,7 @@ describe("a copy that a full disk does not let go", () => {
     await mesh.pass(2 * RECONSIDER_MS);
     ann.disk.setFault("none");
     await mesh.pass(2 * RECONSIDER_MS);
-    expect(await (await keysOf(ann, "photos")).count({})).toMatchObject({ count: 1n });
+    expect(await keysOf(ann, "photos").count({})).toMatchObject({ count: 1n });
     await ann.client.store.delete(PHOTOS);
     expect(ann.machine.stores()).toHaveLength(1);
   });
@@ -462,7 +462,7 @@ describe("a copy that a full disk does not let go", () => {
       await ann.client.store.revoke({ ...TEAM, member: "ben" });
       expect(refusal).toHaveBeenCalledOnce();
       await mesh.pass(2 * RECONSIDER_MS);
-      expect(await (await keysOf(ann, "photos")).count({})).toMatchObject({ count: 1n });
+      expect(await keysOf(ann, "photos").count({})).toMatchObject({ count: 1n });
     },
     3,
   );
