@@ -63,9 +63,9 @@ export async function restore(team: Team, person: Person, { files, items }: Back
     const reply = await send().then((first) => (advises(first, "import-again") ? send() : first));
     const hasNoKeys = rootOn(team, person)?.gate.find("locked")?.authors.length === 0;
     if (hasNoKeys && advises(reply, "import-with-phrase")) return false;
-    // A removed member must not get the keys of later snapshots.
+    // A removed member must not get the keys of later snapshots, and a node whose join has failed has none.
     const isLocked = reply instanceof LatticeError && reply.message.includes("lacks the key of the snapshot");
-    if (isLocked && team.outsiders.has(person)) return false;
+    if (isLocked && (hasNoKeys || team.outsiders.has(person))) return false;
     if (reply instanceof LatticeError) throw new Violation("import", `${person.name}: ${reply.message}`);
     if (reply === undefined) return false;
   }
