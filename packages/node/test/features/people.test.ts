@@ -212,6 +212,20 @@ describe("a device", () => {
     expect(laptop.warnings()).toEqual([]);
   });
 
+  it("that a promotion has missed gets a role between its own and that of its person", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh, Role.READER);
+    await ben.close();
+    await change(ann, ben, Role.ADMIN);
+    await ann.close();
+    await addDevice(mesh, await mesh.node("desk"), "phone");
+    const laptop = await mesh.node("laptop");
+    await syncAll(laptop);
+    expect(roles(laptop)).toMatchObject({ "Ben (desk)": "admin", "Ben (phone)": "reader" });
+    await change(laptop, ben, Role.WRITER);
+    expect(roles(laptop)).toMatchObject({ "Ben (desk)": "writer", "Ben (phone)": "writer" });
+  });
+
   it("stays out if its person is promoted at the same time", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh);

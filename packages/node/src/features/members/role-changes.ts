@@ -165,22 +165,19 @@ export class RoleChanges {
       const findTargets = () => keysAbove(system, person, role);
       const revocation = { ...request, targets, findTargets };
       const devices = devicesAmong(root, keys);
-      return { from, to: role, devices, ...(await this.#revoker.revoke(root, revocation)) };
+      // After a crash or changes at the same time, other keys of the person can be below the role.
+      const below = keys.filter((key) => !roster.hasRole(key, role));
+      const revoked = await this.#revoker.revoke(root, revocation);
+      const staying = below.filter((key) => roster.can(key, "read"));
+      const { warnings } = await raise(root, staying, request);
+      return { from, to: role, devices, ...revoked, warnings: [...revoked.warnings, ...warnings] };
     }
     if (sinceMs !== undefined)
       throw new LatticeError("invalid-argument", "a time is possible only if an admin takes a role away");
     if (role < from) return { from, to: role, ...(await this.#stepDown(root, request)) };
-    const below = (from === Role.UNSPECIFIED ? keysToReadmit(system, member) : keys).filter(
-      (key) => !roster.hasRole(key, role),
-    );
-    const due = from === Role.UNSPECIFIED && below.length === 0 && role > from ? [member] : below;
-    const devices = due.length === 0 ? [] : await grantRole(root, due, request);
-    const warnings = due
-      .filter((key) => isUnconfirmed(system, key) && !isOwnPerson(root, key))
-      .map(
-        (key) =>
-          `${system.memberName(key) || "a device"} keeps its role, because no other device of its person has confirmed it yet: repeat this later`,
-      );
+    const known = from === Role.UNSPECIFIED ? keysToReadmit(system, member) : keys;
+    const isNew = from === Role.UNSPECIFIED && known.every((key) => roster.hasRole(key, role)) && role > from;
+    const { devices, warnings } = await raise(root, isNew ? [member] : known, request);
     return { from, to: role, devices, ...NO_REVOCATION, ...(warnings.length > 0 && { warnings }) };
   }
 
@@ -243,6 +240,24 @@ export class RoleChanges {
     }
     return { devices, ...revoked };
   }
+}
+
+/** Grants the role to those of the keys that lack it. */
+async function raise(
+  root: Store,
+  keys: readonly PubKey[],
+  request: Acting,
+): Promise<{ devices: PubKey[]; warnings: string[] }> {
+  const { system, roster } = root;
+  const due = keys.filter((key) => !roster.hasRole(key, request.role));
+  const devices = due.length === 0 ? [] : await grantRole(root, due, request);
+  const warnings = due
+    .filter((key) => isUnconfirmed(system, key) && !isOwnPerson(root, key))
+    .map(
+      (key) =>
+        `${system.memberName(key) || "a device"} keeps its role, because no other device of its person has confirmed it yet: repeat this later`,
+    );
+  return { devices, warnings };
 }
 
 function assertNoRisk({ risks }: Rescued, names: string): void {
