@@ -66,6 +66,9 @@ export async function restore(team: Team, person: Person, { files, items }: Back
     // A removed member must not get the keys of later snapshots, and a node whose join has failed has none.
     const isLocked = reply instanceof LatticeError && reply.message.includes("lacks the key of the snapshot");
     if (isLocked && (hasNoKeys || team.outsiders.has(person))) return false;
+    // A node that knows of the cut must not take a thief's snapshot. An empty node, as after each export, still has to.
+    const isCut = reply instanceof LatticeError && reply.message.includes("has cut its checkpoint");
+    if (isCut && team.people.includes(person) && team.suspects.size > 0) return false;
     if (reply instanceof LatticeError) throw new Violation("import", `${person.name}: ${reply.message}`);
     if (reply === undefined) return false;
   }
