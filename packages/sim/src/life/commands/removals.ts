@@ -92,7 +92,8 @@ export function cutBy(
       );
   const hasSeen = (item: Item): boolean =>
     remover.hasWrite(item) &&
-    !isCoveredBy(devices, { remover, item }) &&
+    // The remover may still switch to such a checkpoint, when it fetches from the devices.
+    ![remover, ...devices].some((holder) => isCoveredBy(devices, { holder, item })) &&
     !(devices.includes(item.author) && isAfterLocked(item));
   const kept = new Set(team.ledger.items().filter((item) => hasSeen(item) && isInTime(item)));
   const isCut = (by: Person, { id }: Pick<Item, "id">): boolean =>
@@ -116,14 +117,11 @@ export function cutBy(
 }
 
 /** A thief may have invented what its own checkpoint covers, so its removal cannot name those writes. They count as missed. */
-function isCoveredBy(
-  devices: readonly Person[],
-  { remover, item }: { remover: Person; item: Item },
-): boolean {
-  const store = storeOn(remover, item.store);
+function isCoveredBy(devices: readonly Person[], { holder, item }: { holder: Person; item: Item }): boolean {
+  const store = storeOn(holder, item.store);
   const name = store?.isOpen === true ? store.history.snapshot?.ref.name : undefined;
   if (name === undefined || store!.history.local.get(item.id) !== undefined) return false;
-  const author = remover.machine.node!.pruning.checkpoint(store!, name)?.author;
+  const author = holder.machine.node!.pruning.checkpoint(store!, name)?.author;
   return devices.some(({ machine }) => author !== undefined && equalBytes(machine.key, author));
 }
 
