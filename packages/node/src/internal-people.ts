@@ -20,3 +20,4 @@ export {
 } from "./features/joining/sign-enrolment.ts";
 export { strangeKeys } from "./features/people/strange-keys.ts";
 export { loadPhraseCode } from "./features/people/load-phrase-code.ts";
+export { REVOCATION_WAIT_MS } from "./limits.ts";

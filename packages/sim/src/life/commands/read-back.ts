@@ -1,4 +1,5 @@
 /** A part of rule 2: if a node says that a holder has everything, the team can lose every other disk. */
+import { REVOCATION_WAIT_MS } from "@lattice/node/internal/people";
 import type { daemon } from "@lattice/proto";
 import { Violation } from "../../violation.ts";
 import { isReadable } from "../cells.ts";
@@ -54,9 +55,14 @@ export async function readBack(step: Step): Promise<void> {
     holder === team.keeper
       ? await returnThroughKeeper(team, { person, link: linked.link })
       : await copyOfMember(team, holder as Person);
-  for (const item of items)
-    if (!(await isReadable(survivor.reader, item).catch(isClosedStore)))
-      throw new Violation("read-back", `${holder.name} "has everything", but ${labelOf(item)} is lost`);
+  let lost = await firstLost(survivor, items);
+  // A removal that has failed can leave its cut in a child. The keeper then sends that device nothing for a while.
+  if (lost !== undefined && holder === team.keeper && team.suspects.has(person)) {
+    await team.pause(REVOCATION_WAIT_MS);
+    lost = await firstLost(survivor, items);
+  }
+  if (lost !== undefined)
+    throw new Violation("read-back", `${holder.name} "has everything", but ${labelOf(lost)} is lost`);
   await survivor.end();
   team.trace.count(holder === team.keeper ? "read back from the keeper" : "read back from a member");
 }
@@ -64,6 +70,11 @@ export async function readBack(step: Step): Promise<void> {
 interface Survivor {
   readonly reader: Person;
   end(): Promise<unknown>;
+}
+
+async function firstLost({ reader }: Survivor, items: readonly Item[]): Promise<Item | undefined> {
+  for (const item of items) if (!(await isReadable(reader, item).catch(isClosedStore))) return item;
+  return undefined;
 }
 
 async function copyOfMember(team: Team, member: Person): Promise<Survivor> {
