@@ -99,6 +99,15 @@ it("makes one key for all writes that wait, also for those without a command", a
   expect([keyCount(ann), await ann.get("c")]).toEqual([1, "3"]);
 });
 
+it("makes a key for the empty write that comes with a new layout", async () => {
+  const ann = await found();
+  const child = await ann.createChild({ ...kvstore, layoutOf: (schema: number) => schema }, { schema: 1 });
+  await ann.admit("ben");
+  await child.raise({ schema: 2 });
+  expect([keyCount(ann), child.system.schemaNow()]).toEqual([1, 2]);
+  expect(child.history.local.summary().count).toBe(3);
+});
+
 it("does not pass a key on to a removed member after the log has lost the removal", async () => {
   const ann = await found();
   const [ben, cat] = [await ann.admit("ben"), await ann.admit("cat")];

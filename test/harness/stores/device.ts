@@ -126,13 +126,13 @@ export class Device {
   /** The root does not list the child. */
   createChild<Client>(
     type: StoreType<Client>,
-    { windowMs }: { windowMs?: number } = {},
+    options: { windowMs?: number; schema?: number } = {},
   ): Promise<Store<Client>> {
     const { signer, random, hlc } = this;
     const parent = this.root.genesisHash;
     return this.openChild(
       type,
-      createGenesis({ type: this.#typeOf(type), signer, random, hlc, parent, windowMs }),
+      createGenesis({ type: this.#typeOf(type), signer, random, hlc, parent, ...options }),
     );
   }
 

@@ -315,8 +315,11 @@ export class State<Client = unknown> {
       const isHeld = await holder(file, options.signal);
       // The command reads the state next, and a rebuild may have begun.
       this.#options.assertOpen();
-      await this.#cipher?.whenReady();
-      await this.#options.catchUp.whenReadable(withoutStale(options));
+      let keying: Promise<void> | undefined;
+      do {
+        await keying;
+        await this.#options.catchUp.whenReadable(withoutStale(options));
+      } while ((keying = this.#cipher?.whenReady()) !== undefined);
       return isHeld;
     };
     // Copying an object with a getter is slow.

@@ -59,26 +59,29 @@ export class Writer {
    */
   async raise(agreement: Agreement): Promise<void> {
     const { hlc, clock, replica, type } = this.#options;
+    const keying = this.#needsFence(agreement) ? type.cipher?.whenReady() : undefined;
+    if (keying !== undefined) return await keying.then(() => this.raise(agreement));
     // That release has no type with several layouts.
     const mayMeetIt = agreement.level !== undefined || type.layoutOf === undefined;
     if (mayMeetIt && replica.log.head.wseq > 1 && !replica.roster.isSoleAdmin)
       hlc.witness(hlcFromMs(clock.now() + RAISE_AHEAD_MS));
-    const ops = [...agreementOps(agreement), ...this.#layoutFence(agreement)];
+    const ops = agreementOps(agreement);
+    if (this.#needsFence(agreement)) ops.push(this.#fence(agreement.schema!));
     await Promise.all(ops.map((op) => this.write({ op })));
   }
 
-  /** An empty write makes older code pause. Later ones keep their low schema, so that they count even if the raise is cut. */
-  #layoutFence({ schema }: Agreement): weaver.Ops["op"][] {
+  #needsFence({ schema }: Agreement): boolean {
     const { type, replica } = this.#options;
     if (schema === undefined || type.layoutOf === undefined || replica.gate.check("write") !== undefined)
-      return [];
-    if (type.layoutOf(schema) <= type.layoutOf(replica.system.schemaNow())) return [];
-    return [
-      {
-        oneofKind: "app",
-        app: sealPayload(type, encodePayload(type, type.payload.create(), schema), replica.origin),
-      },
-    ];
+      return false;
+    return type.layoutOf(schema) > type.layoutOf(replica.system.schemaNow());
+  }
+
+  /** An empty write makes older code pause. Later ones keep their low schema, so that they count even if the raise is cut. */
+  #fence(schema: number): weaver.Ops["op"] {
+    const { type, replica } = this.#options;
+    const app = sealPayload(type, encodePayload(type, type.payload.create(), schema), replica.origin);
+    return { oneofKind: "app", app };
   }
 
   async write(ops: weaver.Ops, { onWritten, cites }: WriteOptions = {}): Promise<Submitted> {
