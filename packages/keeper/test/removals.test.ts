@@ -421,3 +421,22 @@ it("a removal that has missed one by its target says that this member is back", 
   await ann.client.store.revoke({ ...TEAM, member: "cara", force: true });
   expect(warningsOf(ann)).toEqual([]);
 });
+
+it("a device that has recovered from an outdated member gets the later keys when it removes the last one that has them", async () => {
+  await using mesh = new Mesh();
+  const { ann, phrase, invite, recover } = await founded(mesh);
+  const [ben, cara] = [await invite("ben"), await invite("cara")];
+  const { link } = await ben.client.store.link(TEAM);
+  await Promise.all([ben.stop(), cara.stop()]);
+  await ann.client.store.revoke({ ...TEAM, member: "cara", force: true });
+  await put(ann, "plan", "sail");
+  await onKeeper(ann);
+  const sinceMs = await moment(mesh);
+  await Promise.all([ann.stop(), mesh.keeper().stop(), ben.start()]);
+  const tablet = await recover("tablet", link);
+  await ben.stop();
+  mesh.keeper().start();
+  await mesh.until(() => expect(warningsOf(tablet).join()).toContain("lacks the key for writes"), SLOW_MS);
+  await tablet.client.store.revokeDevice({ ...TEAM, device: "laptop", sinceMs, phrase, force: true });
+  await expectShown(mesh, tablet, { plan: "sail" });
+});

@@ -51,6 +51,8 @@ interface Handlers {
   onSystemChanged(store: Store): Work;
   /** This node has written an invite. Its token is made after the handlers. */
   onInvited(root: Store): Work;
+  /** The user has given the phrase for a removal, which begins after the handlers. */
+  onPhraseUsed(root: Store, phrase: string): Work;
   /** This node has admitted a newcomer, which gets its answer after the handlers. */
   onAdmitted(root: Store, newcomer: { peer: PubKey; level: number }): Work;
   /** All writes of an export are in the store. The import ends after the handlers. */

@@ -54,6 +54,7 @@ export async function withServices<T>(
       session: () => undefined,
       retryNow: () => undefined,
     },
+    features: { emit: async () => undefined },
     holdings: { isFetched: () => true },
     // Deeds of their own go back to an earlier checkpoint.
     windows: {

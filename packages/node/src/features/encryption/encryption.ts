@@ -16,6 +16,7 @@ import { bytesKey, LatticeError, type Hash } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { inviteSeed } from "@lattice/systemstore";
 import type { NodeFeature } from "../../feature.ts";
+import { PHRASE_LOAN_MS } from "../../limits.ts";
 import { Keepers, type KeepersOptions } from "../keepers/keepers.ts";
 import { TeamFounder, type TeamFounderOptions } from "../keepers/team-founder.ts";
 import { recoveryKeysOf } from "../people/boxes.ts";
@@ -45,6 +46,8 @@ export class Encryption {
   /** By the genesis hash of the root. A cipher outlasts a rebuild of its root, because the children go on. */
   readonly #ciphers = new Map<string, RootCipher>();
   readonly #arrivals = new WeakMap<Store, readonly (() => Promise<void>)[]>();
+  /** Each function ends the loan of a recovery key. */
+  readonly #loans = new WeakMap<Store, () => void>();
   readonly #duties: KeyDuties;
   readonly #locks: Locks;
 
@@ -72,6 +75,7 @@ export class Encryption {
       this.keepers.renewals,
       { extend: (session) => keyScreen(session, options), detach: (store) => this.#forget(store) },
       { onSessionSame: ({ store }) => this.#arriveLate(store) },
+      { onPhraseUsed: (root, phrase) => this.#borrowPhrase(root, phrase) },
       // A newcomer may meet only a keeper, which must then have a key for the invite.
       { onInvited: (root) => this.#duties.passOn(root).then(() => this.keepers.tell(root)) },
     ];
@@ -107,7 +111,8 @@ export class Encryption {
     const resume = this.#duties.pause(root);
     const take = async (): Promise<void> => {
       giveBack?.();
-      if (phrase !== undefined) await openWithPhrase(root, phrase);
+      for (const each of phrase === undefined ? [] : await recipientsOfPhrase(root, phrase))
+        keyring.openWith(each);
       const unlocking = [root, ...catalog.below(root)].map((each) => this.#locks.unlock(each));
       await Promise.all([...unlocking, this.#duties.arrive(root, name)]);
     };
@@ -117,6 +122,30 @@ export class Encryption {
       (taking ??= take().catch(logged("take the keys of a store")).finally(resume));
     this.#arrivals.set(root, [...(this.#arrivals.get(root) ?? []), arrive]);
     return arrive;
+  }
+
+  /** A device that has recovered from an outdated copy lacks the later keys, and the removed device may be the last that has them. */
+  async #borrowPhrase(root: Store, phrase: string): Promise<void> {
+    const { catalog, clock } = this.#options;
+    if (cipherOf(root) === undefined || !root.isOpen) return;
+    const { keyring } = cipherOf(root) as RootCipher;
+    const loans = (await recipientsOfPhrase(root, phrase)).map((each) => keyring.borrow(each));
+    const giveBack = (): void => {
+      cancel();
+      this.#loans.delete(root);
+      for (const end of loans)
+        try {
+          end();
+        } catch {
+          // The loan has ended, but a closed root cannot be read a last time.
+        }
+    };
+    const cancel = clock.after(PHRASE_LOAN_MS, giveBack);
+    this.#loans.get(root)?.();
+    this.#loans.set(root, giveBack);
+    await this.#duties.passOn(root);
+    // A removal cuts the writes that are still locked.
+    await Promise.all([root, ...catalog.below(root)].map((each) => this.#locks.unlock(each)));
   }
 
   async #arriveLate(root: Store): Promise<void> {
@@ -142,15 +171,16 @@ export class Encryption {
   }
 
   #forget(store: Store): void {
+    this.#loans.get(store)?.();
     if (this.#options.catalog.entryOf(store)?.isDeleting) this.#ciphers.delete(bytesKey(store.genesisHash));
   }
 }
 
-async function openWithPhrase(root: Store, phrase: string): Promise<void> {
+async function recipientsOfPhrase(root: Store, phrase: string): Promise<Recipient[]> {
   const code = await loadPhraseCode();
   const keys = code.keysOfPhrase(phrase);
-  for (const { sealed } of recoveryKeysOf(root.system, root.author)) {
+  return recoveryKeysOf(root.system, root.author).flatMap(({ sealed }) => {
     const seed = code.seedInBox(keys, sealed, root.genesisHash);
-    if (seed !== undefined) (cipherOf(root) as RootCipher).keyring.openWith(recipientOf(seed));
-  }
+    return seed === undefined ? [] : recipientOf(seed);
+  });
 }

@@ -6,6 +6,7 @@
 import { advice, bytesKey, equalBytes, LatticeError, reason, toHex, type PubKey } from "@lattice/model";
 import { writeStepDown, type Store } from "@lattice/kernel";
 import { NONCE_BYTES, Role } from "@lattice/systemstore";
+import type { Features } from "../../feature.ts";
 import { Rescue, type Rescued, type RescueOptions } from "../custody/rescue.ts";
 import { risksText } from "../custody/risk.ts";
 import { actorOf } from "../people/actor-of.ts";
@@ -30,7 +31,7 @@ import {
   type RoleRequest,
 } from "./role-steps.ts";
 
-export type RoleChangesOptions = RevokerOptions & RescueOptions;
+export type RoleChangesOptions = RevokerOptions & RescueOptions & { readonly features: Features };
 
 export class RoleChanges {
   readonly #options: RoleChangesOptions;
@@ -69,6 +70,7 @@ export class RoleChanges {
       role: Role.UNSPECIFIED,
       actor: await actorOf(root, rest.phrase, clock),
     };
+    if (rest.phrase !== undefined) await this.#options.features.emit("onPhraseUsed", root, rest.phrase);
     let outcome = await this.#change(root, { ...request, isDryRun: true });
     const members = outcome.devices;
     if (request.isDryRun === true)
