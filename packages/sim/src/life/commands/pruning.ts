@@ -1,4 +1,5 @@
 /** The commands for stores with a window. Rule 4: an erased value leaves the disk of each member, or its node warns. */
+import { PoisonReason } from "@lattice/kernel";
 import { formatStoreId, utf8 } from "@lattice/model";
 import { Violation } from "../../violation.ts";
 import { cellText, deleteCell, versionsOf } from "../cells.ts";
@@ -26,6 +27,9 @@ export async function erase(step: Step): Promise<void> {
   const isSeen = edits.every((each) => owner.hasWrite(each));
   if (team.hasRows) forgetDeletedRows(team, { ...giveUpRow(team, item), by: owner });
   else team.ledger.retire(({ key }) => key === item.key);
+  // Without force, the node refuses, and names the author of these writes.
+  if (force && owner.client !== undefined && owner.warnsOf("that its author had not seen"))
+    team.ledger.retire((each) => each.store === store && owner.poisonReasonOf(each) === PoisonReason.cut);
   const reply = await team.ask(owner, `erase ${cellText(item)}`, async (client) => {
     if (team.hasRows) await deleteCell(owner, item);
     await client.store.erase({ ...about(store), force, ...(!team.hasRows && { key: utf8(item.key) }) });
