@@ -92,6 +92,7 @@ export async function replacePhrase({ team, person }: Step): Promise<void> {
   user.phrase = phrase;
   const after = rootOn(team, person)?.system.recoveryKeysOf(machine.key).map(toHex);
   if (
+    !person.isLeaving &&
     reply.warnings.length === 0 &&
     after !== undefined &&
     (after.length !== 1 || before.includes(after[0]!))
