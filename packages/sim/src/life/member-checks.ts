@@ -101,8 +101,16 @@ function isMissed(views: readonly View[], { devices }: Removal): boolean {
   );
 }
 
-function assertOut({ person, root }: View, { user, devices }: Removal): void {
-  const left = (user?.devices ?? devices).find(({ machine }) => root.system.isMember(machine.key));
+function assertOut({ person, root: { system } }: View, { user, devices }: Removal): void {
+  // An admin has readmitted it after its first admission was cut, so it no longer goes with the device that has added it.
+  const isVouchedFor = (device: Person): boolean =>
+    user === undefined &&
+    device !== devices[0] &&
+    Boolean(system.voidReason(system.admissionOf(device.machine.key)!)) &&
+    system.lastChangeOf(device.machine.key)?.kind === "grant";
+  const left = (user?.devices ?? devices).find(
+    (each) => system.isMember(each.machine.key) && !isVouchedFor(each),
+  );
   if (left !== undefined)
     throw new Violation("removal", `${person.name} still lists the removed ${left.name}`);
 }
