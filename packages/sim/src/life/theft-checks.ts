@@ -6,8 +6,10 @@ import { isReadable, versionsOf } from "./cells.ts";
 import { labelOf } from "./ledger.ts";
 import type { Loot } from "./member-change.ts";
 import type { Person } from "./person.ts";
+import { storeOn } from "./step.ts";
 import type { Team } from "./team.ts";
 
+const OWN_WRITES_WAIT_MS = 100_000;
 const DISPUTES = ["has cut the checkpoint", "checkpoint that a revocation has cut", "should cut still count"];
 
 export async function assertVoid(team: Team, person: Person, loot: Loot): Promise<void> {
@@ -17,6 +19,11 @@ export async function assertVoid(team: Team, person: Person, loot: Loot): Promis
     if (!isClosedStore(error)) throw error;
   });
   if (problem === undefined) return;
+  // After going back, its own cuts may lack a parent. It waits for that, and then writes them again.
+  if (storeOn(person, write.store)?.ownChain.waitsForParents === true) {
+    await team.pause(OWN_WRITES_WAIT_MS);
+    return await assertVoid(team, person, loot);
+  }
   // Only an archive can undo what a checkpoint has made final, and none may be left. But the node must say what stays.
   if (!DISPUTES.some((text) => person.warnsOf(text))) throw new Violation("theft", problem);
   team.trace.count("thefts that stay with a warning");
