@@ -160,6 +160,8 @@ const storeTypes: Readonly<Record<string, string>> = {
 const composers: ReadonlySet<string> = new Set(["runtime", "sim"]);
 /** The web page describes the built-in types in plain words. */
 const TYPES_IN_WORDS = "apps/web/src/stores/store-kinds.ts";
+/** The format of an account fixes the type of its root, and released apps fix the name of the child with their tables. */
+const TYPES_IN_FORMATS = /^packages\/node\/src\/features\/account\/(account-genesis|data-store)\.ts$/;
 /** Packages that exist to test the others (rule 6). */
 const testers: ReadonlySet<string> = new Set(["testkit", "sim"]);
 
@@ -338,7 +340,12 @@ function checkFile(context: Context, path: string): string[] {
   }
   if (!isTest) errors.push(...findCommandNames(file, strings));
   for (const [type, owner] of Object.entries(storeTypes)) {
-    const mayName = isTest || place.name === owner || composers.has(place.name) || file === TYPES_IN_WORDS;
+    const mayName =
+      isTest ||
+      place.name === owner ||
+      composers.has(place.name) ||
+      file === TYPES_IN_WORDS ||
+      TYPES_IN_FORMATS.test(file);
     if (!mayName && strings.some((text) => text.includes(type))) {
       errors.push(`contains the store type ${type}, which only ${[owner, ...composers].join(", ")} may name`);
     }
