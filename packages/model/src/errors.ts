@@ -1,7 +1,18 @@
 import type { AdviceKind } from "./reasons/advice-kind.ts";
-import { adviceIn, reword, say, type Advice, type Reason, type Wording } from "./reasons/reason.ts";
+import {
+  adviceIn,
+  codeIn,
+  reasonWith,
+  reword,
+  say,
+  type Advice,
+  type Coded,
+  type Reason,
+  type Wording,
+} from "./reasons/reason.ts";
 
 export type { AdviceKind };
+export type { ProblemCode, ProblemData } from "./reasons/problem-data.ts";
 export * from "./reasons/reason.ts";
 
 /**
@@ -56,7 +67,7 @@ const BRAND = Symbol.for("lattice.error");
 
 /**
  * The error that all asynchronous and public functions throw. `message` says in one line what is wrong and,
- * if possible, what to do. If it was given as a `Reason`, `details.advice` has the advice in it, as JSON.
+ * if possible, what to do. If it was given as a `Reason`, `details.advice` has the advice in it, and `details.problem` its code and data, as JSON.
  *
  * `instanceof LatticeError` also recognizes errors of other copies of this package, for example from a store
  * type's dependencies, unless this copy does not know their code.
@@ -69,8 +80,12 @@ export class LatticeError extends Error {
   constructor(code: ErrorCode, message: Reason, options: LatticeErrorOptions = {}) {
     super(say(message), options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    const advice = adviceIn(message);
-    this.details = { ...options.details, ...(advice.length > 0 && { advice: JSON.stringify(advice) }) };
+    const [advice, problem] = [adviceIn(message), codeIn(message)];
+    this.details = {
+      ...options.details,
+      ...(advice.length > 0 && { advice: JSON.stringify(advice) }),
+      ...(problem && { problem: JSON.stringify(problem) }),
+    };
   }
 
   static override [Symbol.hasInstance](value: unknown): boolean {
@@ -113,8 +128,9 @@ export function withOutcome(
 export function reasonOf(error: unknown): Reason {
   const { message: text, details, cause } = LatticeError.from(error);
   const isQuoting = cause instanceof LatticeError && text.includes(cause.message);
-  const advice = parseAdvice(details["advice"]) ?? (isQuoting ? adviceIn(reasonOf(cause)) : []);
-  return advice.length === 0 ? text : { text, advice };
+  const quoted = isQuoting ? reasonOf(cause) : "";
+  const advice = parsed<Advice[]>(details["advice"])?.filter?.((each) => typeof each?.text === "string");
+  return reasonWith(text, advice ?? adviceIn(quoted), parsed<Coded>(details["problem"]) ?? codeIn(quoted));
 }
 
 /** Whether an error gives a kind of advice, for example that the caller can force what was refused. */
@@ -130,9 +146,9 @@ export function worded(error: unknown, wording: Wording | undefined): unknown {
   return new LatticeError(code, reword(said, wording), { details, cause });
 }
 
-function parseAdvice(json = ""): Advice[] | undefined {
+function parsed<Value>(json = ""): Value | undefined {
   try {
-    return (JSON.parse(json) as Advice[]).filter(({ text }) => typeof text === "string");
+    return JSON.parse(json) as Value;
   } catch {
     // There is none, or it was shortened on its way. The message is complete without it.
     return undefined;

@@ -79,6 +79,20 @@ export type AdviceKind =
   | "give-old-phrase"
   | "give-phrase"
   | "recover"
+  // Accounts.
+  | "confirm-phrase"
+  | "save-account"
+  | "join-account"
+  | "join-team"
+  | "link-device"
+  | "recover-account"
+  | "delete-account"
+  | "keep-account"
+  | "list-teams"
+  /** The subject is the name of the device. */
+  | "remove-from-account"
+  /** The subject is the name of the team. */
+  | "leave-team"
   // Encryption.
   | "copy-encrypted"
   | "add-keeper"

@@ -10,12 +10,22 @@
  * An edge, such as the command line, has a `Wording`: its own words for the kinds of advice that it knows.
  * `say` puts them in place of the neutral ones. Programs look at the kinds, never at the words.
  *
+ * An app words a reason for its own users, in their language. So those that it meets also have a code and data; see `coded`.
+ *
  * A `LatticeError` accepts a reason as its message and carries the advice in its details; see `reasonOf`.
  */
 import type { AdviceKind } from "./advice-kind.ts";
+import type { ProblemCode, ProblemData } from "./problem-data.ts";
 
 /** A line for people. A plain string is a reason without advice that an edge could improve. */
-export type Reason = string | { readonly text: string; readonly advice: readonly Advice[] };
+export type Reason =
+  | string
+  | { readonly text: string; readonly advice: readonly Advice[]; readonly problem?: Coded };
+
+export interface Coded {
+  readonly code: ProblemCode;
+  readonly data: Readonly<Record<string, string | number>>;
+}
 
 export interface Advice {
   readonly kind: AdviceKind;
@@ -33,6 +43,15 @@ export function advice(kind: AdviceKind, text: string, subject?: string): Reason
   return { text, advice: [{ kind, text, subject }] };
 }
 
+/** Says as data what is wrong. A reason that quotes this one has that too, unless it gets a code of its own. */
+export function coded<Code extends ProblemCode>(code: Code, data: ProblemData[Code], said: Reason): Reason {
+  return { text: say(said), advice: adviceIn(said), problem: { code, data } };
+}
+
+export function codeIn(said: Reason): Coded | undefined {
+  return typeof said === "string" ? undefined : said.problem;
+}
+
 /** Builds a reason like a template string, and keeps the advice of the reasons in it. */
 export function reason(words: TemplateStringsArray, ...parts: readonly (Reason | number)[]): Reason {
   const all = parts.map((part) => (typeof part === "number" ? `${part}` : part));
@@ -41,8 +60,11 @@ export function reason(words: TemplateStringsArray, ...parts: readonly (Reason |
 
 export function joinReasons(parts: readonly Reason[], separator = ""): Reason {
   const text = parts.map((part) => say(part)).join(separator);
-  const all = parts.flatMap(adviceIn);
-  return all.length === 0 ? text : { text, advice: all };
+  return reasonWith(text, parts.flatMap(adviceIn), parts.map(codeIn).find(Boolean));
+}
+
+export function reasonWith(text: string, all: readonly Advice[], problem: Coded | undefined): Reason {
+  return all.length === 0 && !problem ? text : { text, advice: all, ...(problem && { problem }) };
 }
 
 export function adviceIn(said: Reason): readonly Advice[] {
@@ -67,5 +89,6 @@ export function reword(said: Reason, wording: Wording): Reason {
     [done, rest] = [done + rest.slice(0, at) + text, rest.slice(at + each.text.length)];
     return { ...each, text };
   });
-  return { text: done + rest, advice: all };
+  const problem = codeIn(said);
+  return { text: done + rest, advice: all, ...(problem && { problem }) };
 }

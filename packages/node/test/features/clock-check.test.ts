@@ -1,4 +1,4 @@
-import type { PubKey } from "@lattice/model";
+import { say, type PubKey } from "@lattice/model";
 import { FakeClock } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
@@ -90,7 +90,9 @@ describe("two nodes whose clocks differ", () => {
     const notes = await createRoot(ann);
     const copy = await share(ann, notes, ben);
     expect(ben.clockAheadMs()).toBeCloseTo(-2 * MINUTE_MS, -1);
-    expect(ben.warnings()).toEqual([expect.stringContaining("2 minutes behind ann's")]);
+    expect(ben.warnings().map((each) => say(each))).toEqual([
+      expect.stringContaining("2 minutes behind ann's"),
+    ]);
     expect(ben.storeWarnings(copy)).toEqual(ben.warnings());
     expect(ann.clockAheadMs()).toBeCloseTo(2 * MINUTE_MS, -1);
     his.jump(2 * MINUTE_MS);

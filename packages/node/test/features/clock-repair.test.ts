@@ -1,5 +1,5 @@
 /** Nodes whose clocks were wrong and are now right again. */
-import { hlcToMs, toHex } from "@lattice/model";
+import { hlcToMs, say, toHex } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import {
@@ -25,7 +25,9 @@ describe("a node whose clock was an hour ahead", () => {
     hers.jump(HOUR_MS);
     await put(notes, "k", "1");
     await ann.settleTimes(notes);
-    expect(ann.storeWarnings(notes)).toEqual([expect.stringContaining("1 hour ahead")]);
+    expect(ann.storeWarnings(notes).map((each) => say(each))).toEqual([
+      expect.stringContaining("1 hour ahead"),
+    ]);
     await put(notes, "k", "2");
     await ann.sync(notes);
     expect(await get(copy, "k")).toBeUndefined();
@@ -135,7 +137,9 @@ describe("a new member whose clock is an hour behind", () => {
     const notes = await createRoot(ann);
     await put(notes, "k", "v");
     const copy = await share(ann, notes, ben);
-    expect(ben.storeWarnings(copy)).toEqual([expect.stringContaining("1 hour behind")]);
+    expect(ben.storeWarnings(copy).map((each) => say(each))).toEqual([
+      expect.stringContaining("1 hour behind"),
+    ]);
     await expect(put(copy, "k", "his")).rejects.toThrow(
       "this node's clock is 1 hour behind those of other members: correct it to use the store",
     );

@@ -107,7 +107,7 @@ describe("a revocation", () => {
     await syncAll(ann);
     await syncAll(cat);
     expect(await values(cat)).toEqual(["after", "after", "after"]);
-    expect(cat.storeWarnings(cat.open("child"))).toEqual([
+    expect(cat.storeWarnings(cat.open("child")).map((each) => say(each))).toEqual([
       expect.stringContaining("ben says that ann has removed this node"),
     ]);
   });

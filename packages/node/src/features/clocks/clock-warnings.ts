@@ -1,5 +1,5 @@
 /** Explains what a wrong clock does to the writes of a store: this machine's clock, or that of an earlier writer. */
-import { advice, durationText, FUTURE_MS_MAX, reason, type Reason } from "@lattice/model";
+import { advice, coded, durationText, FUTURE_MS_MAX, reason, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { NodeFeature } from "../../feature.ts";
 import { WAIT_MS_MAX } from "../../limits.ts";
@@ -77,7 +77,8 @@ export class ClockWarnings implements NodeFeature {
     return [reason`${wait}, since an earlier write is dated ${ahead} ahead${remedy}`];
   }
 
-  #text(store: Store, difference: ClockDifference): string {
-    return clockText(difference, (peer) => this.#options.membership.labelOf(store, peer));
+  #text(store: Store, difference: ClockDifference): Reason {
+    const text = clockText(difference, (peer) => this.#options.membership.labelOf(store, peer));
+    return coded("clock-wrong", { aheadMs: difference.aheadMs }, text);
   }
 }

@@ -1,6 +1,6 @@
 /** Gathers what needs attention on a node: a wrong clock, stores that do not work, and the findings of all features. */
 import { blockReason } from "@lattice/kernel/internal";
-import { formatStoreId, reason, type Reason } from "@lattice/model";
+import { coded, formatStoreId, reason, type Reason } from "@lattice/model";
 import type { Features } from "../../feature.ts";
 import type { NameClashes } from "../../stores/name-clashes.ts";
 import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
@@ -30,6 +30,6 @@ export function entryWarnings(entry: Entry, { features }: Pick<WarningSources, "
 function problemsOf({ store, problem }: Entry): Reason[] {
   if (store === undefined) return [problem];
   return [store.gate.find("disk-full"), store.gate.find("needs-update")].flatMap((block) =>
-    block ? blockReason(block) : [],
+    block ? coded(block.kind === "disk-full" ? block.kind : "update-needed", {}, blockReason(block)) : [],
   );
 }

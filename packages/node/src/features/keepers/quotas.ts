@@ -4,6 +4,7 @@ import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
+  coded,
   counted,
   equalBytes,
   reason,
@@ -97,15 +98,22 @@ export class Quotas implements NodeFeature {
         return [];
       const name = this.#options.membership.labelOf(store, session.peer);
       const outage = outageIn(quota);
-      if (outage !== undefined) return [`${name} takes no more writes, because ${outage}: tell its operator`];
+      if (outage !== undefined)
+        return [
+          coded(
+            "keeper-out-of-service",
+            { keeper: name },
+            `${name} takes no more writes, because ${outage}: tell its operator`,
+          ),
+        ];
       const what = quota.isRefusing
         ? "takes no more writes, because its quota is full"
         : `has no room for ${counted(unfitCount, "file")}`;
       const mayErase = store.history.windowMs !== undefined && store.roster.can(store.author, "admin");
       const orErase = mayErase ? reason`, or ${advice("erase", "erase the past")} to free space` : "";
-      return [
-        reason`${name} ${what} (${sizeText(quota.usedBytes)} of ${sizeText(quota.quotaBytes)}): ask its operator for a larger token${orErase}`,
-      ];
+      const { usedBytes, quotaBytes } = quota;
+      const text = reason`${name} ${what} (${sizeText(usedBytes)} of ${sizeText(quotaBytes)}): ask its operator for a larger token${orErase}`;
+      return [coded("quota-full", { keeper: name, usedBytes, quotaBytes }, text)];
     });
   }
 

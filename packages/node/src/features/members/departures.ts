@@ -8,6 +8,7 @@
  */
 import {
   advice,
+  coded,
   durationText,
   equalBytes,
   LatticeError,
@@ -204,7 +205,7 @@ export class Departures implements NodeFeature {
   warnings(store: Store): Reason[] {
     const { catalog, clock } = this.#options;
     const state = this.stateOf(store);
-    if (state !== undefined) return state.kind === "left" ? [] : [state.text];
+    if (state !== undefined) return state.kind === "left" ? [] : [coded(state.kind, {}, state.text)];
     const { store: root, row } = catalog.rootOf(store) ?? {};
     const hasStayed = row?.stayedMs !== undefined && clock.now() - row.stayedMs < STAY_WARNING_MS;
     return hasStayed && root?.roster.isLastOwner(root.author) ? [stayWarning(root)] : [];

@@ -1,10 +1,17 @@
 import type { Store } from "@lattice/kernel";
-import { advice, LatticeError, reason, type Reason } from "@lattice/model";
+import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 
 /** Throws `failed-precondition` if the store would have no owner without this node, or without its person. */
 export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void {
   if (root.roster.isLastOwner(root.author, { isPerson }))
-    throw new LatticeError("failed-precondition", reason`this node is the only owner: ${remedy(root, "")}`);
+    throw new LatticeError(
+      "failed-precondition",
+      coded(
+        "only-owner",
+        { team: root.system.name() },
+        reason`this node is the only owner: ${remedy(root, "")}`,
+      ),
+    );
 }
 
 /** For a node that has become the last owner while it was leaving. */
