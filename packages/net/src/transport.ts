@@ -52,6 +52,8 @@ export interface Transport extends AsyncDisposable {
    * `cancelled` if the signal aborts, and `closed` if this transport is closed.
    */
   open(peer: PubKey, protocol: string, options?: OpenOptions): Promise<Channel>;
+  /** Connects to whichever node answers at one of the addresses, for at least ten minutes. Rejects with an `UnreachableError`. */
+  identify?(addresses: readonly string[], signal?: AbortSignal): Promise<Pick<Channel, "peer" | "route">>;
   /** Aborts all connections to a peer. */
   disconnect(peer: PubKey): Promise<void>;
   /** Closes all channels, gives them a moment to end normally, and stops listening. Can be called twice. */

@@ -9,8 +9,6 @@ export interface Traversal {
   watch(listener: (change: "addresses" | "network") => void): void;
   /** Takes the far end of a `Tunnel`. Channels inside it go to the transport's handlers. */
   acceptTunnel(carrier: Channel): void;
-  /** Connects to whichever node answers at one of the addresses, for at least ten minutes. Rejects with an `UnreachableError`. */
-  identify(addresses: readonly string[], signal?: AbortSignal): Promise<Pick<Channel, "peer" | "route">>;
   /** Asks a peer beyond the router where this node's QUIC dials come from. */
   outsideAddress(observer: PeerAddress): Promise<string>;
   /** Lets one dial through this node's router. Returns the address to dial. */

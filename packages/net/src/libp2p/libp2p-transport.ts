@@ -15,6 +15,7 @@ import {
   CHANNELS_PER_PROTOCOL_COUNT_MAX,
   CLOSE_GRACE_MS,
   DIAL_TIMEOUT_MS,
+  IDENTIFIED_UNUSED_MS,
   NEGOTIATION_TIMEOUT_MS,
   REUSE_TIMEOUT_MS,
   STOP_TIMEOUT_MS,
@@ -113,6 +114,16 @@ export class Libp2pTransport implements Transport {
     } catch (error) {
       throw this.#openError(error, options.signal);
     }
+  }
+
+  async identify(
+    addresses: readonly string[],
+    signal?: AbortSignal,
+  ): Promise<Pick<Channel, "peer" | "route">> {
+    using call = new Cancellation({ parents: [this.#shutdown.signal, signal] });
+    const connection = await this.#dialler.connect(undefined, { addresses }, call.signal);
+    this.#connections.closeIfUnusedLater(connection, IDENTIFIED_UNUSED_MS);
+    return { peer: pubKeyOf(connection.remotePeer)!, route: this.#connections.adopt(connection) };
   }
 
   disconnect(peer: PubKey): Promise<void> {

@@ -8,11 +8,9 @@ import { LatticeError } from "@lattice/model";
 import { type Endpoint, formatEndpoint, parseAnnounced, parseEndpoint } from "../address.ts";
 import { parseProxy } from "../browser-address.ts";
 import type { PageListeners } from "../browsers/page-listeners.ts";
-import { Cancellation } from "../cancellation.ts";
 import { Discovery } from "../lan/discovery.ts";
 import type { InterfaceChange, Interfaces } from "../lan/interfaces.ts";
 import type { LocalNetwork } from "../lan/local-network.ts";
-import { IDENTIFIED_UNUSED_MS } from "../limits.ts";
 import { watchAnnouncements } from "../port-mapping/announcements.ts";
 import { PortMapper } from "../port-mapping/port-mapper.ts";
 import { searchNetwork } from "../port-mapping/search-network.ts";
@@ -26,7 +24,6 @@ import { expandWildcards, listenOn, localNetworks } from "./listening.ts";
 import { serveObservations } from "./observe.ts";
 import type { Libp2pTransportOptions } from "../transport-options.ts";
 import type { PeerDialler } from "./peer-dialler.ts";
-import { pubKeyOf } from "./peer-key.ts";
 import { acceptTunnel } from "./tunnel.ts";
 
 interface TraversalOptions extends Libp2pTransportOptions {
@@ -107,16 +104,6 @@ export class Libp2pTraversal implements Traversal {
 
   acceptTunnel(carrier: Channel): void {
     void acceptTunnel(this.#options.node, carrier);
-  }
-
-  async identify(
-    addresses: readonly string[],
-    signal?: AbortSignal,
-  ): Promise<Pick<Channel, "peer" | "route">> {
-    using call = new Cancellation({ parents: [this.#options.closed, signal] });
-    const connection = await this.#options.dialler.connect(undefined, { addresses }, call.signal);
-    this.#options.connections.closeIfUnusedLater(connection, IDENTIFIED_UNUSED_MS);
-    return { peer: pubKeyOf(connection.remotePeer)!, route: this.#options.connections.adopt(connection) };
   }
 
   outsideAddress(observer: PeerAddress): Promise<string> {

@@ -41,6 +41,14 @@ export class LateTransport implements Transport {
     return await (this.#real ?? (await this.#start(options))).open(peer, protocol, options);
   }
 
+  async identify(
+    addresses: readonly string[],
+    signal?: AbortSignal,
+  ): Promise<Pick<Channel, "peer" | "route">> {
+    const real = this.#real ?? (await this.#start({ addresses, ...(signal && { signal }) }));
+    return await real.identify!(addresses, signal);
+  }
+
   async disconnect(peer: PubKey): Promise<void> {
     await this.#real?.disconnect(peer);
   }

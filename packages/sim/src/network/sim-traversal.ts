@@ -1,5 +1,4 @@
 /** `Traversal` on a simulated network. */
-import { LatticeError } from "@lattice/model";
 import type { Beacons, Channel, Hole, Traversal } from "@lattice/net";
 import type { Wire } from "./wire.ts";
 import { acceptTunnel } from "./sim-tunnel.ts";
@@ -26,10 +25,6 @@ export class SimTraversal implements Traversal {
 
   acceptTunnel(carrier: Channel): void {
     acceptTunnel(carrier).then(this.#accept, () => carrier.abort());
-  }
-
-  identify(): Promise<never> {
-    return Promise.reject(new LatticeError("unimplemented", "simulated users type no addresses"));
   }
 
   async outsideAddress(): Promise<string> {
