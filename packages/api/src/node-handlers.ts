@@ -3,6 +3,7 @@ import type { LatticeHandlers } from "@lattice/rpc";
 import { dynamicStoreService } from "./calls/dynamic-service.ts";
 import { nodeService, type ProcessFacts } from "./node-service.ts";
 import { storeService } from "./stores/store-service.ts";
+import { withTeamNames } from "./teams/team-name.ts";
 import { waiting, type Call } from "./waiting.ts";
 
 /**
@@ -26,8 +27,8 @@ export function nodeHandlers(node: Node, facts: ProcessFacts): LatticeHandlers {
     node.isStarting ? untilOpen(node, call) : untilSwitched(node, call);
   return {
     node: waiting(nodeService(node, facts), () => node.whenStarted()),
-    store: waiting(storeService(node), untilReady),
-    dynamic: waiting(dynamicStoreService(node), untilReady),
+    store: withTeamNames(node, waiting(storeService(node), untilReady)),
+    dynamic: withTeamNames(node, waiting(dynamicStoreService(node), untilReady)),
   };
 }
 

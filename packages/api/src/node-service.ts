@@ -1,12 +1,13 @@
 /** Implements `NodeService`. */
 import { advice, concatBytes, LatticeError, readSeqBe, reason, u64be, type Reason } from "@lattice/model";
 import { daemon, NodeServiceClient } from "@lattice/proto";
-import { PhraseReplacement, type Entry, type Node, type NodeEvent, type NodeEventKind } from "@lattice/node";
+import { PhraseReplacement, type Node, type NodeEvent, type NodeEventKind } from "@lattice/node";
 import { implementService, type ClusterView, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
 import { Attention } from "./attention/attention.ts";
 import { createPerson, ownPerson } from "./members/devices.ts";
 import { connectPeer } from "./members/peers.ts";
-import { toStore } from "./stores/store-message.ts";
+import { toProgress } from "./members/join-progress.ts";
+import { accountHandlers } from "./teams/account-handlers.ts";
 
 /** Facts about the process that the node does not know. */
 export interface ProcessFacts {
@@ -68,6 +69,7 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
       await node.people.rename(name);
       return ownPerson(node);
     },
+    ...accountHandlers(node, facts.hostName),
     listTypes: async () => ({ types: node.types.map(({ type, schema }) => ({ type, schema })) }),
     events: ({ resume }, { signal }) =>
       toEvents(node, node.events.subscribe(signal, resumedSeq(node, resume))),
@@ -108,7 +110,7 @@ function ofWebPage<Part>(part: Part | undefined): Part {
   );
 }
 
-const { NodeEvent_Kind: EventKind, JoinProgress_Stage: Stage } = daemon;
+const { NodeEvent_Kind: EventKind } = daemon;
 
 const KINDS: Readonly<Record<NodeEventKind, daemon.NodeEvent_Kind>> = {
   "store-opened": EventKind.STORE_OPENED,
@@ -123,13 +125,6 @@ const KINDS: Readonly<Record<NodeEventKind, daemon.NodeEvent_Kind>> = {
   "projection-paused": EventKind.PROJECTION_PAUSED,
   gap: EventKind.GAP,
 };
-
-const STAGES = {
-  connecting: Stage.CONNECTING,
-  admitted: Stage.ADMITTED,
-  syncing: Stage.SYNCING,
-  done: Stage.DONE,
-} as const;
 
 const NONE = new Uint8Array(0);
 
@@ -151,20 +146,4 @@ function resumedSeq(node: Node, resume: Uint8Array): number | undefined {
   if (resume.length === 0) return undefined;
   if (resume.length !== 16) throw new LatticeError("invalid-argument", "resume: invalid position");
   return readSeqBe(resume.subarray(0, 8)) === node.startedMs ? readSeqBe(resume.subarray(8)) : -1;
-}
-
-async function* toProgress(node: Node, steps: ReturnType<Node["join"]>) {
-  for await (const { stage, entry, intentionCount, warnings: caveats = [] } of steps) {
-    const warnings = entry?.store === undefined ? [] : node.storeWarnings(entry.store);
-    yield {
-      stage: STAGES[stage],
-      intentionCount: BigInt(intentionCount),
-      warnings: [...warnings, ...caveats],
-      ...storeOf(node, entry),
-    };
-  }
-}
-
-function storeOf(node: Node, entry: Entry | undefined) {
-  return entry === undefined ? {} : { store: toStore(node, entry) };
 }

@@ -5,13 +5,14 @@ import { accept, hangUp, KEEP_PROTOCOL, readFirst, refuse } from "@lattice/node/
 import { keepers } from "@lattice/proto";
 import { Customers, type Limits } from "./accounts/customers.ts";
 import type { Grant } from "./accounts/grant.ts";
+import { openHost } from "./accounts/guests.ts";
 import { assertRoomForTeam, judgeRequest } from "./accounts/keep-request.ts";
 import { Operator } from "./accounts/operator.ts";
 import { Registry } from "./accounts/registry.ts";
 import { Alarms } from "./alarms.ts";
 import { serveTeams } from "./front.ts";
 import { IDLE_MS, LOGGED_REFUSALS_MAX, SWEEP_MS } from "./limits.ts";
-import { passOf } from "./team-record.ts";
+import { mayOpen } from "./team-record.ts";
 import type { Team } from "./team/team.ts";
 import { Teams, type TeamsOptions } from "./teams.ts";
 import { Upkeep, type BackupReport, type TeamProblem } from "./upkeep.ts";
@@ -43,7 +44,7 @@ export interface KeeperFigures {
   readonly backupMs: number;
 }
 
-type Judged = ReturnType<typeof judgeRequest>;
+type Judged = ReturnType<typeof judgeRequest> & { readonly isGuest: boolean };
 
 export class Keeper implements AsyncDisposable {
   readonly #options: KeeperOptions;
@@ -159,8 +160,7 @@ export class Keeper implements AsyncDisposable {
 
   async #find(genesisHash: string, passes: readonly Uint8Array[]): Promise<Team | undefined> {
     const record = this.#registry.ofStore(genesisHash);
-    if (record === undefined) return undefined;
-    if (!record.isOpen && !passes.some((pass) => record.passes.includes(passOf(pass)))) return undefined;
+    if (record === undefined || !mayOpen(record, passes)) return undefined;
     const team = await this.#teams.reach(record.id);
     return team?.bars(passes) === true ? undefined : team;
   }
@@ -171,14 +171,20 @@ export class Keeper implements AsyncDisposable {
     let account: string | undefined;
     try {
       const { first: request } = await readFirst(channel, keepers.KeepRequest, clock);
-      const judged = judgeRequest(request, {
+      const host =
+        request.host === undefined || request.grant.length > 0
+          ? undefined
+          : await openHost({ registry: this.#registry, teams: this.#teams }, request.host, channel.peer);
+      const judge = {
         identity: transport.self,
         tokenKey,
         nowMs: clock.now(),
-        allowed: this.#allowed.get(peer),
-      });
+        allowed: host?.grant ?? this.#allowed.get(peer),
+      };
+      const judged = { ...judgeRequest(request, judge), isGuest: host !== undefined };
       ({ account } = judged.grant);
-      await this.#teams.inTurn(judged.id, () => this.#take(judged, channel.peer));
+      const isOwn = await this.#teams.inTurn(judged.id, () => this.#take(judged, channel.peer));
+      if (isOwn) (await (host && this.#teams.reach(host.id)))?.seat(channel.peer, judged.id);
       await accept(channel, transport.addresses().join(" "));
       await hangUp(channel, clock);
     } catch (error) {
@@ -194,23 +200,31 @@ export class Keeper implements AsyncDisposable {
     }
   }
 
-  /** A team stays on trial until its log names this keeper. Anybody may know a genesis, so the latest request wins until then. */
-  async #take({ id, genesis, grant }: Judged, peer: PubKey): Promise<void> {
-    this.#registry.customers.assertMayAdd(id, grant);
+  /**
+   * A team stays on trial until its log names this keeper. Anybody may know a genesis, so the latest request wins until then.
+   * Resolves with whether the sender may decide who pays.
+   */
+  async #take(judged: Judged, peer: PubKey): Promise<boolean> {
+    const { id, genesis, grant, isGuest } = judged;
+    this.#registry.customers.assertMayAdd(id, grant, { isGuest });
     const known = this.#registry.get(id) && (await this.#teams.opened(id));
-    if (known === undefined || known.isOnTrial) return await this.#takeOnTrial({ id, genesis, grant }, peer);
+    if (known === undefined || known.isOnTrial) return await this.#takeOnTrial(judged, peer).then(() => true);
     const record = this.#registry.get(id)!;
     if (known.isRootLost) await known.begin(genesis, peer);
-    if (!known.isAdmin(peer) || known.bars([peer])) return;
-    if (record.grant.account !== grant.account) assertRoomForTeam(this.#registry.accountOf(grant));
-    await this.#teams.save({ ...this.#registry.get(id)!, grant });
+    if (!known.isAdmin(peer) || known.bars([peer])) return false;
+    if (isGuest) return true;
+    if (record.grant.account !== grant.account || record.isGuest === true)
+      assertRoomForTeam(this.#registry.accountOf(grant));
+    await this.#teams.save({ ...this.#registry.get(id)!, grant, isGuest: undefined, hostlessMs: undefined });
     known.noteLimits();
+    return true;
   }
 
-  async #takeOnTrial({ id, genesis, grant }: Judged, peer: PubKey): Promise<void> {
+  async #takeOnTrial({ id, genesis, grant, isGuest }: Judged, peer: PubKey): Promise<void> {
     const { clock, disk, log } = this.#options;
-    if (this.#registry.get(id)?.grant.account !== grant.account)
-      assertRoomForTeam(this.#registry.accountOf(grant));
+    const before = this.#registry.get(id);
+    if (before?.grant.account !== grant.account || (before.isGuest === true && !isGuest))
+      assertRoomForTeam(this.#registry.accountOf(grant), { isGuest });
     if (this.#teams.diskRoomBytes <= 0)
       throw new LatticeError("resource-exhausted", "its disk is full: tell its operator");
     await this.#teams.close(id);
@@ -227,6 +241,7 @@ export class Keeper implements AsyncDisposable {
       isOpen: true,
       registrant,
       activeMs,
+      ...(isGuest && { isGuest }),
       ...(isNew ? { scrubbedMs: activeMs, isChecked: true } : { isChecked: known?.isChecked }),
     });
     try {
@@ -235,7 +250,7 @@ export class Keeper implements AsyncDisposable {
       if (isNew) await this.#teams.drop(id);
       throw error;
     }
-    log?.("info", "team added", { team: id, account: grant.account });
+    log?.("info", "team added", { team: id, account: grant.account, ...(isGuest && { guest: true }) });
   }
 
   /** Strangers must not fill the log. */

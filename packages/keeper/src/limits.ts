@@ -29,6 +29,8 @@ export const ENROLMENTS_PER_PERSON_MAX = 128;
 export const ENROLMENTS_PER_TEAM_MAX = 1_000;
 /** With less free space, only removals and recoveries are taken. */
 export const DISK_RESERVE_BYTES: number = 64 << 20;
+/** What the account of a person may use of a team's quota. Its overdraft is as much again. */
+export const GUEST_BYTES_MAX: number = 5 << 20;
 /** Each file counts as this much larger, because small ones take more space than their size. */
 export const FILE_EXTRA_BYTES: number = 8 << 10;
 

@@ -32,11 +32,31 @@ export interface TeamRecord {
   readonly isChecked?: boolean | undefined;
   /** Whether it has archives or files that will be deleted, for which it must open even if no member comes. */
   readonly hasLeftovers?: boolean | undefined;
+  /** The accounts of its people that the keeper holds at its cost. */
+  readonly guests?: readonly Seat[] | undefined;
+  /** It is an account without a token, and `grant` is that of a team which has it as a guest. */
+  readonly isGuest?: boolean | undefined;
+  /** Since when no team has it as a guest. */
+  readonly hostlessMs?: number | undefined;
   /** When it was last open. */
   readonly activeMs: number;
+}
+
+/** Each person of a team has one. */
+export interface Seat {
+  /** The first key of the person, in hex. */
+  readonly person: string;
+  /** The id of the guest. */
+  readonly id: string;
+  /** Whether the person is a member. A cut can undo a removal, so the seat stays. */
+  readonly isPresent: boolean;
 }
 
 /** An identity, the id of an invite or the tag of a recovery key lets its holder open a closed team. The team then checks it in full. */
 export function passOf(bytes: Uint8Array): string {
   return toHex(bytes.subarray(0, 8));
+}
+
+export function mayOpen({ isOpen, passes }: TeamRecord, shown: readonly Uint8Array[]): boolean {
+  return isOpen || shown.some((each) => passes.includes(passOf(each)));
 }

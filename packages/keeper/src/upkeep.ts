@@ -1,5 +1,6 @@
 /** What a keeper does without being asked by a member: it drops, scrubs and backs up teams (keepers.md). Service. */
 import { LatticeError } from "@lattice/model";
+import { isAbandoned, withHost } from "./accounts/guests.ts";
 import type { Registry } from "./accounts/registry.ts";
 import { DAY_MS, GENERATION_MS, RELEASED_KEEP_MS, SCRUB_MS } from "./limits.ts";
 import type { Teams, TeamsOptions } from "./teams.ts";
@@ -125,6 +126,7 @@ export class Upkeep {
 
   async #tend(id: string): Promise<void> {
     const { clock, disk } = this.#options;
+    if (this.#registry.get(id)?.isGuest === true) await this.#tendGuest(id);
     const record = this.#registry.get(id);
     if (record === undefined || this.#teams.open.has(id)) return;
     const isOver = clock.now() - (record.releasedMs ?? Infinity) >= RELEASED_KEEP_MS;
@@ -136,6 +138,16 @@ export class Upkeep {
       await this.#teams.drop(id);
     } else if (mustLook || (record.hasLeftovers === true && clock.now() - record.activeMs >= DAY_MS))
       await this.#teams.opened(id);
+  }
+
+  /** It goes even while it is in use, because its devices could keep it open for ever. */
+  async #tendGuest(id: string): Promise<void> {
+    const { clock, disk } = this.#options;
+    const record = withHost(this.#registry, this.#registry.get(id)!, clock.now());
+    if (record !== this.#registry.get(id)) await this.#teams.save(record);
+    if (!isAbandoned(record, clock.now())) return;
+    await disk.backup?.remove(id);
+    await this.#teams.drop(id);
   }
 
   /** The team stays in use, unless something seems to be damaged. */

@@ -1,4 +1,9 @@
 export * from "#on-disk";
+export type { Account } from "./features/account/account.ts";
+export type { AccountStatus, AccountTeam } from "./features/account/account-status.ts";
+export { LinkReminders } from "./features/account/link-reminders.ts";
+export type { RemovalRequest } from "./features/account/device-removal.ts";
+export type { TeamFailure } from "./features/account/team-entry.ts";
 export { checkFiles } from "./features/custody/check-files.ts";
 export type { Waited } from "./features/custody/copy-wait.ts";
 export type { CustodyReport, PartReport } from "./features/custody/custody.ts";

@@ -21,3 +21,4 @@ export {
 export { strangeKeys } from "./features/people/strange-keys.ts";
 export { loadPhraseCode } from "./features/people/load-phrase-code.ts";
 export { REVOCATION_WAIT_MS } from "./limits.ts";
+export { Ledger } from "./features/account/ledger.ts";

@@ -157,3 +157,18 @@ export const KEEPER_WAIT_MS = 5_000;
 export const KEEPER_PORT = 7420;
 /** An admin that is online withdraws an expired invite well before this. */
 export const EXPIRED_INVITE_WARNING_MS = 3_600_000;
+
+/** How long the data of a team and the private tables of an account keep their writes. */
+export const TEAM_WINDOW_MS = 30 * 24 * 60 * 60_000;
+/** The teams of an account that a device follows. A thief can list any number. */
+export const ACCOUNT_TEAMS_MAX = 256;
+/** The links to one team that a recovery tries, and the members that a link in an account names besides the keepers. */
+export const ACCOUNT_LINKS_MAX = 4;
+export const LISTED_MEMBERS_MAX = 3;
+/** The first and the longest pause before a device tries again to fetch a team, or to give its account to a keeper. */
+export const ACCOUNT_RETRY_MS_MIN = 1_000;
+export const ACCOUNT_RETRY_MS_MAX = 5 * 60_000;
+/** How often a device tells a keeper again which team its account is a guest of. */
+export const GUEST_RENEWAL_MS = 7 * 24 * 60 * 60_000;
+/** How long both devices wait for the teams to follow a link. */
+export const LINK_WAIT_MS = 30_000;

@@ -1,11 +1,13 @@
 /** What every node has, also one in a page: many stores with one identity, kept in sync with their other members. Service. */
-import { bytesKey, LatticeError, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { advice, bytesKey, LatticeError, reason, toHex, type PubKey, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Files, StoreFiles } from "@lattice/files";
 import type { DialAttempt } from "@lattice/net";
 import type { StoreType } from "@lattice/store";
 import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
-import { loadSessionCode, sessionCode } from "#session-code";
+import { loadSessionCode } from "#session-code";
+import type { Account } from "./features/account/account.ts";
+import { assertNoAccountLink } from "./features/account/account-link.ts";
 import type { Custody } from "./features/custody/custody.ts";
 import { familyOf, type Family } from "./features/custody/family.ts";
 import type { Risk } from "./features/custody/risk.ts";
@@ -15,13 +17,13 @@ import type { NodeEvents } from "./events.ts";
 import { entryWarnings } from "./features/diagnosis/warnings.ts";
 import { redialByLink } from "./features/joining/redial-by-link.ts";
 import type { MadeInvite, NewInvite } from "./features/joining/create-invite.ts";
-import type { JoinChoices, JoinParts, JoinStep } from "./features/joining/joining.ts";
+import type { JoinChoices, JoinStep } from "./features/joining/joining.ts";
+import { startJoin } from "./features/joining/start-join.ts";
 import type { Lifecycle } from "./features/lifecycle/lifecycle.ts";
 import type { Departures } from "./features/members/departures.ts";
 import type { Keepers } from "./features/keepers/keepers.ts";
 import type { NewTeam } from "./features/keepers/team-founder.ts";
 import type { People } from "./features/people/people.ts";
-import { checkName } from "./node-name.ts";
 import type { Holdings } from "./features/receipts/holdings.ts";
 import type { PruningLoader } from "./features/pruning/pruning-loader.ts";
 import type { Entry } from "./stores/store-catalog.ts";
@@ -224,6 +226,20 @@ export class NodeCore implements AsyncDisposable {
     return (await this.#parts.encryption.load()).keepers;
   }
 
+  /** The account of this node's person, which need not exist yet. */
+  account(): Promise<Account> {
+    return this.#parts.account.load();
+  }
+
+  get hasAccount(): boolean {
+    return this.#parts.account.exists;
+  }
+
+  /** Whether a store is the root of this node's account, or below it. Users never get that as a default. */
+  isOfAccount({ row }: Entry): boolean {
+    return this.#parts.account.isRoot(this.#parts.catalog.rootAbove(row)?.row ?? row);
+  }
+
   /** The keepers of a store's root. They have no role, but get sessions and count as holders. */
   keepersOf(store: Store): readonly PubKey[] {
     return this.#parts.membership.keepersOf(store);
@@ -234,8 +250,13 @@ export class NodeCore implements AsyncDisposable {
     return this.#parts.membership.labelOf(store, peer);
   }
 
-  invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
-    return this.#parts.admissions.invite(store, invite);
+  async invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
+    if (this.isOfAccount(this.entryOf(store)))
+      throw new LatticeError(
+        "failed-precondition",
+        reason`an account has one person: ${advice("link-device", "link a device")}, or invite to a team`,
+      );
+    return await this.#parts.admissions.invite(store, invite);
   }
 
   /** Returns a text with which members can `join` again after a lost disk. It grants nothing. */
@@ -247,27 +268,13 @@ export class NodeCore implements AsyncDisposable {
    * Redeems an invite or follows a link, creates the store here and syncs it. Yields each stage when it begins.
    * Can be repeated after an error.
    */
-  join(
-    tokenText: string,
-    { signal, name, sparesInvite, phrase, force }: JoinChoices = {},
-  ): AsyncIterable<JoinStep> {
-    if (name !== undefined) checkName(name, "node");
-    const parts: JoinParts = this.#parts;
-    const options = { ...parts, nodeName: name ?? this.name, sparesInvite, phrase, force, signal };
-    return (async function* () {
-      await loadSessionCode()?.catch((cause: unknown) => {
-        throw new LatticeError(
-          "unavailable",
-          "cannot join: the page cannot load its code for connections; try again when it is online",
-          { cause },
-        );
-      });
-      yield* sessionCode().joinStore(tokenText, options);
-    })();
+  join(tokenText: string, choices: JoinChoices = {}): AsyncIterable<JoinStep> {
+    return startJoin(tokenText, choices, this.#parts);
   }
 
   /** Returns the store of an invite or a link if this node has it. Throws `invite-invalid` if the token is damaged. */
   storeOfInvite(tokenText: string): Entry | undefined {
+    assertNoAccountLink(tokenText);
     return this.#parts.catalog.byGenesis(
       (decodeStoreLink(tokenText) ?? decodeInviteToken(tokenText)).genesisHash,
     );

@@ -12,6 +12,7 @@ import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { SYNC_PROTOCOL } from "@lattice/sync";
 import { sessionCode } from "#session-code";
+import { AccountLoader } from "./features/account/account-loader.ts";
 import { Admissions } from "./features/joining/admissions.ts";
 import { ClockRepair } from "./features/clocks/clock-repair.ts";
 import { loggingClock } from "./logging-clock.ts";
@@ -193,6 +194,7 @@ export class NodeParts extends NodePorts {
   readonly returns: Returns = new Returns(this);
   readonly clockRepair: ClockRepair = new ClockRepair(this);
   readonly clockWarnings: ClockWarnings = new ClockWarnings(this);
+  readonly account: AccountLoader = new AccountLoader(this);
   readonly peerStates: PeerStates = new PeerStates({
     membership: this.membership,
     compare: (store, peer) => compareWithPeer(store, peer, this),
@@ -229,6 +231,7 @@ export class NodeParts extends NodePorts {
       { onTick: () => this.stores.retryFailed() },
       this.adoption,
       this.listings,
+      this.account,
     );
   }
 

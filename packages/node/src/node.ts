@@ -9,6 +9,7 @@ import {
 } from "@lattice/kernel";
 import type { Receipt } from "@lattice/sync";
 import { versionOf } from "./compat/old-releases.ts";
+import { dataChildOf } from "./features/account/data-store.ts";
 import { Exporter } from "./features/backup/exporter.ts";
 import { Importer } from "./features/backup/importer.ts";
 import { copyStore, type Copy, type CopyRequest } from "./features/copy/copy-store.ts";
@@ -63,6 +64,11 @@ export class Node extends NodeCore {
 
   static override start(options: NodeOptions): Promise<Node> {
     return NodeCore.run(options, (parts) => new Node(parts));
+  }
+
+  /** The child that holds the data of a team, if the entry is the root of one. */
+  dataChildOf(root: Entry): Entry | undefined {
+    return dataChildOf(this.#parts.catalog, root);
   }
 
   /** The latest receipt of a member, which may be this node. */

@@ -7,6 +7,7 @@ export * as weaver from "./gen/lattice/weaver/v1/weaver.ts";
 export * as checkpoint from "./gen/lattice/weaver/v1/checkpoint.ts";
 export * as keys from "./gen/lattice/weaver/v1/key.ts";
 export * as keepers from "./gen/lattice/weaver/v1/keeper.ts";
+export * as account from "./gen/lattice/weaver/v1/account.ts";
 export * as sync from "./gen/lattice/sync/v1/sync.ts";
 export * as daemon from "./gen/lattice/daemon/v1/daemon.ts";
 export * as health from "./gen/grpc/health/v1/health.ts";
@@ -17,3 +18,4 @@ export {
   StoreServiceClient,
   DynamicStoreServiceClient,
 } from "./gen/lattice/daemon/v1/daemon.client.ts";
+export { NodeService, StoreService, DynamicStoreService } from "./gen/lattice/daemon/v1/daemon.ts";

@@ -137,8 +137,8 @@ export const keeperMutants: readonly (Mutant & { readonly test: string })[] = [
   {
     name: "opens-for-strangers",
     file: `${KEEPER}/keeper.ts`,
-    find: "if (!record.isOpen && !passes.some(",
-    replace: "if (false && !passes.some(",
+    find: "|| !mayOpen(record, passes)",
+    replace: "|| (false && !mayOpen(record, passes))",
     about: "a stranger can open a closed team",
     test: "closes an idle team",
   },

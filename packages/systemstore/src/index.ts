@@ -32,7 +32,13 @@ export {
   proveInvite,
   verifyInviteProof,
 } from "./invite-proof.ts";
-export { KeyKind, signConsent, signStandingConsent, verifyConsent } from "./people/consent.ts";
+export {
+  KeyKind,
+  signConsent,
+  signStandingConsent,
+  verifyConsent,
+  verifyStandingConsent,
+} from "./people/consent.ts";
 export { signUse, verifyUse } from "./people/ticket-use.ts";
 export { mayEndGrant, mayRevoke } from "./may-revoke.ts";
 export { Newcomers } from "./people/newcomers.ts";

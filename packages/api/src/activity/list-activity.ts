@@ -69,10 +69,13 @@ async function storesOf(node: Node, request: daemon.ActivityRequest, signal: Abo
   const action = actionOf(request.since.length > 0);
   if (text === "")
     return node.entries().flatMap(({ store }) => (store && !store.gate.check(action) ? [store] : []));
-  const store = node.open(text);
-  await store.state?.readComplete(() => undefined, { signal });
-  store.gate.assert(action);
-  return [store];
+  // The data of a team is in a child.
+  const stores = [node.open(text), node.dataChildOf(node.resolve(text))?.store ?? []].flat();
+  for (const store of stores) {
+    await store.state?.readComplete(() => undefined, { signal });
+    store.gate.assert(action);
+  }
+  return stores;
 }
 
 /** A store that needs an update cannot describe its newest writes, so a reader of changes must not move past them. */
@@ -104,7 +107,9 @@ function sinceOf(request: daemon.ActivityRequest, stores: readonly Store[]): Map
   if (request.since.length === 0) return undefined;
   const { use, places } = decodeBookmark(request.since, "position");
   const isOfOneStore = request.store !== "";
-  const kept = places.filter(({ storeId }) => !isOfOneStore || equalBytes(storeId, stores[0]!.id));
+  const kept = places.filter(
+    ({ storeId }) => !isOfOneStore || stores.some(({ id }) => equalBytes(storeId, id)),
+  );
   if (use === Use.oneStore && (!isOfOneStore || kept.length === 0))
     throw new LatticeError(
       "invalid-argument",

@@ -15,7 +15,7 @@ import {
   say,
   type StoreId,
 } from "@lattice/model";
-import type { Entry, Node, Standing } from "@lattice/node";
+import { LinkReminders, type Entry, type Node, type Standing } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import type { Finding } from "@lattice/model/internal/finding";
@@ -36,6 +36,7 @@ const HARMLESS = new Set([
   "member-offline",
   "files-elsewhere",
   "long-history",
+  "recovery-link",
 ]);
 const URGENCY: readonly Finding["verdict"][] = ["problem", "warning", "syncing", "note"];
 
@@ -70,7 +71,12 @@ export class Attention {
     for (const family of familiesOf(node.entries())) {
       await pacer?.pause();
       const root = family[0]!;
-      if (node.lifecycle.isDestroyed(root)) continue;
+      if (node.isOfAccount(root)) {
+        const own = ofAccount(node, family);
+        if (own.length > 0) inSync = false;
+        concerns.push(...own);
+      }
+      if (node.isOfAccount(root) || node.lifecycle.isDestroyed(root)) continue;
       const found = await this.#ofFamily(family, { pacer, signal }).catch((error: unknown): Placed[] => {
         signal.throwIfAborted();
         return [
@@ -102,7 +108,7 @@ export class Attention {
     const isShared = members.length > 1;
     const report = isMember ? await node.custody.report(root, { pause: () => pacer?.pause() }) : undefined;
     const parts = new Map(report?.parts.map((part) => [bytesKey(part.store.id), part]));
-    const found: Placed[] = [];
+    const [found, data] = [[] as Placed[], node.dataChildOf(family[0]!)];
     const absent = report?.absent.map(({ path }) => path) ?? [];
     let [rootPeers, unconfirmedCount] = [[] as PeerFacts[], 0];
     for (const entry of family) {
@@ -122,7 +128,9 @@ export class Attention {
       const said = new Set(own.map(({ text }) => say(text)));
       for (const text of node.warningsOf(entry))
         if (!said.has(say(text))) own.push({ check: "store", verdict: "warning", text });
-      for (const concern of own) found.push({ ...concern, storeId: row.id });
+      // Users know the data of a team by the name of its root.
+      const storeId = row === data?.row ? root!.id : row.id;
+      for (const concern of own) found.push({ ...concern, storeId });
     }
     if (root === undefined) return found;
     const ofRoot = this.#ofMembers(root, {
@@ -133,6 +141,13 @@ export class Attention {
     if (departure?.kind === "left") ofRoot.push({ check: "left", verdict: "note", text: departure.text });
     if (isMember && !isShared)
       ofRoot.push({ check: "alone", verdict: "note", text: "it exists only on this node" });
+    const reminder = isMember ? node.service(LinkReminders).of(root) : undefined;
+    if (reminder !== undefined)
+      ofRoot.push({
+        check: "recovery-link",
+        verdict: reminder.isOutdated ? "warning" : "note",
+        text: reminder.text,
+      });
     if (absent.length > 0)
       ofRoot.push({
         check: "not-kept",
@@ -200,6 +215,15 @@ function withOnlyHere(concerns: Finding[], count: number): Finding[] {
 }
 
 /** Entries are in the order of the tree, so each root is followed by the stores below it. */
+/** Its devices are often offline, and `GetAccount` says what its keepers have. */
+function ofAccount(node: Node, family: readonly Entry[]): Placed[] {
+  return family.flatMap((entry) =>
+    node
+      .warningsOf(entry)
+      .map((text): Placed => ({ check: "account", verdict: "warning", text, storeId: entry.row.id })),
+  );
+}
+
 function familiesOf(entries: readonly Entry[]): Entry[][] {
   const families: Entry[][] = [];
   for (const entry of entries) {

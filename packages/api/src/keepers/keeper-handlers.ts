@@ -1,7 +1,7 @@
 /** Implements the methods of `StoreService` for keepers. */
 import type { Store } from "@lattice/kernel";
-import { advice, LatticeError, reason, toHex } from "@lattice/model";
-import type { KeeperStatus, Node } from "@lattice/node";
+import { advice, LatticeError, reason, toHex, type Reason } from "@lattice/model";
+import { LinkReminders, type KeeperStatus, type Node } from "@lattice/node";
 import type { daemon, StoreServiceClient } from "@lattice/proto";
 import type { Handlers } from "@lattice/rpc";
 import type { Member } from "@lattice/systemstore";
@@ -16,14 +16,14 @@ export function keeperHandlers(node: Node): KeeperHandlers {
   return {
     addKeeper: async ({ store, address, token }, { signal }) => {
       const peer = await (await node.keepers()).add(node.open(store), { address, token, signal });
-      return { peer, name: node.labelOf(node.open(store), peer) };
+      return { peer, name: node.labelOf(node.open(store), peer), ...(await reminderOf(node, store)) };
     },
     removeKeeper: async ({ store, keeper, force }, { signal }) => {
       const keepers = await node.keepers();
       const opened = node.open(store);
       const { key: peer, name } = findKeeper(node, opened, keeper);
       const { isTold } = await keepers.remove(opened, peer, { force, signal });
-      return { peer, name, told: isTold };
+      return { peer, name, told: isTold, ...(await reminderOf(node, store)) };
     },
     listKeepers: async ({ store }) => {
       const root = node.rootOf(node.open(store));
@@ -31,6 +31,13 @@ export function keeperHandlers(node: Node): KeeperHandlers {
       return { keepers: all.map((status) => toKeeper(status, node.labelOf(root, status.identity))) };
     },
   };
+}
+
+/** An account follows the keepers of its teams, which must not wait for a later start. */
+async function reminderOf(node: Node, store: string): Promise<{ reminder?: Reason }> {
+  if (node.hasAccount) await (await node.account()).settle();
+  const { text } = node.service(LinkReminders).of(node.rootOf(node.open(store))) ?? {};
+  return text === undefined ? {} : { reminder: text };
 }
 
 function findKeeper(node: Node, store: Store, word: string): Member {

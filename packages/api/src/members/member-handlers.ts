@@ -26,15 +26,15 @@ export interface MemberHandlers {
 export function memberHandlers(node: Node): MemberHandlers {
   return {
     setRole: async (request, { signal }) =>
-      toReply(
+      toRoleReply(
         node,
         await changeRole(node, { ...request, force: false }, { role: parseRole(request.role), signal }),
       ),
     revoke: async (request, { signal }) =>
-      toReply(node, await changeRole(node, request, { role: undefined, signal })),
+      toRoleReply(node, await changeRole(node, request, { role: undefined, signal })),
     revokeDevice: async (request, { signal }) =>
-      toReply(node, await revokeDevice(node, request, signal), { isOfDevice: true }),
-    handOver: async (request) => toReply(node, await handOver(node, request)),
+      toRoleReply(node, await revokeDevice(node, request, signal), { isOfDevice: true }),
+    handOver: async (request) => toRoleReply(node, await handOver(node, request)),
     keepWrites: async (request) => {
       const { store, name, kept } = await keepWrites(node, request);
       return {
@@ -53,12 +53,16 @@ export function memberHandlers(node: Node): MemberHandlers {
       const opened = node.open(store);
       const key = keyOf(node, opened, { member, purpose: "readmit" });
       const outcome = await node.roles.readmit(opened, key, role === "" ? undefined : parseRole(role));
-      return toReply(node, { store: opened, member: key, outcome });
+      return toRoleReply(node, { store: opened, member: key, outcome });
     },
   };
 }
 
-function toReply(node: Node, { store, member, outcome }: RoleChange, { isOfDevice = false } = {}): Reply {
+export function toRoleReply(
+  node: Node,
+  { store, member, outcome }: RoleChange,
+  { isOfDevice = false } = {},
+): Reply {
   const { from, to, cut, raisesFence, outdated, atRisk = [], devices, warnings = [] } = outcome;
   const members = node.membersOf(store);
   return {

@@ -6,13 +6,11 @@ import {
   ID_BYTES,
   LatticeError,
   toHex,
-  equalBytes,
   type IntentionId,
-  type PubKey,
 } from "@lattice/model";
 import { parseRole, type Fork, type Store } from "@lattice/kernel";
 import { blockReason, stateOf, lockedWrites, type HistoryRecord } from "@lattice/kernel/internal";
-import { type MadeInvite, renameStore, type Node } from "@lattice/node";
+import { LinkReminders, renameStore, type Node } from "@lattice/node";
 import { daemon, StoreServiceClient } from "@lattice/proto";
 import { Role, roleName } from "@lattice/systemstore";
 import { implementService, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
@@ -34,12 +32,12 @@ import { pipeline } from "../calls/pipeline.ts";
 import { pruningHandlers, toWindow } from "./pruning-handlers.ts";
 import { receiptsReply } from "../members/receipts-reply.ts";
 import { toIntentionInfo } from "./intention-info.ts";
+import { toInviteReply } from "../members/invite-reply.ts";
+import { dataOfName } from "../teams/team-name.ts";
 import { toStore } from "./store-message.ts";
 import { upgradeStore } from "./upgrade-store.ts";
 import { verifyFamily } from "./verify-store.ts";
 import { waitForMembers } from "../members/wait-for-members.ts";
-
-const REACH_NAMES = { machine: "machine", private: "network", public: "internet" } as const;
 
 const PAGE_COUNT = 100;
 const PAGE_COUNT_MAX = 1000;
@@ -85,7 +83,10 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       const { items, next } = pageOf(entries, ({ row }) => row.id, paging);
       return { stores: items.map((entry) => toStore(node, entry)), next };
     },
-    resolve: async ({ store }) => toStore(node, node.resolve(store)),
+    resolve: async ({ store }) => {
+      const { dataId, ...found } = toStore(node, node.resolve(store));
+      return dataId && dataOfName(node, store) ? { ...found, dataId } : found;
+    },
     status: async ({ store }) => {
       await node.noticeClock();
       return statusOf(node, store, await receiptsReply(node, node.open(store)));
@@ -198,7 +199,14 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     },
     addDevice: async ({ store }) =>
       toInviteReply(await node.people.addDevice(node.open(store)), node.keepersOf(node.open(store))),
-    link: async ({ store }) => ({ link: node.link(node.open(store)) }),
+    link: async ({ store }) => {
+      // The note only saves a reminder, and a full disk must not refuse the link.
+      await node
+        .service(LinkReminders)
+        .noteLink(node.rootOf(node.open(store)))
+        .catch(() => undefined);
+      return { link: node.link(node.open(store)) };
+    },
     resumeWrites: async ({ store }) => ({ storeCount: await node.returns.resume(node.open(store)) }),
     listInvites: async ({ store, ...paging }) => listInvites(node, node.open(store), paging),
     uninvite: async ({ store, invite }) => uninvite(node, node.open(store), invite),
@@ -321,23 +329,6 @@ async function findIntention(
   if (found[0] !== undefined) return toInfo(node, store, store.history.local.get(found[0])!);
   if (floating[0] !== undefined) return toIntentionInfo(node, store, floating[0]);
   throw new LatticeError("not-found", `no intention starts with ${text}`);
-}
-
-function toInviteReply(
-  { token, expiresMs, secretHash, scope, helpers }: MadeInvite,
-  keepers: readonly PubKey[],
-): daemon.InviteReply {
-  const hasKeeper = helpers.some(
-    ({ peer, canAdmit }) => canAdmit && keepers.some((key) => equalBytes(key, peer)),
-  );
-  return {
-    token,
-    expiresMs: BigInt(expiresMs),
-    invite: secretHash,
-    local: scope === "private",
-    ...(scope && { reach: REACH_NAMES[scope] }),
-    ...(hasKeeper && { throughKeeper: true }),
-  };
 }
 
 /** People who use one ticket at the same time fork its log, which is no fault. */

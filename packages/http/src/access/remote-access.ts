@@ -30,9 +30,16 @@ const LOCAL_METHODS: ReadonlySet<string> = new Set([
   "lattice.daemon.v1.NodeService/NewPhrase",
   "lattice.daemon.v1.NodeService/CreatePerson",
   "lattice.daemon.v1.NodeService/ReplacePhrase",
+  "lattice.daemon.v1.NodeService/ShowPhrase",
+  "lattice.daemon.v1.NodeService/ConfirmPhrase",
+  "lattice.daemon.v1.NodeService/SaveAccount",
+  "lattice.daemon.v1.NodeService/LinkDevice",
+  "lattice.daemon.v1.NodeService/JoinAccount",
+  "lattice.daemon.v1.NodeService/RecoverAccount",
+  "lattice.daemon.v1.NodeService/DeleteAccount",
   "lattice.daemon.v1.StoreService/AddDevice",
 ]);
-const JOIN = "lattice.daemon.v1.NodeService/Join";
+const JOINS = ["lattice.daemon.v1.NodeService/Join", "lattice.daemon.v1.NodeService/JoinTeam"];
 
 export interface RemoteAccessOptions {
   readonly port: number;
@@ -74,7 +81,7 @@ export class RemoteAccess implements Access {
   restrict(endpoint: Endpoint): Endpoint {
     const method = `${endpoint.method.service.typeName}/${endpoint.method.name}`;
     if (LOCAL_METHODS.has(method)) throw onlyLocally();
-    if (method !== JOIN) return endpoint;
+    if (!JOINS.includes(method)) return endpoint;
     return {
       ...endpoint,
       stream(request: { phrase?: string }, call) {

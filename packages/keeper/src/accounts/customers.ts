@@ -48,13 +48,13 @@ export class Customers {
     return issuedMs <= (this.of(account).deletedMs?.[team] ?? -1);
   }
 
-  /** Throws the reason for the sender. */
-  assertMayAdd(team: string, grant: Grant): void {
+  /** Throws the reason for the sender. The teams of a void token stay, and so take guests. */
+  assertMayAdd(team: string, grant: Grant, { isGuest = false } = {}): void {
     const { issuedMs } = grant;
     const { isSuspended, voidedMs = -1, revokedMs = [] } = this.of(grant.account);
     if (this.isDeleted(team, grant))
       throw new LatticeError("permission-denied", "its operator has deleted this team: ask for a new token");
-    if (issuedMs <= voidedMs || revokedMs.includes(issuedMs))
+    if (!isGuest && (issuedMs <= voidedMs || revokedMs.includes(issuedMs)))
       throw new LatticeError("permission-denied", "its operator has revoked the token: ask for a new one");
     if (isSuspended === true) throw suspension();
   }

@@ -10,7 +10,7 @@ interface Judge {
   readonly identity: PubKey;
   readonly tokenKey: PubKey;
   readonly nowMs: number;
-  /** That of the sender, if it is on the allow list. */
+  /** That of the team whose guest the store becomes, or that of the sender if it is on the allow list. */
   readonly allowed: Grant | undefined;
 }
 
@@ -33,11 +33,11 @@ export function judgeRequest(
   return { id: toHex(hash), genesis, grant };
 }
 
-/** Throws `resource-exhausted` unless the account can have one more team. */
-export function assertRoomForTeam({ grant, teamCount, usedBytes }: Account): void {
+/** Throws `resource-exhausted` unless the account can have one more team or guest. */
+export function assertRoomForTeam({ grant, teamCount, usedBytes }: Account, { isGuest = false } = {}): void {
   const full = (what: string): LatticeError =>
     new LatticeError("resource-exhausted", `${what}: ask the operator for a larger token`);
-  if (teamCount >= grant.teamCountMax)
+  if (!isGuest && teamCount >= grant.teamCountMax)
     throw full(`the account may have ${counted(grant.teamCountMax, "team")}`);
   if (usedBytes >= grant.quotaBytes) throw full("the quota of the account is full");
 }

@@ -61,10 +61,15 @@ export class Operator {
   /** Deletes all teams of an account and voids its tokens, or only the team whose id begins with `prefix`. Returns their ids. */
   async delete(account: string, prefix?: string): Promise<string[]> {
     this.#find(account);
+    // A guest stays with the teams of other customers.
+    const hasOtherHost = (id: string): boolean =>
+      this.#registry.get(id)!.isGuest === true &&
+      this.#registry.hostsOf(id).some(({ grant }) => grant.account !== account);
     const find = (): string[] =>
       this.#registry
         .teams()
-        .flatMap(({ id, grant }) => (grant.account === account && id.startsWith(prefix ?? "") ? id : []));
+        .filter(({ id, grant }) => grant.account === account && id.startsWith(prefix ?? ""))
+        .flatMap(({ id }) => (prefix === undefined && hasOtherHost(id) ? [] : id));
     const named = find();
     if (prefix !== undefined && named.length !== 1)
       throw new LatticeError(

@@ -6,6 +6,7 @@ import type { TeamRecord } from "../team-record.ts";
 export interface Account {
   /** The latest one. */
   readonly grant: Grant;
+  /** Without guests, whose bytes do count. */
   readonly teamCount: number;
   readonly usedBytes: number;
 }
@@ -15,6 +16,8 @@ export class Registry {
   readonly #teams = new Map<string, TeamRecord>();
   readonly #teamOfStore = new Map<string, string>();
   readonly #accounts = new Map<string, Account>();
+  /** The ids of the teams that have a seat for each guest. */
+  readonly #hosts = new Map<string, Set<string>>();
 
   constructor(customers: Customers = new Customers()) {
     this.customers = customers;
@@ -30,7 +33,7 @@ export class Registry {
 
   accounts(): Account[] {
     return [...this.#accounts.values()]
-      .filter(({ teamCount }) => teamCount > 0)
+      .filter(({ teamCount, usedBytes }) => teamCount > 0 || usedBytes > 0)
       .map(({ grant }) => this.accountOf(grant));
   }
 
@@ -40,6 +43,16 @@ export class Registry {
 
   ofStore(genesisHash: string): TeamRecord | undefined {
     return this.#teams.get(this.#teamOfStore.get(genesisHash) ?? "");
+  }
+
+  /** The teams that still use this keeper, and in which the guest's person is a member. */
+  hostsOf(guest: string): TeamRecord[] {
+    return [...(this.#hosts.get(guest) ?? [])]
+      .map((id) => this.#teams.get(id)!)
+      .filter(
+        ({ releasedMs, guests }) =>
+          releasedMs === undefined && guests!.some(({ id, isPresent }) => id === guest && isPresent),
+      );
   }
 
   /** As it is with this grant. */
@@ -62,6 +75,8 @@ export class Registry {
     this.remove(record.id);
     this.#teams.set(record.id, record);
     for (const store of record.stores) this.#teamOfStore.set(store, record.id);
+    for (const { id } of record.guests ?? [])
+      this.#hosts.set(id, (this.#hosts.get(id) ?? new Set()).add(record.id));
     this.#count(record, 1);
   }
 
@@ -70,14 +85,17 @@ export class Registry {
     if (record === undefined) return;
     this.#teams.delete(id);
     for (const store of record.stores) this.#teamOfStore.delete(store);
+    for (const { id: guest } of record.guests ?? [])
+      if (this.#hosts.get(guest)?.delete(id) === true && this.#hosts.get(guest)!.size === 0)
+        this.#hosts.delete(guest);
     this.#count(record, -1);
   }
 
-  #count({ grant, bytes }: TeamRecord, sign: 1 | -1): void {
+  #count({ grant, bytes, isGuest }: TeamRecord, sign: 1 | -1): void {
     const { teamCount, usedBytes, ...rest } = this.#granted(grant);
     this.#accounts.set(grant.account, {
       ...rest,
-      teamCount: teamCount + sign,
+      teamCount: teamCount + (isGuest === true ? 0 : sign),
       usedBytes: usedBytes + sign * bytes,
     });
   }

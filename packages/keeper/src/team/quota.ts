@@ -12,6 +12,7 @@ import { sync } from "@lattice/proto";
 import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
 import type { Account, Registry } from "../accounts/registry.ts";
 import {
+  GUEST_BYTES_MAX,
   OVERDRAFT_BYTES,
   REMOVAL_ALLOWANCE_BYTES,
   RESERVE_SHARE_BYTES,
@@ -196,7 +197,8 @@ export class Quota implements NodeFeature {
   /** The share of the overdraft that is used. */
   get #overdraft(): number {
     const { grant, usedBytes } = this.#account;
-    return (usedBytes - grant.quotaBytes) / (grant.quotaBytes + OVERDRAFT_BYTES);
+    const isGuest = this.#ports.registry.get(this.#id)!.isGuest === true;
+    return (usedBytes - grant.quotaBytes) / (isGuest ? GUEST_BYTES_MAX : grant.quotaBytes + OVERDRAFT_BYTES);
   }
 
   #publish(): void {
@@ -241,8 +243,16 @@ export class Quota implements NodeFeature {
     return this.#usages.get(bytesKey(id))!;
   }
 
+  /** A guest sees only its own share. */
   get #account(): Account {
     const { registry } = this.#ports;
-    return registry.accountOf(registry.get(this.#id)!.grant);
+    const { grant, bytes, isGuest } = registry.get(this.#id)!;
+    const account = registry.accountOf(grant);
+    if (isGuest !== true) return account;
+    const quotaBytes = Math.min(
+      GUEST_BYTES_MAX,
+      bytes + Math.max(0, account.grant.quotaBytes - account.usedBytes),
+    );
+    return { ...account, usedBytes: bytes, grant: { ...account.grant, quotaBytes } };
   }
 }

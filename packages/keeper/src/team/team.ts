@@ -124,6 +124,24 @@ export class Team {
     return this.#root?.roster.can(peer, "admin") === true;
   }
 
+  /** Whether the account of this device's person may be a guest. */
+  hosts(peer: PubKey): boolean {
+    return (
+      !this.isOnTrial && !this.isReleased && this.#root?.system.isMember(peer) === true && !this.bars([peer])
+    );
+  }
+
+  /** Gives the seat of a device's person to an account. One that had it before is no guest here any more. */
+  seat(peer: PubKey, id: string): void {
+    const person = this.#root && toHex(this.#root.system.personOf(peer));
+    const { guests = [] } = this.#record;
+    if (person === undefined || guests.some((each) => each.person === person && each.id === id)) return;
+    this.#change({
+      guests: [...guests.filter((each) => each.person !== person), { person, id, isPresent: true }],
+    });
+    this.#options.onStanding();
+  }
+
   /** Whether this team's relay is the one to ask. It checks the request itself. */
   relays(peer: PubKey, { target, secretHash }: sync.RelayRequest): boolean {
     const root = this.#root;
@@ -316,6 +334,7 @@ export class Team {
     const { signer, clock } = this.#options;
     const list = this.#lists.get(root);
     if (list === undefined) return;
+    this.#noteSeats(root);
     const self = signer.publicKey;
     const isWanted = list.isNamed(self) && this.#destroyedMs(root.genesisHash, root) === undefined;
     const before = this.#record;
@@ -324,6 +343,18 @@ export class Team {
     const releasedMs = isWanted || registrant !== undefined ? undefined : (before.releasedMs ?? clock.now());
     if (registrant === before.registrant && releasedMs === before.releasedMs) return;
     this.#change({ registrant, releasedMs });
+    this.#options.onStanding();
+  }
+
+  /** A person without a device can still return with the phrase. */
+  #noteSeats({ system }: Store): void {
+    const { guests: before = [] } = this.#record;
+    if (before.length === 0 || this.#rootEntry?.row.isRecovering === true) return;
+    const present = new Set(
+      [...system.memberKeys(), ...system.recoveryKeys()].map((key) => toHex(system.personOf(key))),
+    );
+    if (before.every(({ person, isPresent }) => present.has(person) === isPresent)) return;
+    this.#change({ guests: before.map((seat) => ({ ...seat, isPresent: present.has(seat.person) })) });
     this.#options.onStanding();
   }
 

@@ -11,7 +11,7 @@ export interface Origin {
   readonly storeId: Uint8Array;
   readonly author?: Uint8Array;
   /** Default: a payload. */
-  readonly purpose?: "name" | "presence" | "file" | "snapshot";
+  readonly purpose?: "name" | "presence" | "file" | "snapshot" | "account";
 }
 
 /** One serves a root and all stores below it. */

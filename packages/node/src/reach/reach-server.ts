@@ -49,16 +49,17 @@ export class ReachServer implements NodeFeature {
 
   /** Dials an address from the user and remembers it. Returns the node that answers, which may be about to join. */
   async connect(text: string, signal?: AbortSignal): Promise<PubKey> {
-    const { traversal } = this.#reach.options.transport;
+    const { transport } = this.#reach.options;
+    const { traversal } = transport;
     const addresses = parseAnnounced(text.trim());
-    if (traversal === undefined)
+    if (traversal === undefined || transport.identify === undefined)
       throw new LatticeError("unimplemented", "this transport cannot dial an address");
     if (addresses.some((address) => traversal.listening.includes(address)))
       throw new LatticeError(
         "invalid-argument",
         reason`${text} is this node; use an address from ${advice("show-node", "the status of the node")} on the other member`,
       );
-    const found = await traversal.identify(addresses, signal).catch((error: unknown) => {
+    const found = await transport.identify(addresses, signal).catch((error: unknown) => {
       if (!(error instanceof UnreachableError)) throw error;
       const remedy = reason`compare it with ${advice("show-node", "the status of the node")} there, and check its firewall and port forwarding`;
       throw new LatticeError(

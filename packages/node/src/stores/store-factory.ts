@@ -22,7 +22,7 @@ import { createGenesis, type Store } from "@lattice/kernel";
 import { weaver } from "@lattice/proto";
 import { describeVoid } from "@lattice/systemstore";
 import type { ClockRepair } from "../features/clocks/clock-repair.ts";
-import { foundWithPhrase, type Newcomer } from "../features/people/enrolment.ts";
+import { foundWithPhrase, type Founding, type Newcomer } from "../features/people/enrolment.ts";
 import type { Adoption } from "./adoption.ts";
 import { derivedGenesis } from "./derived-genesis.ts";
 import type { Drafts, MarkDraft } from "./drafts.ts";
@@ -50,11 +50,15 @@ export interface StoreFactoryOptions {
   readonly name: NodeName;
   readonly people: { readonly newcomer: Newcomer; readonly firstLevel: number };
   readonly encryption: EncryptionLoader;
+  readonly account: { isRoot(store: Store): boolean };
   readonly clockRepair: ClockRepair;
   readonly clockWarnings: ClockWarnings;
 }
 
-export type CreateStore = (wanted: NewStore) => Promise<Entry>;
+/** With a `founding`, the caller has made the genesis of a root. */
+type Wanted = NewStore & { readonly founding?: Founding };
+
+export type CreateStore = (wanted: Wanted) => Promise<Entry>;
 
 export class StoreFactory {
   readonly #options: StoreFactoryOptions;
@@ -84,7 +88,8 @@ export class StoreFactory {
     const encryption = cipherOf(parent) && this.#options.encryption.loaded!;
     const child = {
       parent: parent.history.genesis.intention,
-      name: encryption?.disguise(parent, name) ?? name,
+      // Two devices can found one account while apart, each with another first key.
+      name: encryption && !this.#options.account.isRoot(parent) ? encryption.disguise(parent, name) : name,
       type: encryption?.typeOf(stores.type(typeName)) ?? stores.type(typeName),
       generation: 0,
       windowMs,
@@ -119,7 +124,7 @@ export class StoreFactory {
   async draft<T>(build: (create: CreateStore) => Promise<T>): Promise<T> {
     const { drafts, listings } = this.#options;
     const ids: StoreId[] = [];
-    const create = async (wanted: NewStore, mark: MarkDraft): Promise<Entry> => {
+    const create = async (wanted: Wanted, mark: MarkDraft): Promise<Entry> => {
       const entry = await this.#create(wanted, mark);
       ids.push(entry.row.id);
       return entry;
@@ -129,7 +134,7 @@ export class StoreFactory {
     return built;
   }
 
-  async #create(given: NewStore, mark?: MarkDraft): Promise<Entry> {
+  async #create(given: Wanted, mark?: MarkDraft): Promise<Entry> {
     const { name, type: typeName, parent, windowMs } = given;
     const { signer, random, stores, upgrades, clockRepair, catalog, listings } = this.#options;
     const encryption = isEncrypted(given) ? await this.#options.encryption.load() : undefined;
@@ -142,14 +147,14 @@ export class StoreFactory {
     const wanted = { type, hlc, random, parent: parent?.genesisHash, windowMs, schema };
     const { phraseKey, ...founder } = this.#options.people.newcomer;
     const founding =
-      parent === undefined && phraseKey
+      given.founding === undefined && parent === undefined && phraseKey
         ? await foundWithPhrase(wanted, {
             ...founder,
             phraseKey,
             level: this.#options.people.firstLevel,
             ...(encryption && { name: "", personName: "" }),
           })
-        : undefined;
+        : given.founding;
     const genesis = founding?.genesis ?? createGenesis({ ...wanted, signer });
     const id = storeIdOf((decodeIntention(genesis.body) as Intention).hash);
     // Other members must not see a draft, so a parent that they have lists it only when it is complete.

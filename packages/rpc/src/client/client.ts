@@ -4,8 +4,15 @@
  */
 import type { MethodInfo, ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import { LatticeError } from "@lattice/model/errors";
-import { DynamicStoreServiceClient, NodeServiceClient, StoreServiceClient } from "@lattice/proto";
-import { checkingRequests, serviceInfoOf, type CallOptions, type Methods } from "@lattice/store/methods";
+import {
+  DynamicStoreService,
+  NodeService,
+  StoreService,
+  type DynamicStoreServiceClient,
+  type NodeServiceClient,
+  type StoreServiceClient,
+} from "@lattice/proto";
+import { checkingRequests, type CallOptions, type Methods } from "@lattice/store/methods";
 
 export interface LatticeClient extends AsyncDisposable {
   readonly node: Methods<NodeServiceClient>;
@@ -42,9 +49,9 @@ export function clientOf(caller: Caller): LatticeClient {
     await caller.close();
   };
   return {
-    node: methodsOf(serviceInfoOf(NodeServiceClient)),
-    store: methodsOf(serviceInfoOf(StoreServiceClient)),
-    dynamic: methodsOf(serviceInfoOf(DynamicStoreServiceClient)),
+    node: methodsOf(NodeService),
+    store: methodsOf(StoreService),
+    dynamic: methodsOf(DynamicStoreService),
     close,
     [Symbol.asyncDispose]: close,
   };

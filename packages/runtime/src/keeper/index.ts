@@ -3,6 +3,6 @@ export type { AccountFigures, BackupReport, TeamProblem } from "@lattice/keeper"
 export { reachKeeper } from "./keeper-control.ts";
 export type { KeeperOperations } from "./keeper-operations.ts";
 export { keeperTeams, type KeptTeam } from "./keeper-teams.ts";
-export { keeperToken, type KeeperTokenOptions } from "./keeper-token.ts";
+export { keeperAddress, keeperToken, type KeeperTokenOptions } from "./keeper-token.ts";
 export { openKeeper, type OpenKeeperOptions, type RunningKeeper } from "./open-keeper.ts";
 export { verifyKeeper } from "./verify-keeper.ts";

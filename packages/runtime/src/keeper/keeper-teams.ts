@@ -11,8 +11,10 @@ export interface KeptTeam {
   /** When it was last open. */
   readonly activeMs: number;
   readonly isOpen: boolean;
-  /** When it removed the keeper or was destroyed. It is dropped 30 days later. */
+  /** When it removed the keeper, was destroyed, or lost its last host. It is dropped 30 days later. */
   readonly releasedMs: number | undefined;
+  /** Set if it is the account of a person in one of this customer's teams. */
+  readonly isGuest?: true;
 }
 
 /** Lists the teams in a keeper's directory, and those whose records are unusable. The keeper may run meanwhile. */
@@ -22,8 +24,12 @@ export function keeperTeams(dataDirectory: string): { teams: KeptTeam[]; warning
   const records = readRecords(dataDirectory, (id, why) =>
     warnings.push(`the record of team ${id} is unusable: ${why}`),
   );
-  const teams = records.map(({ id, grant: { account }, stores, bytes, activeMs, isOpen, releasedMs }) => {
-    return { id, account, storeCount: stores.length, bytes, activeMs, isOpen, releasedMs };
+  const teams = records.map(({ id, grant: { account }, stores, bytes, activeMs, isOpen, ...rest }) => {
+    const [releasedMs, guest] = [
+      rest.releasedMs ?? rest.hostlessMs,
+      rest.isGuest === true && { isGuest: true as const },
+    ];
+    return { id, account, storeCount: stores.length, bytes, activeMs, isOpen, releasedMs, ...guest };
   });
   return { teams, warnings };
 }

@@ -40,6 +40,11 @@ export function keeperToken(options: KeeperTokenOptions): string {
   return makeToken(address, { grant, tokenKey: signerFromSeed(seed) });
 }
 
+/** Returns a text that says only where a keeper is, for a recovery. It grants nothing. */
+export function keeperAddress(dataDirectory: string): string {
+  return makeToken(readAddress(dataDirectory));
+}
+
 export function assertAccountName(account: string): void {
   if (!/^[^\p{Cc}]{1,64}$/u.test(account))
     throw new LatticeError("invalid-argument", "an account needs a name of 1 to 64 characters, in one line");

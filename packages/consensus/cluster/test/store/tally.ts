@@ -2,6 +2,7 @@
 import { LatticeError } from "@lattice/model";
 import { NodeServiceClient, daemon } from "@lattice/proto";
 import { defineStore, Refusal, type StoreType } from "@lattice/store";
+import { otherQueries } from "./other-methods.ts";
 
 const DECODER = new TextDecoder();
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -41,23 +42,13 @@ export const tally: StoreType = defineStore({
   },
   queries: {
     getStatus: ({ read }) => ({ storeCount: read.table("numbers").count() }),
-    listTypes: () => ({}),
-    newPhrase: () => ({}),
-    replacePhrase: () => ({}),
-    createPerson: () => ({}),
-    renamePerson: () => ({}),
-    webLink: () => ({}),
-    connectPeer: () => ({}),
-    pairDevice: () => ({}),
-    listDevices: () => ({}),
-    removeDevice: () => ({}),
-    attention: () => ({}),
-    clusterStatus: () => ({}),
-    searchCluster: () => ({}),
-    getClusterKey: () => ({}),
+    ...otherQueries,
   },
   streams: {
     async *events() {
+      yield await Promise.resolve({});
+    },
+    async *joinTeam() {
       yield await Promise.resolve({});
     },
     async *join() {

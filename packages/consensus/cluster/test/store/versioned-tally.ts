@@ -5,6 +5,7 @@
  */
 import { daemon, NodeServiceClient } from "@lattice/proto";
 import { defineStore, type StateReader, type StateTx, type StoreType } from "@lattice/store";
+import { otherQueries } from "./other-methods.ts";
 
 const DECODER = new TextDecoder();
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -40,23 +41,13 @@ export function tallyOf(schema: 1 | 2, { layout = 1, isIndexed = false }: TallyO
     },
     queries: {
       getStatus: ({ read }) => ({ name: String(numberOf(read, "a", isIndexed ? "copies" : "numbers")) }),
-      listTypes: () => ({}),
-      webLink: () => ({}),
-      connectPeer: () => ({}),
-      pairDevice: () => ({}),
-      listDevices: () => ({}),
-      removeDevice: () => ({}),
-      attention: () => ({}),
-      clusterStatus: () => ({}),
-      searchCluster: () => ({}),
-      getClusterKey: () => ({}),
-      newPhrase: () => ({}),
-      replacePhrase: () => ({}),
-      createPerson: () => ({}),
-      renamePerson: () => ({}),
+      ...otherQueries,
     },
     streams: {
       async *events() {
+        yield await Promise.resolve({});
+      },
+      async *joinTeam() {
         yield await Promise.resolve({});
       },
       async *join() {

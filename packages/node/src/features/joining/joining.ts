@@ -30,6 +30,7 @@ import {
   type InviteToken,
   type StoreLink,
 } from "@lattice/systemstore";
+import { assertNoAccountLink } from "../account/account-link.ts";
 import { arriveAsPerson } from "./arrive.ts";
 import { askAdmins, type AskOptions, type Contacts } from "./ask-admins.ts";
 import { LACKS_HEADS, ofInvite, ofPhrase } from "./credentials.ts";
@@ -72,6 +73,8 @@ export interface JoinChoices {
   readonly phrase?: string | undefined;
   /** With a phrase: accepts a member that lacks changes which the link knows. */
   readonly force?: boolean | undefined;
+  /** With a link: another device has admitted this node, so it has no earlier writes to wait for. */
+  readonly isNew?: boolean | undefined;
 }
 
 export interface JoinParts {
@@ -98,6 +101,7 @@ interface GivenOptions extends JoinParts {
   readonly sparesInvite: boolean | undefined;
   readonly phrase: string | undefined;
   readonly force: boolean | undefined;
+  readonly isNew: boolean | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -109,6 +113,7 @@ interface Consent extends Pick<JoinGrant, "genesis" | "wasMember" | "inviterAhea
 /** See `Node.join`. */
 export async function* joinStore(text: string, given: GivenOptions): AsyncIterable<JoinStep> {
   const { self, clock, catalog, clocks, connector, signal, phrase } = given;
+  assertNoAccountLink(text);
   const token = decodeStoreLink(text) ?? assertCanRedeem(text, { self, nowMs: clock.now() });
   const options = { ...given, newcomer: newcomerFor(token, given) };
   if ("secret" in token && phrase !== undefined)
@@ -268,7 +273,7 @@ async function byLink(link: StoreLink & { genesisHash: Hash }, options: JoinOpti
   const contact = await followLink(link, { ...options, dialler });
   for (const { peer, addresses } of members)
     book.learn(peer, addresses, { reporter: options.self, scope: "machine" });
-  return { genesis, contact: contact.peer, wasMember: true };
+  return { genesis, contact: contact.peer, wasMember: options.isNew !== true };
 }
 
 /** Creates the store if necessary. If an earlier attempt has left it without members, the new contact takes over. */

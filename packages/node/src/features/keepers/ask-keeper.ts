@@ -1,6 +1,6 @@
 /** Finds the keeper that an admin has chosen, and asks it to take a root store (keepers.md). */
 import type { Store } from "@lattice/kernel";
-import { isErrorCode, LatticeError, reason, withTimeout, type Clock } from "@lattice/model";
+import { coded, isErrorCode, LatticeError, reason, withTimeout, type Clock, type Hash } from "@lattice/model";
 import { attemptsText, parseAnnounced, UnreachableError, type Channel, type Transport } from "@lattice/net";
 import { keepers, sync } from "@lattice/proto";
 import { DIAL_WAIT_MS, KEEPER_PORT } from "../../limits.ts";
@@ -18,6 +18,8 @@ export interface KeeperChoice {
   readonly address?: string | undefined;
   /** From the operator. Without it, this node must be on the keeper's allow list. */
   readonly token?: string | undefined;
+  /** For an account without a token: the genesis hash of a team that this keeper holds. */
+  readonly host?: Hash | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -55,12 +57,17 @@ export async function askKeeper(
   choice: KeeperChoice,
   ports: AskPorts,
 ): Promise<NamedKeeper & { readonly token: string }> {
-  const { grant = NOTHING, signature = NOTHING, addresses, ...given } = parseKeeperChoice(choice);
-  const identity = given.identity ?? (await identify(addresses, choice, ports));
+  const { grant = NOTHING, signature = NOTHING, addresses, identity } = await findKeeper(choice, ports);
   const channel = await dial({ identity, addresses }, choice, ports);
   try {
     const { intention, signature: genesisSignature } = root.history.genesis;
-    const request = { genesisBody: intention.body, genesisSignature, grant, signature };
+    const request = {
+      genesisBody: intention.body,
+      genesisSignature,
+      grant,
+      signature,
+      ...(choice.host && { host: choice.host }),
+    };
     await channel.send(keepers.KeepRequest.toBinary(request));
     const { reply } = (await readFirst(channel, sync.Reply, ports.clock)).first;
     if (reply.oneofKind !== "accepted") throw refusal(reply.oneofKind && reply.refused);
@@ -76,13 +83,22 @@ export async function askKeeper(
   }
 }
 
-async function identify(
-  addresses: readonly string[],
-  { signal }: KeeperChoice,
-  { transport: { traversal } }: AskPorts,
-): Promise<NamedKeeper["identity"]> {
-  if (traversal !== undefined) return (await traversal.identify(addresses, signal).catch(unreachable)).peer;
-  throw new LatticeError("invalid-argument", "this device needs the keeper's token, not only its address");
+/** Dials the keeper if no token says who it is. */
+export async function findKeeper(
+  choice: KeeperChoice,
+  { transport }: AskPorts,
+): Promise<Partial<KeeperToken> & NamedKeeper> {
+  const given = parseKeeperChoice(choice);
+  if (given.identity !== undefined) return { ...given, identity: given.identity };
+  if (transport.identify === undefined)
+    throw new LatticeError("invalid-argument", "this device needs the keeper's token, not only its address");
+  const { peer } = await transport.identify(given.addresses, choice.signal).catch(unreachable);
+  return { ...given, identity: peer };
+}
+
+/** Returns a token that only says where a keeper is. */
+export function addressOf({ identity, addresses }: NamedKeeper): string {
+  return encodeKeeperToken({ identity, addresses: [...addresses], grant: NOTHING, signature: NOTHING });
 }
 
 function dial(
@@ -99,9 +115,8 @@ function dial(
 function unreachable(cause: unknown): never {
   const why =
     cause instanceof UnreachableError ? attemptsText(cause.attempts) : LatticeError.from(cause).message;
-  throw new LatticeError("unavailable", reason`cannot reach the keeper: ${why}; check that it runs there`, {
-    cause,
-  });
+  const text = reason`cannot reach the keeper: ${why}; check that it runs there`;
+  throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text), { cause });
 }
 
 function refusal({ code = "", message = "" }: Partial<sync.Refused> = {}): LatticeError {

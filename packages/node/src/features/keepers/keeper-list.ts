@@ -1,7 +1,7 @@
 /** The keepers that the log of an encrypted root names (encryption.md §6). */
 import type { Store } from "@lattice/kernel";
 import { isByAdmin, keySourceOf, type KeySource } from "@lattice/kernel/internal";
-import { bytesFromKey, bytesKey, isIdentityKey, type PubKey } from "@lattice/model";
+import { bytesFromKey, bytesKey, isIdentityKey, type IntentionId, type PubKey } from "@lattice/model";
 import { keepers, weaver } from "@lattice/proto";
 import { ADDRESS_CHARS_MAX } from "@lattice/sync";
 import { TOKEN_ADDRESSES_MAX } from "@lattice/systemstore";
@@ -21,6 +21,7 @@ interface Read {
   /** True if one of its ops counts, and otherwise the author of the last. */
   readonly ever: ReadonlyMap<string, true | PubKey>;
   readonly present: readonly NamedKeeper[];
+  readonly changeId?: IntentionId | undefined;
 }
 
 export class KeeperList {
@@ -38,6 +39,11 @@ export class KeeperList {
   /** The same array until the system ops change. An identity that has a role is a member instead. */
   present(): readonly NamedKeeper[] {
     return this.#catchUp().present;
+  }
+
+  /** The id of the last op that counts. */
+  changeId(): IntentionId | undefined {
+    return this.#catchUp().changeId;
   }
 
   /** For each identity, the last op of an admin decides. */
@@ -75,6 +81,7 @@ export class KeeperList {
     if (version !== undefined && version === this.#read?.version) return this.#read;
     const { system, roster } = this.#root;
     const [named, ever] = [new Map<string, NamedKeeper>(), new Map<string, true | PubKey>()];
+    let changeId: IntentionId | undefined;
     for (const at of system.ops()) {
       if (at.op.op.oneofKind !== undefined) continue;
       if (!this.#decoded.has(bytesKey(at.id))) this.#decoded.set(bytesKey(at.id), changeIn(at.op));
@@ -82,11 +89,12 @@ export class KeeperList {
       if (change === undefined) continue;
       const [name, counts] = [bytesKey(change.identity), isByAdmin(this.#root, at)];
       ever.set(name, counts || ever.get(name) === true || (at.author.slice() as PubKey));
+      if (counts) changeId = at.id.slice() as IntentionId;
       if (counts && change.isPresent) named.set(name, change);
       else if (counts) named.delete(name);
     }
     const present = [...named.values()].filter(({ identity }) => !roster.can(identity, "read"));
-    return (this.#read = { version, named, ever, present: present.slice(0, KEEPERS_MAX) });
+    return (this.#read = { version, named, ever, changeId, present: present.slice(0, KEEPERS_MAX) });
   }
 }
 

@@ -13,6 +13,7 @@ import {
   reason,
   withOutcome,
   withTimeout,
+  type IntentionId,
   type PubKey,
   type Reason,
 } from "@lattice/model";
@@ -60,6 +61,12 @@ export class Keepers implements NodeFeature {
 
   identitiesOf(store: Store): PubKey[] {
     return this.#present(this.#of(store)).map(({ identity }) => identity);
+  }
+
+  /** The present keepers of a root, and the id of the op that has last changed them. */
+  listOf(root: Store): { present: readonly NamedKeeper[]; changeId: IntentionId | undefined } {
+    const kept = this.#kept.get(root);
+    return { present: this.#present(kept), changeId: kept?.list.changeId() };
   }
 
   /** The former keepers of a root that have not heard of that yet; see `Partings`. Empty for a child. */
@@ -136,7 +143,7 @@ export class Keepers implements NodeFeature {
         "failed-precondition",
         `a store can have ${KEEPERS_MAX} keepers: remove one first`,
       );
-    await this.renewals.remember(root, identity, keeper.token);
+    if (choice.host === undefined) await this.renewals.remember(root, identity, keeper.token);
     if (known?.addresses.join() !== addresses.join())
       await root.submitNote(keeperOp({ ...keeper, isPresent: true }));
     return identity;

@@ -3,6 +3,7 @@
  *
  * The stores are drafts until the keeper has accepted the token and the root names it. So a refusal or a crash leaves nothing.
  */
+import type { Store } from "@lattice/kernel";
 import type { Features } from "../../feature.ts";
 import type { Entry, StoreCatalog } from "../../stores/store-catalog.ts";
 import type { NewStore } from "../../stores/new-store.ts";
@@ -19,7 +20,9 @@ export interface TeamFounderOptions {
 
 export interface NewTeam extends Pick<NewStore, "name" | "type"> {
   readonly child: Pick<NewStore, "name" | "type" | "windowMs">;
-  readonly keeper: KeeperChoice;
+  readonly keeper: KeeperChoice | undefined;
+  /** Is called last, while the team is still a draft. */
+  readonly onDrafted?: (root: Store) => Promise<void>;
 }
 
 export class TeamFounder {
@@ -32,15 +35,16 @@ export class TeamFounder {
   }
 
   /** Resolves with the root. If the first sync fails, it continues in the background. */
-  async create({ name, type, child, keeper }: NewTeam): Promise<Entry> {
+  async create({ name, type, child, keeper, onDrafted }: NewTeam): Promise<Entry> {
     const { catalog, features, factory } = this.#options;
-    this.#keepers.check(keeper);
+    if (keeper !== undefined) this.#keepers.check(keeper);
     const root = await factory.draft(async (create) => {
       const made = (await create({ name, type, parent: undefined, isEncrypted: true })).store!;
       await features.emit("onCreated", made);
       await features.emit("onCreated", (await create({ ...child, parent: made })).store!);
-      await this.#keepers.name(made, keeper);
-      keeper.signal?.throwIfAborted();
+      if (keeper !== undefined) await this.#keepers.name(made, keeper);
+      keeper?.signal?.throwIfAborted();
+      await onDrafted?.(made);
       return made;
     });
     await features.emit("onStoresChanged");

@@ -1,6 +1,6 @@
 /** Chooses the key for a change of roles. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, LatticeError, type Clock } from "@lattice/model";
+import { coded, equalBytes, LatticeError, type Clock } from "@lattice/model";
 import { keyActor, ownActor, type Actor } from "./actor.ts";
 import { recoveryKeysOf } from "./boxes.ts";
 import { loadPhraseCode } from "./load-phrase-code.ts";
@@ -17,5 +17,8 @@ export async function actorOf(root: Store, phrase: string | undefined, clock: Cl
     const signer = code.openBox(keys, sealed, root.genesisHash);
     if (signer !== undefined && equalBytes(signer.publicKey, key)) return keyActor(root, signer, clock);
   }
-  throw new LatticeError("permission-denied", "this is not the recovery phrase of this node's person");
+  throw new LatticeError(
+    "permission-denied",
+    coded("phrase-wrong", {}, "this is not the recovery phrase of this node's person"),
+  );
 }

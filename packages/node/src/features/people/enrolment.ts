@@ -28,28 +28,37 @@ export interface Seat {
 
 const NOTHING = new Uint8Array(0);
 
-/** Lets a new recovery key sign the genesis of a root store. `admit` must be called once that store is open. */
+/** The genesis of a root store that a recovery key has signed. `admit` must be called once that store is open. */
+export interface Founding {
+  readonly genesis: Offered;
+  readonly admit: (root: Store) => Promise<unknown>;
+}
+
+type Founder = Newcomer & { readonly phraseKey: Uint8Array; readonly level: number };
+
 export async function foundWithPhrase(
   wanted: Omit<NewGenesis, "signer">,
-  {
-    signer,
-    name,
-    personName,
-    phraseKey,
-    level,
-  }: Newcomer & { readonly phraseKey: Uint8Array; readonly level: number },
-): Promise<{ genesis: Offered; admit: (root: Store) => Promise<unknown> }> {
-  const recovery = (await loadPhraseCode()).newRecoveryKey(phraseKey, wanted.random);
+  founder: Founder,
+): Promise<Founding> {
+  const recovery = (await loadPhraseCode()).newRecoveryKey(founder.phraseKey, wanted.random);
   const genesis = createGenesis({ ...wanted, signer: recovery.signer, isByRecoveryKey: true });
-  const seat = { genesisHash: genesis.hash, person: recovery.signer.publicKey, role: Role.OWNER };
-  const steps = [
+  const steps = foundingSteps(genesis.hash, recovery, founder);
+  // The steps follow the genesis, whose time is one that other members accept.
+  return { genesis, admit: (root) => keyActor(root, recovery.signer, { now: () => 0 }).write(steps) };
+}
+
+export function foundingSteps(
+  genesisHash: Hash,
+  recovery: ReturnType<PhraseCode["newRecoveryKey"]>,
+  { signer, name, personName, phraseKey, level }: Founder,
+): Step[] {
+  const seat = { genesisHash, person: recovery.signer.publicKey, role: Role.OWNER };
+  return [
     ...agreementOps({ level }).map((op) => ({ op })),
     recoveryAdmission(recovery, seat, phraseKey),
     admission(signer, seat, { name }),
     ...naming(personName),
   ];
-  // The steps follow the genesis, whose time is one that other members accept.
-  return { genesis, admit: (root) => keyActor(root, recovery.signer, { now: () => 0 }).write(steps) };
 }
 
 export function recoveryAdmission(

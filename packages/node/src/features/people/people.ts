@@ -49,6 +49,7 @@ export interface PeopleOptions {
   readonly catalog: StoreCatalog;
   readonly admissions: Admissions;
   readonly upgrades: Upgrades;
+  readonly account: { readonly exists: boolean };
   /** See `NodeOptions`. */
   readonly firstLevel?: number | undefined;
 }
@@ -98,6 +99,7 @@ export class People implements NodeFeature {
   async create({ phrase, name, force }: NewPerson): Promise<Store[]> {
     if (name) checkName(name, "person");
     const { publicKey } = (await loadPhraseCode()).keysOfPhrase(phrase);
+    this.assertMayUse(publicKey);
     if (force !== true && !equalBytes(this.#phraseKey ?? publicKey, publicKey))
       throw new LatticeError(
         "failed-precondition",
@@ -110,9 +112,18 @@ export class People implements NodeFeature {
     return covered;
   }
 
+  /** An account follows from its phrase, so the node cannot have another one. */
+  assertMayUse(phraseKey: Uint8Array): void {
+    if (this.#options.account.exists && !equalBytes(this.#phraseKey ?? phraseKey, phraseKey))
+      throw new LatticeError(
+        "failed-precondition",
+        reason`the phrase of an account cannot be replaced: ${advice("delete-account", "delete the account")}, and make a new one`,
+      );
+  }
+
   /** Like `useName`, this changes no store. */
-  usePhrase(phraseKey: Uint8Array): Promise<void> {
-    return this.#options.inventory.putSetting("phrase-key", toHex(phraseKey));
+  usePhrase(phraseKey: Uint8Array | undefined): Promise<void> {
+    return this.#options.inventory.putSetting("phrase-key", phraseKey ? toHex(phraseKey) : "");
   }
 
   useName(name: string): Promise<void> {
@@ -295,6 +306,6 @@ export class People implements NodeFeature {
 
   get #phraseKey(): Uint8Array | undefined {
     const hex = this.#options.inventory.setting("phrase-key");
-    return hex === undefined ? undefined : fromHex(hex);
+    return hex ? fromHex(hex) : undefined;
   }
 }

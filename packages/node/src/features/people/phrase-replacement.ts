@@ -41,6 +41,7 @@ export class PhraseReplacement {
       code.keysOfPhrase(phrase),
       oldPhrase && code.keysOfPhrase(oldPhrase),
     ];
+    people.assertMayUse(phraseKey);
     const roots = people.roots();
     if (old && !roots.some((root) => isCovered(root, old.publicKey)))
       throw new LatticeError("permission-denied", "the old phrase covers none of this node's stores");

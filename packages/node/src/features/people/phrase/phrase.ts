@@ -3,6 +3,7 @@
  */
 import { deriveKeyPair, open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import {
+  coded,
   concatBytes,
   LatticeError,
   nearest,
@@ -28,8 +29,12 @@ export function newPhrase(random: Random): string {
   return entropyToMnemonic(random.bytes(ENTROPY_BYTES), wordlist);
 }
 
-/** Ignores case, numbering and punctuation. The first four letters of a word are enough. Throws `invalid-argument`. */
 export function keysOfPhrase(text: string): KeyPair {
+  return deriveKeyPair(secretOfPhrase(text));
+}
+
+/** Ignores case, numbering and punctuation. The first four letters of a word are enough. Throws `invalid-argument`. */
+export function secretOfPhrase(text: string): Uint8Array {
   const typed =
     text
       .normalize("NFKC")
@@ -48,15 +53,15 @@ export function keysOfPhrase(text: string): KeyPair {
   }
   if (!validateMnemonic(words.join(" "), wordlist))
     throw invalid("the phrase is invalid: check each word, and their order");
-  return deriveKeyPair(sha256Parts(KEY_CONTEXT, mnemonicToEntropy(words.join(" "), wordlist)));
+  return sha256Parts(KEY_CONTEXT, mnemonicToEntropy(words.join(" "), wordlist));
 }
 
 /** Makes a recovery key, and a function that seals its seed once the store has a genesis. */
 export function newRecoveryKey(
   phraseKey: Uint8Array,
   random: Random,
+  seed: Uint8Array = random.bytes(SEED_BYTES),
 ): { signer: Signer; seal: (genesisHash: Hash) => Uint8Array } {
-  const seed = random.bytes(SEED_BYTES);
   return {
     signer: signerFromSeed(seed),
     seal: (genesisHash) =>
@@ -88,5 +93,5 @@ function guessWord(words: readonly string[], at: number): string | undefined {
 }
 
 function invalid(message: string): LatticeError {
-  return new LatticeError("invalid-argument", message);
+  return new LatticeError("invalid-argument", coded("phrase-invalid", {}, message));
 }

@@ -31,7 +31,6 @@ import type { RevokeDeviceRequest } from "./daemon.ts";
 import type { RevokeRequest } from "./daemon.ts";
 import type { RoleReply } from "./daemon.ts";
 import type { RoleRequest } from "./daemon.ts";
-import type { InviteReply } from "./daemon.ts";
 import type { InviteRequest } from "./daemon.ts";
 import type { WaitReply } from "./daemon.ts";
 import type { WaitRequest } from "./daemon.ts";
@@ -99,7 +98,6 @@ import type { StoreStatus } from "./daemon.ts";
 import type { StoreRequest } from "./daemon.ts";
 import type { ListStoresReply } from "./daemon.ts";
 import type { ListStoresRequest } from "./daemon.ts";
-import type { Store } from "./daemon.ts";
 import type { CreateStoreRequest } from "./daemon.ts";
 import type { RpcTransport } from "@protobuf-ts/runtime-rpc";
 import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
@@ -120,13 +118,29 @@ import type { WebLinkReply } from "./daemon.ts";
 import type { WebLinkRequest } from "./daemon.ts";
 import type { ConnectPeerReply } from "./daemon.ts";
 import type { ConnectPeerRequest } from "./daemon.ts";
-import type { JoinProgress } from "./daemon.ts";
-import type { JoinStoreRequest } from "./daemon.ts";
 import type { NodeEvent } from "./daemon.ts";
 import type { EventsRequest } from "./daemon.ts";
-import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
 import type { ListTypesReply } from "./daemon.ts";
 import type { ListTypesRequest } from "./daemon.ts";
+import type { RemoveFromAccountReply } from "./daemon.ts";
+import type { RemoveFromAccountRequest } from "./daemon.ts";
+import type { RecoverAccountReply } from "./daemon.ts";
+import type { RecoverAccountRequest } from "./daemon.ts";
+import type { LinkedDevice } from "./daemon.ts";
+import type { AccountLinkRequest } from "./daemon.ts";
+import type { InviteReply } from "./daemon.ts";
+import type { LinkDeviceRequest } from "./daemon.ts";
+import type { SaveAccountRequest } from "./daemon.ts";
+import type { ConfirmPhraseRequest } from "./daemon.ts";
+import type { Account } from "./daemon.ts";
+import type { GetAccountRequest } from "./daemon.ts";
+import type { PartingReply } from "./daemon.ts";
+import type { PartingRequest } from "./daemon.ts";
+import type { JoinProgress } from "./daemon.ts";
+import type { JoinStoreRequest } from "./daemon.ts";
+import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
+import type { Store } from "./daemon.ts";
+import type { CreateTeamRequest } from "./daemon.ts";
 import type { RenamePersonRequest } from "./daemon.ts";
 import type { ReplacePhraseReply } from "./daemon.ts";
 import type { ReplacePhraseRequest } from "./daemon.ts";
@@ -175,6 +189,64 @@ export interface INodeServiceClient {
      * @generated from protobuf rpc: RenamePerson
      */
     renamePerson(input: RenamePersonRequest, options?: RpcOptions): UnaryCall<RenamePersonRequest, Person>;
+    /**
+     * This, JoinTeam, ShowPhrase and SaveAccount create the account if there is none.
+     *
+     * @generated from protobuf rpc: CreateTeam
+     */
+    createTeam(input: CreateTeamRequest, options?: RpcOptions): UnaryCall<CreateTeamRequest, Store>;
+    /**
+     * @generated from protobuf rpc: JoinTeam
+     */
+    joinTeam(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress>;
+    /**
+     * @generated from protobuf rpc: LeaveTeam
+     */
+    leaveTeam(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply>;
+    /**
+     * @generated from protobuf rpc: DestroyTeam
+     */
+    destroyTeam(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply>;
+    /**
+     * @generated from protobuf rpc: GetAccount
+     */
+    getAccount(input: GetAccountRequest, options?: RpcOptions): UnaryCall<GetAccountRequest, Account>;
+    /**
+     * @generated from protobuf rpc: ShowPhrase
+     */
+    showPhrase(input: NewPhraseRequest, options?: RpcOptions): UnaryCall<NewPhraseRequest, NewPhraseReply>;
+    /**
+     * @generated from protobuf rpc: ConfirmPhrase
+     */
+    confirmPhrase(input: ConfirmPhraseRequest, options?: RpcOptions): UnaryCall<ConfirmPhraseRequest, Account>;
+    /**
+     * @generated from protobuf rpc: SaveAccount
+     */
+    saveAccount(input: SaveAccountRequest, options?: RpcOptions): UnaryCall<SaveAccountRequest, Account>;
+    /**
+     * @generated from protobuf rpc: LinkDevice
+     */
+    linkDevice(input: LinkDeviceRequest, options?: RpcOptions): UnaryCall<LinkDeviceRequest, InviteReply>;
+    /**
+     * @generated from protobuf rpc: AwaitLink
+     */
+    awaitLink(input: AccountLinkRequest, options?: RpcOptions): UnaryCall<AccountLinkRequest, LinkedDevice>;
+    /**
+     * @generated from protobuf rpc: JoinAccount
+     */
+    joinAccount(input: AccountLinkRequest, options?: RpcOptions): UnaryCall<AccountLinkRequest, LinkedDevice>;
+    /**
+     * @generated from protobuf rpc: RecoverAccount
+     */
+    recoverAccount(input: RecoverAccountRequest, options?: RpcOptions): UnaryCall<RecoverAccountRequest, RecoverAccountReply>;
+    /**
+     * @generated from protobuf rpc: RemoveFromAccount
+     */
+    removeFromAccount(input: RemoveFromAccountRequest, options?: RpcOptions): UnaryCall<RemoveFromAccountRequest, RemoveFromAccountReply>;
+    /**
+     * @generated from protobuf rpc: DeleteAccount
+     */
+    deleteAccount(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply>;
     /**
      * @generated from protobuf rpc: ListTypes
      */
@@ -283,66 +355,166 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
         return stackIntercept<RenamePersonRequest, Person>("unary", this._transport, method, opt, input);
     }
     /**
+     * This, JoinTeam, ShowPhrase and SaveAccount create the account if there is none.
+     *
+     * @generated from protobuf rpc: CreateTeam
+     */
+    createTeam(input: CreateTeamRequest, options?: RpcOptions): UnaryCall<CreateTeamRequest, Store> {
+        const method = this.methods[7], opt = this._transport.mergeOptions(options);
+        return stackIntercept<CreateTeamRequest, Store>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: JoinTeam
+     */
+    joinTeam(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress> {
+        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        return stackIntercept<JoinStoreRequest, JoinProgress>("serverStreaming", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: LeaveTeam
+     */
+    leaveTeam(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply> {
+        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        return stackIntercept<PartingRequest, PartingReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: DestroyTeam
+     */
+    destroyTeam(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply> {
+        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        return stackIntercept<PartingRequest, PartingReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: GetAccount
+     */
+    getAccount(input: GetAccountRequest, options?: RpcOptions): UnaryCall<GetAccountRequest, Account> {
+        const method = this.methods[11], opt = this._transport.mergeOptions(options);
+        return stackIntercept<GetAccountRequest, Account>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: ShowPhrase
+     */
+    showPhrase(input: NewPhraseRequest, options?: RpcOptions): UnaryCall<NewPhraseRequest, NewPhraseReply> {
+        const method = this.methods[12], opt = this._transport.mergeOptions(options);
+        return stackIntercept<NewPhraseRequest, NewPhraseReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: ConfirmPhrase
+     */
+    confirmPhrase(input: ConfirmPhraseRequest, options?: RpcOptions): UnaryCall<ConfirmPhraseRequest, Account> {
+        const method = this.methods[13], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ConfirmPhraseRequest, Account>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: SaveAccount
+     */
+    saveAccount(input: SaveAccountRequest, options?: RpcOptions): UnaryCall<SaveAccountRequest, Account> {
+        const method = this.methods[14], opt = this._transport.mergeOptions(options);
+        return stackIntercept<SaveAccountRequest, Account>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: LinkDevice
+     */
+    linkDevice(input: LinkDeviceRequest, options?: RpcOptions): UnaryCall<LinkDeviceRequest, InviteReply> {
+        const method = this.methods[15], opt = this._transport.mergeOptions(options);
+        return stackIntercept<LinkDeviceRequest, InviteReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: AwaitLink
+     */
+    awaitLink(input: AccountLinkRequest, options?: RpcOptions): UnaryCall<AccountLinkRequest, LinkedDevice> {
+        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        return stackIntercept<AccountLinkRequest, LinkedDevice>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: JoinAccount
+     */
+    joinAccount(input: AccountLinkRequest, options?: RpcOptions): UnaryCall<AccountLinkRequest, LinkedDevice> {
+        const method = this.methods[17], opt = this._transport.mergeOptions(options);
+        return stackIntercept<AccountLinkRequest, LinkedDevice>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: RecoverAccount
+     */
+    recoverAccount(input: RecoverAccountRequest, options?: RpcOptions): UnaryCall<RecoverAccountRequest, RecoverAccountReply> {
+        const method = this.methods[18], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RecoverAccountRequest, RecoverAccountReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: RemoveFromAccount
+     */
+    removeFromAccount(input: RemoveFromAccountRequest, options?: RpcOptions): UnaryCall<RemoveFromAccountRequest, RemoveFromAccountReply> {
+        const method = this.methods[19], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RemoveFromAccountRequest, RemoveFromAccountReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: DeleteAccount
+     */
+    deleteAccount(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply> {
+        const method = this.methods[20], opt = this._transport.mergeOptions(options);
+        return stackIntercept<PartingRequest, PartingReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: ListTypes
      */
     listTypes(input: ListTypesRequest, options?: RpcOptions): UnaryCall<ListTypesRequest, ListTypesReply> {
-        const method = this.methods[7], opt = this._transport.mergeOptions(options);
+        const method = this.methods[21], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListTypesRequest, ListTypesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Events
      */
     events(input: EventsRequest, options?: RpcOptions): ServerStreamingCall<EventsRequest, NodeEvent> {
-        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        const method = this.methods[22], opt = this._transport.mergeOptions(options);
         return stackIntercept<EventsRequest, NodeEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Join
      */
     join(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress> {
-        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        const method = this.methods[23], opt = this._transport.mergeOptions(options);
         return stackIntercept<JoinStoreRequest, JoinProgress>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ConnectPeer
      */
     connectPeer(input: ConnectPeerRequest, options?: RpcOptions): UnaryCall<ConnectPeerRequest, ConnectPeerReply> {
-        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        const method = this.methods[24], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConnectPeerRequest, ConnectPeerReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: WebLink
      */
     webLink(input: WebLinkRequest, options?: RpcOptions): UnaryCall<WebLinkRequest, WebLinkReply> {
-        const method = this.methods[11], opt = this._transport.mergeOptions(options);
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
         return stackIntercept<WebLinkRequest, WebLinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PairDevice
      */
     pairDevice(input: PairDeviceRequest, options?: RpcOptions): UnaryCall<PairDeviceRequest, PairDeviceReply> {
-        const method = this.methods[12], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<PairDeviceRequest, PairDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListDevices
      */
     listDevices(input: ListDevicesRequest, options?: RpcOptions): UnaryCall<ListDevicesRequest, ListDevicesReply> {
-        const method = this.methods[13], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListDevicesRequest, ListDevicesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveDevice
      */
     removeDevice(input: RemoveDeviceRequest, options?: RpcOptions): UnaryCall<RemoveDeviceRequest, RemoveDeviceReply> {
-        const method = this.methods[14], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveDeviceRequest, RemoveDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ClusterStatus
      */
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply> {
-        const method = this.methods[15], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClusterStatusRequest, ClusterStatusReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -351,7 +523,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: SearchCluster
      */
     searchCluster(input: SearchClusterRequest, options?: RpcOptions): UnaryCall<SearchClusterRequest, SearchClusterReply> {
-        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
         return stackIntercept<SearchClusterRequest, SearchClusterReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -360,7 +532,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: GetClusterKey
      */
     getClusterKey(input: GetClusterKeyRequest, options?: RpcOptions): UnaryCall<GetClusterKeyRequest, ClusterKey> {
-        const method = this.methods[17], opt = this._transport.mergeOptions(options);
+        const method = this.methods[31], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetClusterKeyRequest, ClusterKey>("unary", this._transport, method, opt, input);
     }
 }

@@ -184,6 +184,339 @@ export interface RenamePersonRequest {
     name: string;
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.CreateTeamRequest
+ */
+export interface CreateTeamRequest {
+    /**
+     * @generated from protobuf field: string name = 1
+     */
+    name: string;
+    /**
+     * Empty for the default type.
+     *
+     * @generated from protobuf field: string type = 2
+     */
+    type: string;
+    /**
+     * A token, or the address of a keeper that allows this node. Empty for no keeper.
+     *
+     * @generated from protobuf field: string keeper = 3
+     */
+    keeper: string;
+    /**
+     * Absent for 30 days.
+     *
+     * @generated from protobuf field: optional uint64 window_ms = 4
+     */
+    windowMs?: bigint;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.PartingRequest
+ */
+export interface PartingRequest {
+    /**
+     * Its name, or the start of its id. DeleteAccount ignores it.
+     *
+     * @generated from protobuf field: string team = 1
+     */
+    team: string;
+    /**
+     * Leaving and deleting need it, unless it is still on this node.
+     *
+     * @generated from protobuf field: optional string phrase = 2
+     */
+    phrase?: string;
+    /**
+     * Go on even if only another own device may hold something, or if a team is unreachable.
+     *
+     * @generated from protobuf field: bool force = 3
+     */
+    force: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.PartingReply
+ */
+export interface PartingReply {
+    /**
+     * @generated from protobuf field: repeated string warnings = 1
+     */
+    warnings: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.GetAccountRequest
+ */
+export interface GetAccountRequest {
+    /**
+     * First wait up to 5 seconds for the keepers.
+     *
+     * @generated from protobuf field: bool refresh = 1
+     */
+    refresh: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.Account
+ */
+export interface Account {
+    /**
+     * none, active, or ended: it was deleted, or has removed this node.
+     *
+     * @generated from protobuf field: string state = 1
+     */
+    state: string;
+    /**
+     * That of its person.
+     *
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * @generated from protobuf field: bool phrase_saved = 3
+     */
+    phraseSaved: boolean;
+    /**
+     * The phrase and the address of a keeper would bring back all teams as they are now.
+     *
+     * @generated from protobuf field: bool saved = 4
+     */
+    saved: boolean;
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.AccountTeam teams = 5
+     */
+    teams: AccountTeam[];
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.AccountDevice devices = 6
+     */
+    devices: AccountDevice[];
+    /**
+     * @generated from protobuf field: repeated string warnings = 7
+     */
+    warnings: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.AccountTeam
+ */
+export interface AccountTeam {
+    /**
+     * That of its root store.
+     *
+     * @generated from protobuf field: bytes id = 1
+     */
+    id: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * member, missing from this node, or ended: it was destroyed, or has removed this node.
+     *
+     * @generated from protobuf field: string state = 3
+     */
+    state: string;
+    /**
+     * @generated from protobuf field: string role = 4
+     */
+    role: string;
+    /**
+     * @generated from protobuf field: bool saved = 5
+     */
+    saved: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.AccountDevice
+ */
+export interface AccountDevice {
+    /**
+     * @generated from protobuf field: bytes peer = 1
+     */
+    peer: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * @generated from protobuf field: bool self = 3
+     */
+    self: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.ConfirmPhraseRequest
+ */
+export interface ConfirmPhraseRequest {
+    /**
+     * @generated from protobuf field: string phrase = 1
+     */
+    phrase: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.SaveAccountRequest
+ */
+export interface SaveAccountRequest {
+    /**
+     * That of the stores, if they have one and there is no account yet.
+     *
+     * @generated from protobuf field: optional string phrase = 1
+     */
+    phrase?: string;
+    /**
+     * Add a new phrase to stores that have another.
+     *
+     * @generated from protobuf field: bool force = 2
+     */
+    force: boolean;
+    /**
+     * A token for the account itself, so that it needs no team on that keeper.
+     *
+     * @generated from protobuf field: string keeper = 3
+     */
+    keeper: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.LinkDeviceRequest
+ */
+export interface LinkDeviceRequest {
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.AccountLinkRequest
+ */
+export interface AccountLinkRequest {
+    /**
+     * `latticeaccount2…`
+     *
+     * @generated from protobuf field: string link = 1
+     */
+    link: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.LinkedDevice
+ */
+export interface LinkedDevice {
+    /**
+     * @generated from protobuf field: string name = 1
+     */
+    name: string;
+    /**
+     * It is in all teams, and their keepers know that.
+     *
+     * @generated from protobuf field: bool done = 2
+     */
+    done: boolean;
+    /**
+     * @generated from protobuf field: lattice.daemon.v1.Account account = 3
+     */
+    account?: Account;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RecoverAccountRequest
+ */
+export interface RecoverAccountRequest {
+    /**
+     * @generated from protobuf field: string phrase = 1
+     */
+    phrase: string;
+    /**
+     * The address or a token of a keeper that one of the teams is on. A node that has the account needs none.
+     *
+     * @generated from protobuf field: string keeper = 2
+     */
+    keeper: string;
+    /**
+     * Accept a keeper that lacks changes which the account knows.
+     *
+     * @generated from protobuf field: bool force = 3
+     */
+    force: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RecoverAccountReply
+ */
+export interface RecoverAccountReply {
+    /**
+     * @generated from protobuf field: lattice.daemon.v1.Account account = 1
+     */
+    account?: Account;
+    /**
+     * One line for each team that this node could not enter.
+     *
+     * @generated from protobuf field: repeated string failures = 2
+     */
+    failures: string[];
+}
+/**
+ * Its fields are as in RevokeDeviceRequest.
+ *
+ * @generated from protobuf message lattice.daemon.v1.RemoveFromAccountRequest
+ */
+export interface RemoveFromAccountRequest {
+    /**
+     * @generated from protobuf field: string device = 1
+     */
+    device: string;
+    /**
+     * @generated from protobuf field: bool dry_run = 2
+     */
+    dryRun: boolean;
+    /**
+     * @generated from protobuf field: uint64 since_ms = 3
+     */
+    sinceMs: bigint;
+    /**
+     * @generated from protobuf field: bool force = 4
+     */
+    force: boolean;
+    /**
+     * @generated from protobuf field: optional string phrase = 5
+     */
+    phrase?: string;
+    /**
+     * @generated from protobuf field: repeated string keep = 6
+     */
+    keep: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RemoveFromAccountReply
+ */
+export interface RemoveFromAccountReply {
+    /**
+     * The names of the device, and of those that go with it.
+     *
+     * @generated from protobuf field: repeated string devices = 1
+     */
+    devices: string[];
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.TeamRemoval teams = 2
+     */
+    teams: TeamRemoval[];
+    /**
+     * One line for each team that may still have the device. The same request does the rest.
+     *
+     * @generated from protobuf field: repeated string failures = 3
+     */
+    failures: string[];
+    /**
+     * The phrase would end some of the failures.
+     *
+     * @generated from protobuf field: bool needs_phrase = 4
+     */
+    needsPhrase: boolean;
+    /**
+     * @generated from protobuf field: repeated string warnings = 5
+     */
+    warnings: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.TeamRemoval
+ */
+export interface TeamRemoval {
+    /**
+     * @generated from protobuf field: string team = 1
+     */
+    team: string;
+    /**
+     * @generated from protobuf field: lattice.daemon.v1.RoleReply removal = 2
+     */
+    removal?: RoleReply;
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.AttentionRequest
  */
 export interface AttentionRequest {
@@ -1736,6 +2069,18 @@ export interface Store {
      * @generated from protobuf field: optional bool encrypted = 10
      */
     encrypted?: boolean;
+    /**
+     * For the root of a team: the child with its data. Calls about data go there if they give the team's name, and not its id.
+     *
+     * @generated from protobuf field: optional bytes data_id = 11
+     */
+    dataId?: Uint8Array;
+    /**
+     * Set for the stores of this node's account.
+     *
+     * @generated from protobuf field: optional bool of_account = 12
+     */
+    ofAccount?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListStoresRequest
@@ -4169,6 +4514,12 @@ export interface AddKeeperReply {
      * @generated from protobuf field: string name = 2
      */
     name: string;
+    /**
+     * Set if a recovery of the store needs a link that was not saved, or is out of date.
+     *
+     * @generated from protobuf field: optional string reminder = 3
+     */
+    reminder?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RemoveKeeperRequest
@@ -4209,6 +4560,12 @@ export interface RemoveKeeperReply {
      * @generated from protobuf field: bool told = 3
      */
     told: boolean;
+    /**
+     * As in AddKeeperReply.
+     *
+     * @generated from protobuf field: optional string reminder = 4
+     */
+    reminder?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListKeepersReply
@@ -4751,6 +5108,242 @@ class RenamePersonRequest$Type extends MessageType<RenamePersonRequest> {
  * @generated MessageType for protobuf message lattice.daemon.v1.RenamePersonRequest
  */
 export const RenamePersonRequest = /* @__PURE__ */ new RenamePersonRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class CreateTeamRequest$Type extends MessageType<CreateTeamRequest> {
+    constructor() {
+        super("lattice.daemon.v1.CreateTeamRequest", [
+            { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "type", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "keeper", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.CreateTeamRequest
+ */
+export const CreateTeamRequest = /* @__PURE__ */ new CreateTeamRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PartingRequest$Type extends MessageType<PartingRequest> {
+    constructor() {
+        super("lattice.daemon.v1.PartingRequest", [
+            { no: 1, name: "team", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PartingRequest
+ */
+export const PartingRequest = /* @__PURE__ */ new PartingRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PartingReply$Type extends MessageType<PartingReply> {
+    constructor() {
+        super("lattice.daemon.v1.PartingReply", [
+            { no: 1, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.PartingReply
+ */
+export const PartingReply = /* @__PURE__ */ new PartingReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class GetAccountRequest$Type extends MessageType<GetAccountRequest> {
+    constructor() {
+        super("lattice.daemon.v1.GetAccountRequest", [
+            { no: 1, name: "refresh", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.GetAccountRequest
+ */
+export const GetAccountRequest = /* @__PURE__ */ new GetAccountRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Account$Type extends MessageType<Account> {
+    constructor() {
+        super("lattice.daemon.v1.Account", [
+            { no: 1, name: "state", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "phrase_saved", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "saved", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "teams", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AccountTeam },
+            { no: 6, name: "devices", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AccountDevice },
+            { no: 7, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.Account
+ */
+export const Account = /* @__PURE__ */ new Account$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AccountTeam$Type extends MessageType<AccountTeam> {
+    constructor() {
+        super("lattice.daemon.v1.AccountTeam", [
+            { no: 1, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "state", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "saved", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AccountTeam
+ */
+export const AccountTeam = /* @__PURE__ */ new AccountTeam$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AccountDevice$Type extends MessageType<AccountDevice> {
+    constructor() {
+        super("lattice.daemon.v1.AccountDevice", [
+            { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "self", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AccountDevice
+ */
+export const AccountDevice = /* @__PURE__ */ new AccountDevice$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ConfirmPhraseRequest$Type extends MessageType<ConfirmPhraseRequest> {
+    constructor() {
+        super("lattice.daemon.v1.ConfirmPhraseRequest", [
+            { no: 1, name: "phrase", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ConfirmPhraseRequest
+ */
+export const ConfirmPhraseRequest = /* @__PURE__ */ new ConfirmPhraseRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SaveAccountRequest$Type extends MessageType<SaveAccountRequest> {
+    constructor() {
+        super("lattice.daemon.v1.SaveAccountRequest", [
+            { no: 1, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 3, name: "keeper", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.SaveAccountRequest
+ */
+export const SaveAccountRequest = /* @__PURE__ */ new SaveAccountRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class LinkDeviceRequest$Type extends MessageType<LinkDeviceRequest> {
+    constructor() {
+        super("lattice.daemon.v1.LinkDeviceRequest", []);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.LinkDeviceRequest
+ */
+export const LinkDeviceRequest = /* @__PURE__ */ new LinkDeviceRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AccountLinkRequest$Type extends MessageType<AccountLinkRequest> {
+    constructor() {
+        super("lattice.daemon.v1.AccountLinkRequest", [
+            { no: 1, name: "link", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.AccountLinkRequest
+ */
+export const AccountLinkRequest = /* @__PURE__ */ new AccountLinkRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class LinkedDevice$Type extends MessageType<LinkedDevice> {
+    constructor() {
+        super("lattice.daemon.v1.LinkedDevice", [
+            { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "done", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 3, name: "account", kind: "message", T: () => Account }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.LinkedDevice
+ */
+export const LinkedDevice = /* @__PURE__ */ new LinkedDevice$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RecoverAccountRequest$Type extends MessageType<RecoverAccountRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RecoverAccountRequest", [
+            { no: 1, name: "phrase", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "keeper", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RecoverAccountRequest
+ */
+export const RecoverAccountRequest = /* @__PURE__ */ new RecoverAccountRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RecoverAccountReply$Type extends MessageType<RecoverAccountReply> {
+    constructor() {
+        super("lattice.daemon.v1.RecoverAccountReply", [
+            { no: 1, name: "account", kind: "message", T: () => Account },
+            { no: 2, name: "failures", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RecoverAccountReply
+ */
+export const RecoverAccountReply = /* @__PURE__ */ new RecoverAccountReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RemoveFromAccountRequest$Type extends MessageType<RemoveFromAccountRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RemoveFromAccountRequest", [
+            { no: 1, name: "device", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 3, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 4, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "keep", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RemoveFromAccountRequest
+ */
+export const RemoveFromAccountRequest = /* @__PURE__ */ new RemoveFromAccountRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RemoveFromAccountReply$Type extends MessageType<RemoveFromAccountReply> {
+    constructor() {
+        super("lattice.daemon.v1.RemoveFromAccountReply", [
+            { no: 1, name: "devices", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "teams", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => TeamRemoval },
+            { no: 3, name: "failures", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "needs_phrase", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RemoveFromAccountReply
+ */
+export const RemoveFromAccountReply = /* @__PURE__ */ new RemoveFromAccountReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class TeamRemoval$Type extends MessageType<TeamRemoval> {
+    constructor() {
+        super("lattice.daemon.v1.TeamRemoval", [
+            { no: 1, name: "team", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "removal", kind: "message", T: () => RoleReply }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.TeamRemoval
+ */
+export const TeamRemoval = /* @__PURE__ */ new TeamRemoval$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class AttentionRequest$Type extends MessageType<AttentionRequest> {
     constructor() {
@@ -5661,7 +6254,9 @@ class Store$Type extends MessageType<Store> {
             { no: 7, name: "status", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 8, name: "status_text", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 9, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 10, name: "encrypted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 10, name: "encrypted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 11, name: "data_id", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 12, name: "of_account", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -6961,7 +7556,8 @@ class AddKeeperReply$Type extends MessageType<AddKeeperReply> {
     constructor() {
         super("lattice.daemon.v1.AddKeeperReply", [
             { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "reminder", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -6989,7 +7585,8 @@ class RemoveKeeperReply$Type extends MessageType<RemoveKeeperReply> {
         super("lattice.daemon.v1.RemoveKeeperReply", [
             { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "told", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "told", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "reminder", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -7222,6 +7819,20 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "CreatePerson", options: { "lattice.options.v1.summary": "Use a recovery phrase for the stores that this node creates or joins from now on, and for those without one" }, I: CreatePersonRequest, O: Person },
     { name: "ReplacePhrase", options: { "lattice.options.v1.summary": "Make a recovery phrase the only one of this node's person, in all its stores" }, I: ReplacePhraseRequest, O: ReplacePhraseReply },
     { name: "RenamePerson", options: { "lattice.options.v1.summary": "Name the person that this node belongs to, in all its stores" }, I: RenamePersonRequest, O: Person },
+    { name: "CreateTeam", options: { "lattice.options.v1.summary": "Create an encrypted team with a window, for all devices of this node's account" }, I: CreateTeamRequest, O: Store },
+    { name: "JoinTeam", serverStreaming: true, options: { "lattice.options.v1.summary": "Join a team with an invite, for all devices of this node's account" }, I: JoinStoreRequest, O: JoinProgress },
+    { name: "LeaveTeam", options: { "lattice.options.v1.summary": "Take all devices and the phrase of the account out of a team" }, I: PartingRequest, O: PartingReply },
+    { name: "DestroyTeam", options: { "lattice.options.v1.summary": "Destroy a team for all its members" }, I: PartingRequest, O: PartingReply },
+    { name: "GetAccount", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the teams and devices of the account, and whether its phrase would bring everything back" }, I: GetAccountRequest, O: Account },
+    { name: "ShowPhrase", options: { "lattice.options.v1.summary": "Show the phrase of the account; empty once it is confirmed" }, I: NewPhraseRequest, O: NewPhraseReply },
+    { name: "ConfirmPhrase", options: { "lattice.options.v1.summary": "Check a copy of the account's phrase, and delete it from this node" }, I: ConfirmPhraseRequest, O: Account },
+    { name: "SaveAccount", options: { "lattice.options.v1.summary": "Add this node's root stores to the account" }, I: SaveAccountRequest, O: Account },
+    { name: "LinkDevice", options: { "lattice.options.v1.summary": "Create a link that adds a device to the account and all its teams; it lasts ten minutes" }, I: LinkDeviceRequest, O: InviteReply },
+    { name: "AwaitLink", options: { "lattice.options.v1.summary": "Wait until a device has used a link, and has been admitted to all teams" }, I: AccountLinkRequest, O: LinkedDevice },
+    { name: "JoinAccount", options: { "lattice.options.v1.summary": "Make this node a device of the account that has made a link" }, I: AccountLinkRequest, O: LinkedDevice },
+    { name: "RecoverAccount", options: { "lattice.options.v1.summary": "Return to an account and all its teams with the phrase" }, I: RecoverAccountRequest, O: RecoverAccountReply },
+    { name: "RemoveFromAccount", options: { "lattice.options.v1.summary": "Remove a device from the account and from all teams" }, I: RemoveFromAccountRequest, O: RemoveFromAccountReply },
+    { name: "DeleteAccount", options: { "lattice.options.v1.summary": "Leave all teams, destroy those without other people, and then the account" }, I: PartingRequest, O: PartingReply },
     { name: "ListTypes", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the available store types; the first is the default" }, I: ListTypesRequest, O: ListTypesReply },
     { name: "Events", idempotency: "NO_SIDE_EFFECTS", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch events of this node" }, I: EventsRequest, O: NodeEvent },
     { name: "Join", serverStreaming: true, options: { "lattice.options.v1.summary": "Join a store with an invite, or return to it with a link" }, I: JoinStoreRequest, O: JoinProgress },

@@ -124,6 +124,12 @@ export interface KeepRequest {
      * @generated from protobuf field: bytes signature = 4
      */
     signature: Uint8Array;
+    /**
+     * Instead of a token: the genesis hash of a team of the sender, whose guest the store becomes.
+     *
+     * @generated from protobuf field: optional bytes host = 5
+     */
+    host?: Uint8Array;
 }
 // @generated message type with reflection information, may provide speed optimized methods
 class KeeperOp$Type extends MessageType<KeeperOp> {
@@ -391,7 +397,8 @@ class KeepRequest$Type extends MessageType<KeepRequest> {
             { no: 1, name: "genesis_body", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "genesis_signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "grant", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 4, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 4, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "host", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<KeepRequest>): KeepRequest {
@@ -421,6 +428,9 @@ class KeepRequest$Type extends MessageType<KeepRequest> {
                 case /* bytes signature */ 4:
                     message.signature = reader.bytes();
                     break;
+                case /* optional bytes host */ 5:
+                    message.host = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -445,6 +455,9 @@ class KeepRequest$Type extends MessageType<KeepRequest> {
         /* bytes signature = 4; */
         if (message.signature.length)
             writer.tag(4, WireType.LengthDelimited).bytes(message.signature);
+        /* optional bytes host = 5; */
+        if (message.host !== undefined)
+            writer.tag(5, WireType.LengthDelimited).bytes(message.host);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

@@ -1,0 +1,45 @@
+/** Finds what a request about an account names. Pages do that too; see `internal.ts`. */
+import { advice, didYouMean, LatticeError, reason, storeIdOf, toHex } from "@lattice/model";
+import type { Account, AccountTeam, NodeCore, RemovalRequest } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import { findDevice } from "../members/find-member.ts";
+
+/** By its name or the start of its id. It need not be on this node. Without a word, the only one. */
+export async function findTeam(account: Account, word: string): Promise<AccountTeam> {
+  const { teams } = await account.status();
+  const digits = word.toLowerCase().replaceAll("-", "");
+  const byName = teams.filter(({ name }) => word === "" || name === word);
+  const byId = teams.filter(
+    ({ genesisHash }) => digits.length >= 4 && toHex(storeIdOf(genesisHash)).startsWith(digits),
+  );
+  const [found, other] = byName.length > 0 ? byName : byId;
+  const list = advice("list-teams", "the list of teams");
+  if (other !== undefined)
+    throw new LatticeError(
+      "ambiguous",
+      reason`several teams fit: choose one by a name or an id from ${list}`,
+    );
+  if (found !== undefined) return found;
+  const hint =
+    didYouMean(
+      word,
+      teams.map(({ name }) => name),
+    ) || reason`; see ${list}`;
+  throw new LatticeError("not-found", reason`the account has no team${word && ` "${word}"`}${hint}`);
+}
+
+export async function removalOf(
+  node: NodeCore,
+  { device, keep, sinceMs, dryRun, ...choices }: daemon.RemoveFromAccountRequest,
+): Promise<Omit<RemovalRequest, "signal">> {
+  await node.noticeClock();
+  const { system } = (await node.account()).open();
+  const find = (word: string, purpose: string) => findDevice(word, system, { self: node.self, purpose });
+  return {
+    ...choices,
+    device: find(device, "remove the device"),
+    keep: keep.map((word) => find(word, "keep the device")),
+    sinceMs: Number(sinceMs) || undefined,
+    isDryRun: dryRun,
+  };
+}

@@ -1,0 +1,76 @@
+import { expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createChild, put } from "../../../../test/harness/nodes/steps.ts";
+import { readRecords } from "../../src/index.ts";
+import { DAY_MS } from "../../src/limits.ts";
+import { started } from "../scene.ts";
+import { accountOf, findingsOf, founder, invited, savePhrase } from "./account-scene.ts";
+
+function guestCount(mesh: Mesh): number {
+  return readRecords(mesh.keeper().directory, () => undefined).filter(({ isGuest }) => isGuest).length;
+}
+
+it("holds an account at the cost of its team, and does not count it as a team", async () => {
+  await using mesh = new Mesh();
+  const { keeper, laptop } = await founder(mesh, ["flat"], { teamCountMax: 1 });
+  await invited(mesh, laptop, "flat", "ben");
+  expect([guestCount(mesh), keeper.operator.accounts()]).toMatchObject([2, [{ account: "a", teamCount: 1 }]]);
+});
+
+it("takes no guest from somebody who is not in the team", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const { node } = await started(mesh, "stranger");
+  const root = await (await node.account()).ensure();
+  const choice = { token: mesh.keeper().address(), host: laptop.node.open("flat").genesisHash };
+  await expect((await node.keepers()).add(root, choice)).rejects.toThrow(
+    "holds no such team with this device",
+  );
+});
+
+it("gives a guest 5 MiB, until it brings a token", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const own = await createChild(laptop.node, laptop.node.open("my-account"), "private");
+  for (let at = 0; at < 14; at++) {
+    await put(own, `k${at}`, mesh.random.bytes(500_000));
+    await mesh.pass(1_000);
+  }
+  expect(await accountOf(laptop)).toMatchObject({ saved: false, teams: [{ saved: true }] });
+  expect(findingsOf(laptop)).toMatch(/quota is full \(.* of 5.0 MiB/);
+  await laptop.client.node.saveAccount({ keeper: mesh.keeper().token({ account: "ann" }) });
+  await mesh.until(async () => (await accountOf(laptop)).saved, 60_000);
+  expect(guestCount(mesh)).toBe(0);
+});
+
+it("drops a guest 30 days after its last membership, and no other", async () => {
+  await using mesh = new Mesh();
+  const { keeper, laptop } = await founder(mesh);
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  await savePhrase(ben);
+  await laptop.client.store.revoke({ store: "flat", member: "ben" });
+  await mesh.pass(5_000);
+  expect(findingsOf(ben)).toContain("deletes it 30 days after");
+  await keeper.sweep();
+  for (const [days, count] of [
+    [29, 2],
+    [2, 1],
+  ] as const) {
+    mesh.skip(days * DAY_MS);
+    await keeper.sweep();
+    expect(guestCount(mesh)).toBe(count);
+  }
+});
+
+it("keeps a guest with a team of another customer when its first customer is deleted", async () => {
+  await using mesh = new Mesh();
+  const { keeper, laptop, phrase } = await founder(mesh);
+  await laptop.client.node.createTeam({ name: "work", keeper: mesh.keeper().token({ account: "b" }) });
+  laptop.loseDisk();
+  await keeper.operator.delete("a");
+  await keeper.sweep();
+  expect(keeper.operator.accounts().map(({ account }) => account)).toEqual(["b"]);
+  const { client } = await started(mesh, "tablet");
+  const { account } = await client.node.recoverAccount({ phrase, keeper: mesh.keeper().address() });
+  expect(account!.teams.map(({ state }) => state)).toEqual(["missing", "member"]);
+});

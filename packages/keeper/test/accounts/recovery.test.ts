@@ -1,0 +1,150 @@
+import { expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { join } from "../../../../test/harness/nodes/client-steps.ts";
+import { get, put } from "../../../../test/harness/nodes/steps.ts";
+import { backUpKeeper, founded, onKeeper, started } from "../scene.ts";
+import {
+  accountOf,
+  createTeam,
+  founder,
+  invited,
+  read,
+  savePhrase,
+  teamsOf,
+  write,
+} from "./account-scene.ts";
+
+it("brings back all teams with the phrase and the keeper's address, also one that the person has only joined", async () => {
+  await using mesh = new Mesh();
+  const { laptop, recover } = await founder(mesh, ["flat", "work"]);
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  const phrase = await savePhrase(ben);
+  expect((await accountOf(ben)).saved).toBe(true);
+  for (const each of [laptop, ben]) each.loseDisk();
+  const tablet = await recover();
+  expect([await read(tablet, "flat", "of"), await read(tablet, "work", "of")]).toEqual(["flat", "work"]);
+  const again = await started(mesh, "ben again");
+  await again.client.node.recoverAccount({ phrase, keeper: mesh.keeper().address() });
+  await write(again, "flat", "back");
+  expect(await accountOf(again)).toMatchObject({ saved: true, teams: [{ name: "flat", role: "writer" }] });
+});
+
+it("says that a keeper has no account for a phrase, and keeps nothing of the attempt", async () => {
+  await using mesh = new Mesh();
+  const { recover } = await founder(mesh);
+  const tablet = await started(mesh, "tablet");
+  const { phrase } = await tablet.client.node.newPhrase({});
+  await expect(
+    tablet.client.node.recoverAccount({ phrase, keeper: mesh.keeper().address() }),
+  ).rejects.toThrow("has no account with this phrase");
+  expect([tablet.node.hasAccount, tablet.node.people.hasPhrase, tablet.node.entries()]).toEqual([
+    false,
+    false,
+    [],
+  ]);
+  expect(await teamsOf(await recover())).toEqual(["flat: member"]);
+});
+
+it("follows a team to its new keeper, and leaves the old one", async () => {
+  await using mesh = new Mesh();
+  const { laptop, recover } = await founder(mesh);
+  const next = mesh.keeper("next");
+  next.start();
+  await laptop.client.store.addKeeper({ store: "flat", token: next.token() });
+  await mesh.pass(5_000);
+  const { peer } = (await laptop.client.store.listKeepers({ store: "flat" })).keepers[0]!;
+  await laptop.client.store.removeKeeper({ store: "flat", keeper: Buffer.from(peer).toString("hex") });
+  await mesh.until(
+    () => expect(laptop.node.keepersOf(laptop.node.open("my-account"))).toEqual([next.self]),
+    60_000,
+  );
+  expect((await accountOf(laptop)).saved).toBe(true);
+  laptop.loseDisk();
+  await mesh.keeper().stop();
+  expect(await read(await recover("tablet", next.address()), "flat", "of")).toBe("flat");
+});
+
+it("names the team whose keeper is down, brings the others back, and finishes later", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase } = await founder(mesh);
+  mesh.keeper("other").start();
+  await laptop.client.node.createTeam({ name: "work", keeper: mesh.keeper("other").token() });
+  laptop.loseDisk();
+  await mesh.keeper("other").stop();
+  const tablet = await started(mesh, "tablet");
+  const { failures } = await tablet.client.node.recoverAccount({ phrase, keeper: mesh.keeper().address() });
+  expect(failures).toEqual([expect.stringMatching(/^work: /)]);
+  expect(await teamsOf(tablet)).toEqual(["flat: member", "work: missing"]);
+  mesh.keeper("other").start();
+  expect((await tablet.client.node.recoverAccount({ phrase })).failures).toEqual([]);
+  expect(await teamsOf(tablet)).toEqual(["flat: member", "work: member"]);
+});
+
+it("returns to a keeper whose backup lacks the account", async () => {
+  await using mesh = new Mesh();
+  const { laptop, recover } = await founder(mesh);
+  const restore = await backUpKeeper(mesh);
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  const phrase = await savePhrase(ben);
+  await mesh.pass(5_000);
+  await restore();
+  await mesh.pass(180_000);
+  expect((await accountOf(ben)).saved).toBe(true);
+  ben.loseDisk();
+  const again = await started(mesh, "ben again");
+  await again.client.node.recoverAccount({ phrase, keeper: mesh.keeper().address() });
+  expect([await teamsOf(again), await teamsOf(await recover())]).toEqual([
+    ["flat: member"],
+    ["flat: member"],
+  ]);
+});
+
+it("tells a user of the released commands about the link, until the account is saved", async () => {
+  await using mesh = new Mesh();
+  const { ann, phrase } = await founded(mesh);
+  const reminders = async () =>
+    (await ann.client.node.attention({})).concerns.filter(({ kind }) => kind === "recovery-link");
+  expect(await reminders()).toEqual([]);
+  mesh.keeper("next").start();
+  const added = await ann.client.store.addKeeper({ store: "team", token: mesh.keeper("next").token() });
+  await mesh.pass(5_000);
+  const removed = await ann.client.store.removeKeeper({
+    store: "team",
+    keeper: Buffer.from(mesh.keeper().self).toString("hex"),
+  });
+  expect([added.reminder, removed.reminder]).toEqual([
+    undefined,
+    expect.stringContaining("leads to none of the present keepers"),
+  ]);
+  expect(await reminders()).toMatchObject([{ verdict: "warning" }]);
+  await expect(createTeam(mesh, ann, "flat")).rejects.toThrow("has a recovery phrase already");
+  await expect(ann.client.node.saveAccount(await ann.client.node.newPhrase({}))).rejects.toThrow(
+    "covers none",
+  );
+  await put(ann.node.open("notes"), "k", "v");
+  expect(await ann.client.node.saveAccount({ phrase })).toMatchObject({ phraseSaved: true, warnings: [] });
+  await onKeeper(ann);
+  expect(await reminders()).toEqual([]);
+  ann.loseDisk();
+  const tablet = await started(mesh, "tablet");
+  await tablet.client.node.recoverAccount({ phrase, keeper: mesh.keeper("next").address() });
+  expect(await get(tablet.node.open("notes"), "k")).toBe("v");
+});
+
+it("merges the copies of one account that two devices have founded apart", async () => {
+  await using mesh = new Mesh();
+  const { ann, phrase } = await founded(mesh);
+  const phone = await started(mesh, "phone");
+  await join(phone, (await ann.client.store.addDevice({ store: "team" })).token);
+  await mesh.pass(5_000);
+  for (const each of [ann, phone]) mesh.cut(each, mesh.keeper());
+  await Promise.all([ann, phone].map(({ client }) => client.node.saveAccount({ phrase })));
+  for (const each of [ann, phone]) mesh.heal(each, mesh.keeper());
+  for (const each of [ann, phone])
+    await mesh.until(
+      async () => expect(await accountOf(each)).toMatchObject({ devices: [{}, {}], saved: true }),
+      600_000,
+    );
+  await createTeam(mesh, phone, "flat");
+  await mesh.until(async () => expect(await read(ann, "flat", "of")).toBe("flat"), 60_000);
+});

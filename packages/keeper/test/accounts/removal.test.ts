@@ -1,0 +1,148 @@
+import { expect, it } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { moment } from "../scene.ts";
+import {
+  accountOf,
+  createTeam,
+  devicesIn,
+  findingsOf,
+  founder,
+  invited,
+  linked,
+  read,
+  savePhrase,
+  teamsOf,
+  write,
+} from "./account-scene.ts";
+
+it("removes a stolen device and what it has linked from all teams, and cuts its writes", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh, ["flat", "work"]);
+  const phone = await linked(mesh, laptop, "phone");
+  await write(phone, "flat", "honest");
+  const sinceMs = await moment(mesh);
+  await write(phone, "work", "of", "loot");
+  const burner = await linked(mesh, phone, "burner");
+  await createTeam(mesh, laptop, "club");
+  expect(devicesIn(laptop, "club")).toHaveLength(3);
+  const reply = await laptop.client.node.removeFromAccount({ device: "phone", sinceMs });
+  expect(reply).toMatchObject({ devices: ["phone", "burner"], failures: [], warnings: [] });
+  for (const team of ["flat", "work", "club"]) expect(devicesIn(laptop, team)).toEqual(["laptop"]);
+  expect([await read(laptop, "flat", "honest"), await read(laptop, "work", "of")]).toEqual(["v", "work"]);
+  await createTeam(mesh, laptop, "secret");
+  await mesh.pass(60_000);
+  for (const thief of [phone, burner]) expect((await teamsOf(thief)).join()).not.toContain("secret");
+  await burner.stop();
+  await mesh.until(async () => (await accountOf(phone)).state === "ended");
+  expect(findingsOf(laptop)).toBe("");
+});
+
+it("asks for the phrase in a team that the stolen device has created, and warns until that is done", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase } = await founder(mesh);
+  const phone = await linked(mesh, laptop, "phone");
+  await createTeam(mesh, phone, "club");
+  await mesh.until(async () => expect(await read(laptop, "club", "of")).toBe("club"));
+  const sinceMs = await moment(mesh);
+  await write(phone, "club", "of", "loot");
+  expect(await laptop.client.node.removeFromAccount({ device: "phone", sinceMs })).toMatchObject({
+    needsPhrase: true,
+    failures: [expect.stringMatching(/^club: /)],
+  });
+  await mesh.pass(60_000);
+  expect(findingsOf(laptop)).toMatch(/club: phone was removed from the account, but is still in this team/);
+  // The time of the first attempt still holds.
+  expect((await laptop.client.node.removeFromAccount({ device: "phone", phrase })).failures).toEqual([]);
+  expect([devicesIn(laptop, "club"), await read(laptop, "club", "of"), findingsOf(laptop)]).toEqual([
+    ["laptop"],
+    "club",
+    "",
+  ]);
+});
+
+it("undoes what a thief of the oldest device has destroyed and removed", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase, recover } = await founder(mesh, ["flat", "work"]);
+  const phone = await linked(mesh, laptop, "phone");
+  const sinceMs = await moment(mesh);
+  await laptop.client.node.removeFromAccount({ device: "phone", force: true });
+  await laptop.client.node.destroyTeam({ team: "work" });
+  await createTeam(mesh, laptop, "bait");
+  await laptop.client.store.destroy({ store: "my-account" });
+  await mesh.pass(5_000);
+  const tablet = await recover();
+  expect(await accountOf(tablet)).toMatchObject({
+    state: "ended",
+    warnings: [expect.stringContaining("the account was deleted")],
+  });
+  expect(
+    (await tablet.client.node.removeFromAccount({ device: "laptop", sinceMs, phrase, keep: ["phone"] }))
+      .failures,
+  ).toEqual([]);
+  await mesh.pass(120_000);
+  expect([await read(tablet, "work", "of"), devicesIn(tablet, "flat")]).toEqual([
+    "work",
+    ["phone", "tablet"],
+  ]);
+  expect(findingsOf(tablet)).toContain("a removed device has added this team");
+  await mesh.until(async () => (await accountOf(phone)).state === "active", 600_000);
+});
+
+it("does not admit what a thief has linked to a team that has removed the thief", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const phone = await linked(mesh, laptop, "phone");
+  await laptop.client.store.revokeDevice({ store: "flat", device: "phone" });
+  expect(findingsOf(laptop)).toContain("phone was removed from this team, but gets all future teams");
+  await mesh.pass(5_000);
+  await expect(linked(mesh, phone, "burner")).rejects.toThrow("not done");
+  await mesh.pass(120_000);
+  expect(devicesIn(laptop, "flat")).toEqual(["laptop"]);
+});
+
+it("leaves a team with all devices, but only with the phrase, and not as its only owner", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase: hers } = await founder(mesh);
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  const phrase = await savePhrase(ben);
+  const phone = await linked(mesh, ben, "phone");
+  await expect(laptop.client.node.leaveTeam({ team: "flat", phrase: hers })).rejects.toThrow("only owner");
+  await expect(ben.client.node.leaveTeam({ team: "flat" })).rejects.toThrow("needs the recovery phrase");
+  expect(await ben.client.node.leaveTeam({ team: "flat", phrase })).toEqual({ warnings: [] });
+  await mesh.pass(5_000);
+  expect([devicesIn(laptop, "flat"), await teamsOf(ben), await teamsOf(phone)]).toEqual([["laptop"], [], []]);
+  expect(findingsOf(ben)).toContain("no team of the account is on its keeper");
+});
+
+it("deletes an account: leaves the shared teams, and destroys the others", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase: hers } = await founder(mesh);
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  await createTeam(mesh, ben, "diary");
+  const phrase = await savePhrase(ben);
+  const phone = await linked(mesh, ben, "phone");
+  await expect(laptop.client.node.deleteAccount({ phrase: hers })).rejects.toThrow('only owner of "flat"');
+  expect(await ben.client.node.deleteAccount({ phrase })).toEqual({ warnings: [] });
+  expect([ben.node.entries(), ben.node.hasAccount, ben.node.people.hasPhrase]).toEqual([[], false, false]);
+  await mesh.pass(5_000);
+  expect(devicesIn(laptop, "flat")).toEqual(["laptop"]);
+  expect(await accountOf(phone)).toMatchObject({ state: "ended" });
+  await phone.client.node.deleteAccount({});
+  expect(phone.node.entries()).toEqual([]);
+});
+
+it("destroys no team while it cannot hear who has joined", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase } = await founder(mesh);
+  const { token } = await laptop.client.store.invite({ store: "flat", role: "writer" });
+  await laptop.stop();
+  const ben = await mesh.node("ben");
+  for await (const _ of (await ben.account()).joinTeam(token));
+  mesh.cut(laptop, mesh.keeper(), ben);
+  await laptop.start();
+  await expect(laptop.client.node.deleteAccount({ phrase })).rejects.toThrow("cannot reach");
+  await laptop.client.node.deleteAccount({ phrase, force: true });
+  mesh.heal(laptop, mesh.keeper(), ben);
+  await mesh.pass(120_000);
+  await write(mesh.device("ben"), "flat", "alive");
+});

@@ -1,0 +1,120 @@
+/** What needs attention in an account, and in each of its teams. */
+import type { Store } from "@lattice/kernel";
+import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { hasGoneAlone } from "../people/has-gone-alone.ts";
+import { isCovered, UPGRADE } from "../people/phrases.ts";
+import type { AccountKeepers } from "./account-keepers.ts";
+import { isDoubtful, type ListedTeam } from "./ledger.ts";
+import type { OwnAccount } from "./own-account.ts";
+import type { TeamEntry } from "./team-entry.ts";
+
+export interface AccountParts {
+  readonly own: OwnAccount;
+  readonly keepers: AccountKeepers;
+  readonly entry: TeamEntry;
+}
+
+export const PHRASE_UNSAVED: Reason = coded(
+  "phrase-unsaved",
+  {},
+  reason`the recovery phrase is only on this device: ${advice("confirm-phrase", "write it down, and type it back")}`,
+);
+
+export function accountFindings(parts: AccountParts): Reason[] {
+  const { own, entry } = parts;
+  const { root, ending } = own;
+  if (root === undefined || ending !== undefined) return ending ? [ending] : [];
+  if (own.isUnused) return [];
+  const missing = missingTeams(own).map((listed) => {
+    const [team, why] = [listed.listings[0]!.name, entry.whyMissing(listed) || "it has not been fetched"];
+    const text = reason`team "${team}" is not on this device (${why}): start the device that has linked this one, or ${advice("recover-account", "enter with the phrase")}`;
+    return coded("team-missing", { team }, text);
+  });
+  const others = strangersIn(root).map((key) => {
+    const name = toHex(key).slice(0, 8);
+    const text = reason`${name} can read the account, but is not a device of its person: ${advice("remove-from-account", "remove it", name)}`;
+    return coded("account-has-stranger", { name }, text);
+  });
+  return [
+    ...(own.unsavedPhrase ? [PHRASE_UNSAVED] : []),
+    ...keeperFindings(root, parts),
+    ...missing,
+    ...others,
+  ];
+}
+
+function keeperFindings(root: Store, { own, keepers }: AccountParts): Reason[] {
+  const all = own.ports.membership.keepersOf(root);
+  const withToken = advice("keep-account", "give the account a token of its own");
+  if (all.length > 0) {
+    const text = reason`no team of the account is on its keeper, which deletes it 30 days after the last has gone: join a team, or ${withToken}`;
+    return all.some((each) => keepers.isWanted(each)) ? [] : [coded("account-without-team", {}, text)];
+  }
+  // Teams without a keeper are a choice, which the status of the account names.
+  const text = reason`no keeper has the account (${keepers.refusal}): ${withToken}`;
+  return keepers.refusal === "" ? [] : [coded("account-not-kept", {}, text)];
+}
+
+export function teamFindings(own: OwnAccount, root: Store): Reason[] {
+  const [account, listed] = [own.root, own.listed(root)];
+  if (account === undefined || own.ending !== undefined || !own.isActive(root)) return [];
+  const team = root.system.name();
+  const nameOf = (key: PubKey): string => own.nameOf(key);
+  const remove = (text: string, key: PubKey): Reason => advice("remove-from-account", text, nameOf(key));
+  const kept = root.system
+    .devicesOf(root.author)
+    .filter((key) => wasRemoved(account, key))
+    .map((key) =>
+      coded(
+        "device-still-in-team",
+        { device: nameOf(key), team },
+        reason`${nameOf(key)} was removed from the account, but is still in this team: unless a thief has done that, ${remove("remove it again", key)}`,
+      ),
+    );
+  if (listed?.isGone !== false) return kept;
+  const lost = own.devices
+    .filter((key) => hasGoneAlone(root.system, key) && wasRemoved(root, key))
+    .map((key) =>
+      coded(
+        "device-still-in-account",
+        { device: nameOf(key), team },
+        reason`${nameOf(key)} was removed from this team, but gets all future teams of the account: if it is stolen, ${remove("remove it from the account", key)}`,
+      ),
+    );
+  const doubt = reason`a removed device has added this team to the account: ${advice("leave-team", "leave it", team)}, or ${advice("save-account", "save the account")} if you know it`;
+  const { phraseKey } = own.notes;
+  const uncovered = reason`the account's phrase does not cover this team: ${root.system.hasTickets() ? advice("save-account", "save the account") : UPGRADE}`;
+  return [
+    ...kept,
+    ...lost,
+    ...(isDoubtful(listed) ? [coded("team-doubtful", { team }, doubt)] : []),
+    ...(phraseKey && !isCovered(root, phraseKey) ? [coded("team-not-in-account", { team }, uncovered)] : []),
+  ];
+}
+
+/** Undefined unless this node has an open copy that has ever known it, and the keys for that. */
+export function copyOf(
+  { ports }: OwnAccount,
+  { genesisHash }: Pick<ListedTeam, "genesisHash">,
+): Store | undefined {
+  const copy = ports.catalog.byGenesis(genesisHash)?.store;
+  const isKnown = copy?.system.admissionOf(copy.author) !== undefined;
+  return isKnown && copy.gate.find("locked")?.authors.length !== 0 ? copy : undefined;
+}
+
+export function missingTeams(own: OwnAccount): ListedTeam[] {
+  return [...own.notes.teams.values()].filter((team) => !team.isGone && copyOf(own, team) === undefined);
+}
+
+/** The members of an account that belong to another person. */
+export function strangersIn({ system, history }: Store): PubKey[] {
+  return system
+    .memberKeys()
+    .filter((key) => !equalBytes(system.personOf(key), history.genesis.intention.author));
+}
+
+/** A device that has signed out was not. */
+function wasRemoved({ system }: Store, key: PubKey): boolean {
+  if (system.admissionOf(key) === undefined || system.isMember(key)) return false;
+  return !equalBytes(system.lastChangeOf(key)?.by ?? new Uint8Array(0), key);
+}

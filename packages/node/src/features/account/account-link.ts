@@ -1,0 +1,23 @@
+/** A link is a ticket to the account with a head of its own, so that nobody takes it for an invite (accounts.md). */
+import { advice, coded, LatticeError, reason } from "@lattice/model";
+
+const HEAD = /(?<=^\W*|#)latticeaccount(?=2)/i;
+
+export function linkOfTicket(token: string): string {
+  return token.replace(/^lattice/, "latticeaccount");
+}
+
+/** Throws `invalid-argument` if the text is not a link. */
+export function ticketOfLink(link: string): string {
+  if (HEAD.test(link)) return link.replace(HEAD, "lattice");
+  throw new LatticeError(
+    "invalid-argument",
+    reason`this is not the link of an account, which starts with "latticeaccount2"; with an invite, ${advice("join-team", "join the team")}`,
+  );
+}
+
+export function assertNoAccountLink(text: string): void {
+  if (!HEAD.test(text)) return;
+  const said = reason`this link adds a device to somebody's account: if that is yours, ${advice("join-account", "join the account")}`;
+  throw new LatticeError("invalid-argument", coded("link-for-account", {}, said));
+}

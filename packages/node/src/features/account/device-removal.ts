@@ -1,0 +1,208 @@
+/** Removes a device from an account, and then from every team (accounts.md). Repeating it finishes what has failed. */
+import type { Store } from "@lattice/kernel";
+import {
+  advice,
+  bytesKey,
+  coded,
+  equalBytes,
+  LatticeError,
+  reason,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import { KeyKind } from "@lattice/systemstore";
+import { revocationsIn } from "../members/revocations.ts";
+import { RoleChanges } from "../members/role-changes.ts";
+import type { RoleOutcome } from "../members/role-steps.ts";
+import { isCovered } from "../people/phrases.ts";
+import { missingTeams, strangersIn, type AccountParts } from "./account-findings.ts";
+import type { OwnAccount } from "./own-account.ts";
+import type { TeamFailure } from "./team-entry.ts";
+
+export interface RemovalRequest {
+  readonly device: PubKey;
+  /** Also cuts its writes from this time on. Default: the time of its earlier removal from the account, or now. */
+  readonly sinceMs?: number | undefined;
+  /** Devices that stay, although the removed one has added them. */
+  readonly keep?: readonly PubKey[] | undefined;
+  readonly phrase?: string | undefined;
+  /** Goes ahead even if only that device may hold something. */
+  readonly force?: boolean | undefined;
+  readonly isDryRun?: boolean | undefined;
+  readonly signal: AbortSignal;
+}
+
+export interface Removal {
+  /** The names of those that the account loses, or has lost before. */
+  readonly devices: readonly string[];
+  readonly teams: readonly TeamRemoval[];
+  /** These teams may still have the device. */
+  readonly failures: readonly TeamFailure[];
+  readonly warnings: readonly Reason[];
+}
+
+interface TeamRemoval {
+  readonly team: string;
+  readonly root: Store;
+  readonly device: PubKey;
+  readonly outcome: RoleOutcome;
+}
+
+/** The devices that the account keeps, and the request with its time. */
+type Step = RemovalRequest & { readonly kept: readonly PubKey[] };
+
+export async function removeDevice({ own, entry }: AccountParts, given: RemovalRequest): Promise<Removal> {
+  const { device, phrase, isDryRun, signal } = given;
+  const account = own.open();
+  if (phrase !== undefined) own.assertPhrase(phrase);
+  if (
+    account.system.admissionOf(device) === undefined ||
+    account.system.kindOf(device) !== KeyKind.UNSPECIFIED
+  )
+    throw new LatticeError("not-found", "the account has never had this device");
+  // Only what the thief has written can be undone, so this node should have all of it.
+  await own.encryption.keepers.tell(account);
+  // A cut can take a name away.
+  const names = new Map(own.devices.map((key) => [bytesKey(key), own.nameOf(key)]));
+  const earlier = earlierSince(account, device);
+  const request = { ...given, sinceMs: given.sinceMs ?? earlier };
+  const isDone = !account.system.isMember(device) && (request.sinceMs ?? Infinity) >= (earlier ?? Infinity);
+  const outcome = isDone ? undefined : await removeFrom(own, account, { ...request, kept: given.keep ?? [] });
+  const kept = own.devices.filter((key) => !outcome?.devices.some((each) => equalBytes(each, key)));
+  const devices = [device, ...addedBy(account, device, kept)];
+  if (isDryRun !== true) await removeStrangers(own, request);
+  const failures = isDryRun === true || phrase === undefined ? [] : await entry.enterAll({ phrase, signal });
+  const teams: TeamRemoval[] = [];
+  const roots = own.ports.catalog.open().filter((root) => root.parent === undefined && root !== account);
+  const removals = roots.map(async (root) => {
+    const team = root.system.name();
+    try {
+      teams.push(...(await removeFromTeam(own, root, devices, { ...request, kept })));
+    } catch (error) {
+      signal.throwIfAborted();
+      failures.push({ team, error: LatticeError.from(error) });
+    }
+  });
+  await Promise.all(removals);
+  if (phrase === undefined)
+    for (const { listings } of missingTeams(own))
+      failures.push({ team: listings[0]!.name, error: needsPhrase("it is not on this device") });
+  const untold =
+    isDryRun === true ? [] : await untoldAmong(own, [account, ...new Set(teams.map(({ root }) => root))]);
+  return {
+    devices: devices.map((key) => names.get(bytesKey(key)) ?? own.nameOf(key)),
+    teams: teams.sort((a, b) => (a.team < b.team ? -1 : 1)),
+    failures,
+    warnings: [...(outcome?.warnings ?? []), ...untold],
+  };
+}
+
+async function removeFromTeam(
+  own: OwnAccount,
+  root: Store,
+  devices: readonly PubKey[],
+  step: Step,
+): Promise<TeamRemoval[]> {
+  const { system, author } = root;
+  const { people, departures } = own.ports;
+  const { phraseKey } = own.notes;
+  // The person has left, unless the thief has removed this device.
+  if (
+    system.admissionOf(author) === undefined ||
+    (departures.isOutside(root) && system.recoveryKeyOf(author) === undefined)
+  )
+    return [];
+  if (step.isDryRun !== true) await own.encryption.keepers.tell(root);
+  const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
+  const done: TeamRemoval[] = [];
+  for (const device of devices) {
+    const isCutEnough = (step.sinceMs ?? Infinity) >= (earlierSince(root, device) ?? Infinity);
+    const isPlanned = done.some(({ outcome }) => outcome.devices.some((key) => equalBytes(key, device)));
+    const isOut = !system.isMember(device) && (isCutEnough || !system.standingOf(device)?.terms.length);
+    if (!isOut && !isPlanned)
+      done.push({
+        team: system.name(),
+        root,
+        device,
+        outcome: await removeFrom(own, root, { ...step, device }),
+      });
+  }
+  if (step.isDryRun !== true && step.sinceMs !== undefined) await undoCheckpoints(own, root, step.signal);
+  // The device may have added the account's phrase, which has gone with it.
+  if (wasCovered && !isCovered(root, phraseKey)) await people.cover(root);
+  return done;
+}
+
+/** While a thief's destruction counts, no child is fetched. So its checkpoints may show only after the removal. */
+async function undoCheckpoints({ ports }: OwnAccount, root: Store, signal: AbortSignal): Promise<void> {
+  if (!root.roster.can(root.author, "admin")) return;
+  await ports.adoption.adoptChildren(root);
+  await ports.custody.catchUp(root, signal);
+  for (const child of ports.catalog.below(root).filter(({ history }) => history.windowMs !== undefined))
+    await (await ports.windows.load()).undo(child, signal);
+}
+
+/** Ranks differ between teams, so each uses the phrase only if that outranks the device. */
+async function removeFrom(own: OwnAccount, root: Store, step: Step): Promise<RoleOutcome> {
+  const { system, roster, author } = root;
+  const { device, sinceMs, kept, isDryRun = false, force = false, signal } = step;
+  const { phraseKey } = own.notes;
+  const phraseHelps =
+    phraseKey !== undefined &&
+    isCovered(root, phraseKey) &&
+    system.recoveryKeysOf(author).some((key) => roster.mayRevoke(key, device));
+  const phrase = phraseHelps ? step.phrase : undefined;
+  if (phraseHelps && phrase === undefined && !equalBytes(device, author) && !roster.mayRevoke(author, device))
+    throw needsPhrase(`${own.nameOf(device)} is older than this device`);
+  const request = { member: device, device: { keep: kept }, sinceMs, phrase, isDryRun, force, signal };
+  return await new RoleChanges(own.ports).remove(root, request);
+}
+
+async function removeStrangers(own: OwnAccount, { phrase, signal }: RemovalRequest): Promise<void> {
+  const account = own.open();
+  for (const member of strangersIn(account))
+    if (
+      account.system.isMember(member) &&
+      (phrase !== undefined || account.roster.mayRevoke(account.author, member))
+    )
+      await new RoleChanges(own.ports).remove(account, { member, phrase, force: true, signal });
+}
+
+/** The devices that one has added in turn, also beyond its cut. An honest device may have admitted those to a team. */
+function addedBy({ system }: Store, device: PubKey, kept: readonly PubKey[]): PubKey[] {
+  const [found, spared] = [new Map([[bytesKey(device), device]]), new Set(kept.map(bytesKey))];
+  for (const { author, op } of system.ops()) {
+    const member = op.op.oneofKind === "admit" ? (op.op.admit.member.slice() as PubKey) : undefined;
+    const isDevice = op.op.oneofKind === "admit" && op.op.admit.consent?.kind !== KeyKind.RECOVERY;
+    if (member && isDevice && found.has(bytesKey(author)) && !spared.has(bytesKey(member)))
+      found.set(bytesKey(member), member);
+  }
+  const invites = new Set(
+    [...system.ops()].flatMap(({ op: { op } }) =>
+      op.oneofKind === "admit" && op.admit.consent?.kind === KeyKind.INVITE ? bytesKey(op.admit.member) : [],
+    ),
+  );
+  return [...found].slice(1).flatMap(([name, key]) => (invites.has(name) ? [] : [key]));
+}
+
+/** The earliest time that a removal of the device has named. */
+function earlierSince({ system }: Store, device: PubKey): number | undefined {
+  const times = [...revocationsIn(system).values()].flatMap(({ id, member }) => {
+    const op = equalBytes(member, device) ? system.op(id)?.op?.op : undefined;
+    return op?.oneofKind === "revoke" && op.revoke.sinceMs > 0n ? Number(op.revoke.sinceMs) : [];
+  });
+  return times.length > 0 ? Math.min(...times) : undefined;
+}
+
+async function untoldAmong(own: OwnAccount, roots: readonly Store[]): Promise<Reason[]> {
+  const told = await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
+  return roots.flatMap((root, at) => {
+    const text = `a keeper of "${root.system.name()}" has not heard of the removal yet, and serves the device until this one reaches it`;
+    return told[at] ? [] : coded("keeper-unreachable", {}, text);
+  });
+}
+
+function needsPhrase(why: string): LatticeError {
+  const text = reason`${why}: ${advice("give-phrase", "give the phrase")}`;
+  return new LatticeError("permission-denied", coded("phrase-needed", {}, text));
+}

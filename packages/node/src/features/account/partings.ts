@@ -1,0 +1,229 @@
+/** The ways out of a team and of an account (accounts.md). */
+import type { Store } from "@lattice/kernel";
+import {
+  advice,
+  coded,
+  equalBytes,
+  LatticeError,
+  reason,
+  reasonOf,
+  type Hash,
+  type Reason,
+} from "@lattice/model";
+import { RoleChanges } from "../members/role-changes.ts";
+import { presentKeys } from "../people/grants.ts";
+import { isCovered } from "../people/phrases.ts";
+import { missingTeams, PHRASE_UNSAVED, type AccountParts } from "./account-findings.ts";
+import { accountStatus } from "./account-status.ts";
+import type { OwnAccount } from "./own-account.ts";
+import { setEntering } from "./team-listing.ts";
+
+export interface PartingRequest {
+  readonly phrase?: string | undefined;
+  /** Goes ahead even if only another device of the person may hold something, or if a team cannot be reached. */
+  readonly force?: boolean | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Takes all devices and the phrase out of a team. For a team that has ended, it only takes that off the list. */
+export async function leaveTeam(
+  { own, entry }: AccountParts,
+  genesisHash: Hash,
+  request: PartingRequest,
+): Promise<Reason[]> {
+  const { catalog, departures } = own.ports;
+  if (own.root !== undefined) own.active();
+  const copy = (): Store | undefined => catalog.byGenesis(genesisHash)?.store;
+  if (missingTeams(own).some((team) => equalBytes(team.genesisHash, genesisHash))) {
+    await entry.enterAll({
+      phrase: own.needPhrase(request.phrase, "leaving a team"),
+      signal: request.signal,
+    });
+    if (copy() === undefined && request.force !== true)
+      throw unreachable(own.listed({ genesisHash })!.listings[0]!.name);
+  }
+  const root = copy();
+  if (root !== undefined && own.isActive(root)) await leave(own, root, request);
+  await noteParting(own, genesisHash);
+  const state = root && departures.stateOf(root);
+  return state?.kind === "leaving" ? [state.text] : [];
+}
+
+/** Destroys a team for all its members. Only an owner may do that. */
+export async function destroyTeam(own: OwnAccount, genesisHash: Hash): Promise<Reason[]> {
+  const entry = own.ports.catalog.byGenesis(genesisHash);
+  if (entry?.store === undefined)
+    throw new LatticeError("failed-precondition", "the team is not open on this device");
+  await own.ports.lifecycle.setStatus(entry, "destroyed");
+  if (own.ending === undefined) await noteParting(own, genesisHash);
+  const text = "a keeper has not heard of that yet: keep this device online until it has";
+  return (await own.encryption.keepers.tell(entry.store)) ? [] : [coded("keeper-unreachable", {}, text)];
+}
+
+/** Leaves the shared teams, destroys the others and the account, and removes their copies. Repeating it finishes what has failed. */
+export async function deleteAccount(parts: AccountParts, request: PartingRequest): Promise<Reason[]> {
+  const { own, entry } = parts;
+  const { lifecycle, departures } = own.ports;
+  const account = own.open();
+  if (own.ending === undefined) {
+    const phrase = own.needPhrase(request.phrase, "deleting an account");
+    await assertCurrent(own, account, request);
+    const [failure] = await entry.enterAll({ phrase, signal: request.signal });
+    const missing = missingTeams(own)[0]?.listings[0]!.name;
+    if (missing !== undefined && request.force !== true) throw unreachable(missing, failure?.error);
+    await endTeams(own, { ...request, phrase });
+    await lifecycle.setStatus(own.entry!, "destroyed");
+  }
+  const roots = [...own.notes.teams.values()].flatMap(
+    ({ genesisHash }) => own.ports.catalog.byGenesis(genesisHash)?.store ?? [],
+  );
+  const ended = roots.filter((root) => !own.isActive(root));
+  for (const root of [...ended, account].filter((each) => !departures.isOutside(each)))
+    await assertTold(own, root, request);
+  for (const root of ended) await removeCopy(own, root);
+  await own.discard();
+  return roots.flatMap((root) =>
+    ended.includes(root)
+      ? []
+      : `this device is still a member of "${root.system.name()}", and keeps its copy`,
+  );
+}
+
+/** Who else is in a team decides its fate, so all are brought up to date before any is changed. */
+async function endTeams(own: OwnAccount, request: PartingRequest): Promise<void> {
+  const teams = own.teams();
+  const reached = await Promise.all(teams.map((root) => assertCurrent(own, root, request)));
+  // Without news, a team that seems to have nobody else must not be destroyed, so it stays as it is.
+  const current = teams.filter((root, at) => reached[at] && own.isActive(root));
+  for (const root of current.filter(isShared)) assertNotOnlyOwner(root);
+  for (const root of current)
+    if (isShared(root)) await leave(own, root, request).then(() => noteParting(own, root.genesisHash));
+    else if (root.roster.can(root.author, "own")) await destroyTeam(own, root.genesisHash);
+}
+
+/** Throws unless the phrase and a keeper bring back all that this device has. Then takes the device off the lists of members. */
+export async function signOut(parts: AccountParts, signal: AbortSignal): Promise<void> {
+  const { own } = parts;
+  const { custody, departures } = own.ports;
+  const { root } = own;
+  if (root === undefined || own.isUnused) return await own.discard();
+  if (own.ending === undefined && departures.stateOf(root) === undefined) {
+    const stores = [...own.otherRoots(), root];
+    await Promise.all(stores.map((each) => custody.catchUp(each, signal).then(() => custody.refresh(each))));
+    await assertSaved(parts);
+    const leaving = stores.filter((each) => own.isActive(each) && !each.roster.isLastOwner(each.author));
+    await Promise.all(leaving.map((each) => departures.leave(each, { signal })));
+  }
+  // Nobody confirms a copy for a former member, and the person has given these up.
+  for (const { genesisHash, isGone } of own.notes.teams.values()) {
+    const copy = own.ports.catalog.byGenesis(genesisHash)?.store;
+    if (copy !== undefined && isGone && departures.isOutside(copy)) await removeCopy(own, copy);
+  }
+}
+
+async function assertSaved(parts: AccountParts): Promise<void> {
+  const { own } = parts;
+  const { teams, isSaved, warnings } = await accountStatus(parts);
+  const unlisted = own.otherRoots().find((root) => own.listed(root)?.isGone !== false);
+  const unsaved =
+    unlisted?.system.name() ?? teams.find((team) => team.state === "member" && !team.isSaved)?.name;
+  const isOnlyMissing =
+    teams.some(({ state }) => state === "missing") && own.ports.membership.keepersOf(own.open()).length > 0;
+  if (own.unsavedPhrase === undefined && unsaved === undefined && (isSaved || isOnlyMissing)) return;
+  const why =
+    own.unsavedPhrase !== undefined
+      ? PHRASE_UNSAVED
+      : unsaved === undefined
+        ? coded(
+            "account-not-kept",
+            {},
+            warnings[0] ?? "no keeper has confirmed the account: try again when one is online",
+          )
+        : unlisted === undefined
+          ? coded(
+              "team-not-kept",
+              { team: unsaved },
+              `no keeper has confirmed all of "${unsaved}": try again when one is online`,
+            )
+          : coded(
+              "team-not-in-account",
+              { team: unsaved },
+              reason`"${unsaved}" is not in the account: ${advice("save-account", "save the account")}`,
+            );
+  throw new LatticeError(
+    "failed-precondition",
+    reason`the phrase would not bring everything back, because ${why}; or ${advice("force", "force it")}`,
+  );
+}
+
+async function leave(
+  own: OwnAccount,
+  root: Store,
+  { phrase: given, force = false, signal }: PartingRequest,
+): Promise<void> {
+  const { phraseKey } = own.notes;
+  assertNotOnlyOwner(root);
+  const hasOthers = presentKeys(root.system, root.author).length > 1;
+  const phrase =
+    hasOthers && phraseKey && isCovered(root, phraseKey) ? own.needPhrase(given, "leaving a team") : given;
+  await new RoleChanges(own.ports).removeOwnKeys(root, {
+    phrase: hasOthers ? phrase : undefined,
+    force,
+    signal,
+  });
+  await own.ports.departures.leave(root, { signal });
+}
+
+async function noteParting(own: OwnAccount, parting: Hash): Promise<void> {
+  await setEntering(own, parting, false);
+  if (own.listed({ genesisHash: parting })?.isGone !== false) return;
+  await own.write({ oneofKind: "parting", parting });
+  await own.encryption.keepers.tell(own.open());
+}
+
+function isShared({ system, author }: Store): boolean {
+  return system.allKeys().some((key) => {
+    const isPresent = system.isMember(key) || system.recoveryKeys().some((each) => equalBytes(each, key));
+    return isPresent && !equalBytes(system.personOf(key), system.personOf(author));
+  });
+}
+
+function assertNotOnlyOwner(root: Store): void {
+  if (!root.roster.isLastOwner(root.author, { isPerson: true })) return;
+  const team = root.system.name();
+  const text = reason`you are the only owner of "${team}": ${advice("name-owner", "make another member an owner")}, or ${advice("destroy", "destroy it")}`;
+  throw new LatticeError("failed-precondition", coded("only-owner", { team }, text));
+}
+
+/** Resolves with false only if it is forced. A root without keepers and other members has no news. */
+async function assertCurrent(
+  own: OwnAccount,
+  root: Store,
+  { force, signal }: PartingRequest,
+): Promise<boolean> {
+  const isCurrent =
+    own.ports.membership.peersOf(root).length === 0 || (await own.ports.custody.catchUp(root, signal));
+  if (!isCurrent && force !== true) throw unreachable(root.system.name());
+  return isCurrent;
+}
+
+async function assertTold(own: OwnAccount, root: Store, { force, signal }: PartingRequest): Promise<void> {
+  const { departures, holdings, membership } = own.ports;
+  if (departures.stateOf(root)?.kind === "leaving") await departures.leave(root, { signal });
+  else await own.encryption.keepers.tell(root);
+  const isTold =
+    departures.isOutside(root) ||
+    (!departures.stateOf(root) && (membership.peersOf(root).length === 0 || !holdings.hasUnsentWrites(root)));
+  if (!isTold && force !== true) throw unreachable(root.system.name());
+}
+
+async function removeCopy({ ports: { catalog, stores, handover } }: OwnAccount, root: Store): Promise<void> {
+  const entry = catalog.entryOf(root)!;
+  await handover.release(entry, { force: true, letGo: () => stores.remove(catalog.subtree(entry)) });
+}
+
+function unreachable(name: string, cause?: LatticeError): LatticeError {
+  const why = cause === undefined ? "" : reason` (${reasonOf(cause)})`;
+  const text = reason`cannot reach a keeper or a member of "${name}"${why}: try again when one is online, or ${advice("force", "force it")}`;
+  return new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
+}
