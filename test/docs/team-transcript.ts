@@ -25,6 +25,7 @@ export async function runBlock(
         "lattice1…": last,
         "lattice2…": last,
         "latticelink1…": last,
+        "latticeaccount2…": last,
       })) || last;
 }
 

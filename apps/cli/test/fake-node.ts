@@ -134,6 +134,7 @@ export class FakeNode {
         return { name, hasPhrase: true };
       },
       replacePhrase: async () => ({}),
+      ...this.#accountMethods(),
       renamePerson: async ({ name }: daemon.RenamePersonRequest) => ({ name }),
       clusterStatus: async () => ({}),
       searchCluster: async () => ({}),
@@ -146,6 +147,26 @@ export class FakeNode {
       listTypes: async () => ({ types: [{ type: "example:shelf", schema: 1 }] }),
       events: () => this.#follow(),
       join: ({ token }: daemon.JoinStoreRequest) => this.#join(token),
+    };
+  }
+
+  #accountMethods() {
+    const account = { state: "active", phraseSaved: true };
+    return {
+      createTeam: async ({ name }: daemon.CreateTeamRequest) => this.create({ name }),
+      joinTeam: ({ token }: daemon.JoinStoreRequest) => this.#join(token),
+      leaveTeam: async () => ({}),
+      destroyTeam: async () => ({}),
+      getAccount: async () => account,
+      showPhrase: async () => ({}),
+      confirmPhrase: async () => account,
+      saveAccount: async () => account,
+      linkDevice: async () => ({ token: "latticeaccount2" }),
+      awaitLink: async () => ({ done: true, account }),
+      joinAccount: async () => ({ done: true, account }),
+      recoverAccount: async () => ({ account }),
+      removeFromAccount: async () => ({}),
+      deleteAccount: async () => ({}),
     };
   }
 

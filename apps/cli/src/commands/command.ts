@@ -11,6 +11,8 @@ import type { DaemonMessage } from "../terminal/output.ts";
 export type JsonAnswer = DaemonMessage | { readonly etcd: string } | { readonly text: string };
 
 export type Group =
+  | "team"
+  | "account"
   | "node"
   | "store"
   | "peer"
@@ -54,6 +56,8 @@ export interface Command {
   readonly needsNoNode?: boolean;
   /** The command writes to the selected store, so it accepts `--wait`. */
   readonly writes?: boolean;
+  /** For a team, the command means the child with its data. */
+  readonly isAboutData?: boolean;
   /** The line contains a secret, so it is not added to the history. */
   readonly secret?: boolean;
   run(context: Context, args: CommandArguments): Promise<void> | void;

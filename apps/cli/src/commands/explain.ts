@@ -9,6 +9,7 @@ import type { Command } from "./command.ts";
 
 export const explainCommand: Command = {
   path: ["explain"],
+  isAboutData: true,
   group: "store",
   summary: "Show which concurrent writes a key has, and how to end the conflict",
   positionals: [{ name: "key", completes: "subject" }],

@@ -12,6 +12,7 @@ const PAGE_COUNT = 5_000;
 
 export const filesCommand: Command = {
   path: ["store", "files"],
+  isAboutData: true,
   json: "ListFilesReply",
   group: "store",
   summary: "Show the files of the store, who holds them, and their space on this node",

@@ -13,14 +13,18 @@ export const joinCommand: Command = {
   run: (context, args) => join(context, { token: args.text("token") }),
 };
 
-export async function join(context: Context, request: daemon.JoinStoreRequest): Promise<void> {
+export async function join(
+  context: Context,
+  request: daemon.JoinStoreRequest,
+  method: "join" | "joinTeam" = "join",
+): Promise<void> {
   const { LatticeError } = await import("@lattice/model");
   const { progressText } = await import("../print/join-progress.ts");
   const { output, session, signal } = context;
   const client = await context.client();
   let last = "";
   let joined: daemon.JoinProgress | undefined;
-  for await (const progress of client.node.join(request, { signal })) {
+  for await (const progress of client.node[method](request, { signal })) {
     if (progress.store !== undefined) joined = progress;
     const text = progressText(progress);
     if (text !== "" && text !== last) output.note(text);

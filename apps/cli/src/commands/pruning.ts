@@ -32,6 +32,7 @@ const UNFINISHED: ReadonlySet<string> = new Set([
 export const pruningCommands: readonly Command[] = [
   {
     path: ["store", "prune"],
+    isAboutData: true,
     json: "Window",
     group: "store",
     summary: "Replace the writes from before the store's window with a snapshot now",
@@ -57,6 +58,7 @@ export const pruningCommands: readonly Command[] = [
   },
   {
     path: ["store", "erase"],
+    isAboutData: true,
     json: "Window",
     group: "store",
     summary: "Delete the key, and erase the whole past of the store on all members",
@@ -66,6 +68,7 @@ export const pruningCommands: readonly Command[] = [
   },
   {
     path: ["store", "archive-for"],
+    isAboutData: true,
     json: "Window",
     group: "store",
     summary: "Keep pruned writes on this node for a duration, forever, or for one window",

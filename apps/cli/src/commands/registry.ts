@@ -33,10 +33,14 @@ import { restoreCommand } from "./restore.ts";
 import { roleCommands } from "./roles.ts";
 import { shellCommands } from "./shell.ts";
 import { storeCommands } from "./store.ts";
+import { accountCommands } from "./teams/account.ts";
+import { teamCommands } from "./teams/team.ts";
 import { transferCommands } from "./transfer.ts";
 import { whyCommands } from "./why.ts";
 
 export const COMMANDS: readonly Command[] = [
+  ...teamCommands,
+  ...accountCommands,
   ...nodeCommands,
   ...deviceCommands,
   ...identityCommands,
@@ -141,7 +145,7 @@ export function parseCommand(
 
 /** A user may paste a recovery phrase into such a command by mistake. */
 export function isAboutPeople({ group }: Command): boolean {
-  return group === "person" || group === "peer" || group === "join";
+  return ["team", "account", "person", "peer", "join"].includes(group);
 }
 
 function noPast({ group }: Command): UsageError {

@@ -11,6 +11,7 @@ import type { Command, CommandArguments } from "./command.ts";
 
 export const restoreCommand: Command = {
   path: ["store", "restore"],
+  isAboutData: true,
   json: "RestoreStoreReply",
   group: "store",
   summary: "Give all keys, or those with a prefix, the values that they had at a time, such as 2h ago",

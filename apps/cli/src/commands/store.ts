@@ -8,6 +8,7 @@ import { oneLine } from "../print/text.ts";
 import { ancestry, isInUse } from "../session/store-family.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
 import type { Context } from "../line/context.ts";
+import { typeNamed } from "../line/type-named.ts";
 import { assertNewNode, explainOldNode } from "../compat/old-node.ts";
 import { WAIT_FLAGS, writeAndWait } from "../session/wait.ts";
 import type { Command, CommandArguments } from "./command.ts";
@@ -214,6 +215,7 @@ export const storeCommands: readonly Command[] = [
   },
   {
     path: ["store", "call"],
+    isAboutData: true,
     json: { text: "the reply of the method; for a stream, one document per line" },
     group: "store",
     summary: "Call a method of the store, even if a command has the same name",
@@ -271,14 +273,6 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
     output.show("Store", store, () => (isShown ? [storeKey(store)] : []));
   });
   if (request.parent === "") await offerPhrase(context);
-}
-
-/** The name after the colon is short for a type, unless several end like that. The node reports an unknown type. */
-async function typeNamed({ client, signal }: Context, name: string): Promise<string> {
-  if (name === "" || name.includes(":")) return name;
-  const { types } = await (await client()).node.listTypes({}, { signal });
-  const fitting = types.filter(({ type }) => type === name || type.endsWith(`:${name}`));
-  return fitting.length === 1 ? fitting[0]!.type : name;
 }
 
 /** Skips stores that are not in use, unless the user has named one. Undefined means a new root store. */

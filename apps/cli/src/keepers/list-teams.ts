@@ -29,11 +29,12 @@ function rowOf(team: KeptTeam, { verbose }: { verbose: boolean }): string[] {
     String(storeCount),
     sizeText(bytes),
     isOpen ? "now" : new Date(activeMs).toISOString(),
+    ...(team.isGuest ? ["(guest)"] : []),
     ...(releasedMs === undefined ? [] : [`(released ${new Date(releasedMs).toISOString()})`]),
   ];
 }
 
-function toJson({ id, account, storeCount, bytes, activeMs, isOpen, releasedMs }: KeptTeam): Json {
+function toJson({ id, account, storeCount, bytes, activeMs, isOpen, releasedMs, isGuest }: KeptTeam): Json {
   return {
     id,
     account,
@@ -41,6 +42,7 @@ function toJson({ id, account, storeCount, bytes, activeMs, isOpen, releasedMs }
     bytes,
     active_ms: Math.floor(activeMs),
     open: isOpen,
+    ...(isGuest && { guest: true }),
     ...(releasedMs !== undefined && { released_ms: Math.floor(releasedMs) }),
   };
 }

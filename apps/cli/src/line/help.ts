@@ -3,12 +3,15 @@ import { usageOf, type Command, type Group } from "../commands/command.ts";
 import { COMMANDS, commandsBelow } from "../commands/registry.ts";
 import type { Flag } from "./flags.ts";
 import { LINE_FLAGS, PROCESS_FLAGS } from "./invocation.ts";
+import { TEAM_FLAG } from "./team-flag.ts";
 import { plainPaint, type Paint } from "../print/paint.ts";
 import { alignRows } from "../print/table.ts";
 import { methodSummary, type MethodsByPermission, type StoreMethod } from "../session/store-methods.ts";
 import { methodFlagsOf, variantFlagsOf } from "./method-flags.ts";
 
 export const GROUP_TITLES: Readonly<Record<Group, string>> = {
+  team: "Teams",
+  account: "Your account: one phrase for all teams and devices",
   node: "The node",
   store: "Stores",
   peer: "Members of a store",
@@ -42,7 +45,7 @@ export const ENVIRONMENT_ROWS: readonly (readonly [name: string, meaning: string
   ["LATTICE_TYPES", "more modules for --types, separated as in PATH"],
   ["LATTICE_ENDPOINTS", "default for --endpoints"],
   ["LATTICE_PASSPHRASE", "passphrase of an exported identity"],
-  ["LATTICE_PHRASE", 'recovery phrase, read only by --phrase and "person recover"'],
+  ["LATTICE_PHRASE", "recovery phrase, for --phrase, and for commands that cannot work without it"],
   ["LATTICE_USER", "default for --user of cluster commands"],
   ["NO_COLOR, FORCE_COLOR", "default for --color: never, or always"],
   ["LATTICE_LOG_LEVEL, LATTICE_LOG_FORMAT", "defaults for --log-level and --log-format"],
@@ -60,7 +63,7 @@ export function processHelp(paint: Paint = plainPaint): string[] {
     "Every method of the store is a command too. While a node runs, lattice help lists them.",
     "",
     paint("title", "Flags:"),
-    ...flagRows([...PROCESS_FLAGS, ...LINE_FLAGS]),
+    ...flagRows([...PROCESS_FLAGS, TEAM_FLAG, ...LINE_FLAGS]),
     "",
     paint("title", "Environment:"),
     ...alignRows(ENVIRONMENT_ROWS.map(([name, meaning]) => [`  ${name}`, meaning])),

@@ -16,7 +16,8 @@ import { COLOR_CHOICES, type ColorChoice } from "../print/paint.ts";
 import type { BytesForm } from "../print/value.ts";
 import type { Environment } from "../world.ts";
 
-/** Also valid for commands without a node. */
+/** Also valid for commands without a node. */ import { teamAsStore } from "./team-flag.ts";
+
 const COLOR_FLAG: Flag = {
   name: "color",
   value: "WHEN",
@@ -115,8 +116,9 @@ const HOSTING_WORDS: ReadonlySet<string> = new Set(
   "start token teams accounts limit suspend resume delete revoke verify backup".split(" "),
 );
 
-export function readInvocation(argv: readonly string[], options: InvocationOptions): Invocation {
+export function readInvocation(typed: readonly string[], options: InvocationOptions): Invocation {
   const { env } = options;
+  const argv = withLeadingTeam(typed);
   const first = commandWord(argv);
   if (first !== undefined && WITHOUT_NODE.has(first)) return withoutNode(argv, env);
   if (argv[0] === COMPLETE_WORD) return forCompletion(argv.slice(1), env);
@@ -158,6 +160,12 @@ export function readInvocation(argv: readonly string[], options: InvocationOptio
     stale: given.switches.has("stale"),
     color: colorOf(given),
   };
+}
+
+/** Before the command, `--team` cannot be a field of a method. */
+function withLeadingTeam(argv: readonly string[]): readonly string[] {
+  const at = argv.findIndex((word) => /^--team(=|$)/.test(word));
+  return at >= 0 && commandWord(argv.slice(0, at)) === undefined ? teamAsStore(argv, at + 1) : argv;
 }
 
 /** The other commands that start with "keeper" go to a node. */

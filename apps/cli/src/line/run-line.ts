@@ -13,6 +13,7 @@ import {
   rejectHalfCommand,
   suggestCommand,
 } from "../commands/registry.ts";
+import { isOfNode } from "../commands/command.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import { takeAt } from "../session/at-flag.ts";
 import { AuthorNames } from "../session/author-names.ts";
@@ -26,6 +27,7 @@ import { rejectJoinedWords, takeFlags, type FlagValues } from "./flags.ts";
 import { commandHelp, prefixHelp, methodHelp, methodListHelp, overview } from "./help.ts";
 import { bytesFormOf, LINE_FLAGS } from "./invocation.ts";
 import { chooseVariant, methodFlagsOf } from "./method-flags.ts";
+import { teamAsStore } from "./team-flag.ts";
 import { callForPages, moreText, type Answer, type PageCall } from "../session/method-pages.ts";
 import { isSearch, runSearch } from "../session/search.ts";
 import { Output } from "../terminal/output.ts";
@@ -33,6 +35,7 @@ import { Progress } from "../terminal/progress.ts";
 import { markNotes, renderCommandReply, renderEvent, renderReply } from "../print/reply.ts";
 import { jsonText } from "../print/text.ts";
 import type { Session } from "../session/session.ts";
+import { dataOf } from "../session/store-family.ts";
 import { storeKey } from "../session/store-key.ts";
 import type { StoreMethod } from "../session/store-methods.ts";
 import { describeEnd, untilAborted, type StreamSource } from "../session/subscriptions.ts";
@@ -85,8 +88,13 @@ async function runAny(session: Session, words: readonly string[], running: Runni
     await runMethod(session, words, running);
     return;
   }
-  const { args, given } = parseCommand(command, words);
-  const context = contextOf(session, given, running);
+  const passesWordsOn =
+    command.positionals?.some(({ rest, plain }) => rest === true && plain !== true) === true;
+  const { args, given } = parseCommand(
+    command,
+    isOfNode(command) && !passesWordsOn ? teamAsStore(words) : words,
+  );
+  const context = contextOf(session, given, { ...running, isAboutData: command.isAboutData === true });
   if (given.switches.has("help")) return await context.help(command.path);
   // With `--json`, a program may need the output, even if the command has no other effect here.
   const isOfUse = context.output.json && command.json !== undefined;
@@ -106,8 +114,8 @@ async function runMethod(session: Session, words: readonly string[], running: Ru
   rejectHalfCommand(words);
   const name = words[0]!;
   rejectJoinedWords(name);
-  const given = takeFlags(words.slice(1), LINE_FLAGS);
-  const context = contextOf(session, given, running);
+  const given = takeFlags(await withTeamFlag(session, words, running.signal), LINE_FLAGS);
+  const context = contextOf(session, given, { ...running, isAboutData: true });
   const method = await findMethod(session, context, name);
   if (given.switches.has("help")) {
     for (const line of methodHelp(chooseVariant(method, given.words).method)) context.output.line(line);
@@ -116,7 +124,26 @@ async function runMethod(session: Session, words: readonly string[], running: Ru
   await call(context, { method, given, label: words.join(" ") });
 }
 
-function contextOf(session: Session, given: FlagValues, { signal, progress }: Running): Context {
+/** Returns the words after the name. A field `team` of the selected store's method goes before the flag. */
+async function withTeamFlag(
+  session: Session,
+  [name, ...words]: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const renamed = teamAsStore(words);
+  if (renamed.every((word, at) => word === words[at]) || takeFlags(words, LINE_FLAGS).values.has("store"))
+    return words;
+  const store = await session.seekStore(signal);
+  const method = store && (await session.methodsOf(store, signal)).get(name!);
+  const all = method === undefined ? [] : [method, ...method.variants.values()];
+  return all.some(({ request }) => request.fields.some((field) => field.name === "team")) ? words : renamed;
+}
+
+function contextOf(
+  session: Session,
+  given: FlagValues,
+  { signal, progress, isAboutData }: Running & { readonly isAboutData: boolean },
+): Context {
   const { options } = session;
   const query = given.values.get("store")?.[0];
   const output = new Output(options.console, {
@@ -133,8 +160,10 @@ function contextOf(session: Session, given: FlagValues, { signal, progress }: Ru
     signal,
     client: () => session.client(),
     store: async () => {
-      if (query === undefined) return session.requireStore(signal);
-      return (await session.client()).store.resolve({ store: query }, { signal });
+      const store = await (query === undefined
+        ? session.requireStore(signal)
+        : (await session.client()).store.resolve({ store: query }, { signal }));
+      return isAboutData ? dataOf(store) : store;
     },
     help: (words) => help(session, context, words),
     input: (given) => readInput(session, given),

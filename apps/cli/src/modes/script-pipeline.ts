@@ -15,6 +15,7 @@ import { Progress } from "../terminal/progress.ts";
 import { showAnswer } from "../line/run-line.ts";
 import type { Session } from "../session/session.ts";
 import { storeKey } from "../session/store-key.ts";
+import { dataOf } from "../session/store-family.ts";
 import { encodeRequest, type StoreMethod } from "../session/store-methods.ts";
 import { tokenize } from "../line/tokenizer.ts";
 import type { ScriptLine } from "./script-lines.ts";
@@ -111,7 +112,7 @@ export class ScriptPipeline {
   async #send(calls: readonly Call[]): Promise<daemon.PipelineReply> {
     const { current, options } = this.#session;
     const request = {
-      store: storeKey(current!),
+      store: storeKey(dataOf(current!)),
       stale: options.stale,
       calls: calls.map(({ method, message }) => ({ method: method.rpc, message })),
     };
@@ -132,7 +133,7 @@ export class ScriptPipeline {
     { messages, warnings, errorCode, errorMessage }: daemon.PipelineReply,
   ): Promise<Outcome> {
     const { current, options } = this.#session;
-    const names = new AuthorNames(await this.#session.client(), storeKey(current!), this.#signal);
+    const names = new AuthorNames(await this.#session.client(), storeKey(dataOf(current!)), this.#signal);
     for (const [at, message] of messages.entries()) {
       const { method, offset } = calls[at]!;
       try {

@@ -31,6 +31,7 @@ export async function createPerson(context: Context, args: CommandArguments): Pr
   output.note(
     "the recovery phrase covers the stores that this node creates or joins from now on, and those here without one",
   );
+  output.note('a recovery also needs a link to each store, until you run "account save"');
   for (const text of person.warnings) output.warn(oneLine(text));
   if (person.uncovered.length > 0)
     output.warn(
@@ -76,7 +77,10 @@ async function newPhrase(
   return phrase;
 }
 
-function deliveryOf(context: Context, path: string | undefined): (phrase: string) => Promise<void> | void {
+export function deliveryOf(
+  context: Context,
+  path: string | undefined,
+): (phrase: string) => Promise<void> | void {
   const { output } = context;
   const { ask, console } = context.session.options;
   if (path === "-" && output.json)

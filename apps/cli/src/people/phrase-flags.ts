@@ -11,6 +11,12 @@ export const PHRASE_FILE_FLAG: Flag = {
   help: "take the recovery phrase from FILE; - is standard input",
 };
 
+export const SAVE_PHRASE_FLAG: Flag = {
+  name: "save-phrase",
+  value: "FILE",
+  help: "write the phrase to a new file instead of showing it; - prints it",
+};
+
 export function phraseFlags(purpose: string): readonly Flag[] {
   return [{ name: "phrase", help: `${purpose}; asks for it unless LATTICE_PHRASE is set` }, PHRASE_FILE_FLAG];
 }

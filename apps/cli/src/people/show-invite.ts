@@ -48,7 +48,7 @@ export async function showInvite(context: Context, { args, hasQrCode, create }: 
     );
 }
 
-function pageUrl(text: string): string {
+export function pageUrl(text: string): string {
   if (/^https?:\/\/[^#]+$/i.test(text) && URL.canParse(text)) return new URL(text).href;
   throw new UsageError(`--page: "${text}" must be an address such as https://example.org/notes, without "#"`);
 }

@@ -3,7 +3,7 @@
 const QUERIES = ["get", "list", "count", "tables", "fields"];
 const COMMANDS = ["put", "delete", "append", "insert", "update"];
 const SWITCHES = /^--(json|raw|hex|base64|verbose|stale|new)$/;
-const WITH_VALUE = /^--(store|color|limit|order-by|where|unset|prefix|id)$/;
+const WITH_VALUE = /^--(store|team|color|limit|order-by|where|unset|prefix|id)$/;
 /** A file, the standard input, or a flag that is not listed here. */
 const LOCAL = /^[-@]|=@|=-$/;
 

@@ -110,7 +110,10 @@ export class Session {
     const store = await this.seekStore(signal);
     if (store !== undefined) return store;
     const { stores } = await (await this.client()).store.list({}, { signal });
-    throw new LatticeError("failed-precondition", this.#noStoreText(stores.length));
+    throw new LatticeError(
+      "failed-precondition",
+      this.#noStoreText(stores.filter(({ ofAccount }) => ofAccount !== true)),
+    );
   }
 
   /** The methods of the selected store, if an earlier command has loaded them. */
@@ -152,7 +155,7 @@ export class Session {
     // Only the prompt shows the selected store, so only there the last one is selected again.
     const last = mode === "repl" ? files.readLastStore() : undefined;
     const { stores } = await client.store.list({ rootsOnly: last === undefined }, { signal });
-    const roots = stores.filter((store) => store.parentId.length === 0);
+    const roots = stores.filter((store) => store.parentId.length === 0 && store.ofAccount !== true);
     const remembered = stores.find((store) => storeHex(store) === last && isInUse(store));
     if (remembered !== undefined || roots.length === 1) return remembered ?? roots[0];
     const inUse = roots.filter(isInUse);
@@ -160,9 +163,11 @@ export class Session {
     return this.#isGuess ? inUse[0] : undefined;
   }
 
-  #noStoreText(storeCount: number): string {
-    if (storeCount === 0) return "there is no store yet; create one with: store create --root";
+  #noStoreText(stores: readonly daemon.Store[]): string {
+    if (stores.length === 0) return "there is no store yet; create one with: store create --root";
     if (this.options.mode === "one-shot") {
+      if (stores.every(({ parentId, dataId }) => parentId.length > 0 || dataId))
+        return "there are several teams; choose one with --team (see: team list)";
       return "there are several stores; choose one with --store or LATTICE_STORE (see: store list)";
     }
     return "no store is selected; choose one with: store use STORE (see: store list)";

@@ -58,7 +58,7 @@ test("a keeper counts as a copy, has a name everywhere, and is no member", async
 
   expect(await ann.run(`keeper remove ${key}`)).toMatchObject({
     code: 0,
-    err: expect.stringMatching(/^note: .*save a new one.*\nnote: it deletes its copy in 30 days\n$/),
+    err: "note: it deletes its copy in 30 days\n",
   });
   expect((await ann.client.store.activity({})).changes.map(({ text }) => text)).toEqual([
     `removed keeper ${key}`,

@@ -31,7 +31,9 @@ const named = ofNode.filter(({ json }) => typeof json === "string");
 function wordsOf({ path, positionals = [], flags = [] }: (typeof COMMANDS)[number]): string[] {
   return [
     ...path,
-    ...positionals.filter(({ optional }) => optional !== true).map(({ name }) => WORDS[name]!),
+    ...positionals
+      .filter(({ optional }) => optional !== true)
+      .map(({ name }) => WORDS[path[1] === "join" && name === "invite" ? "token" : name]!),
     ...(flags.some(({ name }) => name === "token") ? ["--token", "good"] : []),
     ...(flags.some(({ name }) => name === "yes") ? ["--yes"] : []),
     ...(flags.some(({ name }) => name === "phrase") ? ["--phrase"] : []),

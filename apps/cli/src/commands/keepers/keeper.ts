@@ -54,7 +54,7 @@ export const keeperCommands: readonly Command[] = [
         .removeKeeper(request, { signal })
         .catch(explainOldNode);
       output.show("RemoveKeeperReply", reply, () => [`removed ${reply.name}`]);
-      output.note('a saved link may lead only to this keeper: save a new one from "peer link"');
+      if (reply.reminder !== undefined) output.warn(reply.reminder);
       if (reply.told) output.note("it deletes its copy in 30 days");
       else
         output.warn(
@@ -77,9 +77,10 @@ async function addKeeper(context: Context, args: CommandArguments): Promise<void
   context.progress("asking the keeper");
   const reply = await (await context.client()).store.addKeeper(request, { signal }).catch(explainOldNode);
   output.show("AddKeeperReply", reply, () => [`added ${reply.name}`]);
+  if (reply.reminder !== undefined) output.warn(reply.reminder);
 }
 
-async function readToken(context: Context): Promise<string> {
+export async function readToken(context: Context): Promise<string> {
   const input = await context.input(["-"]);
   if (input === undefined) throw new UsageError('"-" works only for a single command: give the token itself');
   return new TextDecoder().decode(input).trim();

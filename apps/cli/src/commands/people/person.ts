@@ -2,16 +2,10 @@
 import { explainOldNode } from "../../compat/old-node.ts";
 import { UsageError } from "../../errors.ts";
 import type { Context } from "../../line/context.ts";
-import { PHRASE_FILE_FLAG, phraseFlags } from "../../people/phrase-flags.ts";
+import { PHRASE_FILE_FLAG, phraseFlags, SAVE_PHRASE_FLAG } from "../../people/phrase-flags.ts";
 import { storeKey } from "../../session/store-key.ts";
 import type { Command } from "../command.ts";
 import { join } from "../join.ts";
-
-const SAVE_FLAG = {
-  name: "save-phrase",
-  value: "FILE",
-  help: "write the phrase to a new file instead of showing it; - prints it",
-};
 
 export const personCommands: readonly Command[] = [
   {
@@ -21,7 +15,7 @@ export const personCommands: readonly Command[] = [
     summary: "Make a recovery phrase for your present and future stores",
     positionals: [{ name: "name", optional: true }],
     flags: [
-      SAVE_FLAG,
+      SAVE_PHRASE_FLAG,
       ...phraseFlags("use the phrase that you already have"),
       { name: "force", help: "replace this node's phrase; existing stores keep the old one" },
     ],
@@ -32,7 +26,10 @@ export const personCommands: readonly Command[] = [
     json: "ReplacePhraseReply",
     group: "person",
     summary: "Make a new recovery phrase, and end the old one in all stores of this node",
-    flags: [SAVE_FLAG, ...phraseFlags("give the old phrase, which is needed if it outranks this node")],
+    flags: [
+      SAVE_PHRASE_FLAG,
+      ...phraseFlags("give the old phrase, which is needed if it outranks this node"),
+    ],
     run: async (context, args) =>
       (await import("../../people/create-person.ts")).replacePhrase(context, args),
   },

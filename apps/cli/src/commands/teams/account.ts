@@ -1,0 +1,108 @@
+/** The commands for the account of this node's person. */
+import { PHRASE_FILE_FLAG, phraseFlags, SAVE_PHRASE_FLAG } from "../../people/phrase-flags.ts";
+import { PAGE_FLAG } from "../../people/show-invite.ts";
+import type { Command } from "../command.ts";
+import { CUT_FLAGS, FORCE_FLAG } from "../roles.ts";
+
+const load = () => import("../../teams/account-steps.ts");
+
+export const accountCommands: readonly Command[] = [
+  {
+    path: ["account", "status"],
+    json: "Account",
+    group: "account",
+    summary: "Show your teams and devices, and whether the phrase would bring everything back",
+    run: async (context) => (await load()).showStatus(context),
+  },
+  {
+    path: ["account", "phrase"],
+    json: "Account",
+    group: "account",
+    summary: "Show your recovery phrase, check your copy, and delete it from this device",
+    flags: [SAVE_PHRASE_FLAG, ...phraseFlags("only check your copy")],
+    run: async (context, args) => (await load()).savePhrase(context, args),
+  },
+  {
+    path: ["account", "link"],
+    json: "InviteReply",
+    group: "account",
+    summary: "Print a link that adds another device of yours to all teams, and wait for it",
+    flags: [
+      SAVE_PHRASE_FLAG,
+      { name: "qr", help: "show the QR code even without a terminal, on stderr" },
+      PAGE_FLAG,
+      { name: "no-wait", help: "end at once; the node must go on running" },
+    ],
+    run: async (context, args) => (await load()).linkDevice(context, args),
+  },
+  {
+    path: ["account", "join"],
+    json: "LinkedDevice",
+    group: "account",
+    summary: 'Make this a device of your account, with the result of "account link"',
+    positionals: [{ name: "link" }],
+    flags: [{ name: "yes", help: "confirm that you have made the link yourself" }],
+    secret: true,
+    run: async (context, args) => (await load()).joinAccount(context, args),
+  },
+  {
+    path: ["account", "recover"],
+    json: "RecoverAccountReply",
+    group: "account",
+    summary: "Return to all your teams with the phrase and the address of a keeper",
+    positionals: [{ name: "keeper", optional: true }],
+    flags: [
+      PHRASE_FILE_FLAG,
+      { name: "force", help: "accept a keeper that lacks changes which the account knows" },
+    ],
+    secret: true,
+    run: async (context, args) => (await load()).recover(context, args),
+  },
+  {
+    path: ["account", "remove-device"],
+    json: "RemoveFromAccountReply",
+    group: "account",
+    summary: "Remove a device, and those that it has added, from all teams",
+    positionals: [{ name: "device", completes: "device" }],
+    flags: [
+      {
+        name: "keep",
+        value: "DEVICE",
+        repeated: true,
+        help: "keep this device, although the removed one has added it",
+      },
+      ...CUT_FLAGS.filter(({ name }) => ["dry-run", "since", "yes", "phrase", "phrase-file"].includes(name)),
+      FORCE_FLAG,
+    ],
+    run: async (context, args) => (await import("../../teams/remove-device.ts")).removeDevice(context, args),
+  },
+  {
+    path: ["account", "save"],
+    json: "Account",
+    group: "account",
+    summary: "Add the stores of this node to your account, so that a recovery needs no links",
+    flags: [
+      SAVE_PHRASE_FLAG,
+      ...phraseFlags("use the phrase that you already have"),
+      { name: "force", help: "add a new phrase to stores that have another" },
+      { name: "keeper", value: "TOKEN", help: "give the account itself to this keeper" },
+    ],
+    secret: true,
+    run: async (context, args) => (await load()).save(context, args),
+  },
+  {
+    path: ["account", "delete"],
+    json: "PartingReply",
+    group: "account",
+    summary: "Leave all teams, and destroy those without other people and the account",
+    flags: [
+      { name: "yes", help: "confirm it; this cannot be undone" },
+      PHRASE_FILE_FLAG,
+      {
+        name: "force",
+        help: "go on even if a team is unreachable, or only another device may hold something",
+      },
+    ],
+    run: async (context, args) => (await load()).deleteAccount(context, args),
+  },
+];

@@ -1,0 +1,152 @@
+/** Implements the commands for the account. */
+import { counted, LatticeError } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { CommandArguments } from "../commands/command.ts";
+import { explainOldNode } from "../compat/old-node.ts";
+import type { Context } from "../line/context.ts";
+import { deliveryOf } from "../people/create-person.ts";
+import { wantsPhrase } from "../people/phrase-flags.ts";
+import { readPhrase } from "../people/read-phrase.ts";
+import { PAGE_FLAG, pageUrl } from "../people/show-invite.ts";
+import { qrLines } from "../print/qr-code.ts";
+import { oneLine } from "../print/text.ts";
+import { accountLines, teamLines } from "./account-lines.ts";
+import { assertConfirmed } from "./team-steps.ts";
+import { withPhrase } from "./with-phrase.ts";
+
+export async function showStatus(context: Context): Promise<void> {
+  const { client, output, signal } = context;
+  const account = await (await client()).node.getAccount({ refresh: true }, { signal }).catch(explainOldNode);
+  if (account.state !== "none") return show(context, account);
+  output.show("Account", account, () => []);
+  output.note('this device has no account; "team create", "team join" and "account save" make one');
+}
+
+export async function savePhrase(context: Context, args: CommandArguments): Promise<void> {
+  const [{ node }, { output, signal }] = [await context.client(), context];
+  if (wantsPhrase(args))
+    await node.confirmPhrase({ phrase: await readPhrase(context, args) }, { signal }).catch(explainOldNode);
+  else if (!(await takePhraseOff(context, args)))
+    throw new LatticeError(
+      "failed-precondition",
+      'the phrase is no longer on this device; "account phrase --phrase" checks your copy',
+    );
+  const account = await node.getAccount({ refresh: true }, { signal });
+  output.show("Account", account, () => []);
+  output.note("your copy is right, and the phrase is not on this device");
+  for (const text of account.warnings) output.warn(text);
+}
+
+/** Returns false if the user has saved it before. */
+async function takePhraseOff(context: Context, args: CommandArguments): Promise<boolean> {
+  const [{ node }, { signal }] = [await context.client(), context];
+  const { phrase } = await node.showPhrase({}, { signal }).catch(explainOldNode);
+  if (phrase === "") return false;
+  await deliveryOf(context, args.value("save-phrase"))(phrase);
+  await node.confirmPhrase({ phrase }, { signal });
+  return true;
+}
+
+export async function linkDevice(context: Context, args: CommandArguments): Promise<void> {
+  const [{ node }, { output, session, signal }] = [await context.client(), context];
+  const page = args.value(PAGE_FLAG.name);
+  const before = page === undefined ? "" : `${pageUrl(page)}#`;
+  await takePhraseOff(context, args);
+  const reply = await node.linkDevice({}, { signal });
+  context.progress(undefined);
+  output.show("InviteReply", reply, () => [before + reply.token]);
+  if (args.has("qr") || session.options.console.isTerminal)
+    for (const line of qrLines(before + reply.token, session.options.console.paintError)) output.aside(line);
+  output.note(
+    'run "account join" with it within ten minutes; that device acts as you, so give it to nobody else',
+  );
+  if (args.has("no-wait")) return;
+  const linked = await node.awaitLink({ link: reply.token }, { signal });
+  reportLink(context, linked, "this device finishes that when it next reaches the keepers");
+}
+
+export async function joinAccount(context: Context, args: CommandArguments): Promise<void> {
+  const [{ node }, { output, session, signal }] = [await context.client(), context];
+  const { ask } = session.options;
+  const effect = "the maker of this link gets all teams that this device creates or joins";
+  if (args.has("yes") || ask === undefined) assertConfirmed(args, effect);
+  else if (
+    !/^y(es)?$/i.test(
+      (
+        await ask([`Have you made this link yourself? Its maker gets all your future teams. [y/N] `], signal)
+      )[0]!.trim(),
+    )
+  )
+    throw new LatticeError("cancelled", "this device has not joined");
+  context.progress("joining the account and its teams");
+  const linked = await node.joinAccount({ link: args.text("link") }, { signal }).catch(explainOldNode);
+  output.show("LinkedDevice", linked, () => teamLines(linked.account!, output.paint));
+  reportLink(context, linked, "the rest follows when the other device is online");
+}
+
+function reportLink({ output }: Context, { name, done, account }: daemon.LinkedDevice, rest: string): void {
+  const { teams, warnings } = account!;
+  for (const text of warnings) output.warn(text);
+  if (done) output.note(`done: ${oneLine(name)} is in the account and in ${counted(teams.length, "team")}`);
+  else output.warn(`${oneLine(name)} is in the account, but not all teams and keepers know it yet: ${rest}`);
+}
+
+export async function recover(context: Context, args: CommandArguments): Promise<void> {
+  const [{ node }, { output, signal }] = [await context.client(), context];
+  const request = {
+    keeper: args.maybeText("keeper") ?? "",
+    force: args.has("force"),
+    phrase: await readPhrase(context, args),
+  };
+  context.progress("entering the account and its teams");
+  const reply = await node.recoverAccount(request, { signal }).catch(explainOldNode);
+  output.show("RecoverAccountReply", reply, () => teamLines(reply.account!, output.paint));
+  for (const text of reply.failures.length > 0 ? reply.failures : reply.account!.warnings) output.warn(text);
+  if (reply.account!.devices.length > 1)
+    output.note(
+      'your other devices are still members: see "account status", and "account remove-device" for lost ones',
+    );
+  if (reply.failures.length > 0)
+    throw new LatticeError(
+      "unavailable",
+      `${counted(reply.failures.length, "team is", "teams are")} not back yet: run "account recover" again later`,
+    );
+}
+
+export async function save(context: Context, args: CommandArguments): Promise<void> {
+  const [{ node }, { signal, session }] = [await context.client(), context];
+  const request = { force: args.has("force"), keeper: args.value("keeper") ?? "" };
+  const account = await withPhrase(context, args, (given) =>
+    node.saveAccount({ ...request, ...given }, { signal }),
+  );
+  const canShow =
+    args.value("save-phrase") !== undefined ||
+    (session.options.ask !== undefined && session.options.console.isTerminal);
+  if (account.phraseSaved || !canShow) return show(context, account);
+  const before = (await node.getAccount({}, { signal })).warnings;
+  await takePhraseOff(context, args);
+  const now = await node.getAccount({ refresh: true }, { signal });
+  show(context, {
+    ...now,
+    warnings: [...account.warnings.filter((text) => !before.includes(text)), ...now.warnings],
+  });
+}
+
+export async function deleteAccount(context: Context, args: CommandArguments): Promise<void> {
+  const [{ node }, { output, signal }] = [await context.client(), context];
+  assertConfirmed(
+    args,
+    "you leave all teams, and those without other people are destroyed with all their data",
+  );
+  const reply = await withPhrase(context, args, (given) =>
+    node.deleteAccount({ force: args.has("force"), ...given }, { signal }),
+  );
+  output.show("PartingReply", reply, () => []);
+  for (const text of reply.warnings) output.warn(text);
+  output.note("the account is gone from this device; keepers delete what was destroyed after 30 days");
+}
+
+function show({ output }: Context, account: daemon.Account): void {
+  output.show("Account", account, () => accountLines(account, output.paint));
+  for (const text of account.warnings) output.warn(text);
+}

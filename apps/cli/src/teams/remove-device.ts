@@ -1,0 +1,68 @@
+/** Implements `account remove-device`. */
+import { counted, LatticeError } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { CommandArguments } from "../commands/command.ts";
+import type { Context } from "../line/context.ts";
+import { parseMomentMs } from "../line/moment.ts";
+import { readPhrase } from "../people/read-phrase.ts";
+import { roleChangeLines } from "../print/role-change.ts";
+import { oneLine } from "../print/text.ts";
+import { withPhrase } from "./with-phrase.ts";
+
+export async function removeDevice(context: Context, args: CommandArguments): Promise<void> {
+  const [{ node }, { output, session, signal }] = [await context.client(), context];
+  const since = args.value("since");
+  const sinceMs = since === undefined ? 0 : parseMomentMs(since, Date.now());
+  let request: daemon.RemoveFromAccountRequest = {
+    device: args.text("device"),
+    keep: [...args.values("keep")],
+    sinceMs: BigInt(sinceMs),
+    force: args.has("force"),
+    dryRun: true,
+  };
+  const send = (more: Partial<daemon.RemoveFromAccountRequest>): Promise<daemon.RemoveFromAccountReply> =>
+    node.removeFromAccount((request = { ...request, ...more }), { signal });
+  let reply = await withPhrase(context, args, send);
+  const canAsk = session.options.ask !== undefined || session.options.env["LATTICE_PHRASE"] !== undefined;
+  if (reply.needsPhrase && canAsk) reply = await send({ phrase: await readPhrase(context, args) });
+  const isDone = !args.has("dry-run");
+  if (isDone && !args.has("yes")) assertReversible(reply);
+  if (isDone) reply = await send({ dryRun: false });
+  output.show("RemoveFromAccountReply", reply, () => [
+    `account: ${reply.devices.map(oneLine).join(", ")} ${isDone ? "removed" : "would be removed"}`,
+    ...reply.teams.flatMap(({ team, removal }) =>
+      roleChangeLines(removal!, { sinceMs, keepAdmitted: false, isDone, paint: output.paint }).map(
+        (line, at) => (at === 0 ? `${oneLine(team)}: ${line}` : `  ${line}`),
+      ),
+    ),
+  ]);
+  const ofTeams = reply.teams.flatMap(({ team, removal }) =>
+    removal!.warnings.map((text) => `${team}: ${text}`),
+  );
+  for (const text of [...reply.warnings, ...ofTeams, ...reply.failures]) output.warn(text);
+  if (!isDone) return output.note("nothing has changed yet");
+  if (reply.failures.length > 0)
+    throw new LatticeError(
+      "failed-precondition",
+      `${counted(reply.failures.length, "team")} may still have the device: repeat the command to finish`,
+    );
+}
+
+function assertReversible({ devices, teams }: daemon.RemoveFromAccountReply): void {
+  const cuts = teams.flatMap(({ removal }) => removal!.cuts);
+  const cutCount = cuts.reduce((sum, each) => sum + Number(each.cutCount + (each.finalCount ?? 0n)), 0);
+  const dropped = teams.flatMap(({ removal }) =>
+    removal!.admitted.filter(({ cut }) => cut).map(({ name }) => oneLine(name)),
+  );
+  const effects = [
+    devices.length > 1 &&
+      `${devices.slice(1).map(oneLine).join(", ")} will be removed too, unless you add --keep DEVICE`,
+    cutCount > 0 && `${counted(cutCount, "write")} will have no effect`,
+    dropped.length > 0 && `${dropped.join(", ")} will lose the role that it granted`,
+  ].filter((effect) => effect !== false);
+  if (effects.length > 0)
+    throw new LatticeError(
+      "failed-precondition",
+      `${effects.join("; ")}. This cannot be undone: --dry-run shows the details, --yes continues`,
+    );
+}

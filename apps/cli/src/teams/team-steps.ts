@@ -1,0 +1,79 @@
+/** Implements the commands for teams. */
+import { LatticeError } from "@lattice/model";
+import type { CommandArguments } from "../commands/command.ts";
+import { join } from "../commands/join.ts";
+import { readToken } from "../commands/keepers/keeper.ts";
+import { windowField } from "../commands/pruning.ts";
+import { explainOldNode } from "../compat/old-node.ts";
+import type { Context } from "../line/context.ts";
+import { typeNamed } from "../line/type-named.ts";
+import { storeHex, storeKey } from "../session/store-key.ts";
+import { teamLines } from "./account-lines.ts";
+import { withPhrase } from "./with-phrase.ts";
+
+export async function createTeam(context: Context, args: CommandArguments): Promise<void> {
+  const { output, session, signal } = context;
+  const keeper = args.value("keeper") === "-" ? await readToken(context) : (args.value("keeper") ?? "");
+  const request = {
+    name: args.text("name"),
+    type: await typeNamed(context, args.value("type") ?? ""),
+    keeper,
+    ...(await windowField(context, args)),
+  };
+  if (keeper !== "") context.progress("asking the keeper");
+  const store = await (await context.client()).node.createTeam(request, { signal }).catch(explainOldNode);
+  session.select(store);
+  if (session.options.mode !== "script") session.options.files.writeLastStore(storeHex(store));
+  output.show("Store", store, () => (session.options.mode === "one-shot" ? [storeKey(store)] : []));
+  for (const text of store.warnings) output.warn(text);
+  await warnOfAccount(context);
+}
+
+export async function joinTeam(context: Context, args: CommandArguments): Promise<void> {
+  await join(context, { token: args.text("invite") }, "joinTeam").catch(explainOldNode);
+  await warnOfAccount(context);
+}
+
+export async function listTeams({ client, output, signal }: Context): Promise<void> {
+  const account = await (await client()).node.getAccount({ refresh: true }, { signal }).catch(explainOldNode);
+  output.show("Account", account, () => teamLines(account, output.paint));
+  if (account.teams.length === 0)
+    output.note('you have no team; use "team create", "team join" or "account recover"');
+  for (const text of account.warnings) output.warn(text);
+}
+
+export async function leaveTeam(context: Context, args: CommandArguments): Promise<void> {
+  const [{ node }, { signal }] = [await context.client(), context];
+  const request = { team: teamIn(context, args), force: args.has("force") };
+  assertConfirmed(args, "all your devices leave the team, and only a new invite brings you back");
+  const reply = await withPhrase(context, args, (given) =>
+    node.leaveTeam({ ...request, ...given }, { signal }),
+  );
+  context.output.show("PartingReply", reply, () => []);
+  for (const text of reply.warnings) context.output.warn(text);
+}
+
+export async function destroyTeam(context: Context, args: CommandArguments): Promise<void> {
+  const { client, output, signal } = context;
+  assertConfirmed(args, "the team ends for all its members, and cannot be opened again");
+  const reply = await (
+    await client()
+  ).node
+    .destroyTeam({ team: teamIn(context, args) }, { signal })
+    .catch(explainOldNode);
+  output.show("PartingReply", reply, () => []);
+  for (const text of reply.warnings) output.warn(text);
+  output.note('each member keeps its copy until it runs "store delete"');
+}
+
+export function assertConfirmed(args: CommandArguments, effect: string): void {
+  if (!args.has("yes")) throw new LatticeError("failed-precondition", `${effect}: add --yes to continue`);
+}
+
+function teamIn({ storeQuery, session }: Context, args: CommandArguments): string {
+  return args.maybeText("team") ?? storeQuery ?? session.options.store ?? "";
+}
+
+async function warnOfAccount({ client, output, signal }: Context): Promise<void> {
+  for (const text of (await (await client()).node.getAccount({}, { signal })).warnings) output.warn(text);
+}

@@ -1,0 +1,95 @@
+/** The commands for teams and the account, beyond the story in docs/accounts.md. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
+import { IN_PROCESS, newNode, temporaryDirectory } from "../../../../test/harness/daemons/index.ts";
+
+const PHRASE = `${"abandon ".repeat(11)}about`;
+
+async function started(name: string) {
+  const node = newNode(IN_PROCESS);
+  await node.start();
+  await node.answer("node", "set-name", name);
+  return node;
+}
+
+async function newToken(): Promise<string> {
+  const dataDirectory = temporaryDirectory();
+  const keeper = await openKeeper({
+    dataDirectory,
+    listen: [{ host: "127.0.0.1", port: 0 }],
+    browsers: false,
+  });
+  onTestFinished(() => keeper.close());
+  return keeperToken({ dataDirectory, account: "ann" });
+}
+
+it("knows a team and its data by one name, and an id means one store", async () => {
+  const ann = await started("ann");
+  const { out: id, err } = await ann.run(["team", "create", "shop", "--type", "rows"]);
+  expect(err).toMatch(/only on this device: run "account phrase"[^]*shop: it has no keeper/);
+  await ann.answer("insert", "orders", "--new", "id=1", "item=tea");
+  await ann.answer("team", "create", "flat");
+  expect((await ann.run(["list"])).err).toContain("there are several teams; choose one with --team");
+  await ann.answer("put", "rent", "900", "--team", "flat");
+  for (const words of [["--team", "shop"], ["--store", "shop"], ["--team=shop"]])
+    expect(await ann.answer(...words, "list", "orders")).toContain("tea");
+  expect(await ann.answer("--store", id.trim(), "tables")).toBe("");
+  expect(await ann.answer("store", "activity", "--team", "flat")).toContain("rent");
+  expect(await ann.answer("store", "export", "-", "--format", "jsonl", "--team", "flat")).toContain("900");
+  expect(await ann.answer("peer", "invite", "--team", "flat")).toMatch(/^lattice2/);
+  await ann.answer("--team", "flat", "store", "erase", "rent", "--yes");
+  expect(await ann.answer("team", "list")).toMatch(/flat .* owner +not all on a keeper\nshop /);
+});
+
+it("takes the commands in another order, and confirms what cannot be undone", async () => {
+  const [laptop, phone, token, file] = [
+    await started("laptop"),
+    await started("phone"),
+    await newToken(),
+    join(temporaryDirectory(), "phrase"),
+  ];
+  expect((await laptop.run(["account", "link"])).err).toContain("use --save-phrase FILE");
+  const link = await laptop.answer("account", "link", "--save-phrase", file, "--no-wait");
+  expect((await phone.run(["account", "join", link])).err).toContain(
+    "gets all teams that this device creates or joins: add --yes",
+  );
+  expect((await phone.run(["team", "join", link])).err).toContain('use "account join"');
+  await phone.answer("account", "join", link, "--yes");
+  await phone.answer("team", "create", "flat");
+  await phone.answer("keeper", "add", token);
+  expect(await phone.answer("account", "status")).toMatch(/saved +yes/);
+  expect((await laptop.run(["account", "phrase"])).err).toContain("no longer on this device");
+  expect(
+    (await laptop.run(["account", "delete", "--yes", ...readFileSync(file, "utf8").trim().split(" ")])).err,
+  ).toContain("cannot be an argument");
+  expect((await phone.run(["account", "delete"])).err).toContain("add --yes");
+  expect((await phone.run(["account", "delete", "--yes"])).err).toContain(
+    "use --phrase-file or LATTICE_PHRASE",
+  );
+  await phone.answer("account", "delete", "--yes", "--phrase-file", file);
+  expect(await phone.answer("store", "list")).toBe("");
+});
+
+it("tells a user of the released commands that a recovery needs a link, until the account is saved", async () => {
+  const [ann, token, file] = [await started("ann"), await newToken(), join(temporaryDirectory(), "phrase")];
+  await ann.answer("person", "create", "--save-phrase", file);
+  await ann.answer("store", "create", "notes", "--root", "--encrypt");
+  const reminder =
+    /a recovery needs a link besides the phrase: run "peer link" and keep it, or run "account save"/;
+  expect((await ann.run(["keeper", "add", token])).err).toMatch(reminder);
+  expect((await ann.run(["node", "doctor"])).out).toMatch(reminder);
+  expect(await ann.answer("account", "save", "--phrase-file", file)).toMatch(/saved +yes/);
+  expect((await ann.run(["node", "doctor"])).out).not.toContain("link");
+  await ann.answer("put", "still", "the default");
+});
+
+it("recovers the account of the fixture from its export", async () => {
+  const [ann, file] = [await started("new"), join(import.meta.dirname, "../exports/account.phrase")];
+  expect(readFileSync(file, "utf8").trim()).toBe(PHRASE);
+  for (const name of ["account", "account-team"])
+    await ann.answer("store", "import", join(import.meta.dirname, `../exports/${name}.lattice`));
+  expect(await ann.answer("account", "recover", "--phrase-file", file)).toMatch(/flat .* owner/);
+  expect(await ann.answer("get", "rent")).toBe("900");
+});
