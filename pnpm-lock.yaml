@@ -246,6 +246,9 @@ importers:
       '@lattice/react':
         specifier: workspace:*
         version: link:../../packages/react
+      '@lattice/runtime':
+        specifier: workspace:*
+        version: link:../../packages/runtime
       '@lattice/vite':
         specifier: workspace:*
         version: link:../../packages/vite
@@ -264,6 +267,9 @@ importers:
       react-dom:
         specifier: 19.3.1
         version: 19.3.1(react@19.3.1)
+      uqr:
+        specifier: 0.1.3
+        version: 0.1.3
       vite:
         specifier: 8.3.8
         version: 8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(jiti@2.7.0)(yaml@2.9.1)
@@ -671,6 +677,9 @@ importers:
       '@standard-schema/spec':
         specifier: 1.1.0
         version: 1.1.0
+      fflate:
+        specifier: 0.8.4
+        version: 0.8.4
     devDependencies:
       '@lattice/runtime':
         specifier: workspace:*

@@ -21,6 +21,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
   "session-code": ["node/src/sessions/code/session-code.ts"],
   "page-transport": ["net/src/page/page-transport.ts"],
   encryption: ["node/src/features/encryption/encryption.ts"],
+  account: ["node/src/features/account/account.ts", "handle/src/host/account-calls.ts"],
   phrase: ["node/src/features/people/phrase/phrase.ts"],
   files: ["browser/src/files/index.ts"],
   webrtc: ["net/src/page/webrtc.ts"],
@@ -34,6 +35,11 @@ export const lazyCode: Plugin = {
       const isIt = (file: string): boolean => inPackages(file) === join(resolveDir, path);
       const part = kind === "dynamic-import" && Object.keys(PARTS).find((name) => PARTS[name]!.some(isIt));
       return part ? { path: part, namespace: "lazy-code" } : undefined;
+    });
+    // A bundler never splits a module. So the code that compresses gets a copy of its own, and only that which expands loads at once.
+    bundler.onResolve({ filter: /^fflate$/ }, async ({ importer, kind, path, resolveDir }) => {
+      if (importer !== inPackages("kernel/src/prune/compress-part.ts")) return undefined;
+      return { ...(await bundler.resolve(path, { kind, resolveDir })), suffix: "?compress" };
     });
     bundler.onLoad({ filter: /./, namespace: "lazy-code" }, ({ path }) => ({
       contents: [...PARTS[path]!.map(inPackages), MEMBER]

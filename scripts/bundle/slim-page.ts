@@ -14,6 +14,8 @@ const ALL = "\\w+";
 const LEFT_OUT: Readonly<Record<string, string>> = {
   // Members have only Ed25519 keys.
   "@libp2p/crypto/dist/src/keys/(secp256k1|ecdsa|rsa)/(utils|der).js": ALL,
+  // Ed25519 has its own square root, and X25519 needs none.
+  "@noble/curves/abstract/modular.js": "FpSqrt",
   // Members are named by keys, never by CIDs.
   "@libp2p/peer-id/dist/src/index.js": "peerIdFromCID",
   // Noise and the keys decode whole messages.

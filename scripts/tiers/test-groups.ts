@@ -25,7 +25,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     tier: "soak",
     files: [
       "test/web/{served-page,every-browser}.test.ts",
-      "test/web/page/{activity,backup,cluster,conflict,devices,drafts,keepers,members,past,roles,settings,shell,types,value,value-safety}.test.ts",
+      "test/web/page/{account,activity,backup,cluster,conflict,devices,drafts,keepers,members,past,roles,settings,shell,types,value,value-safety}.test.ts",
       "test/web/member/!(vectors|keeper).test.ts",
       "test/released/{custody,fingerprint-tree,force-new-cluster,one-directory,people,pruning}.test.ts",
       "test/e2e/{cluster-example,completion,large-files,three-nodes,types/{store-types,types},faults/{kill,many-starts,wrong-clock}}.test.ts",
@@ -65,7 +65,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
         "packages/consensus/cluster/test/{client,etcd,http,import,member,repair,restore,server,warnings,watch}",
       ),
       "packages/consensus/cluster/test/readme.test.ts",
-      "packages/{testkit/test/{libp2p,lmdb-storage},rpc/test/{grpc-server,client},app/test/{keeper,team}}.test.ts",
+      "packages/{testkit/test/{libp2p,lmdb-storage},rpc/test/{grpc-server,client},app/test/{account,keeper,team}}.test.ts",
       "packages/{testkit/test/grpc-channel,consensus/raft-node/test/tcp}.test.ts",
       "test/repo/node-version.test.ts",
       ...testsIn("apps/{cli,create}/test", "examples/*/test"),

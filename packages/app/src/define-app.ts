@@ -9,6 +9,8 @@ import {
 } from "@lattice/handle";
 import { checkOptions, LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
+import type { WithAccount } from "./account/account.ts";
+import { lazyAccount } from "./account/lazy-account.ts";
 import type { PlaceOptions } from "./devices/place-options.ts";
 import { openTeam, previewTeam, type TeamOptions } from "./open-team.ts";
 import { rowsService } from "./rows-service.ts";
@@ -46,8 +48,10 @@ export interface JoinOptions extends OpenOptions {
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
 }
 
-export interface App<Schema extends AppSchema = AppSchema> {
+export interface App<Schema extends AppSchema = AppSchema> extends WithAccount<Schema> {
   readonly schema: Schema;
+  /** Returns the same app on one device. In Node, `account` and `teams` need that, because they take no options. */
+  readonly on: (place: Omit<OpenOptions, "signal">) => App<Schema>;
   /** Joins with the invite in the address of the page, if there is one, and otherwise resumes. */
   readonly start: (options?: JoinOptions & ResumeOptions) => Promise<Team<Schema> | undefined>;
   /** Opens the team that this device has, also offline. Undefined if it has none. */
@@ -69,14 +73,21 @@ export interface App<Schema extends AppSchema = AppSchema> {
 
 /** Throws `invalid-argument` if the schema is wrong. */
 export function defineApp<const Schema extends AppSchema>(schema: Schema): App<Schema> {
-  checkOptions("defineApp", schema, { tables: "object" });
+  return appOn(schema, {});
+}
+
+function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): App<Schema> {
+  checkOptions("defineApp", schema, { tables: "object", account: "object?" });
   const { tables, presence, window } = schema;
   if (window !== undefined) windowMsOf(window);
   if (presence !== undefined && !isSchema(presence))
     throw invalid("presence must be a Standard Schema, such as z.object({ … })");
   const schemas = Object.keys(tables).map((name) => new TableSchema(name, tables));
-  const teamOptions = async (options: OpenOptions): Promise<TeamOptions> => {
-    const device = await deviceOf(options);
+  const forAccount = schema.account && { isForAccount: true };
+  const teamOptions = async (given: OpenOptions = {}): Promise<TeamOptions> => {
+    checkOptions("an app", given, { folder: "string?", database: "string?", device: "object?" });
+    const options = (given.device ?? given.folder ?? given.database) ? given : { ...given, ...place };
+    const device = options.device ?? (await defaultDevice(options));
     const previews = options.device === undefined ? previewPlace(options) : undefined;
     return { device, schemas, presence, window, previews, signal: options.signal };
   };
@@ -88,8 +99,11 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
     const given = await teamOptions(options);
     return (await openTeam(await storeOf(given.device), { ...given, join })) as unknown as Team<Schema>;
   };
+  const { firstTeam, ...withAccount } = lazyAccount({ schema, teamOptions });
   const app: App<Schema> = {
+    ...(withAccount as unknown as WithAccount<Schema>),
     schema,
+    on: (other) => appOn(schema, other),
     start(options) {
       const invite = takeInvite();
       return invite === undefined ? app.resume(options) : app.join(invite, options);
@@ -101,11 +115,14 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
       if (saved !== undefined) return (await previewTeam(saved, given)) as unknown as Team<Schema>;
       try {
         return await open(options, (device) =>
-          device.open(options.store, { type: rowsService, signal: options.signal }),
+          device.open(options.store, { type: rowsService, signal: options.signal, ...forAccount }),
         );
       } catch (error) {
-        if (LatticeError.from(error).code === "not-found") return undefined;
-        throw error;
+        const { code } = LatticeError.from(error);
+        if (code === "not-found") return undefined;
+        const store = forAccount && code === "ambiguous" && !options.store && (await firstTeam());
+        if (!store) throw error;
+        return await app.resume({ ...options, store });
       }
     },
     join(invite, options = {}) {
@@ -115,14 +132,14 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
         join.isFirst ||= progress.stage === "syncing";
         options.onProgress?.(progress);
       };
-      const joining = { type: rowsService, name, phrase, onProgress, signal };
+      const joining = { type: rowsService, name, phrase, onProgress, signal, ...forAccount };
       return open(options, (device) => device.join(invite, joining), join);
     },
     async create(first: string | NewTeamOptions, second: CreateOptions = {}) {
       const options = typeof first === "object" ? first : { ...second, name: first };
       checkOptions("create", options, { name: "string" });
       const { name, token, keeper, phrase, signal }: NewTeamOptions = options;
-      const root = { type: rowsService, phrase, signal };
+      const root = { type: rowsService, phrase, signal, ...forAccount };
       // A name with a token means a keeper too, or a caller without types would get a team that is not encrypted.
       const hasKeeper = typeof first === "object" || "token" in second || "keeper" in second;
       return await open(options, (device) =>
@@ -131,12 +148,8 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
           : device.create(name, root),
       );
     },
-    newPhrase: async (options = {}) => await (await deviceOf(options)).newPhrase({ signal: options.signal }),
+    newPhrase: async (options = {}) =>
+      await (await teamOptions(options)).device.newPhrase({ signal: options.signal }),
   };
   return Object.freeze(app);
-}
-
-async function deviceOf(options: OpenOptions): Promise<Device> {
-  checkOptions("an app", options, { folder: "string?", database: "string?", device: "object?" });
-  return options.device ?? (await defaultDevice(options));
 }

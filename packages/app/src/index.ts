@@ -1,7 +1,19 @@
-export { takeInvite } from "#device";
-export type { InviteOptions, JoinProgress, KeeperInfo, KeeperOptions, Role } from "@lattice/handle";
+export { takeAccountLink, takeInvite } from "#device";
+export { problemOf } from "@lattice/handle";
+export type {
+  AccountDevice,
+  AccountStatus,
+  InviteOptions,
+  JoinProgress,
+  KeeperInfo,
+  KeeperOptions,
+  Problem,
+  Role,
+  TeamInfo,
+} from "@lattice/handle";
 export { LatticeError } from "@lattice/model";
 export type { Live, Snapshot } from "@lattice/store/live";
+export type { Account, PrivateTables, RecoverOptions } from "./account/account.ts";
 export type { OpenText, RichText } from "./content/rich-text.ts";
 export type { StoredFile } from "./content/stored-file.ts";
 export {

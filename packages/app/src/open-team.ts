@@ -5,6 +5,7 @@ import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { storedFileOf } from "./content/stored-file.ts";
+import { pageAddress } from "./devices/page-address.ts";
 import { PREVIEW_HEAD_START_MS } from "./limits.ts";
 import { Presence } from "./people/presence.ts";
 import { derived } from "./people/watched.ts";
@@ -69,7 +70,7 @@ async function storesOf(store: StoreHandle<RowsClient>, options: TeamOptions): P
   return { store, tablesStore };
 }
 
-async function teamOver(stores: Stores, options: TeamOptions, preview?: SavedPreview): Promise<Team> {
+export async function teamOver(stores: Stores, options: TeamOptions, preview?: SavedPreview): Promise<Team> {
   const { store, tablesStore } = stores;
   const parts = new TeamParts(stores, options.schemas, preview);
   try {
@@ -173,6 +174,8 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema, previews 
       await store.removeDevice(keyOf(removed), { ...options, keep: options?.keep?.map(keyOf) }),
     keepWrites: (member) => store.keepWrites(keyOf(member)),
     link: () => store.link(),
+    leave: async (options) => await (await accountCalls()).leave({ device, parts, previews }, options),
+    destroy: async () => await (await accountCalls()).destroy({ device, parts, previews }),
     status: live([status, own], () => parts.teamStatus),
     flush: () => parts.flush(),
     async confirmed(options) {
@@ -196,8 +199,4 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema, previews 
   });
 }
 
-function pageAddress(): string | undefined {
-  return "document" in globalThis && /^https?:/.test(location.href)
-    ? location.origin + location.pathname
-    : undefined;
-}
+const accountCalls = () => import("./account/end-team.ts");

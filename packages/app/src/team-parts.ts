@@ -1,5 +1,5 @@
 /** Connects the parts of a team to each other and to its store. */
-import type { Holding, MemberInfo, StoreHandle, StoreStatus } from "@lattice/handle";
+import type { Holding, MemberInfo, Problem, StoreHandle, StoreStatus } from "@lattice/handle";
 import { counted, fromHex, LatticeError, type PubKey } from "@lattice/model";
 import { forbiddenText, mayWriteRow, rowsV1, type RowsClient } from "@lattice/rows/client";
 import { Listeners } from "@lattice/store/live";
@@ -146,10 +146,22 @@ export class TeamParts {
     const invalid = this.#schemas
       .map(({ name, storedName }) => ({ name, problems: this.queries.get(storedName)!.problems }))
       .filter(({ problems }) => problems.size > 0);
+    const all = [
+      ...status.warnings.map(
+        (text): Problem =>
+          status.problems?.find((each) => each.text === text) ?? { code: "other", data: {}, text },
+      ),
+      ...invalid.map(({ name, problems }): Problem => ({
+        code: "invalid-rows",
+        data: { count: problems.size },
+        text: invalidText(name, problems),
+      })),
+    ];
     return {
       ...status,
+      problems: all,
       invalidRowCount: invalid.reduce((sum, { problems }) => sum + problems.size, 0),
-      warnings: [...status.warnings, ...invalid.map(({ name, problems }) => invalidText(name, problems))],
+      warnings: all.map(({ text }) => text),
       unconfirmedCount,
       isInSync: status.isInSync && unsavedCount === 0,
       isSaved: this.status.isCurrent && unconfirmedCount + status.unconfirmedFileCount === 0,

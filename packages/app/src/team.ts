@@ -3,6 +3,7 @@ import type {
   InviteInfo,
   InviteOptions,
   PhraseOptions,
+  Problem,
   RemoveDeviceOptions,
   Role,
   StoreHandle,
@@ -29,6 +30,15 @@ export interface AppSchema {
    * tables keeps its choice. Default: 30 days for a team that is created on a keeper, and otherwise the whole history stays.
    */
   readonly window?: string | number | undefined;
+  /** Gives each person an account: one phrase, one link and one removal for all their teams. */
+  readonly account?: AccountSchema | undefined;
+}
+
+export interface AccountSchema {
+  /** Where `recover` looks: the `wss://` address of the app's keeper, or a token of it. A function is called each time. */
+  readonly keeper?: string | (() => Promise<string>) | undefined;
+  /** Tables that only the person's own devices have. */
+  readonly tables?: AppSchema["tables"] | undefined;
 }
 
 type PresenceOf<Schema, Side extends "input" | "output"> = Schema extends {
@@ -50,6 +60,8 @@ export interface TeamStatus extends StoreStatus {
    * has written them. Lists and sums are then incomplete, and `warnings` says so.
    */
   readonly invalidRowCount: number;
+  /** One for each of the `warnings`, with a code and data. */
+  readonly problems: readonly Problem[];
 }
 
 /** The functions need no `this`. */
@@ -112,6 +124,11 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly keepWrites: (member: Person | MemberDevice | string) => Promise<number>;
   /** Returns a text that leads to the team, for a `join` with a phrase. It grants nothing. */
   readonly link: () => Promise<string>;
+
+  /** Takes all devices of the person out of the team, and closes it. With a phrase, that is needed. Resolves with warnings. */
+  readonly leave: (options?: PhraseOptions & { readonly force?: boolean }) => Promise<Problem[]>;
+  /** Ends the team for all its members, and closes it. Only an owner may do that. Resolves with warnings. */
+  readonly destroy: () => Promise<Problem[]>;
 
   readonly status: Live<TeamStatus>;
   /** Resolves when all writes and typing so far are on this device's disk or have failed, and live queries show the result. */

@@ -11,3 +11,13 @@ export function takeInvite(): string | undefined {
   if (invite !== undefined) history.replaceState(history.state, "", location.href.split("#", 1)[0]);
   return invite;
 }
+
+/**
+ * Like `takeInvite`, for a link from `account.link()`. Ask the user before you join with it, because its maker gets all teams that
+ * this browser creates or joins.
+ */
+export function takeAccountLink(): string | undefined {
+  const link = "history" in globalThis ? /#(latticeaccount2\w+)\s*$/i.exec(location.href)?.[1] : undefined;
+  if (link !== undefined) history.replaceState(history.state, "", location.href.split("#", 1)[0]);
+  return link;
+}

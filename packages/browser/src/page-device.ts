@@ -82,6 +82,7 @@ export function pageDevice(options: PageDeviceOptions = {}): Device {
         await share.close();
       }
     },
+    share: (type) => shareOf("account", type),
     async signOut(how = {}) {
       checkOptions("signOut", how, { force: "boolean?" });
       const { force = false, signal } = how;

@@ -6,11 +6,13 @@
  */
 import type { FileRef } from "@lattice/model/file-ref";
 import type {
+  AccountStatus,
   Holding,
   JoinProgress,
   InviteInfo,
   KeeperInfo,
   MemberInfo,
+  Problem,
   PruneOptions,
   RestoreResult,
   Role,
@@ -84,6 +86,31 @@ export interface Handlers {
   pruneWithCheckpoints: Handlers["prune"];
   leave(store: string, signal: AbortSignal): Promise<unknown>;
   forget(request: { store: string; force: boolean }): Promise<void>;
+
+  /** Like `createTeam` and `joinWithPhrase`, for all devices of the account. */
+  createAccountTeam: Handlers["createTeam"];
+  joinAccountTeam: Handlers["join"];
+  watchAccount(nothing: undefined, signal: AbortSignal): AsyncIterable<AccountStatus>;
+  /** The account's root, and its child of this type. Undefined without an account. */
+  openAccount(type: string): Promise<[Opened, Opened] | undefined>;
+  showPhrase(): Promise<string | undefined>;
+  confirmPhrase(phrase: string): Promise<void>;
+  renameAccount(name: string): Promise<void>;
+  saveAccount(
+    request: PartingRequest & { token: string | undefined },
+    signal: AbortSignal,
+  ): Promise<Problem[]>;
+  linkDevice(request: { isForPage: boolean }, signal: AbortSignal): Promise<string>;
+  awaitLink(link: string, signal: AbortSignal): Promise<{ name: string; isDone: boolean }>;
+  joinAccount(
+    request: { link: string; name: string | undefined },
+    signal: AbortSignal,
+  ): Promise<{ isDone: boolean }>;
+  recoverAccount(request: RecoveryRequest, signal: AbortSignal): Promise<Problem[]>;
+  removeFromAccount(request: Omit<RemoveDeviceRequest, "store">, signal: AbortSignal): Promise<Problem[]>;
+  leaveTeam(request: PartingRequest & { store: string }, signal: AbortSignal): Promise<Problem[]>;
+  destroyTeam(store: string): Promise<Problem[]>;
+  deleteAccount(request: PartingRequest, signal: AbortSignal): Promise<Problem[]>;
 }
 
 export type CallName = keyof Handlers;
@@ -146,6 +173,8 @@ export interface TeamRequest extends KeeperRequest {
   readonly child: string;
   readonly windowMs: number;
   readonly phrase: string | undefined;
+  /** The team gets no keeper. Only `createAccountTeam` sets it. */
+  readonly isAlone?: boolean;
 }
 
 export interface ChildRequest {
@@ -216,4 +245,16 @@ export interface InviteRequest {
   /** Only `inviteGroup` passes it. */
   readonly uses?: number | undefined;
   readonly isForPage: boolean;
+}
+
+export interface PartingRequest {
+  readonly phrase: string | undefined;
+  readonly force: boolean;
+}
+
+export interface RecoveryRequest {
+  readonly phrase: string;
+  readonly keeper: string | undefined;
+  readonly name: string | undefined;
+  readonly force: boolean;
 }

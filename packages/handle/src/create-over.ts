@@ -27,7 +27,8 @@ export function creationOf<Client>(
 export async function createOver({ calls }: Share, creation: Creation<unknown>): Promise<Opened> {
   const { name, phrase, token, keeper: address, child = TEAM_CHILD, window = TEAM_WINDOW, signal } = creation;
   const root = { name, type: creation.type.type, phrase };
-  if (!creation.isTeam) return await calls.request("create", root, { signal, isWrite: true });
-  const team = { ...root, token, address, child, windowMs: windowMsOf(window) };
-  return showAdvice(await calls.request("createTeam", team, { signal }));
+  const { isTeam, isForAccount } = creation;
+  if (!isTeam && !isForAccount) return await calls.request("create", root, { signal, isWrite: true });
+  const team = { ...root, token, address, child, windowMs: windowMsOf(window), isAlone: !isTeam };
+  return showAdvice(await calls.request(isForAccount ? "createAccountTeam" : "createTeam", team, { signal }));
 }

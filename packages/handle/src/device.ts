@@ -22,13 +22,19 @@ import type {
   StoreInfo,
   StoreStatus,
 } from "./types.ts";
+import type { Share } from "./share.ts";
 import type { CalledType } from "./store-service.ts";
 
 export interface TypeOptions<Client> extends SignalOptions {
   readonly type: CalledType<Client>;
 }
 
-export interface CreateOptions<Client> extends TypeOptions<Client> {
+interface AccountChoice {
+  /** Acts for all devices of the account, and creates that if there is none. `@lattice/app` sets it. */
+  readonly isForAccount?: boolean | undefined;
+}
+
+export interface CreateOptions<Client> extends TypeOptions<Client>, AccountChoice {
   /** A recovery phrase from `newPhrase`, for this store and for those that the device creates or joins later. */
   readonly phrase?: string | undefined;
 }
@@ -42,7 +48,7 @@ export interface TeamOptions<Client> extends CreateOptions<Client>, KeeperOption
   readonly window?: string | number | undefined;
 }
 
-export interface JoinOptions<Client> extends TypeOptions<Client> {
+export interface JoinOptions<Client> extends TypeOptions<Client>, AccountChoice {
   /** With an invite, this is as in `create`. With the result of `link`, it makes this device one of the person who has the phrase. */
   readonly phrase?: string | undefined;
   /** The name of this device in the list of members. */
@@ -88,6 +94,8 @@ export interface Device {
    * members or keepers confirm now that they hold all writes and files, and somebody else can still open them.
    */
   signOut(options?: ForceOptions): Promise<void>;
+  /** For `@lattice/app`, whose account needs no open store. The caller closes it. */
+  share?(type: CalledType): Share;
 }
 
 /** This device's copy of a store. A `watch…` method yields the value now and after each change, until the signal aborts or the handle closes. */

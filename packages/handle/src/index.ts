@@ -12,6 +12,8 @@ export type {
 } from "./device.ts";
 export type { CalledType, StoreService } from "./store-service.ts";
 export type {
+  AccountDevice,
+  AccountStatus,
   Holding,
   InviteInfo,
   InviteOptions,
@@ -23,6 +25,7 @@ export type {
   PersonInfo,
   PersonWithDevices,
   PhraseOptions,
+  Problem,
   PruneOptions,
   RemoveDeviceOptions,
   SyncedOptions,
@@ -32,16 +35,18 @@ export type {
   SignalOptions,
   StoreInfo,
   StoreStatus,
+  TeamInfo,
 } from "./types.ts";
 
 // The parts that a device is built from.
 export { bytesOf, checkBlob } from "./blob-bytes.ts";
-export type { Calls, Handlers, Opened } from "./calls.ts";
+export type { Argument, CallName, Calls, Handlers, Opened, Reply } from "./calls.ts";
 export { checkCalledType, checkText, checkType } from "./check-arguments.ts";
 export { createOver, creationOf, type Creation } from "./create-over.ts";
 export { Handle } from "./handle.ts";
-export { inviteIn } from "./invite-link.ts";
+export { inviteIn, linkStart } from "./invite-link.ts";
 export { checkJoin, joinOver } from "./join-over.ts";
+export { problemOf } from "./problem-of.ts";
 export { peopleOf } from "./people-of.ts";
 export { closedError, keeping, Share } from "./share.ts";
 export { windowMsOf } from "./window.ts";

@@ -16,10 +16,10 @@ export function checkJoin(invite: unknown, options: unknown): void {
 export async function joinOver(
   { calls }: Share,
   invite: string,
-  { type, name, phrase, onProgress, signal }: JoinOptions<unknown>,
+  { type, name, phrase, onProgress, signal, isForAccount }: JoinOptions<unknown>,
 ): Promise<Opened> {
   const request = { invite: inviteIn(invite) ?? invite, type: type.type, name, phrase };
-  const call = phrase === undefined ? "join" : "joinWithPhrase";
+  const call = isForAccount ? "joinAccountTeam" : phrase === undefined ? "join" : "joinWithPhrase";
   for await (const { store, ...progress } of calls.stream(call, request, { signal })) {
     onProgress?.(progress);
     if (store !== undefined) return showAdvice(store);

@@ -22,3 +22,5 @@ export const TEAM_WINDOW = "30d";
 export const DOWNLOAD_WINDOW_COUNT = 4;
 /** How long a read waits for a node to fetch a chunk that it lacks too. */
 export const NODE_FETCH_MS = 10_000;
+/** The status of an account reads all its teams, so it follows their writes at most this often. */
+export const ACCOUNT_PAUSE_MS = 200;

@@ -1,4 +1,5 @@
 /** What a handle tells and takes. All of it is plain data, so that it can pass between tabs. */
+import type { ErrorCode, ProblemCode, ProblemData } from "@lattice/model/errors";
 
 export interface SignalOptions {
   readonly signal?: AbortSignal | undefined;
@@ -41,6 +42,46 @@ export interface StoreStatus {
   readonly isPersistent: boolean;
   /** Problems to show to the user, one line each. */
   readonly warnings: readonly string[];
+  /** Those of them that have a code. Absent if there are none. */
+  readonly problems?: readonly Problem[];
+}
+
+/** A warning or an error as data, so that an app can word it for its users. `text` is the English line. */
+export type Problem = { readonly text: string } & (
+  | { readonly [Code in ProblemCode]: { readonly code: Code; readonly data: ProblemData[Code] } }[ProblemCode]
+  | { readonly code: Exclude<ErrorCode, ProblemCode> | "other"; readonly data: Record<never, never> }
+);
+
+export interface AccountStatus {
+  /** `ended`: it was deleted, or has removed this device. */
+  readonly state: "none" | "active" | "ended";
+  /** That of the person; empty until one is set. */
+  readonly name: string;
+  /** Whether the user has typed the phrase back, so that it is no longer on this device. */
+  readonly isPhraseSaved: boolean;
+  /** Whether the phrase and a keeper would bring back all teams and the private tables as they are now. */
+  readonly isSaved: boolean;
+  readonly teams: readonly TeamInfo[];
+  readonly devices: readonly AccountDevice[];
+  readonly problems: readonly Problem[];
+}
+
+export interface TeamInfo {
+  readonly id: string;
+  readonly name: string;
+  /** `missing`: it is not on this device. `ended`: it was destroyed, or has removed this device. */
+  readonly state: "member" | "missing" | "ended";
+  /** Undefined unless the state is `member`. */
+  readonly role: Role | undefined;
+  /** Whether a keeper has all of it, and the account leads there. */
+  readonly isSaved: boolean;
+}
+
+export interface AccountDevice {
+  /** The public key, in lower-case hex. */
+  readonly key: string;
+  readonly name: string;
+  readonly isMe: boolean;
 }
 
 export type Role = "reader" | "writer" | "admin" | "owner";

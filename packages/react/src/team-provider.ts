@@ -43,7 +43,9 @@ export interface Joining {
   readonly join: (invite: string, options?: { readonly phrase?: string | undefined }) => Promise<void>;
   /** Creates a team on a keeper, as `app.create` does. It ends like `join`. */
   readonly create: (team: NewTeam) => Promise<void>;
-  /** Also true during `create`. */
+  /** Shows another team of this device, by an id from `app.teams`. It ends like `join`. */
+  readonly open: (id: string) => Promise<void>;
+  /** Also true during `create` and `open`. */
   readonly isJoining: boolean;
   readonly progress: JoinProgress | undefined;
   /** Why the last attempt to open, join or create has failed. */
@@ -111,7 +113,7 @@ export function useJoin(): Joining {
     session.getSnapshot,
     () => OPENING,
   );
-  return { join: session.join, create: session.create, isJoining, progress, error };
+  return { join: session.join, create: session.create, open: session.open, isJoining, progress, error };
 }
 
 function useProvided(hook: string): Provided {

@@ -72,6 +72,9 @@ export class TeamSession {
       target.app.join(invite.trim(), { ...this.#optionsOf(target), phrase }),
     );
 
+  readonly open = (store: string): Promise<void> =>
+    this.#enter("opening a team", ({ app, options }) => app.resume({ ...options, store }));
+
   readonly create = (team: NewTeam): Promise<void> =>
     this.#enter("creating a team", async ({ app, options: { name, ...place } }) => {
       const created = await app.create({ ...place, ...team });
@@ -81,7 +84,7 @@ export class TeamSession {
     });
 
   /** A team that is open stays until the new one is. */
-  async #enter(action: string, open: (target: Target) => Promise<Team>): Promise<void> {
+  async #enter(action: string, open: (target: Target) => Promise<Team | undefined>): Promise<void> {
     const target = this.#wanted;
     if (target === undefined)
       throw new LatticeError("failed-precondition", `${action} needs a mounted <TeamProvider app={app}>`);
@@ -129,8 +132,28 @@ export class TeamSession {
       // This tab or another one has signed out, or the team had only a preview.
       if (error?.code === "closed") void this.#enqueue(target!, () => this.#drop(team, error));
     });
+    if (target?.app.schema.account !== undefined && team === undefined)
+      this.#stopWatching = this.#awaitTeam(target);
     this.#set({ target, team, isJoining: false, progress: undefined });
     if (before !== team) await this.#attempt(async () => before?.close().then(() => undefined));
+  }
+
+  /** A recovery, a link or another device can bring a team at any time. One that has failed to open is not tried again. */
+  #awaitTeam(target: Target): () => void {
+    const { app, options } = target;
+    const tried = new Set<string>();
+    const { device, database, folder } = options;
+    const { teams } = (device ?? database ?? folder) ? app.on({ device, database, folder }) : app;
+    return teams.subscribe(({ value }) => {
+      const store = value.find(({ id, state }) => state === "member" && !tried.has(id))?.id;
+      if (store === undefined || options.store !== undefined) return;
+      tried.add(store);
+      void this.#enqueue(target, async () => {
+        if (this.#state.team !== undefined || !isSameTarget(target, this.#wanted)) return;
+        const team = await this.#attempt(() => app.resume({ ...options, store }));
+        if (team !== undefined) await this.#show(target, team);
+      });
+    });
   }
 
   async #drop(team: Team, error: LatticeError): Promise<void> {

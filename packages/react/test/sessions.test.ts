@@ -49,7 +49,11 @@ async function pageOf(start: Open, props: Partial<TeamProviderProps> = {}) {
     join: vi.fn<Open>(),
     create: vi.fn<Open>(),
   };
-  const [app, errors, database] = [partOf<App>(calls), [] as string[], `database ${pageCount++}`];
+  const [app, errors, database] = [
+    partOf<App>({ ...calls, schema: { tables: {} } }),
+    [] as string[],
+    `database ${pageCount++}`,
+  ];
   const last = {} as { joining: Joining };
   const Status = () => {
     const { isJoining, progress, error } = (last.joining = useJoin());
@@ -264,7 +268,7 @@ describe("a provider with a team", () => {
 
 it("useTeam finds the provider of its app, or else the nearest", async () => {
   const [outer, inner, unknown] = ["outer", "inner", "unknown"].map((id) =>
-    partOf<App>({ start: async () => teamOf(id).team }),
+    partOf<App>({ schema: { tables: {} }, start: async () => teamOf(id).team }),
   );
   const Teams = () => [outer, inner, unknown].map((app) => useTeam(app!).id).join();
   const nested = (child: ReactNode) =>

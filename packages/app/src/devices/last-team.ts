@@ -16,14 +16,15 @@ export function withLastTeam(
     return store;
   };
   return {
+    ...device,
     create: async <Client>(first: string | TeamOptions<Client>, options?: CreateOptions<Client>) =>
       remember(await (typeof first === "object" ? device.create(first) : device.create(first, options!))),
-    newPhrase: (options) => device.newPhrase(options),
-    signOut: (options) => device.signOut(options),
     join: async (invite, options) => remember(await device.join(invite, options)),
     async open(store, options) {
       try {
-        return await device.open(store, options);
+        const opened = await device.open(store, options);
+        // With an account, users switch between teams.
+        return "isForAccount" in options ? remember(opened) : opened;
       } catch (error) {
         const last =
           store === undefined && LatticeError.from(error).code === "ambiguous" && storage().getItem(key);

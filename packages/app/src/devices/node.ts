@@ -10,7 +10,10 @@ export async function defaultDevice({ folder }: PlaceOptions): Promise<Device> {
       "invalid-argument",
       'in Node, an app needs a folder for its copy: pass { folder: "data" }',
     );
-  const { folderDevice } = await import("@lattice/runtime").catch((cause: unknown) => {
+  // A framework also bundles this file for its server, where the package need not be installed.
+  const { folderDevice } = await import(
+    /* webpackIgnore: true */ /* turbopackIgnore: true */ "@lattice/runtime"
+  ).catch((cause: unknown) => {
     if ((cause as { code?: string }).code !== "ERR_MODULE_NOT_FOUND") throw cause;
     throw new LatticeError("failed-precondition", "in Node, an app needs @lattice/runtime: install it", {
       cause,
@@ -25,4 +28,4 @@ export function previewPlace(_options: PlaceOptions): PreviewPlace | undefined {
 }
 
 /** Finds nothing on a server. A test with a simulated DOM has an address, as a page does. */
-export { takeInvite } from "@lattice/browser/device";
+export { takeAccountLink, takeInvite } from "@lattice/browser/device";

@@ -7,7 +7,7 @@ import type { ChildRequest } from "../calls.ts";
 import type { StoreInfo } from "../types.ts";
 import type { Host } from "./host.ts";
 import { assertMember } from "./members.ts";
-import { waitUntil } from "./wait-until.ts";
+import { waitUntil } from "./waits/wait-until.ts";
 
 export function infoOf(node: NodeCore, entry: Entry): StoreInfo {
   const { id, name, type, parentId, status } = toStore(node, entry);
@@ -23,9 +23,17 @@ export function infoOf(node: NodeCore, entry: Entry): StoreInfo {
 export function findStore(host: Host, { store, type }: { store: string | undefined; type: string }): Entry {
   const { node, words } = host;
   if (store !== undefined) return resolve(host, store);
-  const all = node.entries().filter(({ row }) => row.parentHash === undefined);
+  const all = node
+    .entries()
+    .filter((entry) => entry.row.parentHash === undefined && !node.isOfAccount(entry));
   const alive = all.filter((entry) => !node.lifecycle.isDestroyed(entry));
-  const roots = alive.length > 0 ? alive : all;
+  // An account lists its other teams, which may have ended or be on their way.
+  const isUsable = ({ store: root }: Entry): boolean =>
+    root === undefined ||
+    (root.system.isMember(node.self) &&
+      !node.departures.stateOf(root) &&
+      root.gate.find("locked")?.authors.length !== 0);
+  const roots = node.hasAccount ? alive.filter(isUsable) : alive.length > 0 ? alive : all;
   const [first, ...others] = roots.length === 1 ? roots : roots.filter(({ row }) => row.type === type);
   if (first === undefined)
     throw new LatticeError("not-found", `${words.self} has no ${type} yet: join one with an invite`);

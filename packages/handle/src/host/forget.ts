@@ -1,11 +1,12 @@
 /** Deletes the copies of a device, unless something may exist only in them. */
-import { LatticeError } from "@lattice/model";
+import { coded, LatticeError } from "@lattice/model";
 import { risksText, type Entry, type NodeCore } from "@lattice/node";
 import type { Host } from "./host.ts";
 
 /** For a device that gives up its identity. Stops at the first root store that it cannot forget. */
 export async function forgetAll(host: Host, force: boolean, signal: AbortSignal): Promise<void> {
   const { node, words } = host;
+  if (!force && node.hasAccount) await (await node.account()).signOut(signal);
   const roots = node.entries().filter(({ row }) => row.parentHash === undefined);
   if (!force && roots.some(({ store }) => store && node.departures.stateOf(store)?.kind === "leaving"))
     throw new LatticeError(
@@ -22,10 +23,12 @@ export async function forgetAll(host: Host, force: boolean, signal: AbortSignal)
       "failed-precondition",
       `${words.self} is the only owner of its team, and nobody could replace it: add a device, hand the team over, or pass { force: true }`,
     );
-  for (const root of roots) {
+  // The account goes last, because it lists the teams that are left.
+  for (const root of roots.filter((each) => !node.isOfAccount(each))) {
     await forget(host, root, force);
     signal.throwIfAborted();
   }
+  if (node.hasAccount) await (await node.account()).discard();
 }
 
 /** A keeper's copy is of no use without a member or a recovery phrase. */
@@ -51,10 +54,8 @@ export async function forget({ node, words }: Host, root: Entry, force: boolean)
     throw new LatticeError("failed-precondition", "a child store comes with its root: forget the root");
   const risks = await node.forget(root, { force });
   if (risks.length === 0) return;
-  throw new LatticeError(
-    "failed-precondition",
-    `${risksText(risks)} may exist only ${words.here}: ${whyUnconfirmed(node, root)}, or pass { force: true }`,
-  );
+  const text = `${risksText(risks)} may exist only ${words.here}: ${whyUnconfirmed(node, root)}, or pass { force: true }`;
+  throw new LatticeError("failed-precondition", coded("only-here", {}, text));
 }
 
 function whyUnconfirmed(node: NodeCore, { store }: Entry): string {

@@ -9,6 +9,7 @@ import type { Store } from "@lattice/kernel";
 import { LatticeError } from "@lattice/model";
 import { retryableImport } from "@lattice/net";
 import type { Handlers } from "../calls.ts";
+import type { AccountHandlers } from "./account-calls.ts";
 import { assertType, ensureChild, findChild, findStore, infoOf, openedStore, resolve } from "./find-store.ts";
 import { forget } from "./forget.ts";
 import { fileHolders, watchHoldings } from "./holdings.ts";
@@ -19,12 +20,30 @@ import { readChunk } from "./read-chunk.ts";
 import { callMethod, streamMethod } from "./store-calls.ts";
 import { statusOf, watchStatus } from "./store-status.ts";
 import { betweenSwitches } from "./between-switches.ts";
-import { untilConfirmed } from "./until-confirmed.ts";
-import { untilSynced } from "./until-synced.ts";
+import { untilConfirmed } from "./waits/until-confirmed.ts";
+import { untilSynced } from "./waits/until-synced.ts";
 import { watch } from "./watch.ts";
 import { createRoot } from "./with-phrase.ts";
 
 const loadMemberCalls = retryableImport(() => import("./member-calls.ts"));
+const loadAccountCalls = retryableImport(() => import("./account-calls.ts"));
+
+const ACCOUNT_CALLS = [
+  "createAccountTeam",
+  "openAccount",
+  "showPhrase",
+  "confirmPhrase",
+  "renameAccount",
+  "saveAccount",
+  "linkDevice",
+  "awaitLink",
+  "joinAccount",
+  "recoverAccount",
+  "removeFromAccount",
+  "leaveTeam",
+  "destroyTeam",
+  "deleteAccount",
+] as const;
 
 export function handlersOf(host: Host): Handlers {
   const { node } = host;
@@ -61,7 +80,7 @@ export function handlersOf(host: Host): Handlers {
       await node.whenAllReopened();
       return await handler(host, writable(request), signal!);
     };
-  const join: Handlers["join"] = (request, signal) => joinOnce(host, request, signal);
+  const join: Handlers["join"] = (request, signal) => joinOnce(host, request, { signal });
   const setRole = changing((calls) => calls.setRole);
   const remove = changing((calls) => calls.remove);
   const prune: Handlers["prune"] = once(async (request, signal) => {
@@ -70,16 +89,29 @@ export function handlersOf(host: Host): Handlers {
   });
   const renaming = (isOfPerson: boolean): Handlers["rename"] =>
     once((request) => rename(node, opened(writable(request).store), { name: request.name, isOfPerson }));
+  const ofAccount = async (): Promise<AccountHandlers> =>
+    (await loaded(loadAccountCalls)).accountHandlers(host, await node.account());
+  const accountCalls = ACCOUNT_CALLS.map((name) => [
+    name,
+    once(async (request: never, signal) => await (await ofAccount())[name](request, signal)),
+  ]);
   return {
+    ...(Object.fromEntries(accountCalls) as AccountHandlers),
+    async *watchAccount(nothing, signal) {
+      yield* (await ofAccount()).watchAccount(nothing, signal);
+    },
+    joinAccountTeam: (request, signal) => joinOnce(host, request, { signal, isForAccount: true }),
     join,
     joinWithPhrase: join,
     newPhrase: () => node.people.newPhrase(),
     list: () => betweenSwitches(node, () => node.entries().map((entry) => infoOf(node, entry))),
-    find: repeatable((request) => {
+    find: repeatable(async (request) => {
       const entry = findStore(host, request);
       assertType(entry, request.type);
       const info = infoOf(node, entry);
-      opened(info.id);
+      const store = opened(info.id);
+      // The team may have arrived by itself a moment ago, and an app looks for the child with its tables next.
+      if (node.hasAccount) await node.adoptChildren(store);
       return info;
     }),
     async create(request) {
@@ -156,7 +188,11 @@ export function handlersOf(host: Host): Handlers {
 type MemberCalls = Awaited<ReturnType<typeof loadMemberCalls>>;
 
 function memberCalls(): Promise<MemberCalls> {
-  return loadMemberCalls().catch((cause: unknown) => {
+  return loaded(loadMemberCalls);
+}
+
+function loaded<Code>(load: () => Promise<Code>): Promise<Code> {
+  return load().catch((cause: unknown) => {
     const text = "cannot load the code for changing members: try again when the page is online, or reload it";
     throw new LatticeError("unavailable", text, { cause });
   });

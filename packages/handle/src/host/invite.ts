@@ -6,14 +6,14 @@
  * its devices need not be online, so all of those wait like a page.
  */
 import { parseRole, type Store } from "@lattice/kernel";
-import { advice, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
+import { advice, coded, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
 import { isForBrowsers } from "@lattice/net";
 import { RoleChanges, type MadeInvite } from "@lattice/node";
 import type { InviteRequest } from "../calls.ts";
 import { INVITE_WAIT_MS } from "../limits.ts";
 import { openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
-import { waitUntil } from "./wait-until.ts";
+import { waitUntil } from "./waits/wait-until.ts";
 
 export async function invite(host: Host, request: InviteRequest, signal: AbortSignal): Promise<string> {
   const { node } = host;
@@ -33,12 +33,21 @@ export async function addDevice(
   signal: AbortSignal,
 ): Promise<string> {
   const { node } = host;
-  const root = node.rootOf(openedStore(host, id));
+  return (await inviteDevice(host, node.rootOf(openedStore(host, id)), { isForPage, signal })).token;
+}
+
+export async function inviteDevice(
+  host: Host,
+  root: Store,
+  { isForPage, signal }: { isForPage: boolean; signal: AbortSignal },
+): Promise<MadeInvite> {
+  const { node } = host;
   await node.noticeClock();
   // A store without people gets the node's own error, which says more.
   if (needsHelper(host, root) && root.system.hasPeople()) await untilOnline(host, root, signal);
   const made = await node.people.addDevice(root);
-  return await deliver(host, root, { made, request: { role: "device", isForPage }, signal });
+  await deliver(host, root, { made, request: { role: "device", isForPage }, signal });
+  return made;
 }
 
 function needsHelper({ node, isPage }: Host, store: Store): boolean {
@@ -85,7 +94,11 @@ async function untilOnline({ node, isOffline }: Host, store: Store, signal: Abor
   throw new LatticeError(
     "unavailable",
     node.keepersOf(store).length > 0
-      ? "an invite needs the team's keeper, which is unreachable: try again when it is online"
+      ? coded(
+          "keeper-unreachable",
+          {},
+          "an invite needs the team's keeper, which is unreachable: try again when it is online",
+        )
       : "a page invites through a node, and reaches none: try again when one is online",
   );
 }

@@ -4,14 +4,14 @@ import type { JoinEvent, JoinRequest } from "../calls.ts";
 import { JOIN_CHILD_COUNT_MAX } from "../limits.ts";
 import { assertType, infoOf, openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
-import { waitUntil } from "./wait-until.ts";
+import { waitUntil } from "./waits/wait-until.ts";
 import { joinWithPhrase } from "./with-phrase.ts";
 
 /** Joins unless the device is a member already. The last step has the store. */
 export async function* joinOnce(
   host: Host,
   { invite, type, name, phrase }: JoinRequest,
-  signal: AbortSignal,
+  { signal, isForAccount = false }: { signal: AbortSignal; isForAccount?: boolean },
 ): AsyncIterable<JoinEvent> {
   const { node } = host;
   const known = node.storeOfInvite(invite);
@@ -23,7 +23,11 @@ export async function* joinOnce(
   let advice: readonly string[] = [];
   try {
     if (isJoining) {
-      for await (const step of joinWithPhrase(node, invite, { signal, name, phrase, sparesInvite: true }))
+      const choices = { signal, name, phrase, sparesInvite: true };
+      const steps = isForAccount
+        ? (await node.account()).joinTeam(invite, choices)
+        : joinWithPhrase(node, invite, choices);
+      for await (const step of steps)
         if (step.stage === "done") advice = step.warnings?.map((warning) => say(warning)) ?? [];
         else yield { stage: step.stage, writeCount: step.intentionCount };
     } else if (copy !== undefined && node.livePeers(copy).length === 0) {

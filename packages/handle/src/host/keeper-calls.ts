@@ -1,6 +1,6 @@
 /** The calls that create a team, and that list and change its keepers. */
 import { LatticeError, toHex } from "@lattice/model";
-import type { Entry, NodeCore } from "@lattice/node";
+import type { Account, Entry, NodeCore } from "@lattice/node";
 import type { Argument, Opened, TeamRequest } from "../calls.ts";
 import type { KeeperInfo } from "../types.ts";
 import { infoOf, openedStore } from "./find-store.ts";
@@ -11,18 +11,27 @@ import { usePhrase } from "./with-phrase.ts";
 /** All tabs call one node. Its creations take turns, so that the second one finds the team of the first. */
 const lastCreations = new WeakMap<NodeCore, Promise<unknown>>();
 
-export function createTeam({ node }: Host, request: TeamRequest, signal: AbortSignal): Promise<Opened> {
-  const run = (): Promise<Opened> => createOnce(node, request, signal);
+export function createTeam(
+  { node }: Host,
+  request: TeamRequest,
+  signal: AbortSignal,
+  account?: Account,
+): Promise<Opened> {
+  const run = (): Promise<Opened> => createOnce(node, { ...request, signal }, account);
   const done = (lastCreations.get(node) ?? Promise.resolve()).then(run, run);
   lastCreations.set(node, done);
   return done;
 }
 
-async function createOnce(node: NodeCore, request: TeamRequest, signal: AbortSignal): Promise<Opened> {
-  const { name, type, child, windowMs, phrase, token, address } = request;
-  const keeper = { token, address, signal };
+async function createOnce(
+  node: NodeCore,
+  request: TeamRequest & { signal: AbortSignal },
+  account: Account | undefined,
+): Promise<Opened> {
+  const { name, type, child, windowMs, phrase, token, address, signal } = request;
+  const keeper = request.isAlone === true ? undefined : { token, address, signal };
   signal.throwIfAborted();
-  (await node.keepers()).check(keeper);
+  if (keeper !== undefined) (await node.keepers()).check(keeper);
   if (child.trim() === "" || child.includes("/"))
     throw new LatticeError("invalid-argument", "the child needs a name without a slash");
   const known = node.entries().find((entry) => isOwnTeam(node, entry, request));
@@ -31,6 +40,8 @@ async function createOnce(node: NodeCore, request: TeamRequest, signal: AbortSig
       phrase === undefined ? [] : ["the team exists already, so the recovery phrase was not used"];
     return { ...infoOf(node, known), advice };
   }
+  if (account !== undefined)
+    return infoOf(node, await account.createTeam({ name, type, windowMs, keeper, phrase }));
   await usePhrase(node, phrase);
   return infoOf(node, await node.createTeam({ name, type, child: { name: child, type, windowMs }, keeper }));
 }

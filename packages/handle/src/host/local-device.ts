@@ -93,6 +93,10 @@ export class LocalDevice implements Device {
     }
   }
 
+  share(type: CalledType): Share {
+    return new LocalShare(this.#running(), type);
+  }
+
   /** Stops the node, and with it all handles. A later call starts it again. */
   async stop(): Promise<void> {
     await this.#run?.stop(closedError());

@@ -1,8 +1,9 @@
 /** Tells a device how its copy of a store relates to those of the other members. */
 import type { Store } from "@lattice/kernel";
-import { counted, say } from "@lattice/model";
+import { codeIn, counted, reason, say, type Reason } from "@lattice/model";
 import type { CustodyReport, NodeCore, PartReport } from "@lattice/node";
 import { STATUS_BUSY_MS } from "../limits.ts";
+import { problemIn } from "../problem-of.ts";
 import type { StoreStatus } from "../types.ts";
 import type { Host } from "./host.ts";
 import { watch } from "./watch.ts";
@@ -13,7 +14,25 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
   await node.noticeClock();
   const isPersistent = (await host.isPersistent?.()) ?? true;
   const { parts, closed, unconfirmedCount, onlyHereFileCount } = await node.custody.report(store);
-  const own = node.storeWarnings(store).map((warning) => say(warning));
+  const own = node.storeWarnings(store);
+  const isOwn = (said: Reason): boolean => own.some((each) => say(each) === say(said));
+  const all = [
+    ...own,
+    ...whyOffline(node, store),
+    ...parts.flatMap((part) =>
+      problemsOf(host, part)
+        .filter((said) => !isOwn(said))
+        .map((said) => (part.store === store ? said : reason`${part.path}: ${said}`)),
+    ),
+    ...closed.map((part) =>
+      failedAmong(node, [part]).length > 0
+        ? reason`${part.path}: ${part.problem}`
+        : `${part.path} does not sync, and may have unconfirmed writes: pass its store type in the option types`,
+    ),
+    ...(host.warnings ?? []),
+  ];
+  const warnings = [...new Map(all.map((said) => [say(said), said])).values()].filter((said) => said !== "");
+  const problems = warnings.filter(codeIn).map((said) => problemIn(said));
   return {
     isOnline: node.livePeers(store).length > 0,
     isInSync: failedAmong(node, closed).length === 0 && parts.every(({ isInSync }) => isInSync),
@@ -22,21 +41,8 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
     unconfirmedFileCount: onlyHereFileCount,
     membership: node.departures.stateOf(store)?.kind ?? "member",
     isPersistent,
-    warnings: [
-      ...own,
-      ...whyOffline(node, store),
-      ...parts.flatMap((part) =>
-        problemsOf(host, part)
-          .filter((text) => !own.includes(text))
-          .map((text) => (part.store === store ? text : `${part.path}: ${text}`)),
-      ),
-      ...closed.map((part) =>
-        failedAmong(node, [part]).length > 0
-          ? `${part.path}: ${say(part.problem)}`
-          : `${part.path} does not sync, and may have unconfirmed writes: pass its store type in the option types`,
-      ),
-      ...(host.warnings ?? []),
-    ].filter((text, at, all) => text !== "" && all.indexOf(text) === at),
+    warnings: warnings.map((said) => say(said)),
+    ...(problems.length > 0 && { problems }),
   };
 }
 
@@ -45,9 +51,9 @@ export function failedAmong(node: NodeCore, closed: CustodyReport["closed"]): Cu
   return closed.filter((part) => node.types.some(({ type }) => type === part.type));
 }
 
-function problemsOf({ node, words }: Host, { store, filesProblem, lostFileCount }: PartReport): string[] {
+function problemsOf({ node, words }: Host, { store, filesProblem, lostFileCount }: PartReport): Reason[] {
   return [
-    ...node.warningsOf(node.entryOf(store)).map((finding) => say(finding)),
+    ...node.warningsOf(node.entryOf(store)),
     filesProblem && `its files cannot be counted: ${say(filesProblem)}`,
     lostFileCount === 0
       ? ""

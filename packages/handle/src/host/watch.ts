@@ -14,6 +14,10 @@ export interface WatchOptions<T> {
   readonly stores?: (store: Store) => readonly Store[];
   /** What changes the value, beside the members and the events of the node. */
   readonly causes: readonly Cause[];
+  /** Yields at further changes. */
+  readonly changes?: (signal: AbortSignal) => AsyncIterable<unknown>;
+  /** The least time between two reads. Default: none. */
+  readonly pauseMs?: number;
   /** Whether a new holder of a file yields the value again, although it is the same. */
   readonly tellsFiles?: boolean;
   /** How soon to read again without a cause. Default: `STATUS_IDLE_MS`. */
@@ -56,6 +60,7 @@ export async function* watch<T>(host: Host, id: string, options: WatchOptions<T>
     return await read(store);
   };
   void onEach(node.events.subscribe(ended.signal), wake);
+  if (options.changes) void onEach(options.changes(ended.signal), wake);
   signal.addEventListener("abort", wake);
   try {
     for (; !signal.aborted; change = Promise.withResolvers()) {
@@ -66,6 +71,7 @@ export async function* watch<T>(host: Host, id: string, options: WatchOptions<T>
         last = text;
         yield value;
       }
+      if (options.pauseMs) await new Promise((resolve) => setTimeout(resolve, options.pauseMs));
       const timer = setTimeout(wake, againMs?.(value) ?? STATUS_IDLE_MS);
       await change.promise;
       clearTimeout(timer);

@@ -1,9 +1,9 @@
 import { LatticeError, reason } from "@lattice/model";
-import { CONFIRM_ROUND_MS } from "../limits.ts";
-import { openedStore } from "./find-store.ts";
-import type { Host } from "./host.ts";
-import { assertMember } from "./members.ts";
-import { failedAmong } from "./store-status.ts";
+import { CONFIRM_ROUND_MS } from "../../limits.ts";
+import { openedStore } from "../find-store.ts";
+import type { Host } from "../host.ts";
+import { assertMember } from "../members.ts";
+import { failedAmong } from "../store-status.ts";
 
 /** Waits for a second copy of a store and its children. Unlike `StoreService.Wait`, it has no timeout. */
 export async function untilConfirmed(host: Host, id: string, signal: AbortSignal): Promise<void> {

@@ -1,4 +1,4 @@
-import { ARRIVAL_WAIT_MS, STATUS_BUSY_MS } from "../limits.ts";
+import { ARRIVAL_WAIT_MS, STATUS_BUSY_MS } from "../../limits.ts";
 
 /** Waits a little for something that depends on other members. Refusals come without an event. */
 export async function waitUntil(isDone: () => boolean, signal: AbortSignal): Promise<void> {

@@ -1,8 +1,8 @@
 import { LatticeError } from "@lattice/model";
-import { SYNC_AGAIN_MS } from "../limits.ts";
-import { openedStore } from "./find-store.ts";
-import type { Host } from "./host.ts";
-import { assertMember } from "./members.ts";
+import { SYNC_AGAIN_MS } from "../../limits.ts";
+import { openedStore } from "../find-store.ts";
+import type { Host } from "../host.ts";
+import { assertMember } from "../members.ts";
 import { waitUntil } from "./wait-until.ts";
 
 /** Waits until a store and its children show all that the connected members and the keepers had. */

@@ -1,0 +1,163 @@
+/** Implements the calls of `WithAccount`, over the device of an app. */
+import {
+  checkText,
+  Handle,
+  linkStart,
+  type AccountStatus,
+  type Argument,
+  type CallName,
+  type Reply,
+} from "@lattice/handle";
+import { checkOptions, LatticeError } from "@lattice/model";
+import { pageAddress } from "../devices/page-address.ts";
+import { teamOver, type TeamOptions } from "../open-team.ts";
+import { rowsService } from "../rows-service.ts";
+import { invalid, TableSchema } from "../schema/table-schema.ts";
+import type { AppSchema, Team } from "../team.ts";
+import type { Account, WithAccount } from "./account.ts";
+import { shareOf, withCalls } from "./device-calls.ts";
+
+export interface AccountPlace {
+  readonly schema: AppSchema;
+  readonly teamOptions: () => Promise<TeamOptions>;
+}
+
+type AccountCalls = Omit<Account, "status" | "isSaved"> &
+  Pick<WithAccount, "joinAccount" | "recover"> & {
+    readonly watch: (signal: AbortSignal) => AsyncIterable<AccountStatus>;
+    /** The id of the first team that is on this device. */
+    readonly firstTeam: () => Promise<string | undefined>;
+  };
+
+const FORCED = { phrase: "string?", force: "boolean?" } as const;
+
+export function accountCalls({ schema: { account }, teamOptions }: AccountPlace): AccountCalls {
+  if (account === undefined) throw invalid("the app has no accounts: give defineApp the option account");
+  const device = async () => (await teamOptions()).device;
+  const request = async <Name extends CallName>(
+    name: Name,
+    argument: Argument<Name>,
+    signal?: AbortSignal,
+  ): Promise<Reply<Name>> =>
+    await withCalls(await device(), (calls) =>
+      calls.request(name, argument, { signal, isWrite: name !== "awaitLink" }),
+    );
+  const signOut: Account["signOut"] = async (options) => {
+    const { device: own, previews } = await teamOptions();
+    await own.signOut(options);
+    previews?.write();
+  };
+  const self: AccountCalls = {
+    async *watch(signal) {
+      // A sign-out ends the node, and the next one has no account.
+      while (!signal.aborted) {
+        const share = shareOf(await device());
+        try {
+          yield* share.calls.stream("watchAccount", undefined, { signal });
+        } catch (error) {
+          if (LatticeError.from(error).code !== "closed") throw error;
+        } finally {
+          await share.close();
+        }
+      }
+    },
+    async firstTeam() {
+      for await (const { teams } of self.watch(new AbortController().signal))
+        return teams.find(({ state }) => state === "member")?.id;
+      return undefined;
+    },
+    open: async () => await openPrivate(account.tables ?? {}, await teamOptions()),
+    rename: (name) => request("renameAccount", text("the name", name)),
+    showPhrase: () => request("showPhrase", undefined),
+    confirmPhrase: (words) => request("confirmPhrase", text("the phrase", words)),
+    async link(options = {}) {
+      checkOptions("link", options, { page: "string?" });
+      const { page, signal } = { page: pageAddress(), ...options };
+      const start = page === undefined ? "" : linkStart(page);
+      return start + (await request("linkDevice", { isForPage: page !== undefined }, signal));
+    },
+    linked: (link, { signal } = {}) => request("awaitLink", text("the link", link), signal),
+    async joinAccount(link, options = {}) {
+      checkOptions("joinAccount", options, { name: "string?" });
+      return await request(
+        "joinAccount",
+        { link: text("the link", link), name: options.name },
+        options.signal,
+      );
+    },
+    async recover(options) {
+      checkOptions("recover", options, { ...FORCED, phrase: "string", keeper: "string?", name: "string?" });
+      const { phrase, name, force = false, signal } = options;
+      const keeper =
+        options.keeper ?? (typeof account.keeper === "function" ? await account.keeper() : account.keeper);
+      return await request("recoverAccount", { phrase, keeper, name, force }, signal);
+    },
+    async removeDevice(removed, options = {}) {
+      checkOptions("removeDevice", options, { ...FORCED, keep: "array?" });
+      const { since = 0, keep = [], phrase, force = false, signal } = options;
+      const sinceMs = Math.floor(Number(since));
+      if (!(sinceMs >= 0)) throw invalid("since must be a Date, or milliseconds since 1970");
+      return await request(
+        "removeFromAccount",
+        { device: keyOf(removed), keep: keep.map(keyOf), sinceMs, phrase, force },
+        signal,
+      );
+    },
+    async leave(team, options = {}) {
+      checkOptions("leave", options, FORCED);
+      const { phrase, force = false, signal } = options;
+      return await request(
+        "leaveTeam",
+        { store: typeof team === "string" ? team : team.id, phrase, force },
+        signal,
+      );
+    },
+    async save(options = {}) {
+      checkOptions("save", options, { ...FORCED, token: "string?" });
+      const { phrase, token, force = false, signal } = options;
+      return await request("saveAccount", { phrase, token, force }, signal);
+    },
+    async export(options = {}) {
+      checkOptions("export", options, { force: "boolean?" });
+      return await (await import("./export-account.ts")).exportAccount(await device(), options);
+    },
+    signOut,
+    async delete(options = {}) {
+      checkOptions("delete", options, FORCED);
+      const { phrase, force = false, signal } = options;
+      return await withCalls(await device(), async (calls) => {
+        const problems = await calls.request("deleteAccount", { phrase, force }, { signal, isWrite: true });
+        // A team that was never in the account stays on the device.
+        if ((await calls.request("list", undefined)).length === 0) await signOut();
+        return problems;
+      });
+    },
+  };
+  return self;
+}
+
+async function openPrivate(tables: AppSchema["tables"], options: TeamOptions): Promise<Team | undefined> {
+  const schemas = Object.keys(tables).map((name) => new TableSchema(name, tables));
+  return await withCalls(options.device, async (calls, share) => {
+    const [store, tablesStore] = ((await calls.request("openAccount", rowsService.type)) ?? []).map(
+      (info) => new Handle(share.another(rowsService), info, rowsService),
+    );
+    return (
+      store &&
+      tablesStore &&
+      (await teamOver(
+        { store, tablesStore },
+        { ...options, schemas, presence: undefined, previews: undefined },
+      ))
+    );
+  });
+}
+
+function keyOf(device: { readonly key: string } | string): string {
+  return text("the device", typeof device === "string" ? device : device.key);
+}
+
+function text(what: string, given: string): string {
+  checkText(what, given);
+  return given;
+}

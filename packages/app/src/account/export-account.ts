@@ -1,0 +1,196 @@
+/**
+ * Writes all that an account has into a ZIP file. It asks the stores what they hold, so it does not depend on the app's schema.
+ *
+ *   account.json                      the person, the devices, and each team with its folder and its members
+ *   FOLDER/TABLE.jsonl                one row a line; rich texts are plain text, and a file is its path
+ *   FOLDER/files/HASH/NAME
+ */
+import {
+  Handle,
+  type AccountStatus,
+  type Calls,
+  type Device,
+  type Share,
+  type StoreHandle,
+  type TeamInfo,
+} from "@lattice/handle";
+import { coded, LatticeError, toHex, utf8 } from "@lattice/model";
+import type { RowsClient, rowsV1 } from "@lattice/rows/client";
+import { Zip, ZipDeflate, ZipPassThrough } from "fflate";
+import { rowsService } from "../rows-service.ts";
+import { tablesStoreOf } from "../tables-store.ts";
+import { withCalls } from "./device-calls.ts";
+
+interface ExportOptions {
+  readonly force?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export function exportAccount(device: Device, options: ExportOptions): Promise<Blob> {
+  return withCalls(device, (calls, share) => new Export(share, options).run(calls));
+}
+
+class Export {
+  readonly #share: Share;
+  readonly #options: ExportOptions;
+  /** Browsers keep large blobs on disk. */
+  readonly #parts: Blob[] = [];
+  readonly #zip = new Zip((error, bytes) => {
+    if (error !== null) throw error;
+    this.#parts.push(new Blob([bytes]));
+  });
+  /** In lower case, because some file systems ignore that. */
+  readonly #paths = new Set(["private"]);
+  readonly #filePaths = new Map<string, string>();
+  readonly #leftOut: string[] = [];
+
+  constructor(share: Share, options: ExportOptions) {
+    this.#share = share;
+    this.#options = options;
+  }
+
+  async run(calls: Calls): Promise<Blob> {
+    const { signal } = this.#options;
+    let status: AccountStatus | undefined;
+    for await (status of calls.stream("watchAccount", undefined, { signal })) break;
+    signal?.throwIfAborted();
+    const stores = (await calls.request("list", undefined, { signal })).filter(
+      ({ type }) => type === rowsService.type,
+    );
+    const teams = [];
+    for (const team of status!.teams.filter(({ state }) => state === "missing"))
+      this.#leaveOut(
+        `the team "${team.name}"`,
+        new LatticeError(
+          "unavailable",
+          coded("team-missing", { team: team.name }, `the team "${team.name}" is not on this device`),
+        ),
+      );
+    for (const info of stores.filter(({ parent, isDestroyed }) => parent === undefined && !isDestroyed)) {
+      await using root = new Handle(this.#share.another(rowsService), info, rowsService);
+      teams.push(
+        await this.#addTeam(
+          root,
+          status!.teams.find(({ id }) => id === info.id),
+        ),
+      );
+    }
+    const own =
+      status!.state === "active"
+        ? await calls.request("openAccount", rowsService.type, { signal })
+        : undefined;
+    if (own !== undefined) {
+      await using store = new Handle(this.#share.another(rowsService), own[1], rowsService);
+      await this.#addTables(store, "private");
+    }
+    const summary = {
+      name: status!.name,
+      devices: status!.devices.map(({ name }) => name),
+      teams,
+      leftOut: this.#leftOut,
+    };
+    this.#add(new ZipDeflate("account.json")).push(utf8(`${JSON.stringify(summary, null, 2)}\n`), true);
+    this.#zip.end();
+    return new Blob(this.#parts, { type: "application/zip" });
+  }
+
+  async #addTeam(root: StoreHandle<RowsClient>, listed: TeamInfo | undefined): Promise<object> {
+    const { signal } = this.#options;
+    const folder = this.#freePath(safeName(root.name));
+    const members = (await root.members({ signal })).map(({ key, name, role }) => ({ key, name, role }));
+    const tables = await tablesStoreOf(root, { signal });
+    try {
+      await this.#addTables(tables, folder);
+    } finally {
+      if (tables !== root) await tables.close();
+    }
+    return { id: root.id, name: root.name, role: listed?.role, folder, members };
+  }
+
+  async #addTables(store: StoreHandle<RowsClient>, folder: string): Promise<void> {
+    const { signal } = this.#options;
+    // Offline, the copy is all that there is.
+    await store.synced({ wait: false, signal }).catch(async (error: unknown) => {
+      if ((await store.status({ signal })).isFetching) this.#leaveOut(`some rows in ${folder}`, error);
+    });
+    const how = signal && { signal };
+    const files: [string, rowsV1.FileField][] = [];
+    for (const { name: table } of (await store.client.tables({}, how)).tables) {
+      const entry = this.#add(new ZipDeflate(this.#freePath(`${folder}/${safeName(table)}`, ".jsonl")));
+      for (
+        let cursor: Uint8Array = new Uint8Array(0), isDone = false;
+        !isDone;
+        isDone = cursor.length === 0
+      ) {
+        const { rows, next } = await store.client.list({ table, cursor }, how);
+        entry.push(utf8(rows.map((row) => this.#lineOf(row, folder, files)).join("")));
+        cursor = next;
+      }
+      entry.push(new Uint8Array(0), true);
+    }
+    for (const [path, file] of files) await this.#addFile(store, path, file);
+  }
+
+  /** Adds the row's new files to `files`. */
+  #lineOf(row: rowsV1.Row, folder: string, files: [string, rowsV1.FileField][]): string {
+    const paths = row.files.map((file) => {
+      const wanted = `${folder}/files/${toHex(file.hash).slice(0, 16)}/${safeName(file.name)}`;
+      if (!this.#filePaths.has(wanted)) {
+        this.#filePaths.set(wanted, this.#freePath(wanted));
+        files.push([this.#filePaths.get(wanted)!, file]);
+      }
+      return [file.field, { name: file.name, type: file.type, path: this.#filePaths.get(wanted) }] as const;
+    });
+    const own = { id: row.id, $author: toHex(row.author), $created: row.createdMs, $updated: row.updatedMs };
+    return `${JSON.stringify({ ...own, ...(JSON.parse(row.fields || "{}") as object), ...Object.fromEntries(paths) })}\n`;
+  }
+
+  async #addFile(
+    store: StoreHandle<RowsClient>,
+    path: string,
+    { size, hash }: rowsV1.FileField,
+  ): Promise<void> {
+    const { signal } = this.#options;
+    const content = await store
+      .downloadFile({ size, hash }, { signal })
+      .catch((error: unknown) => this.#leaveOut(path, error));
+    if (content === undefined) return;
+    const [entry, reader] = [this.#add(new ZipPassThrough(path)), content.stream().getReader()];
+    for (let part = await reader.read(); !part.done; part = await reader.read()) entry.push(part.value);
+    entry.push(new Uint8Array(0), true);
+    if (this.#parts.reduce((sum, part) => sum + part.size, 0) >= 2 ** 32)
+      throw new LatticeError(
+        "too-large",
+        "the export would be over 4 GiB: download the largest files one by one",
+      );
+  }
+
+  #leaveOut(what: string, cause: unknown): undefined {
+    this.#options.signal?.throwIfAborted();
+    const { code, message } = LatticeError.from(cause);
+    if (this.#options.force !== true)
+      throw new LatticeError(
+        code,
+        `the export would lack ${what} (${message}): try again later, or pass { force: true }`,
+        { cause },
+      );
+    this.#leftOut.push(what);
+  }
+
+  #add<Entry extends ZipDeflate | ZipPassThrough>(entry: Entry): Entry {
+    this.#zip.add(entry);
+    return entry;
+  }
+
+  #freePath(start: string, end = ""): string {
+    let path = start + end;
+    for (let count = 2; this.#paths.has(path.toLowerCase()); count++) path = `${start} (${count})${end}`;
+    this.#paths.add(path.toLowerCase());
+    return path;
+  }
+}
+
+/** Other members choose these names, so they must not lead out of their folder. */
+function safeName(name: string): string {
+  return name.replace(/[\p{Cc}/\\:*?"<>|]|^[. ]+|[. ]+$/gu, "_").slice(0, 100) || "_";
+}
