@@ -26,7 +26,7 @@ export function keeperPlugin(options: KeeperPluginOptions): Plugin {
       token = attach(server, options, () => "the page has its token");
     },
     configurePreviewServer(server) {
-      attach(server, options, (text) => `paste this token into the page: ${text}`);
+      attach(server, options, (text) => `a token for a page that asks for one: ${text}`);
     },
     // Vite fixes its settings before the server listens, and the keeper starts only then.
     async transform(code) {

@@ -40,7 +40,10 @@ export function serviceWorker(self: WorkerScope, { version, paths }: Build): voi
   self.addEventListener("fetch", (event) => {
     const { request } = event;
     if (request.method !== "GET" || !request.url.startsWith(scope) || request.headers.has("range")) return;
-    event.respondWith(request.mode === "navigate" ? page(request) : file(request));
+    // A script's own request, such as to an API, has no destination.
+    const isOfBuild = request.destination !== "" || paths.includes(request.url.slice(scope.length));
+    if (request.mode === "navigate") event.respondWith(page(request));
+    else if (isOfBuild) event.respondWith(file(request));
   });
 
   /** If a file is missing, the previous build stays, and the browser tries again at the next visit. */
@@ -69,12 +72,14 @@ export function serviceWorker(self: WorkerScope, { version, paths }: Build): voi
   /** The network comes first, so that a reload shows the newest build. */
   async function page(request: Request): Promise<Response> {
     const fetched = fetch(request);
+    const copy = await kept(request.url.replace(/[?#].*/, "").replace(/\/$/, "/index.html"));
+    // Any other path may be the host's, such as a login that takes its time. Only without a network is it a route of the app.
+    if (copy === undefined)
+      return await fetched.catch(async () => (await kept(`${scope}index.html`)) ?? fetched);
     const late = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), NETWORK_MS));
-    // Offline, the copy answers. If there is none, the error comes again below.
+    // Offline, the copy answers.
     const response = await Promise.race([fetched, late]).catch(() => undefined);
-    if (response !== undefined && response.status < 500) return response;
-    const url = request.url.replace(/[?#].*/, "").replace(/\/$/, "/index.html");
-    return (await kept(url)) ?? (await kept(`${scope}index.html`)) ?? fetched;
+    return response !== undefined && response.status < 500 ? response : copy;
   }
 
   async function file(request: Request): Promise<Response> {

@@ -62,4 +62,21 @@ describeInBrowser("a built app", () => {
     expect(await offline()).toEqual(["two", "two"]);
     expect(await run(old, "return later()")).toBe("one");
   });
+
+  it("waits for another path of the host for as long as that takes", async () => {
+    const held = Promise.withResolvers<() => void>();
+    site.serve = ({ url }, response, next) => {
+      if (url === "/login/callback")
+        held.resolve(() =>
+          response.writeHead(200, { "content-type": "text/html" }).end("<title>host</title>"),
+        );
+      else if (url !== "/?slow") next();
+    };
+    const login = profile.open(`${site.url()}login/callback`);
+    const answer = await held.promise;
+    // The page itself starts from its copy, once the time for the network is up.
+    expect(await (await profile.open(`${site.url()}?slow`)).title()).toBe("two");
+    answer();
+    expect(await (await login).title()).toBe("host");
+  });
 });
