@@ -1,6 +1,6 @@
 /** A host for the files of a page. */
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { extname } from "node:path";
 import { afterAll, beforeAll } from "vitest";
@@ -23,13 +23,20 @@ export class Site {
   blocked: RegExp | undefined;
   /** A content security policy for all files. */
   policy: string | undefined;
+  /** Answers a request before the files do, or calls `next`. */
+  serve: (request: IncomingMessage, response: ServerResponse, next: () => void) => void = (_, __, next) =>
+    next();
   files: PageFiles = new Map();
   #port = 0;
 
   constructor(firstFiles: () => PageFiles | Promise<PageFiles> = memberPage) {
-    const server = createServer(({ url = "" }, response) => {
+    const server = createServer((request, response) => {
+      const { url = "" } = request;
       this.requests.push(url);
-      if (this.isDown || this.blocked?.test(url) === true) return void response.destroy();
+      if (this.isDown || this.blocked?.test(url) === true) response.destroy();
+      else this.serve(request, response, () => sendFile(url, response));
+    });
+    const sendFile = (url: string, response: ServerResponse): void => {
       const path = url.slice(1).split("?", 1)[0]!;
       const name = this.files.has(path) ? path : "index.html";
       if (this.policy !== undefined) response.setHeader("content-security-policy", this.policy);
@@ -41,7 +48,7 @@ export class Site {
           "access-control-allow-origin": "*",
         })
         .end(this.files.get(name));
-    });
+    };
     beforeAll(async () => {
       this.files = await firstFiles();
       await once(server.listen(0, "127.0.0.1"), "listening");

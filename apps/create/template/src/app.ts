@@ -1,5 +1,6 @@
 import { defineApp, table } from "@lattice/app";
 import { z } from "zod";
+import { keeperAddress } from "./api.ts";
 
 export const app = defineApp({
   tables: {
@@ -10,4 +11,8 @@ export const app = defineApp({
   },
   // A snapshot replaces older writes, so that the copies stay small. A team keeps the window that it began with.
   window: "30d",
+  // One phrase brings back all teams of a person. `tables` here would be private to their devices.
+  account: { keeper: keeperAddress },
 });
+
+export const { account, teams } = app;

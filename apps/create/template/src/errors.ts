@@ -1,8 +1,11 @@
 /** Shows each error that nothing has caught, such as a write that was refused. */
+import { problemOf } from "@lattice/app";
+import { wordsFor } from "./problems.ts";
+
 const box = document.getElementById("error")!;
 
 function show(error: unknown): void {
-  box.textContent = error instanceof Error ? error.message : String(error);
+  box.textContent = wordsFor(problemOf(error));
   box.showPopover();
 }
 

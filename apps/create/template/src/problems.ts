@@ -1,0 +1,51 @@
+/** Your words for what can go wrong. `docs/problems.md` of Lattice lists all codes. */
+import type { Problem } from "@lattice/app";
+
+export function wordsFor({ code, data, text }: Problem): string {
+  switch (code) {
+    case "phrase-unsaved":
+      return "Write down your recovery phrase. Until then, your account exists only in this browser.";
+    case "phrase-needed":
+      return "This needs your recovery phrase.";
+    case "phrase-wrong":
+    case "phrase-invalid":
+      return "That is not your recovery phrase. Check each word, and their order.";
+    case "account-not-found":
+      return "No account has this phrase.";
+    case "account-exists":
+      return "This browser has another account. Sign out first.";
+    case "account-deleted":
+      return "Your account was deleted.";
+    case "device-removed":
+      return "This device was removed from your account.";
+    case "account-without-team":
+      return "Your account is deleted 30 days after you have left your last team.";
+    case "team-missing":
+      return `${data.team} is not on this device yet. Open the app on your other device, or enter your phrase.`;
+    case "team-not-kept":
+    case "account-not-kept":
+    case "only-here":
+      return "Some changes are only on this device. Go online, and try again.";
+    case "device-still-in-team":
+      return `${data.device} is still in ${data.team}. Remove it again.`;
+    case "only-owner":
+      return `You are the only owner of ${data.team}. Make somebody else an owner, or delete the team.`;
+    case "removed":
+      return "You are no longer in this team.";
+    case "quota-full":
+      return "The team's space is full, so new changes stay on this device.";
+    case "keeper-unreachable":
+      return "The server does not answer. Try again when you are online.";
+    case "clock-wrong":
+      return "The clock of this device is wrong.";
+    case "invalid-rows":
+    case "update-needed":
+      return "Some entries need a newer version of the app. Reload the page.";
+    case "invite-used":
+    case "invite-expired":
+    case "invite-invalid":
+      return "This link no longer works. Ask for a new one.";
+    default:
+      return text;
+  }
+}

@@ -1,0 +1,58 @@
+import { useSnapshot } from "@lattice/react";
+import { account } from "../app.ts";
+import { wordsFor } from "../problems.ts";
+import { ActionForm, TextInput } from "./action-form.tsx";
+import { Devices } from "./devices.tsx";
+import { SavePhrase } from "./save-phrase.tsx";
+import { Recover } from "./welcome.tsx";
+
+export function AccountBar() {
+  const { state, name, isPhraseSaved, isSaved, teams, problems } = useSnapshot(account.status).value;
+  if (state === "none" || (teams.length === 0 && !isPhraseSaved && problems.length === 0)) return null;
+  const warnings = [...new Set(problems.map(wordsFor))];
+  return (
+    <>
+      {name === "" && state === "active" && <Name />}
+      {warnings.map((warning) => (
+        <small key={warning}>{warning}</small>
+      ))}
+      {!isPhraseSaved && <SavePhrase />}
+      <details>
+        <summary>
+          {name || "Your account"} · {isSaved ? "Your phrase brings everything back" : "Not fully saved yet"}
+        </summary>
+        {name !== "" && <Name />}
+        {isPhraseSaved && <Devices />}
+        {(state === "ended" || teams.some((team) => team.state === "missing")) && <Recover />}
+        <ActionForm button="Download my data" action={download} />
+        <ActionForm button="Sign out" action={({ force }) => account.signOut({ force: force === "on" })}>
+          {!isSaved && (
+            <label>
+              <input type="checkbox" name="force" /> even if I lose data
+            </label>
+          )}
+        </ActionForm>
+        <ActionForm button="Delete my account" action={({ phrase }) => account.delete({ phrase })}>
+          <label>
+            <input type="checkbox" required aria-label="Confirm the deletion" /> I leave all teams. Those
+            without other members are deleted.
+          </label>
+        </ActionForm>
+      </details>
+    </>
+  );
+}
+
+function Name() {
+  return (
+    <ActionForm button="Save name" action={({ name }) => account.rename(name)}>
+      <TextInput name="name" label="Your name" />
+    </ActionForm>
+  );
+}
+
+async function download(): Promise<void> {
+  const href = URL.createObjectURL(await account.export());
+  Object.assign(document.createElement("a"), { href, download: "my-data.zip" }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}

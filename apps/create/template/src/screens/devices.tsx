@@ -1,0 +1,63 @@
+import type { AccountDevice } from "@lattice/app";
+import { useSnapshot } from "@lattice/react";
+import { useState } from "react";
+import { account } from "../app.ts";
+import { ActionForm } from "./action-form.tsx";
+import { ShareLink } from "./share-link.tsx";
+
+export function Devices() {
+  const { devices } = useSnapshot(account.status).value;
+  const [link, setLink] = useState<string>();
+  const [outcome, setOutcome] = useState("");
+
+  async function add() {
+    const made = await account.link();
+    setLink(made);
+    setOutcome("");
+    const { name, isDone } = await account.linked(made).finally(() => setLink(undefined));
+    setOutcome(
+      isDone
+        ? `Done: ${name} has all your teams.`
+        : `${name} is added. Keep this page open until it has all your teams.`,
+    );
+  }
+
+  return (
+    <>
+      <ul aria-label="Your devices">
+        {devices.map((device) => (
+          <li key={device.key}>
+            <span>{device.name}</span>
+            {device.isMe ? <small>this one</small> : <RemoveDevice device={device} others={devices} />}
+          </li>
+        ))}
+      </ul>
+      <ActionForm button="Add a device" action={add} />
+      {link && (
+        <ShareLink
+          link={link}
+          label="Device link"
+          hint="Open it on your other device within ten minutes, and show it to nobody else."
+        />
+      )}
+      {outcome && <p role="status">{outcome}</p>}
+    </>
+  );
+}
+
+/** The user has the other devices in view, so those stay, also if this one has added them. */
+function RemoveDevice({ device, others }: { device: AccountDevice; others: readonly AccountDevice[] }) {
+  const keep = others.filter(({ key }) => key !== device.key);
+  const remove = ({ since, phrase }: Record<string, string>) =>
+    account.removeDevice(device, { keep, phrase, since: since ? new Date(since) : undefined, force: true });
+  return (
+    <details>
+      <summary>Remove</summary>
+      <ActionForm button="Remove device" action={remove}>
+        <label>
+          If it was stolen, undo its changes since <input type="datetime-local" name="since" />
+        </label>
+      </ActionForm>
+    </details>
+  );
+}

@@ -1,0 +1,146 @@
+/** Three people use the built starter, with only a keeper behind a proxy. Each test continues from the previous one. */
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { signUp } from "../../../apps/create/template/server/sign-up.ts";
+import { builtStarter } from "../../../apps/create/test/built-starter.ts";
+import { until } from "../../harness/until.ts";
+import { describeInEngines } from "../engines/describe-in-engines.ts";
+import { run } from "../in-tab.ts";
+import { KeeperForPages } from "../keeper-for-pages.ts";
+import { filesIn } from "../page-files.ts";
+import { Site } from "../site.ts";
+import { Line } from "./line.ts";
+import { Person } from "./person.ts";
+
+const build = async () => filesIn(await builtStarter());
+
+describeInEngines("the starter", ({ open }) => {
+  // Each origin is a device of its own.
+  const sites = {
+    ann: new Site(build),
+    ben: new Site(build),
+    cara: new Site(build),
+    phone: new Site(build),
+    spare: new Site(build),
+  };
+  let proxy: Line;
+  let address = "";
+  const keeper = new KeeperForPages(async (port) => {
+    address = await (proxy = new Line(port)).listen();
+    return { announce: [address] };
+  });
+  let [ann, ben, cara, phone] = [] as Person[] as [Person, Person, Person, Person];
+  let phrase = "";
+
+  beforeAll(() => {
+    const answer = signUp({ keeperDirectory: keeper.dataDirectory });
+    for (const site of Object.values(sites)) {
+      site.policy = `connect-src 'self' ${address}`;
+      // A recovery gets only the proxy's address, without the keeper's identity.
+      site.serve = (request, response, next) =>
+        request.url === "/api/keeper"
+          ? response.setHeader("content-type", "text/plain").end(address)
+          : answer(request, response, next);
+    }
+  });
+  afterAll(() => proxy.close());
+
+  const shows = (person: Person, selector: string, text: string) =>
+    until(async () => expect(await person.property(selector, "textContent")).toContain(text));
+  const tasksOf = ({ tab }: Person) =>
+    run(
+      tab,
+      `return [...document.querySelectorAll('[aria-label="Title"]')].map((each) => each.value).join()`,
+    );
+  const teamsOf = ({ tab }: Person) =>
+    run(
+      tab,
+      `return [...document.querySelectorAll('[aria-label="Team"] option')].map((each) => each.text).join()`,
+    );
+
+  async function visit(site: Site, link = ""): Promise<Person> {
+    return new Person(await open(site.url() + link.replace(/^[^#]*/, "")));
+  }
+
+  async function linkIn(person: Person, label: string): Promise<string> {
+    await person.with(
+      `img[alt="${label} as a QR code"]`,
+      "if (!found.naturalWidth && !found.complete) return false",
+    );
+    return (await person.property(`[aria-label="${label}"]`, "value")) as string;
+  }
+
+  async function savePhrase(person: Person): Promise<string> {
+    await person.click("Show my recovery phrase");
+    await person.with(".words", "");
+    const words = await run<string>(
+      person.tab,
+      `return [...document.querySelectorAll(".words li")].map((each) => each.textContent).join(" ")`,
+    );
+    await person.click("I have written them down");
+    await person.submit("Recovery phrase", words);
+    await shows(person, "main", "Your phrase brings everything back");
+    return words;
+  }
+
+  it("three people join by one link", async () => {
+    ann = await visit(sites.ann);
+    await ann.submit("Team name", "Flat");
+    await ann.submit("Your name", "Ann");
+    await ann.submit("New task", "Buy milk");
+    await ann.click("Invite people");
+    const link = await linkIn(ann, "Invite link");
+    [ben, cara] = [await visit(sites.ben, link), await visit(sites.cara, link)];
+    for (const [name, person] of Object.entries({ Ben: ben, Cara: cara })) {
+      await person.submit("Your name", name);
+      await until(async () => expect(await tasksOf(person)).toBe("Buy milk"));
+      await shows(ann, '[aria-label="Members"]', name);
+    }
+  });
+
+  it("Ben creates a second team, saves his phrase and adds a phone", async () => {
+    await ben.submit("Team name", "Band");
+    await until(async () => expect([await teamsOf(ben), await tasksOf(ben)]).toEqual(["Band,Flat", ""]));
+    await ben.submit("New task", "Tune");
+    phrase = await savePhrase(ben);
+    await ben.click("Add a device");
+    phone = await visit(sites.phone, await linkIn(ben, "Device link"));
+    await phone.click("Add this device");
+    await shows(ben, "main", "Done: ");
+    await until(async () => expect(await teamsOf(phone)).toBe("Band,Flat"));
+  });
+
+  it("Ben loses both devices, and returns to both teams with the phrase alone", async () => {
+    for (const lost of [ben, phone]) await lost.tab.goto("about:blank");
+    ben = await visit(sites.spare);
+    await ben.submit("Recovery phrase", phrase);
+    await until(async () => expect(await teamsOf(ben)).toBe("Band,Flat"));
+    for (const [at, task] of ["Tune", "Buy milk"].entries()) {
+      await ben.fill("Team", (await ben.property('[aria-label="Team"]', `options[${at}].value`)) as string);
+      await until(async () => expect(await tasksOf(ben)).toBe(task));
+    }
+    await ben.submit("New task", "Back");
+    await until(async () => expect(await tasksOf(ann)).toBe("Back,Buy milk"));
+  });
+
+  it("Cara deletes her account", async () => {
+    const words = await savePhrase(cara);
+    await cara.with('[aria-label="Confirm the deletion"]', "found.click()");
+    await cara.click("Delete my account");
+    await cara.submit("Recovery phrase", words);
+    await shows(cara, "main", "Create a team, or open an invite link");
+    await shows(ann, "main", "Members (2)");
+    await cara.submit("Recovery phrase", words);
+    await shows(cara, "main", "Your account was deleted");
+    expect(await tasksOf(cara)).toBe("");
+  });
+
+  it("offers a new version to an open tab", async () => {
+    const page = String(Buffer.from(sites.ann.files.get("index.html")!));
+    sites.ann.files = new Map([...sites.ann.files, ["index.html", page.replaceAll("/assets/", "/newer/")]]);
+    await run(
+      ann.tab,
+      `Object.defineProperty(document, "hidden", { value: false }); document.dispatchEvent(new Event("visibilitychange"))`,
+    );
+    await shows(ann, "main", "A new version is available");
+  });
+});
