@@ -39,7 +39,7 @@ describeInBrowser("a person with several devices on the page", () => {
     expect(everything).not.toMatch(new RegExp(words.slice(1, 4).join("(\\W|%20|li)+")));
   }
 
-  it("offers a phrase once, shows it, and checks the copy", async () => {
+  it("shows a new phrase, and checks the copy", async () => {
     await Promise.all(
       Object.entries({ laptop, phone, ben, spare }).map(([name, node]) =>
         node.answer("node", "set-name", name),
@@ -47,10 +47,7 @@ describeInBrowser("a person with several devices on the page", () => {
     );
     const page = await screen.open(laptop);
     page.on("request", (request) => urls.push(request.url()));
-    await screen.use(button(page, "Not now"));
-    await page.reload();
     await screen.use(button(page, "Set up"));
-    expect(await page.getByText("Set up a phrase").count()).toBe(0);
     await screen.type(dialog().getByLabel("Your name"), "Ann");
     await screen.use(button(dialog(), "Show my phrase"));
     await until(async () =>
@@ -63,7 +60,7 @@ describeInBrowser("a person with several devices on the page", () => {
     for (const label of await dialog().locator("label").allTextContents())
       await screen.type(dialog().getByLabel(label, { exact: true }), words[Number(label.slice(5)) - 1]!);
     await confirm("Use this phrase");
-    await expectShown(button(page, "Use another"));
+    await expectShown(button(page, "Link a device"));
     await expectPhraseForgotten();
   });
 
@@ -81,6 +78,15 @@ describeInBrowser("a person with several devices on the page", () => {
     await expectShown(row(page, "Devices of Ann", "laptop").getByText("this device"));
     await expectShown(row(page, "Devices of Ann", "phone").getByText("has every change"));
     await screen.check("people");
+  });
+
+  it("offers a phrase once to a member without one", async () => {
+    const page = await screen.open(ben);
+    await screen.use(button(page, "Not now"));
+    await page.reload();
+    await expectShown(button(page, "Set up"));
+    expect(await page.getByText("Set up a phrase").count()).toBe(0);
+    await screen.open(laptop, path);
   });
 
   it("asks for the phrase only to remove an older device", async () => {
@@ -109,10 +115,13 @@ describeInBrowser("a person with several devices on the page", () => {
     const page = await screen.open(spare);
     await Promise.all([laptop.stop(), phone.stop()]);
     await screen.use(button(page, "Recover with your phrase"));
-    await screen.type(dialog().getByLabel("Link", { exact: true }), words.join(" "));
+    await screen.type(dialog().getByLabel("Address of a keeper, or a link"), words.join(" "));
     await screen.type(dialog().getByLabel("Recovery phrase", { exact: true }), words.join(" "));
     expect(await page.evaluate("JSON.stringify(sessionStorage)")).not.toContain(words.join(" "));
-    await screen.type(dialog().getByLabel("Link", { exact: true }), await ben.answer("peer", "link"));
+    await screen.type(
+      dialog().getByLabel("Address of a keeper, or a link"),
+      await ben.answer("peer", "link"),
+    );
     await confirm("Recover");
     await expectShown(page.getByText("plan", { exact: true }));
     await expectPhraseForgotten();

@@ -17,6 +17,7 @@ export const keys = {
   node: ["node"],
   types: ["types"],
   stores: ["stores"],
+  account: ["stores", "account"],
   clusters: ["clusters"],
   store: (store: string) => ["store", store],
   status: (store: string) => ["store", store, "status"],
@@ -59,11 +60,25 @@ export function useStoreTypes(): UseQueryResult<daemon.StoreType[]> {
   });
 }
 
-/** Parents come before their children. */
+export function useAccount(): UseQueryResult<daemon.Account> {
+  return useQuery({
+    queryKey: keys.account,
+    queryFn: ({ signal }) => lattice.node.getAccount({}, { signal }),
+    refetchInterval: PEERS_POLL_MS,
+  });
+}
+
+/** Parents come before their children. The account is left out, and the data of a team has the team's name. */
 export function useStores(): UseQueryResult<daemon.Store[]> {
   return useQuery({
     queryKey: keys.stores,
-    queryFn: async ({ signal }) => (await lattice.store.list({}, { signal })).stores,
+    queryFn: async ({ signal }) => {
+      const { stores } = await lattice.store.list({}, { signal });
+      const names = new Map(stores.flatMap(({ dataId, name }) => (dataId ? [[toHex(dataId), name]] : [])));
+      return stores.flatMap((store) =>
+        store.ofAccount ? [] : { ...store, name: names.get(toHex(store.id)) ?? store.name },
+      );
+    },
     refetchInterval: PEERS_POLL_MS,
   });
 }

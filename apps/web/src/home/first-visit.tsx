@@ -6,7 +6,6 @@ import { problemText } from "../connection/call-problem.ts";
 import { TextField } from "../inputs/text-field.tsx";
 import { Lead } from "../parts/lead.tsx";
 import { useKept } from "../inputs/use-kept.ts";
-import { PhraseOffer } from "../people/phrase-offer.tsx";
 import { NoStores } from "../stores/no-stores.tsx";
 import { renameDevice } from "./rename-device.ts";
 
@@ -42,7 +41,6 @@ export function FirstVisit({ status }: { readonly status: daemon.NodeStatus }): 
           mistake={save.error === null ? undefined : problemText(save.error)}
         />
       </form>
-      <PhraseOffer status={status} />
       <NoStores before={(begin) => save.mutate(undefined, { onSuccess: begin })} />
     </>
   );

@@ -1,8 +1,8 @@
-/** Joins a store with an invite, or with a link and a recovery phrase, and shows the progress. */
+/** Joins with an invite or with the link of an account, or recovers with a phrase, and shows the progress. */
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { daemon } from "@lattice/proto";
+import { isAccountLink, joinSteps } from "../account/join-steps.ts";
 import { isCancelled } from "../connection/call-problem.ts";
-import { lattice } from "../connection/lattice.ts";
 import { isOtherDevice } from "../connection/other-device.ts";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
@@ -30,6 +30,7 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
   const [kept, keep, forget] = useKept("join.token", "");
   const [token, setToken] = useState(kept);
   const [phrase, setPhrase] = useState(isRecovery ? "" : undefined);
+  const [isOwnLink, setOwnLink] = useState(false);
   const [progress, setProgress] = useState<daemon.JoinProgress>();
   const [error, setError] = useState<unknown>();
   const [isJoining, setIsJoining] = useState(false);
@@ -48,7 +49,7 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
     setIsJoining(true);
     try {
       let last: daemon.JoinProgress | undefined;
-      for await (const step of lattice.node.join({ token: token.trim(), phrase }, { signal })) {
+      for await (const step of joinSteps({ token: token.trim(), phrase }, { signal })) {
         setProgress(step);
         last = step;
       }
@@ -68,7 +69,7 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
   const changeToken = (text: string): void => {
     setToken(text);
     // Words with spaces may be a phrase in the wrong field, which must not reach the browser's storage.
-    if (/^\s*lattice\S*\s*$/.test(text)) keep(text);
+    if (/^\s*lattice(?!account|keeper)\S*\s*$/.test(text)) keep(text);
     else forget();
     startOver();
   };
@@ -82,16 +83,18 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
     else void join();
   };
   return (
-    <Dialog title={phrase === undefined ? "Join a store" : "Recover a store"} onClose={onClose}>
+    <Dialog title={phrase === undefined ? "Join a store" : "Recover"} onClose={onClose}>
       <form onSubmit={onSubmit}>
         <div className="field">
-          <label htmlFor="join-token">{phrase === undefined ? "Invite or link" : "Link"}</label>
+          <label htmlFor="join-token">
+            {phrase === undefined ? "Invite or link" : "Address of a keeper, or a link"}
+          </label>
           <textarea
             id="join-token"
             className="mono"
             rows={4}
             spellCheck={false}
-            placeholder="lattice1…"
+            placeholder={phrase === undefined ? "lattice2…" : "keeper.example.org"}
             value={token}
             readOnly={isJoining || isDone}
             onChange={(event) => changeToken(event.target.value)}
@@ -99,10 +102,14 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
           <p className="field-help">
             {phrase === undefined
               ? "Ask an admin of the store to choose Invite under Members. If you are a member already, choose Add a device there on your other device."
-              : "Ask any member of the store for the “Link for returning members” under Members."}
+              : "The keeper of any of your teams brings back all of them. For a store outside your account, ask a member for the “Link for returning members”."}
           </p>
         </div>
-        {isDone || isOtherDevice() ? null : (
+        {isAccountLink(token) && !isDone ? (
+          <CheckField isChecked={isOwnLink} onChange={setOwnLink}>
+            I have made this link myself. Its maker gets all teams that this device creates or joins
+          </CheckField>
+        ) : isDone || isOtherDevice() ? null : (
           <>
             <CheckField
               isChecked={phrase !== undefined}
@@ -116,7 +123,11 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
           </>
         )}
         {isJoining ? <Notice kind="note">{progressText(progress)}</Notice> : null}
-        {isDone && !isJoining ? <Notice kind="success">You have joined the store.</Notice> : null}
+        {isDone && !isJoining ? (
+          <Notice kind="success">
+            {progress.store ? "You have joined the store." : "This device is in your account."}
+          </Notice>
+        ) : null}
         {progress?.warnings.map((text) => (
           <Notice key={text} kind="warning">
             {sentence(text)}
@@ -129,9 +140,22 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
             type="submit"
             variant="primary"
             isBusy={isJoining}
-            disabled={!isDone && (token.trim() === "" || phrase?.trim() === "")}
+            disabled={
+              !isDone &&
+              (phrase === undefined
+                ? token.trim() === "" || (isAccountLink(token) && !isOwnLink)
+                : phrase.trim() === "")
+            }
           >
-            {isJoining ? "Joining…" : isDone ? "Open the store" : phrase === undefined ? "Join" : "Recover"}
+            {isJoining
+              ? "Joining…"
+              : isDone
+                ? progress.store
+                  ? "Open the store"
+                  : "Done"
+                : phrase === undefined
+                  ? "Join"
+                  : "Recover"}
           </Button>
         </div>
       </form>

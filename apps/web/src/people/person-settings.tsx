@@ -1,8 +1,9 @@
 /** The name and the recovery phrase of the person that this device belongs to. They apply to all stores. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { AccountSettings } from "../account/account-settings.tsx";
 import { isOtherDevice } from "../connection/other-device.ts";
-import { useNodeStatus } from "../data/queries.ts";
+import { useAccount, useNodeStatus } from "../data/queries.ts";
 import { RenameForm } from "../inputs/rename-form.tsx";
 import { useEdit } from "../inputs/use-edit.tsx";
 import { Button } from "../parts/button.tsx";
@@ -15,11 +16,12 @@ import "../settings/settings.css";
 
 export function PersonSettings(): ReactNode {
   const { data: status } = useNodeStatus();
-  if (status === undefined) return null;
+  const { data: account } = useAccount();
+  if (status === undefined || account === undefined) return null;
   return (
     <SettingGroup title="You">
       <PersonName name={status.person?.name ?? ""} />
-      <Phrase person={status.person} />
+      {account.state === "none" ? <Phrase person={status.person} /> : <AccountSettings account={account} />}
     </SettingGroup>
   );
 }
@@ -53,7 +55,7 @@ function Phrase({ person }: { readonly person: daemon.Person | undefined }): Rea
   const { hasPhrase = false, uncovered = [] } = person ?? {};
   const help = [
     hasPhrase
-      ? "Set up. It protects the stores that you create or join. It is not saved, so it cannot be shown again."
+      ? "Set up. It protects the stores that you create or join. A recovery also needs a link to each, until you save your account."
       : "Not set up on this device. With a phrase, you can return after you have lost all devices.",
     uncovered.length > 0 && `It does not protect these stores: ${shownText(uncovered.join(", "))}.`,
     isOtherDevice() && "To change this, open the page on the machine that runs the node.",
@@ -64,9 +66,14 @@ function Phrase({ person }: { readonly person: daemon.Person | undefined }): Rea
       help={help.filter(Boolean).join(" ")}
       actions={
         isOtherDevice() ? null : (
-          <Button onClick={() => openDialog({ kind: "phrase" })}>
-            {hasPhrase ? "Use another" : "Set up"}
-          </Button>
+          <>
+            {hasPhrase ? (
+              <Button onClick={() => openDialog({ kind: "phrase", isKnown: true })}>Save my account</Button>
+            ) : null}
+            <Button onClick={() => openDialog({ kind: "phrase" })}>
+              {hasPhrase ? "Use another" : "Set up"}
+            </Button>
+          </>
         )
       }
     />

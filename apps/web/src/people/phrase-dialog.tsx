@@ -1,11 +1,11 @@
 /**
- * Sets up a recovery phrase: a new one is shown once and checked, or the user enters one that they have.
+ * Saves the account: its phrase is shown and checked, or the user enters one that they have. A phrase without an account can be replaced.
  *
  * The phrase lives only in the state of this dialog, so the calls bypass the caches of queries and mutations.
  */
 import { useState, type FormEvent, type ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
-import { useNodeStatus, useStores } from "../data/queries.ts";
+import { reloadStores, useAccount, useNodeStatus, useStores } from "../data/queries.ts";
 import { TextField } from "../inputs/text-field.tsx";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
@@ -20,25 +20,29 @@ type Step =
   | { readonly kind: "explain" | "enter" }
   | { readonly kind: "show" | "check"; readonly words: readonly string[] };
 
-export function PhraseDialog({ onClose }: { readonly onClose: () => void }): ReactNode {
+interface PhraseDialogProps {
+  /** The node has a phrase, and this makes its account. */
+  readonly isKnown: boolean;
+  readonly onClose: () => void;
+}
+
+export function PhraseDialog({ isKnown, onClose }: PhraseDialogProps): ReactNode {
   const { person } = useNodeStatus().data ?? {};
-  const [isReplacing] = useState(person?.hasPhrase === true);
+  const hasAccount = (useAccount().data?.state ?? "none") !== "none";
+  const [isReplacing] = useState(person?.hasPhrase === true && !hasAccount && !isKnown);
   const [name, setName] = useState(person?.name ?? "");
-  const [step, setStep] = useState<Step>({ kind: "explain" });
+  const [step, setStep] = useState<Step>({ kind: isKnown ? "enter" : "explain" });
   const draw = async (): Promise<void> => {
-    const { phrase } = await lattice.node.newPhrase({});
+    const { phrase } = await lattice.node[isReplacing ? "newPhrase" : "showPhrase"]({});
     setStep({ kind: "show", words: phrase.split(" ") });
   };
   const save = async (phrase: string): Promise<void> => {
-    const { uncovered, warnings } = await lattice.node.createPerson({
-      phrase,
-      name: name.trim(),
-      force: isReplacing,
-    });
-    await reloadPerson();
-    const isForAll = !isReplacing && uncovered.length + warnings.length === 0;
+    if (name.trim() !== "") await lattice.node.renamePerson({ name: name.trim() });
+    if (isReplacing) await lattice.node.createPerson({ phrase, force: true });
+    else await lattice.node.saveAccount({ phrase }).then(() => lattice.node.confirmPhrase({ phrase }));
+    await Promise.all([reloadPerson(), reloadStores()]);
     toast({
-      text: `Your recovery phrase protects ${isForAll ? "your stores" : "the stores that you create or join from now on"}.`,
+      text: `Your recovery phrase protects ${isReplacing ? "the stores that you create or join from now on" : "your stores"}.`,
     });
     onClose();
   };

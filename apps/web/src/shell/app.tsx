@@ -21,6 +21,8 @@ import { ToastArea } from "./toast-area.tsx";
 import { useFocusRescue } from "./use-focus-rescue.ts";
 
 const CreateStoreDialog = lazyView(() => import("../stores/create-store-dialog.tsx"), "CreateStoreDialog");
+const CreateTeamDialog = lazyView(() => import("../account/create-team-dialog.tsx"), "CreateTeamDialog");
+const LinkDeviceDialog = lazyView(() => import("../account/link-device-dialog.tsx"), "LinkDeviceDialog");
 const JoinDialog = lazyView(() => import("../peers/join-dialog.tsx"), "JoinDialog");
 const InviteDialog = lazyView(() => import("../peers/invite-dialog.tsx"), "InviteDialog");
 const PhraseDialog = lazyView(() => import("../people/phrase-dialog.tsx"), "PhraseDialog");
@@ -158,7 +160,11 @@ function OpenDialog({ dialog, shortcuts, onClose }: OpenDialogProps): ReactNode 
     case "join":
       return <JoinDialog isRecovery={dialog.isRecovery === true} onClose={onClose} />;
     case "phrase":
-      return <PhraseDialog onClose={onClose} />;
+      return <PhraseDialog isKnown={dialog.isKnown === true} onClose={onClose} />;
+    case "team":
+      return <CreateTeamDialog onClose={onClose} />;
+    case "link":
+      return <LinkDeviceDialog onClose={onClose} />;
     case "invite":
       return <InviteDialog id={dialog.store} onClose={onClose} />;
     case "help":

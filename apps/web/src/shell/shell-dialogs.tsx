@@ -4,7 +4,8 @@ import { createContext, use, type ReactNode } from "react";
 export type ShellDialog =
   | { readonly kind: "create"; readonly parent?: string }
   | { readonly kind: "join"; readonly isRecovery?: boolean }
-  | { readonly kind: "phrase" }
+  | { readonly kind: "team" | "link" }
+  | { readonly kind: "phrase"; readonly isKnown?: boolean }
   | { readonly kind: "invite"; readonly store: string }
   | { readonly kind: "restore" }
   | { readonly kind: "help" }

@@ -30,10 +30,11 @@ export function NoStores({
         <div className="card">
           <h3>Start with your own data</h3>
           <p className="muted">
-            A store holds keys and files. Every member has a copy, which also works offline.
+            A team is encrypted, and your phrase brings it back. Every member has a copy, which also works
+            offline.
           </p>
-          <Button variant="primary" icon="plus" onClick={() => before(() => openDialog({ kind: "create" }))}>
-            Create a store
+          <Button variant="primary" icon="plus" onClick={() => before(() => openDialog({ kind: "team" }))}>
+            Create a team
           </Button>
         </div>
         <div className="card">
@@ -54,6 +55,16 @@ export function NoStores({
         </div>
       </div>
       <div className="plain-list">
+        <p className="muted">
+          Only for this device, or with the whole history?{" "}
+          <button
+            type="button"
+            className="link-button"
+            onClick={() => before(() => openDialog({ kind: "create" }))}
+          >
+            Create a store
+          </button>
+        </p>
         <p className="muted">
           Lost a disk?{" "}
           <button type="button" className="link-button" onClick={() => openDialog({ kind: "restore" })}>

@@ -66,7 +66,10 @@ export function StorePage({ route }: { readonly route: StoreRoute }): ReactNode 
       </div>
     );
   }
-  return <OpenStore store={store} route={{ ...route, store: toHex(store.id) }} />;
+  // The child with the data of a team has only its settings and its log for itself.
+  const team = stores.find(({ dataId }) => dataId && toHex(dataId) === toHex(store.id));
+  const shown = team && ["data", "activity", "members"].includes(route.view) ? team : store;
+  return <OpenStore store={shown} route={{ ...route, store: toHex(shown.id) }} />;
 }
 
 interface OpenStoreProps {
@@ -117,8 +120,10 @@ function OpenView({
   const { store: id, view, item } = route;
   switch (view) {
     case "data":
-    case "methods":
-      return <TypeView store={store} route={route} />;
+    case "methods": {
+      const data = store.dataId ? { ...store, id: store.dataId } : store;
+      return <TypeView store={data} route={{ ...route, store: toHex(data.id) }} />;
+    }
     case "activity":
     case "history":
       return <ActivityTab store={store} route={route} />;

@@ -27,6 +27,14 @@ export const PAGE_WORDING: Wording = {
   "create-phrase": "set up a recovery phrase under You on the home page",
   "give-phrase": "enter your recovery phrase",
 
+  "confirm-phrase": "write it down under You on the home page",
+  "save-account": "choose “Save my account” under You on the home page",
+  "link-device": "choose “Link a device” under You on the home page",
+  "recover-account": "choose “Recover” under You on the home page",
+  // The page has no controls for these.
+  "remove-from-account": (device) => `run "lattice account remove-device${device && ` ${device}`}"`,
+  "delete-account": 'run "lattice account delete"',
+
   "add-keeper": "add it again under Settings",
   "list-keepers": "the keepers under Settings",
 

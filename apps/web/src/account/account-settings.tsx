@@ -1,0 +1,63 @@
+/** The rows about the account, among the settings of its person. */
+import { useMutation } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import type { daemon } from "@lattice/proto";
+import { lattice } from "../connection/lattice.ts";
+import { isOtherDevice } from "../connection/other-device.ts";
+import { reloadStores } from "../data/queries.ts";
+import { Button } from "../parts/button.tsx";
+import { Problem } from "../parts/notice.tsx";
+import { Setting } from "../settings/setting.tsx";
+import { useOpenDialog } from "../shell/shell-dialogs.tsx";
+import { sentence } from "../text/sentence.ts";
+import { shownText } from "../text/shown-text.ts";
+
+export function AccountSettings({ account }: { readonly account: daemon.Account }): ReactNode {
+  const { state, saved, phraseSaved, teams, devices, warnings } = account;
+  const openDialog = useOpenDialog();
+  const save = useMutation({ mutationFn: () => lattice.node.saveAccount({}), onSuccess: reloadStores });
+  const here = (actions: ReactNode): ReactNode => (isOtherDevice() ? null : actions);
+  const needsPhrase = state === "ended" || teams.some((team) => team.state === "missing");
+  const verdict = saved
+    ? "It brings back all your teams, with the address of a keeper."
+    : "It would not bring everything back yet.";
+  return (
+    <>
+      <Setting
+        name="Recovery phrase"
+        help={shownText([verdict, ...warnings.map(sentence)].join(" "))}
+        actions={here(
+          <>
+            {phraseSaved ? null : (
+              <Button onClick={() => openDialog({ kind: "phrase" })}>Show my phrase</Button>
+            )}
+            {needsPhrase ? (
+              <Button onClick={() => openDialog({ kind: "join", isRecovery: true })}>Recover</Button>
+            ) : null}
+            {warnings.length === 0 || !phraseSaved ? null : (
+              <Button isBusy={save.isPending} onClick={() => save.mutate()}>
+                Save my account
+              </Button>
+            )}
+          </>,
+        )}
+      >
+        <Problem what="Could not save the account" error={save.error} />
+      </Setting>
+      <Setting
+        name="Your devices"
+        help={`${shownText(devices.map(({ name }) => name).join(", "))}. To remove one from all teams, run “lattice account remove-device”.`}
+        actions={
+          phraseSaved
+            ? here(<Button onClick={() => openDialog({ kind: "link" })}>Link a device</Button>)
+            : null
+        }
+      />
+      <Setting
+        name="Your teams"
+        help={shownText(teams.map(({ name }) => name).join(", ")) || "None yet."}
+        actions={<Button onClick={() => openDialog({ kind: "team" })}>New team</Button>}
+      />
+    </>
+  );
+}

@@ -1,0 +1,67 @@
+/** One person begins with a team, links a device, loses both and returns. Each test continues from the previous one. */
+import { expect, it } from "vitest";
+import { sharedNode } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser, expectShown } from "../browser.ts";
+import { KeeperForPages } from "../keeper-for-pages.ts";
+import { button } from "./member-locators.ts";
+import { Screen } from "./screens.ts";
+
+describeInBrowser("an account on the page", () => {
+  const keeper = new KeeperForPages();
+  const [laptop, phone, spare] = [
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+    sharedNode({ hasPage: true }),
+  ];
+  const screen = new Screen(false);
+  const dialog = () => screen.page.getByRole("dialog");
+  let words: string[] = [];
+
+  it("begins with a team, which shows its data under one name, and has the phrase written down", async () => {
+    const page = await screen.open(laptop);
+    await screen.use(button(page, "Create a team"));
+    await screen.type(dialog().getByLabel("Name"), "flat");
+    await screen.type(dialog().getByLabel("Token of a keeper"), keeper.token());
+    await screen.use(button(dialog(), "Create"));
+    await dialog().waitFor({ state: "detached" });
+    await laptop.answer("put", "rent", "900", "--wait", "keeper");
+    await expectShown(page.getByText("rent", { exact: true }));
+    expect(await page.locator(".store-links a").allTextContents()).toEqual([expect.stringMatching(/^flat/)]);
+
+    await screen.open(laptop);
+    await screen.use(button(screen.page, "Write it down"));
+    await screen.use(button(dialog(), "Show my phrase"));
+    await until(async () =>
+      expect((words = await dialog().getByRole("listitem").allTextContents())).toHaveLength(12),
+    );
+    await screen.use(button(dialog(), "I have written it down"));
+    await expectShown(dialog().getByText("To check your copy"));
+    for (const label of await dialog().locator("label").allTextContents())
+      await screen.type(dialog().getByLabel(label, { exact: true }), words[Number(label.slice(5)) - 1]!);
+    await screen.use(button(dialog(), "Use this phrase"));
+    await expectShown(screen.page.getByText("It brings back all your teams"));
+  });
+
+  it("links a device, which must agree", async () => {
+    await screen.use(button(await screen.open(laptop), "Link a device"));
+    const link = await dialog().getByRole("textbox", { name: "Link" }).inputValue();
+    await screen.use(button(await screen.open(phone), "Join with an invite"));
+    await dialog().getByLabel("Invite or link").fill(link);
+    expect(await button(dialog(), "Join").isDisabled()).toBe(true);
+    await dialog().getByLabel("I have made this link myself").check();
+    await screen.use(button(dialog(), "Join"));
+    await dialog().waitFor({ state: "detached" });
+    expect(await phone.answer("get", "rent")).toBe("900");
+  });
+
+  it("returns with the phrase and the keeper's address", async () => {
+    await Promise.all([laptop.stop(), phone.stop()]);
+    await screen.use(button(await screen.open(spare), "Recover with your phrase"));
+    await dialog().getByLabel("Address of a keeper").fill(keeper.running.addresses[0]!);
+    await dialog().getByLabel("Recovery phrase", { exact: true }).fill(words.join(" "));
+    await screen.use(button(dialog(), "Recover"));
+    await screen.use(screen.page.getByRole("list", { name: "Stores" }).getByRole("link", { name: "flat" }));
+    await expectShown(screen.page.getByText("rent", { exact: true }));
+  });
+});
