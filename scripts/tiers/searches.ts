@@ -6,6 +6,7 @@ import type { Step } from "./run-steps.ts";
 export const SEED_COUNTS: Readonly<Record<string, { readonly ci: number; readonly soak: number }>> = {
   life: { ci: 150, soak: 5_000 },
   invites: { ci: 60, soak: 20_000 },
+  accounts: { ci: 30, soak: 20_000 },
   kernel: { ci: 250, soak: 20_000 },
   mesh: { ci: 8, soak: 1_000 },
   churn: { ci: 60, soak: 5_000 },

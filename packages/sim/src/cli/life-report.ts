@@ -1,5 +1,5 @@
 /** The figures of a search of a team's life. */
-import type { LifeFigures } from "../life/simulate-life.ts";
+import type { LifeFigures } from "../life/team.ts";
 import type { Totals } from "./totals.ts";
 
 export function lifeReport(totals: Totals<LifeFigures>): string[] {

@@ -1,4 +1,6 @@
 /** All simulated worlds, by the name that `pnpm sim` takes. */
+import { makeAccountPlan } from "../accounts/account-plan.ts";
+import { ACCOUNT_EVENTS, simulateAccounts } from "../accounts/simulate-accounts.ts";
 import { makeChurnPlan } from "../churn/make-churn-plan.ts";
 import { makeClusterPlan } from "../cluster/make-cluster-plan.ts";
 import { simulateCluster } from "../cluster/simulate-cluster.ts";
@@ -45,6 +47,13 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     events: INVITE_EVENTS,
     planOf: makeInvitePlan,
     simulate: simulateLife,
+  },
+  accounts: {
+    about: "one person's account with its devices, teams, keepers and thieves",
+    vital: "recoveries",
+    events: ACCOUNT_EVENTS,
+    planOf: makeAccountPlan,
+    simulate: simulateAccounts,
   },
   kernel: {
     about: "people, keys and pruning on the kernel's stores, without nodes",

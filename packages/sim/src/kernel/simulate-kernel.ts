@@ -1,6 +1,6 @@
 /** Simulates people, keys and pruning on the kernel's real stores. The checks name the rules as docs/simulation.md numbers them. */
 import { cacheSignatureVerdicts } from "@lattice/model";
-import type { LifeOutcome } from "../life/simulate-life.ts";
+import type { LifeOutcome } from "../life/team.ts";
 import type { Events } from "../pairs.ts";
 import { Prng } from "../prng.ts";
 import { settled } from "../scheduler.ts";

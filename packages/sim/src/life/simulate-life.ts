@@ -16,7 +16,6 @@
 import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
 import { loadPhraseCode } from "@lattice/node/internal/people";
 import { settled } from "../scheduler.ts";
-import type { TimelineEntry } from "../trace.ts";
 import { Violation } from "../violation.ts";
 import { isClosedStore } from "./commands/backups.ts";
 import { isReadable } from "./cells.ts";
@@ -35,20 +34,9 @@ import { readBack } from "./commands/read-back.ts";
 import { repair } from "./commands/repairs.ts";
 import { assertRulesHold } from "./commands/rules.ts";
 import { about, allOf, rootOf } from "./step.ts";
-import { Team } from "./team.ts";
+import { Team, type LifeOutcome } from "./team.ts";
 
 const REPAIRS_MAX = 2;
-
-export interface LifeFigures {
-  readonly stepCount: number;
-  readonly counts: ReadonlyMap<string, number>;
-}
-
-export interface LifeOutcome extends LifeFigures {
-  readonly traceHash: string;
-  readonly violation: Violation | undefined;
-  readonly timeline: readonly TimelineEntry[];
-}
 
 export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {}): Promise<LifeOutcome> {
   const team = new Team(plan, { keepsTimeline });
@@ -80,11 +68,7 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
     forgetVerdicts();
     process.off("unhandledRejection", fail);
   }
-  const { violation } = team;
-  if (violation !== undefined) team.tell(undefined, `VIOLATION ${violation.message}`);
-  const { trace, queue } = team;
-  const { counts, timeline } = trace;
-  return { traceHash: trace.digest(), stepCount: queue.stepCount, violation, counts, timeline };
+  return team.outcome();
 }
 
 async function drawPhrases(team: Team, { people }: LifePlan): Promise<void> {
@@ -149,7 +133,7 @@ async function readEverything(team: Team): Promise<void> {
         throw new Violation("unreadable", `${person.name} has ${labelOf(item)}, but cannot read it`);
 }
 
-function assertNoWarnings({ people, discarded }: Team): void {
+export function assertNoWarnings({ people, discarded }: Team): void {
   for (const { name, machine } of [...people, ...discarded])
     if (machine.warning !== undefined) throw new Violation("error", `${name} warns: ${machine.warning}`);
 }

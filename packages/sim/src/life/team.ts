@@ -7,7 +7,7 @@ import { SimNetwork } from "../network/sim-network.ts";
 import { Prng } from "../prng.ts";
 import { EventQueue, settled } from "../scheduler.ts";
 import { EPOCH_MS } from "../sim-clock.ts";
-import { Trace } from "../trace.ts";
+import { Trace, type TimelineEntry } from "../trace.ts";
 import { Violation } from "../violation.ts";
 import type { KnownInvite } from "./invites/known-invite.ts";
 import type { Holder } from "./holder.ts";
@@ -26,6 +26,17 @@ export interface Backup {
   readonly files: readonly (readonly Uint8Array[])[];
   /** What it claims to contain. */
   readonly items: readonly Item[];
+}
+
+export interface LifeFigures {
+  readonly stepCount: number;
+  readonly counts: ReadonlyMap<string, number>;
+}
+
+export interface LifeOutcome extends LifeFigures {
+  readonly traceHash: string;
+  readonly violation: Violation | undefined;
+  readonly timeline: readonly TimelineEntry[];
 }
 
 export class Team implements Arena {
@@ -194,6 +205,14 @@ export class Team implements Arena {
   fail(error: unknown): void {
     this.violation ??=
       error instanceof Violation ? error : new Violation("exception", String((error as Error)?.stack));
+  }
+
+  /** Call this once, in the end. */
+  outcome(): LifeOutcome {
+    const { violation, trace, queue } = this;
+    if (violation !== undefined) this.tell(undefined, `VIOLATION ${violation.message}`);
+    const { counts, timeline } = trace;
+    return { traceHash: trace.digest(), stepCount: queue.stepCount, violation, counts, timeline };
   }
 
   tell(who: { readonly name: string } | undefined, text: string): void {

@@ -1,6 +1,14 @@
-/** A real keeper on a simulated machine. It has one team, and shows what is really on its disk. */
+/** A real keeper on a simulated machine. It shows what is really on its disk. */
 import { Keeper, makeToken, TEAM_TABLES, type KeeperDisk, type TeamRecord } from "@lattice/keeper";
-import { formatStoreId, LatticeError, SEED_BYTES, signerFromSeed, type Signer } from "@lattice/model";
+import type { StorePlace } from "@lattice/kernel";
+import {
+  formatStoreId,
+  LatticeError,
+  SEED_BYTES,
+  signerFromSeed,
+  type Signer,
+  type StoreId,
+} from "@lattice/model";
 import { ClockError, SimClock } from "../../sim-clock.ts";
 import { SimBlobs } from "../../disk/sim-blobs.ts";
 import { SimDisk, type DiskImage } from "../../disk/sim-disk.ts";
@@ -9,7 +17,9 @@ import type { MachineOptions } from "../../machine.ts";
 import { isInArchive, isInLog, type Holder, type Written } from "../holder.ts";
 import { Wiretap } from "./wiretap.ts";
 
-type SimKeeperOptions = Pick<MachineOptions, "scheduler" | "network" | "random">;
+type SimKeeperOptions = Pick<MachineOptions, "scheduler" | "network" | "random"> & { readonly name?: string };
+type Bars = ReturnType<ReturnType<KeeperDisk["barsOf"]>["read"]>;
+type Records = ReadonlyMap<string, TeamRecord>;
 
 interface Process {
   readonly clock: SimClock;
@@ -19,16 +29,18 @@ interface Process {
 export class SimKeeper implements Holder {
   readonly #options: SimKeeperOptions;
   readonly #tokenKey: Signer;
-  #record: TeamRecord | undefined;
-  #backup: { readonly image: DiskImage; readonly record: TeamRecord | undefined } | undefined;
-  /** They reach the backup at once. */
-  #bars: ReturnType<ReturnType<KeeperDisk["barsOf"]>["read"]> = [];
+  #records: Records = new Map();
+  #backup: { readonly image: DiskImage; readonly records: Records } | undefined;
+  /** By team. They reach the backup at once. */
+  #bars = new Map<string, Bars>();
+  /** The places that each team has opened. */
+  readonly #places = new Map<string, Set<StoreId>>();
   #process: Process | undefined;
   #addresses: readonly string[] = [];
   #lives = 0;
   #grantCount = 0;
 
-  readonly name = "keeper";
+  readonly name: string;
   readonly isLeaving = false;
   readonly signer: Signer;
   readonly disk: SimDisk;
@@ -41,6 +53,7 @@ export class SimKeeper implements Holder {
   constructor(options: SimKeeperOptions) {
     const { scheduler, random } = options;
     this.#options = options;
+    this.name = options.name ?? "keeper";
     this.signer = signerFromSeed(random.fork("key").bytes(SEED_BYTES));
     this.#tokenKey = signerFromSeed(random.fork("token key").bytes(SEED_BYTES));
     this.disk = new SimDisk({ scheduler, random: random.fork("disk"), owner: this.name });
@@ -53,11 +66,16 @@ export class SimKeeper implements Holder {
   }
 
   /** Each one is later than those before it. */
-  token(quotaBytes: number, { isForged = false, isExpired = false } = {}): string {
+  token(quotaBytes: number, { isForged = false, isExpired = false, account = "team" } = {}): string {
     const expiresMs = isExpired ? 1 : Number.MAX_SAFE_INTEGER;
-    const grant = { account: "team", quotaBytes, teamCountMax: 1, issuedMs: ++this.#grantCount, expiresMs };
+    const grant = { account, quotaBytes, teamCountMax: 1, issuedMs: ++this.#grantCount, expiresMs };
     const address = { identity: this.signer.publicKey, addresses: this.#addresses };
     return makeToken(address, { grant, tokenKey: isForged ? this.signer : this.#tokenKey });
+  }
+
+  /** Its identity and addresses, without a grant. */
+  address(): string {
+    return makeToken({ identity: this.signer.publicKey, addresses: this.#addresses });
   }
 
   start(): void {
@@ -101,13 +119,13 @@ export class SimKeeper implements Holder {
     this.losePower();
     this.disk.wipe();
     this.blobs.wipe();
-    this.#record = undefined;
-    if (this.#backup === undefined) this.#bars = [];
+    this.#records = new Map();
+    if (this.#backup === undefined) this.#bars = new Map();
   }
 
   /** It must be off. The backup has no files. */
   backUp(): void {
-    this.#backup = { image: this.disk.image(), record: this.#record };
+    this.#backup = { image: this.disk.image(), records: this.#records };
   }
 
   /** Goes back to its backup. Without one, the disk stays empty. */
@@ -115,7 +133,7 @@ export class SimKeeper implements Holder {
     this.loseDisk();
     if (this.#backup === undefined) return;
     this.disk.restore(this.#backup.image);
-    this.#record = this.#backup.record;
+    this.#records = this.#backup.records;
   }
 
   /** Both run afterwards. */
@@ -124,8 +142,8 @@ export class SimKeeper implements Holder {
     this.losePower();
     copy.disk.copyFrom(this.disk);
     copy.blobs.copyFrom(this.blobs);
-    copy.#record = this.#record;
-    copy.#bars = this.#bars;
+    copy.#records = this.#records;
+    copy.#bars = new Map(this.#bars);
     copy.clockError.skippedMs = this.clockError.skippedMs;
     for (const each of [this, copy]) each.start();
     return copy;
@@ -153,27 +171,33 @@ export class SimKeeper implements Holder {
       await disk.sync();
       if (!isAlive()) throw new LatticeError("closed", "the process is dead");
     };
+    const placeOf = (id: StoreId): StorePlace =>
+      simPlace({ disk, isAlive, onDeleted: (each) => blobs.remove(each) }, id);
     return {
-      records: () => (this.#record === undefined ? [] : [this.#record]),
-      has: () => disk.has("meta"),
-      write: (record) => later().then(() => void (this.#record = record)),
-      open: () => ({
-        inventory: disk.open("meta", TEAM_TABLES),
-        placeOf: (id) => simPlace({ disk, isAlive, onDeleted: (each) => blobs.remove(each) }, id),
+      records: () => [...this.#records.values()],
+      has: (team) => disk.has(`meta-${team}`),
+      write: (record) =>
+        later().then(() => void (this.#records = new Map(this.#records).set(record.id, record))),
+      open: (team) => ({
+        inventory: disk.open(`meta-${team}`, TEAM_TABLES),
+        placeOf: (id) => {
+          this.#places.set(team, (this.#places.get(team) ?? new Set<StoreId>()).add(id));
+          return placeOf(id);
+        },
         blobsOf: (id) => blobs.storage(id, isAlive),
       }),
       check: async () => [],
       terms: { read: () => [], write: later },
-      barsOf: () => ({
-        read: () => this.#bars,
-        write: (bars) => later().then(() => void (this.#bars = [...bars])),
+      barsOf: (team) => ({
+        read: () => this.#bars.get(team) ?? [],
+        write: (bars) => later().then(() => void this.#bars.set(team, [...bars])),
       }),
       freeBytes: () => Infinity,
-      remove: async () => {
+      remove: async (team) => {
         await later();
-        this.#record = undefined;
-        disk.wipe();
-        blobs.wipe();
+        this.#records = new Map([...this.#records].filter(([id]) => id !== team));
+        disk.remove(`meta-${team}`);
+        for (const id of this.#places.get(team) ?? []) placeOf(id).remove?.();
       },
     };
   }
