@@ -14,6 +14,8 @@ import {
   KERNEL_BESIDE_RUNTIME,
   KERNEL_README,
   LIBRARIES,
+  NEXT_BUILDS,
+  OLDER_VITE,
   runNode,
   RUNTIME,
   STACK_TRACES,
@@ -100,6 +102,16 @@ const APART: readonly TarballTrial[] = [
   },
 ];
 
+const FRAMEWORKS: readonly TarballTrial[] = [
+  {
+    name: "Next.js",
+    packages: ["app", "react"],
+    also: ["next@16.5.3", "react@19.3.1", "react-dom@19.3.1", "zod@4.6.7"],
+    uses: NEXT_BUILDS,
+  },
+  { name: "Vite 7", packages: ["app", "vite", "runtime"], also: ["vite@7.3.8"], uses: [OLDER_VITE] },
+];
+
 /** Returns the trials that these tarballs allow, the longest first. */
 export function trials(tarballs: ReadonlyMap<string, string>): Trial[] {
   const together = installedWith(NPM, TOGETHER, tarballs);
@@ -110,6 +122,7 @@ export function trials(tarballs: ReadonlyMap<string, string>): Trial[] {
     ...starterTrial(tarballs),
     ...together,
     ...slow([linters([...tarballs.values()]), ...apart(PNPM)]),
+    ...slow(FRAMEWORKS.flatMap((trial) => installedWith(NPM, trial, tarballs))),
     // If only some packages are built, no other trial uses them.
     ...(together.length === 0 ? apart(NPM) : slow(apart(NPM))),
   ];

@@ -124,6 +124,34 @@ export const STARTER: readonly Use[] = [
   },
 ];
 
+/** Builds the example with each bundler of Next.js, whose server renders the fallback. */
+export const NEXT_BUILDS: readonly Use[] = ["--turbopack", "--webpack"].map((bundler) => ({
+  files: () =>
+    Object.fromEntries(
+      ["app/layout.jsx", "app/page.jsx"].map((file) => [
+        file,
+        readFileSync(join(root, "examples/next-app", file), "utf8"),
+      ]),
+    ),
+  command: [
+    "sh",
+    "-c",
+    `! ls node_modules/@lattice/runtime && NEXT_TELEMETRY_DISABLED=1 next build ${bundler} && cat .next/server/app/index.html`,
+  ],
+  expected: /<p>Opening your team<\/p>/,
+}));
+
+/** Builds a page with a worker and the plugin, with the oldest version of Vite that the plugin accepts. */
+export const OLDER_VITE: Use = {
+  files: () => ({
+    "index.html": '<script type="module" src="/main.js"></script>',
+    "main.js": 'import { defineApp } from "@lattice/app"; void defineApp({ tables: {} }).start();',
+    "vite.config.mjs": 'import { lattice } from "@lattice/vite"; export default { plugins: [lattice()] };',
+  }),
+  command: ["sh", "-c", "vite build && cat dist/service-worker.js"],
+  expected: /vite v7\.[^]*page-worker/,
+};
+
 export const RUNTIME: Use = {
   files: () => ({
     "main.ts": `
