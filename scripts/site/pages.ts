@@ -21,6 +21,7 @@ export const SECTIONS: readonly Section[] = [
     pages: [
       page("Guide", "docs/guide.md", "index.html"),
       page("Concepts", "docs/concepts.md"),
+      page("Accounts", "docs/accounts.md"),
       page("Members", "docs/members.md"),
       page("Devices", "docs/devices.md"),
       page("Activity", "docs/activity.md"),
