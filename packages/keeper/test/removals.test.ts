@@ -435,7 +435,9 @@ it("a device that has recovered from an outdated member gets the later keys when
   await Promise.all([ann.stop(), mesh.keeper().stop(), ben.start()]);
   const tablet = await recover("tablet", link);
   await ben.stop();
+  await tablet.stop();
   mesh.keeper().start();
+  await tablet.start();
   await mesh.until(() => expect(warningsOf(tablet).join()).toContain("lacks the key for writes"), SLOW_MS);
   await tablet.client.store.revokeDevice({ ...TEAM, device: "laptop", sinceMs, phrase, force: true });
   await expectShown(mesh, tablet, { plan: "sail" });

@@ -128,7 +128,7 @@ export const SEEN_CHILDREN_MAX = 512;
 /** How long after its expiry the use of an invite may still be on its way. */
 export const INVITE_CLOSING_WAIT_MS = 7 * 24 * 60 * 60_000;
 
-/** In a removal with the phrase, its keys stay in memory for this long, to open what the next syncs bring. */
+/** After a recovery or a removal with the phrase, its keys stay in memory for this long, to open what the next syncs bring. */
 export const PHRASE_LOAN_MS = 5 * 60_000;
 
 /** A member leaves a due key to others for at least this long. The more of them are online, the longer it may wait. */

@@ -56,6 +56,8 @@ export async function assertPhraseSuffices(household: Household): Promise<void> 
     if (problem === undefined) return world.trace.count("recoveries");
     if (waitedMs >= READ_MS_MAX) throw new Violation("recovery", problem);
     await world.pause(READ_STEP_MS);
+    // The first keeper may have had an old list. The warning about the rest says to do this.
+    if (device.warnsOf("is not on this device")) await household.recover(device);
   }
 }
 

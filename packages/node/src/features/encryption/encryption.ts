@@ -75,7 +75,7 @@ export class Encryption {
       this.keepers.renewals,
       { extend: (session) => keyScreen(session, options), detach: (store) => this.#forget(store) },
       { onSessionSame: ({ store }) => this.#arriveLate(store) },
-      { onPhraseUsed: (root, phrase) => this.#borrowPhrase(root, phrase) },
+      { onPhraseUsed: (root, phrase) => this.#beforeRemoval(root, phrase) },
       // A newcomer may meet only a keeper, which must then have a key for the invite.
       { onInvited: (root) => this.#duties.passOn(root).then(() => this.keepers.tell(root)) },
     ];
@@ -111,8 +111,7 @@ export class Encryption {
     const resume = this.#duties.pause(root);
     const take = async (): Promise<void> => {
       giveBack?.();
-      for (const each of phrase === undefined ? [] : await recipientsOfPhrase(root, phrase))
-        keyring.openWith(each);
+      if (phrase !== undefined) await this.#borrowPhrase(root, phrase);
       const unlocking = [root, ...catalog.below(root)].map((each) => this.#locks.unlock(each));
       await Promise.all([...unlocking, this.#duties.arrive(root, name)]);
     };
@@ -124,10 +123,17 @@ export class Encryption {
     return arrive;
   }
 
-  /** A device that has recovered from an outdated copy lacks the later keys, and the removed device may be the last that has them. */
-  async #borrowPhrase(root: Store, phrase: string): Promise<void> {
-    const { catalog, clock } = this.#options;
+  /** The removed device may be the last that has some keys, and a removal cuts the writes that are still locked. */
+  async #beforeRemoval(root: Store, phrase: string): Promise<void> {
     if (cipherOf(root) === undefined || !root.isOpen) return;
+    await this.#borrowPhrase(root, phrase);
+    await this.#duties.passOn(root);
+    await Promise.all([root, ...this.#options.catalog.below(root)].map((each) => this.#locks.unlock(each)));
+  }
+
+  /** The copy that a device has recovered from may be outdated, so that later keys come with its next syncs. */
+  async #borrowPhrase(root: Store, phrase: string): Promise<void> {
+    const { clock } = this.#options;
     const { keyring } = cipherOf(root) as RootCipher;
     const loans = (await recipientsOfPhrase(root, phrase)).map((each) => keyring.borrow(each));
     const giveBack = (): void => {
@@ -143,9 +149,6 @@ export class Encryption {
     const cancel = clock.after(PHRASE_LOAN_MS, giveBack);
     this.#loans.get(root)?.();
     this.#loans.set(root, giveBack);
-    await this.#duties.passOn(root);
-    // A removal cuts the writes that are still locked.
-    await Promise.all([root, ...catalog.below(root)].map((each) => this.#locks.unlock(each)));
   }
 
   async #arriveLate(root: Store): Promise<void> {
