@@ -196,9 +196,11 @@ export class Quota implements NodeFeature {
 
   /** The share of the overdraft that is used. */
   get #overdraft(): number {
-    const { grant, usedBytes } = this.#account;
-    const isGuest = this.#ports.registry.get(this.#id)!.isGuest === true;
-    return (usedBytes - grant.quotaBytes) / (isGuest ? GUEST_BYTES_MAX : grant.quotaBytes + OVERDRAFT_BYTES);
+    const { registry } = this.#ports;
+    const record = registry.get(this.#id)!;
+    const { grant, usedBytes } = registry.accountOf(record.grant);
+    const ofGuest = record.isGuest === true ? record.bytes / GUEST_BYTES_MAX - 1 : -Infinity;
+    return Math.max(ofGuest, (usedBytes - grant.quotaBytes) / (grant.quotaBytes + OVERDRAFT_BYTES));
   }
 
   #publish(): void {

@@ -1,3 +1,5 @@
+import { toHex } from "@lattice/model";
+import { Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { moment } from "../scene.ts";
@@ -145,4 +147,38 @@ it("destroys no team while it cannot hear who has joined", async () => {
   mesh.heal(laptop, mesh.keeper(), ben);
   await mesh.pass(120_000);
   await write(mesh.device("ben"), "flat", "alive");
+});
+
+it("removes what a stolen device has linked, also after that device has signed out", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const phone = await linked(mesh, laptop, "phone");
+  await linked(mesh, phone, "burner");
+  await (await phone.node.account()).signOut(new AbortController().signal);
+  await mesh.pass(5_000);
+  expect(devicesIn(laptop, "flat")).toEqual(["burner", "laptop"]);
+  const reply = await laptop.client.node.removeFromAccount({ device: toHex(phone.self), force: true });
+  expect([reply.failures, devicesIn(laptop, "flat")]).toEqual([[], ["laptop"]]);
+});
+
+it("leaves a teammate alone whom a thief has written into the account", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const [phone, ben] = [await linked(mesh, laptop, "phone"), await invited(mesh, laptop, "flat", "ben")];
+  const sinceMs = await moment(mesh);
+  const admit = { member: ben.self, role: Role.READER, secretHash: new Uint8Array(0), name: "" };
+  await phone.node.open("my-account").submitSystem({ oneofKind: "admit", admit });
+  await mesh.pass(5_000);
+  await laptop.client.node.removeFromAccount({ device: "phone", sinceMs, force: true });
+  expect(devicesIn(laptop, "flat")).toEqual(["ben", "laptop"]);
+});
+
+it("does not call an account saved whose keeper has none of its teams", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  const phrase = await savePhrase(ben);
+  expect((await accountOf(ben)).saved).toBe(true);
+  await ben.client.node.leaveTeam({ team: "flat", phrase });
+  expect((await accountOf(ben)).saved).toBe(false);
 });

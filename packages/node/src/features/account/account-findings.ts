@@ -114,7 +114,7 @@ export function strangersIn({ system, history }: Store): PubKey[] {
 }
 
 /** A device that has signed out was not. */
-function wasRemoved({ system }: Store, key: PubKey): boolean {
+export function wasRemoved({ system }: Store, key: PubKey): boolean {
   if (system.admissionOf(key) === undefined || system.isMember(key)) return false;
   return !equalBytes(system.lastChangeOf(key)?.by ?? new Uint8Array(0), key);
 }

@@ -52,17 +52,20 @@ export class AccountKeepers {
 
   /** Whether it has a token for the account, or holds one of its teams. A team that is missing here counts too. */
   isWanted(keeper: PubKey): boolean {
-    const own = this.#own;
-    const elsewhere = own.notes.teams
-      .values()
-      .filter(({ isGone, genesisHash }) => !isGone && !own.ports.catalog.byGenesis(genesisHash)?.store)
-      .flatMap(({ listings }) => listings[0]!.link.members.map(({ peer }) => peer));
     return (
-      own.notes.ownKeepers.has(bytesKey(keeper)) ||
-      [...this.#hosts().map((host) => host.keeper.identity), ...elsewhere].some((each) =>
-        equalBytes(each, keeper),
-      )
+      this.#own.notes.ownKeepers.has(bytesKey(keeper)) ||
+      this.#hosts().some((host) => equalBytes(host.keeper.identity, keeper)) ||
+      this.#isListed(keeper, (copy) => copy === undefined)
     );
+  }
+
+  /** Whether the link of a team names it, if the copy of that team here passes the test. */
+  #isListed(keeper: PubKey, test: (copy: Store | undefined) => boolean): boolean {
+    const { notes, ports } = this.#own;
+    return notes.teams
+      .values()
+      .filter(({ isGone, genesisHash }) => !isGone && test(ports.catalog.byGenesis(genesisHash)?.store))
+      .some(({ listings }) => listings[0]!.link.members.some(({ peer }) => equalBytes(peer, keeper)));
   }
 
   #hosts(): Host[] {
@@ -99,7 +102,9 @@ export class AccountKeepers {
   async #dropUnwanted(root: Store, signal: AbortSignal): Promise<void> {
     const { ports, encryption } = this.#own;
     const all = ports.membership.keepersOf(root);
-    const unwanted = all.filter((keeper) => !this.isWanted(keeper));
+    // Another device may still be in a team that this one is out of, and would add its keeper again.
+    const isOut = (copy: Store | undefined): boolean => copy !== undefined && !this.#own.isActive(copy);
+    const unwanted = all.filter((keeper) => !this.isWanted(keeper) && !this.#isListed(keeper, isOut));
     if (
       unwanted.length === 0 ||
       (unwanted.length === all.length && (all.length < KEEPERS_MAX || this.#hosts().length === 0))

@@ -51,7 +51,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const { people, self } = own.ports;
   const listed = [...own.notes.teams.values()].filter(({ isGone }) => !isGone);
   const teams = await Promise.all(listed.map((team) => teamOf(own, team)));
-  const isKept = own.root !== undefined && (await isOnKeeper(own, own.root));
+  const isKept = await isAccountKept(parts);
   const { root, ending, unsavedPhrase, entry } = own;
   const isPhraseSaved = root !== undefined && unsavedPhrase === undefined;
   return {
@@ -72,6 +72,16 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
         .flatMap((team) => warningsOfTeam(own, team).map((each) => reason`${team.system.name()}: ${each}`)),
     ],
   };
+}
+
+/** A keeper that has none of its teams deletes it after 30 days. */
+export async function isAccountKept({ own, keepers }: AccountParts): Promise<boolean> {
+  const { root } = own;
+  if (root === undefined) return false;
+  return (
+    own.ports.membership.keepersOf(root).some((each) => keepers.isWanted(each)) &&
+    (await isOnKeeper(own, root))
+  );
 }
 
 function warningsOfTeam(own: OwnAccount, root: Store): Reason[] {

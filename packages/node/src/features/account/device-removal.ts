@@ -15,7 +15,7 @@ import { revocationsIn } from "../members/revocations.ts";
 import { RoleChanges } from "../members/role-changes.ts";
 import type { RoleOutcome } from "../members/role-steps.ts";
 import { isCovered } from "../people/phrases.ts";
-import { missingTeams, strangersIn, type AccountParts } from "./account-findings.ts";
+import { missingTeams, strangersIn, wasRemoved, type AccountParts } from "./account-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import type { TeamFailure } from "./team-entry.ts";
 
@@ -66,7 +66,7 @@ export async function removeDevice({ own, entry }: AccountParts, given: RemovalR
   const names = new Map(own.devices.map((key) => [bytesKey(key), own.nameOf(key)]));
   const earlier = earlierSince(account, device);
   const request = { ...given, sinceMs: given.sinceMs ?? earlier };
-  const isDone = !account.system.isMember(device) && (request.sinceMs ?? Infinity) >= (earlier ?? Infinity);
+  const isDone = isOut(account, device) && (request.sinceMs ?? Infinity) >= (earlier ?? Infinity);
   const outcome = isDone ? undefined : await removeFrom(own, account, { ...request, kept: given.keep ?? [] });
   const kept = own.devices.filter((key) => !outcome?.devices.some((each) => equalBytes(each, key)));
   const devices = [device, ...addedBy(account, device, kept)];
@@ -88,7 +88,9 @@ export async function removeDevice({ own, entry }: AccountParts, given: RemovalR
     for (const { listings } of missingTeams(own))
       failures.push({ team: listings[0]!.name, error: needsPhrase("it is not on this device") });
   const untold =
-    isDryRun === true ? [] : await untoldAmong(own, [account, ...new Set(teams.map(({ root }) => root))]);
+    isDryRun === true
+      ? []
+      : await untoldAmong(own, [...new Set([account, ...own.teams(), ...teams.map(({ root }) => root)])]);
   return {
     devices: devices.map((key) => names.get(bytesKey(key)) ?? own.nameOf(key)),
     teams: teams.sort((a, b) => (a.team < b.team ? -1 : 1)),
@@ -112,14 +114,28 @@ async function removeFromTeam(
     (departures.isOutside(root) && system.recoveryKeyOf(author) === undefined)
   )
     return [];
-  if (step.isDryRun !== true) await own.encryption.keepers.tell(root);
+  const isCurrent = step.isDryRun === true || (await own.encryption.keepers.tell(root));
+  if (!isCurrent && own.isActive(root) && system.admissionOf(devices[0]!) === undefined)
+    throw new LatticeError(
+      "unavailable",
+      coded(
+        "keeper-unreachable",
+        {},
+        "a keeper is unreachable, and may know of the device's admission: try again later",
+      ),
+    );
   const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
   const done: TeamRemoval[] = [];
   for (const device of devices) {
     const isCutEnough = (step.sinceMs ?? Infinity) >= (earlierSince(root, device) ?? Infinity);
     const isPlanned = done.some(({ outcome }) => outcome.devices.some((key) => equalBytes(key, device)));
-    const isOut = !system.isMember(device) && (isCutEnough || !system.standingOf(device)?.terms.length);
-    if (!isOut && !isPlanned)
+    const isDone = isOut(root, device) && (isCutEnough || !system.standingOf(device)?.terms.length);
+    // A thief can write into the account that it has added the device of another person.
+    const isOfOther =
+      device !== devices[0] &&
+      system.isMember(device) &&
+      !equalBytes(system.personOf(device), system.personOf(author));
+    if (!isDone && !isPlanned && !isOfOther)
       done.push({
         team: system.name(),
         root,
@@ -183,6 +199,11 @@ function addedBy({ system }: Store, device: PubKey, kept: readonly PubKey[]): Pu
     ),
   );
   return [...found].slice(1).flatMap(([name, key]) => (invites.has(name) ? [] : [key]));
+}
+
+/** A device that has only signed out still needs its removal, which takes along those that it has linked. */
+function isOut(root: Store, device: PubKey): boolean {
+  return !root.system.standingOf(device)?.terms.length || wasRemoved(root, device);
 }
 
 /** The earliest time that a removal of the device has named. */

@@ -14,7 +14,8 @@ import { RoleChanges } from "../members/role-changes.ts";
 import { presentKeys } from "../people/grants.ts";
 import { isCovered } from "../people/phrases.ts";
 import { missingTeams, PHRASE_UNSAVED, type AccountParts } from "./account-findings.ts";
-import { accountStatus } from "./account-status.ts";
+import { accountStatus, isAccountKept } from "./account-status.ts";
+import { hasNoData } from "./data-store.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { setEntering } from "./team-listing.ts";
 
@@ -105,8 +106,9 @@ async function endTeams(own: OwnAccount, request: PartingRequest): Promise<void>
 export async function signOut(parts: AccountParts, signal: AbortSignal): Promise<void> {
   const { own } = parts;
   const { custody, departures } = own.ports;
-  const { root } = own;
-  if (root === undefined || own.isUnused) return await own.discard();
+  if (own.isUnused) return await own.discard();
+  const root = own.open();
+  if (own.ending !== undefined) assertNothingPrivate(own, root);
   if (own.ending === undefined && departures.stateOf(root) === undefined) {
     const stores = [...own.otherRoots(), root];
     await Promise.all(stores.map((each) => custody.catchUp(each, signal).then(() => custody.refresh(each))));
@@ -121,14 +123,20 @@ export async function signOut(parts: AccountParts, signal: AbortSignal): Promise
   }
 }
 
+/** No keeper confirms anything for a device whose account has ended. */
+function assertNothingPrivate({ ports: { catalog, holdings } }: OwnAccount, root: Store): void {
+  if (!catalog.below(root).some((each) => !hasNoData(each) && holdings.hasUnsentWrites(each))) return;
+  const text = reason`some private rows may exist only on this device: ${advice("recover-account", "recover with the phrase")}, or ${advice("force", "force it")}`;
+  throw new LatticeError("failed-precondition", coded("only-here", {}, text));
+}
+
 async function assertSaved(parts: AccountParts): Promise<void> {
   const { own } = parts;
   const { teams, isSaved, warnings } = await accountStatus(parts);
   const unlisted = own.otherRoots().find((root) => own.listed(root)?.isGone !== false);
   const unsaved =
     unlisted?.system.name() ?? teams.find((team) => team.state === "member" && !team.isSaved)?.name;
-  const isOnlyMissing =
-    teams.some(({ state }) => state === "missing") && own.ports.membership.keepersOf(own.open()).length > 0;
+  const isOnlyMissing = teams.some(({ state }) => state === "missing") && (await isAccountKept(parts));
   if (own.unsavedPhrase === undefined && unsaved === undefined && (isSaved || isOnlyMissing)) return;
   const why =
     own.unsavedPhrase !== undefined
@@ -202,7 +210,8 @@ async function assertCurrent(
   { force, signal }: PartingRequest,
 ): Promise<boolean> {
   const isCurrent =
-    own.ports.membership.peersOf(root).length === 0 || (await own.ports.custody.catchUp(root, signal));
+    own.ports.membership.peersOf(root).length === 0 ||
+    ((await own.ports.custody.catchUp(root, signal)) && (await own.encryption.keepers.tell(root)));
   if (!isCurrent && force !== true) throw unreachable(root.system.name());
   return isCurrent;
 }
