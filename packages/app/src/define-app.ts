@@ -145,7 +145,7 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
       return await open(options, (device) =>
         hasKeeper
           ? device.create({ ...root, name, token, keeper, child: TABLES_CHILD, window })
-          : device.create(name, root),
+          : device.create(name, { ...root, ...(forAccount && { window }) }),
       );
     },
     newPhrase: async (options = {}) =>

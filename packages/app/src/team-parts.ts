@@ -5,6 +5,7 @@ import { forbiddenText, mayWriteRow, rowsV1, type RowsClient } from "@lattice/ro
 import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
+import { openParts } from "./open-parts.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
 import { Watched } from "./people/watched.ts";
@@ -54,6 +55,7 @@ export class TeamParts {
     schemas: readonly TableSchema[],
     preview?: SavedPreview,
   ) {
+    openParts.add(this);
     this.#schemas = schemas;
     this.store = store;
     this.tablesStore = tablesStore;
@@ -178,6 +180,7 @@ export class TeamParts {
   }
 
   async #close(): Promise<void> {
+    openParts.delete(this);
     await Promise.all([this.writer.flush(), this.texts.close()]);
     this.#closing.abort(closedError());
     this.follower.close(closedError());

@@ -133,18 +133,18 @@ export class TeamSession {
       if (error?.code === "closed") void this.#enqueue(target!, () => this.#drop(team, error));
     });
     if (target?.app.schema.account !== undefined && team === undefined)
-      this.#stopWatching = this.#awaitTeam(target);
+      this.#stopWatching = this.#awaitTeam(target, before?.id);
     this.#set({ target, team, isJoining: false, progress: undefined });
     if (before !== team) await this.#attempt(async () => before?.close().then(() => undefined));
   }
 
   /** A recovery, a link or another device can bring a team at any time. One that has failed to open is not tried again. */
-  #awaitTeam(target: Target): () => void {
+  #awaitTeam(target: Target, closed: string | undefined): () => void {
     const { app, options } = target;
     const tried = new Set<string>();
     const { device, database, folder } = options;
     const { teams } = (device ?? database ?? folder) ? app.on({ device, database, folder }) : app;
-    return teams.subscribe(({ value }) => {
+    const openOne = (value: ReturnType<typeof teams.getSnapshot>["value"]): void => {
       const store = value.find(({ id, state }) => state === "member" && !tried.has(id))?.id;
       if (store === undefined || options.store !== undefined) return;
       tried.add(store);
@@ -153,7 +153,10 @@ export class TeamSession {
         const team = await this.#attempt(() => app.resume({ ...options, store }));
         if (team !== undefined) await this.#show(target, team);
       });
-    });
+    };
+    // The list may have lost the team before that has closed, or may still have it.
+    if (closed !== undefined) openOne(teams.getSnapshot().value.filter(({ id }) => id !== closed));
+    return teams.subscribe(({ value }) => openOne(value));
   }
 
   async #drop(team: Team, error: LatticeError): Promise<void> {

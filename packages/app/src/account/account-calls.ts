@@ -10,6 +10,7 @@ import {
 } from "@lattice/handle";
 import { checkOptions, LatticeError } from "@lattice/model";
 import { pageAddress } from "../devices/page-address.ts";
+import { openParts } from "../open-parts.ts";
 import { teamOver, type TeamOptions } from "../open-team.ts";
 import { rowsService } from "../rows-service.ts";
 import { invalid, TableSchema } from "../schema/table-schema.ts";
@@ -44,6 +45,7 @@ export function accountCalls({ schema: { account }, teamOptions }: AccountPlace)
     );
   const signOut: Account["signOut"] = async (options) => {
     const { device: own, previews } = await teamOptions();
+    await saveEdits(options?.force);
     await own.signOut(options);
     previews?.write();
   };
@@ -119,6 +121,7 @@ export function accountCalls({ schema: { account }, teamOptions }: AccountPlace)
     },
     async export(options = {}) {
       checkOptions("export", options, { force: "boolean?" });
+      await saveEdits(options.force);
       return await (await import("./export-account.ts")).exportAccount(await device(), options);
     },
     signOut,
@@ -134,6 +137,12 @@ export function accountCalls({ schema: { account }, teamOptions }: AccountPlace)
     },
   };
   return self;
+}
+
+/** Unless it is forced, throws if a text cannot be saved. */
+async function saveEdits(force = false): Promise<void> {
+  for (const { texts, writer } of openParts)
+    await Promise.all([writer.flush(), force ? texts.flush() : texts.save()]);
 }
 
 async function openPrivate(tables: AppSchema["tables"], options: TeamOptions): Promise<Team | undefined> {

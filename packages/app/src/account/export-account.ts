@@ -79,6 +79,11 @@ class Export {
       status!.state === "active"
         ? await calls.request("openAccount", rowsService.type, { signal })
         : undefined;
+    if (status!.state === "ended")
+      this.#leaveOut(
+        "the private tables and the destroyed teams",
+        new LatticeError("failed-precondition", "the account has ended on this device: recover it first"),
+      );
     if (own !== undefined) {
       await using store = new Handle(this.#share.another(rowsService), own[1], rowsService);
       await this.#addTables(store, "private");

@@ -125,7 +125,7 @@ export class Calls {
   /** Rejects the calls that somebody waits for. Watches stay, for the next leader. */
   failRequests(error: LatticeError): void {
     for (const [id, { name, isWrite, onEvent, end, wasSent }] of this.#open) {
-      if (onEvent !== undefined && name !== "join" && name !== "joinWithPhrase") continue;
+      if (onEvent !== undefined && !name.startsWith("join")) continue;
       this.#open.delete(id);
       end.reject(isWrite && wasSent === true ? withOutcome(error, "unknown") : error);
     }
