@@ -73,9 +73,12 @@ export function serviceWorker(self: WorkerScope, { version, paths }: Build): voi
   async function page(request: Request): Promise<Response> {
     const fetched = fetch(request);
     const copy = await kept(request.url.replace(/[?#].*/, "").replace(/\/$/, "/index.html"));
-    // Any other path may be the host's, such as a login that takes its time. Only without a network is it a route of the app.
-    if (copy === undefined)
-      return await fetched.catch(async () => (await kept(`${scope}index.html`)) ?? fetched);
+    // Any other path may be the host's, such as a login that takes its time. Only if the host is gone is it a route of the app.
+    if (copy === undefined) {
+      const answer = await fetched.catch(() => undefined);
+      const isGone = answer === undefined || answer.status >= 502;
+      return (isGone ? await kept(`${scope}index.html`) : undefined) ?? fetched;
+    }
     const late = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), NETWORK_MS));
     // Offline, the copy answers.
     const response = await Promise.race([fetched, late]).catch(() => undefined);
