@@ -45,17 +45,18 @@ export function Devices() {
   );
 }
 
-/** The user has the other devices in view, so those stay, also if this one has added them. */
+/** The user has the other devices in view, so those stay. But a stolen one takes along all that it has added. */
 function RemoveDevice({ device, others }: { device: AccountDevice; others: readonly AccountDevice[] }) {
   const keep = others.filter(({ key }) => key !== device.key);
   const remove = ({ since, phrase }: Record<string, string>) =>
-    account.removeDevice(device, { keep, phrase, since: since ? new Date(since) : undefined, force: true });
+    account.removeDevice(device, { ...(since ? { since: new Date(since) } : { keep }), phrase, force: true });
   return (
     <details>
       <summary>Remove</summary>
       <ActionForm button="Remove device" action={remove}>
         <label>
-          If it was stolen, undo its changes since <input type="datetime-local" name="since" />
+          If it was stolen, remove the devices that it has added too, and undo its changes since{" "}
+          <input type="datetime-local" name="since" />
         </label>
       </ActionForm>
     </details>
