@@ -5,7 +5,6 @@ import { forbiddenText, mayWriteRow, rowsV1, type RowsClient } from "@lattice/ro
 import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
-import { openParts } from "./open-parts.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
 import { Watched } from "./people/watched.ts";
@@ -26,6 +25,9 @@ const UNKNOWN_STATUS: StoreStatus = {
   isPersistent: false,
   warnings: [],
 };
+
+/** Those that are open in this program. They may hold edits that their node does not have yet. */
+export const openParts = new Set<TeamParts>();
 
 export class TeamParts {
   readonly store: StoreHandle<RowsClient>;

@@ -75,6 +75,7 @@ export function serviceWorker(self: WorkerScope, { version, paths }: Build): voi
     const copy = await kept(request.url.replace(/[?#].*/, "").replace(/\/$/, "/index.html"));
     // Any other path may be the host's, such as a login that takes its time. Only if the host is gone is it a route of the app.
     if (copy === undefined) {
+      // Without a copy, the browser gets the error below.
       const answer = await fetched.catch(() => undefined);
       const isGone = answer === undefined || answer.status >= 502;
       return (isGone ? await kept(`${scope}index.html`) : undefined) ?? fetched;

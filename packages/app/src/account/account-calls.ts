@@ -10,10 +10,10 @@ import {
 } from "@lattice/handle";
 import { checkOptions, LatticeError } from "@lattice/model";
 import { pageAddress } from "../devices/page-address.ts";
-import { openParts } from "../open-parts.ts";
 import { teamOver, type TeamOptions } from "../open-team.ts";
 import { rowsService } from "../rows-service.ts";
 import { invalid, TableSchema } from "../schema/table-schema.ts";
+import { openParts } from "../team-parts.ts";
 import type { AppSchema, Team } from "../team.ts";
 import type { Account, WithAccount } from "./account.ts";
 import { shareOf, withCalls } from "./device-calls.ts";
