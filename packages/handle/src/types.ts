@@ -81,7 +81,7 @@ export interface AccountDevice {
   /** The public key, in lower-case hex. */
   readonly key: string;
   readonly name: string;
-  readonly isMe: boolean;
+  readonly isThisDevice: boolean;
 }
 
 export type Role = "reader" | "writer" | "admin" | "owner";

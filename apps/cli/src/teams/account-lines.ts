@@ -16,7 +16,9 @@ export function accountLines(account: daemon.Account, paint: Paint): string[] {
     name: name === "" ? [] : [oneLine(name)],
     saved: [saved ? "yes: the phrase and a keeper's address bring back all teams" : "no"],
     phrase: [phraseSaved ? "written down" : "only on this device"],
-    devices: devices.map((device) => `${oneLine(device.name)}${device.self ? " (this one)" : ""}`),
+    devices: devices.map(
+      (device) => `${shortHex(device.peer)}  ${oneLine(device.name)}${device.self ? " (this one)" : ""}`,
+    ),
     teams: teams.map((team) => `${oneLine(team.name)}: ${copyText(team)}`),
   };
   return alignRows(

@@ -52,10 +52,13 @@ export function accountHandlers(host: Host, account: Account): AccountHandlers {
       (await account.link((root) => inviteDevice(host, root, { isForPage, signal }))).token,
     awaitLink: (link, signal) => account.linked(link, signal),
     joinAccount: ({ link, name }, signal) => account.join(link, { name, signal }),
-    recoverAccount: async (request, signal) =>
-      (await account.recover({ ...request, signal })).map((failure) =>
-        problemIn(coded("team-missing", { team: failure.team }, failureText(failure))),
-      ),
+    async recoverAccount(request, signal) {
+      const missing = (await account.recover({ ...request, signal })).map((failure) =>
+        coded("team-missing", { team: failure.team }, failureText(failure)),
+      );
+      const { state, warnings } = await account.status();
+      return problemsIn(state === "ended" ? [...warnings, ...missing] : missing);
+    },
     removeFromAccount: (request, signal) => removeDevice(node, account, { ...request, signal }),
     leaveTeam: async ({ store, ...choices }, signal) => {
       const genesisHash = await hashOf(node, account, store);
@@ -164,7 +167,7 @@ async function statusOf(account: Account): Promise<AccountStatus> {
       ...team,
       role: ROLES[role],
     })),
-    devices: devices.map(({ key, name, isSelf }) => ({ key: toHex(key), name, isMe: isSelf })),
+    devices: devices.map(({ key, name, isSelf }) => ({ key: toHex(key), name, isThisDevice: isSelf })),
     problems: problemsIn(warnings),
   };
 }

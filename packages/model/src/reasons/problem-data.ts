@@ -24,6 +24,7 @@ export interface ProblemData {
   // Teams.
   "only-owner": { team: string };
   "only-here": Nothing;
+  "members-offline": { team: string };
   leaving: Nothing;
   removed: Nothing;
   "invalid-rows": { count: number };

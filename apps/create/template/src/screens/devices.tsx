@@ -28,7 +28,11 @@ export function Devices() {
         {devices.map((device) => (
           <li key={device.key}>
             <span>{device.name}</span>
-            {device.isMe ? <small>this one</small> : <RemoveDevice device={device} others={devices} />}
+            {device.isThisDevice ? (
+              <small>this one</small>
+            ) : (
+              <RemoveDevice device={device} others={devices} />
+            )}
           </li>
         ))}
       </ul>

@@ -1,7 +1,16 @@
 /** What the author of a revocation should know before it is written. */
 import type { Store } from "@lattice/kernel";
 import { checkpointIn, listNames } from "@lattice/kernel/internal";
-import { advice, equalBytes, reason, toHex, type Hash, type PubKey, type Reason } from "@lattice/model";
+import {
+  advice,
+  coded,
+  equalBytes,
+  reason,
+  toHex,
+  type Hash,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
 import type { Connector } from "../../sessions/connector.ts";
 import type { PreviewPorts } from "./preview-cut.ts";
 import type { RevocationPlan } from "./revocation-plan.ts";
@@ -48,6 +57,10 @@ export function unseenWarnings(
   const [holders, names] = [namesOf(away.toReversed()), namesOf(writers)];
   const keep = advice("keep-writes", "keep them", toHex(writers[0]!).slice(0, 8));
   return [
-    reason`not connected: ${holders}; writes of ${names} that have reached only them are cut, even those from before the removal or its time. If such earlier ones turn up, this node warns, and you can ${keep}`,
+    coded(
+      "members-offline",
+      { team: root.system.name() },
+      reason`not connected: ${holders}; writes of ${names} that have reached only them are cut, even those from before the removal or its time. If such earlier ones turn up, this node warns, and you can ${keep}`,
+    ),
   ];
 }
