@@ -21,6 +21,7 @@ describeInEngines("the starter", ({ open }) => {
     cara: new Site(build),
     phone: new Site(build),
     spare: new Site(build),
+    later: new Site(build),
   };
   let proxy: Line;
   let address = "";
@@ -129,6 +130,10 @@ describeInEngines("the starter", ({ open }) => {
     await cara.submit("Recovery phrase", words);
     await shows(cara, "main", "Create a team, or open an invite link");
     await shows(ann, "main", "Members (2)");
+    await until(async () =>
+      expect(await cara.property("main", "textContent")).not.toContain("Delete my account"),
+    );
+    cara = await visit(sites.later);
     await cara.submit("Recovery phrase", words);
     await shows(cara, "main", "Your account was deleted");
     expect(await tasksOf(cara)).toBe("");
