@@ -72,7 +72,7 @@ it("gives the page a token that creates a team, which finds the keeper after a r
   const previewing = await preview(configOf());
   open.push(previewing);
   previewing.printUrls();
-  await until(() => expect(lines.join("\n")).toContain("into the page: latticekeeper1"));
+  await until(() => expect(lines.join("\n")).toContain("asks for one: latticekeeper1"));
   expect(pagesAddresses()).toEqual(addresses);
   await until(async () => expect(await team.keepers()).toMatchObject([{ isOnline: true }]));
 });
