@@ -6,51 +6,37 @@
  *   AccountDuties   writes consents, listings and admissions
  *   AccountKeepers  keeps it on the keepers of its teams
  *   TeamEntry       brings the listed teams to this device
+ *   Upkeep          runs the last three in the background
  */
 import type { Store } from "@lattice/kernel";
-import {
-  Broadcast,
-  bytesKey,
-  coded,
-  equalBytes,
-  LatticeError,
-  withTimeout,
-  type Hash,
-  type PubKey,
-  type Reason,
-} from "@lattice/model";
-import { decodeInviteToken, decodeStoreLink, encodeStoreLink, inviteId } from "@lattice/systemstore";
+import { coded, equalBytes, LatticeError, type Hash, type Reason } from "@lattice/model";
+import { decodeInviteToken, decodeStoreLink } from "@lattice/systemstore";
 import type { NodeFeature } from "../../feature.ts";
-import { ACCOUNT_RETRY_MS_MIN, LINK_WAIT_MS, TEAM_WINDOW_MS } from "../../limits.ts";
+import { TEAM_WINDOW_MS } from "../../limits.ts";
 import { checkStoreName } from "../../stores/store-name.ts";
 import type { Entry } from "../../stores/store-catalog.ts";
 import type { Encryption } from "../encryption/encryption.ts";
 import type { MadeInvite } from "../joining/create-invite.ts";
 import type { JoinChoices, JoinStep } from "../joining/joining.ts";
 import { startJoin } from "../joining/start-join.ts";
-import { addressOf, findKeeper, type KeeperChoice } from "../keepers/ask-keeper.ts";
+import { addressOf, type KeeperChoice } from "../keepers/ask-keeper.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { isCovered } from "../people/phrases.ts";
-import { AccountDuties } from "./account-duties.ts";
-import {
-  accountFindings,
-  missingTeams,
-  PHRASE_UNSAVED,
-  teamFindings,
-  type AccountParts,
-} from "./account-findings.ts";
+import { accountFindings, PHRASE_UNSAVED, teamFindings, type AccountParts } from "./account-findings.ts";
 import { AccountKeepers } from "./account-keepers.ts";
-import { assertNoAccountLink, linkOfTicket, ticketOfLink } from "./account-link.ts";
+import { assertNoAccountLink, linkOfTicket } from "./account-link.ts";
 import type { AccountPorts } from "./account-ports.ts";
 import { accountStatus, type AccountStatus } from "./account-status.ts";
-import { Chore } from "./chore.ts";
 import { dataChildName } from "./data-store.ts";
 import { removeDevice, type Removal, type RemovalRequest } from "./device-removal.ts";
 import { isDoubtful } from "./ledger.ts";
+import { awaitLinked, joinByLink } from "./linking.ts";
 import { OwnAccount, phraseNeeded } from "./own-account.ts";
 import { deleteAccount, destroyTeam, leaveTeam, signOut, type PartingRequest } from "./partings.ts";
-import { lastOf, TeamEntry, type TeamFailure } from "./team-entry.ts";
+import { recover, type RecoveryRequest } from "./recovery.ts";
+import { TeamEntry, type TeamFailure } from "./team-entry.ts";
 import { listTeam, setEntering } from "./team-listing.ts";
+import { Upkeep } from "./upkeep.ts";
 
 export interface NewAccountTeam {
   readonly name: string;
@@ -63,80 +49,20 @@ export interface NewAccountTeam {
   readonly phrase?: string | undefined;
 }
 
-export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "signal"> {
-  readonly phrase: string;
-  /** An address or a token of a keeper. A node that has the account, or has imported it, needs none. */
-  readonly keeper?: string | undefined;
-}
-
 export class Account {
   readonly #own: OwnAccount;
   readonly #parts: AccountParts;
-  readonly #chores: Record<"duties" | "keepers" | "fetches", Chore>;
-  readonly #changes = new Broadcast<"change">({ pendingMax: 1, gap: () => "change" });
+  readonly #upkeep: Upkeep;
   readonly features: readonly NodeFeature[];
 
   constructor(ports: AccountPorts, encryption: Encryption) {
     const own = new OwnAccount(ports, encryption);
-    const [duties, keepers, entry] = [new AccountDuties(own), new AccountKeepers(own), new TeamEntry(own)];
-    const chore = (what: string, work: (signal: AbortSignal) => Promise<boolean>): Chore =>
-      new Chore({
-        clock: ports.clock,
-        onError: this.#logged(what),
-        work: (signal) => work(signal).finally(() => this.#changes.publish("change")),
-      });
     this.#own = own;
-    this.#parts = { own, keepers, entry };
-    this.#chores = {
-      duties: chore("keep the account up to date", () => duties.fulfil().then(() => true)),
-      keepers: chore("give the account to a keeper", (signal) => keepers.follow(signal)),
-      fetches: chore("fetch the teams of the account", (signal) => entry.fetchAll(signal)),
-    };
-    this.features = [this.#feature()];
-    void this.#follow(own.root);
-  }
-
-  #feature(): NodeFeature {
-    const { own, keepers } = this.#parts;
-    const follow = (store: Store): unknown => store.parent === undefined && this.#follow(store);
-    return {
-      onSystemChanged: (store) => void follow(store),
-      onSessionSame: ({ store }) => void follow(store),
-      onTick: () => this.#follow(undefined),
-      onRefused: ({ store, peer }) => {
-        if (store !== own.root || !own.ports.membership.isKeeper(store, peer)) return;
-        keepers.noteRefusal(peer);
-        return this.#chores.keepers.runUnlessPaused();
-      },
-      findings: (store) =>
-        store.parent ? [] : store === own.root ? accountFindings(this.#parts) : teamFindings(own, store),
-      stop: () => {
-        for (const chore of Object.values(this.#chores)) chore.stop();
-        this.#changes.close();
-      },
-    };
-  }
-
-  #seenNotes: unknown;
-
-  /** Never rejects. */
-  #follow(store: Store | undefined): Promise<void> {
-    return this.#doChores(store).catch(this.#logged("follow the account"));
-  }
-
-  #logged(what: string): (error: unknown) => void {
-    return (error) =>
-      void (LatticeError.from(error).code === "closed" || this.#own.ports.logged(what)(error));
-  }
-
-  async #doChores(store: Store | undefined): Promise<void> {
-    const { duties, keepers, fetches } = this.#chores;
-    const own = this.#own;
-    if (own.root === undefined) return;
-    await duties.run();
-    const isNews =
-      store !== undefined && store === own.root && this.#seenNotes !== (this.#seenNotes = own.notes);
-    await Promise.all([keepers.runUnlessPaused(), isNews ? fetches.runAfresh() : fetches.runUnlessPaused()]);
+    this.#parts = { own, keepers: new AccountKeepers(own), entry: new TeamEntry(own) };
+    this.#upkeep = new Upkeep(this.#parts);
+    const findings = (store: Store): Reason[] =>
+      store.parent ? [] : store === own.root ? accountFindings(this.#parts) : teamFindings(own, store);
+    this.features = [{ ...this.#upkeep.feature(), findings }];
   }
 
   /** Undefined if this node has no account. */
@@ -179,7 +105,7 @@ export class Account {
 
   /** Yields whenever the teams or the devices may have changed. */
   changes(signal: AbortSignal): AsyncIterable<unknown> {
-    return this.#changes.subscribe(signal);
+    return this.#upkeep.changes(signal);
   }
 
   /** Returns the account's root, and creates it if there is none. */
@@ -191,13 +117,13 @@ export class Account {
         .some(({ system, author }) => system.recoveryKeyOf(author) !== undefined);
       if (phrase === undefined && own.root === undefined && own.unsavedPhrase === undefined && isKnown)
         throw phraseNeeded();
-      return await own.ensure(phrase).finally(() => this.#changes.publish("change"));
+      return await own.ensure(phrase).finally(() => this.#upkeep.noteChange());
     });
   }
 
   async confirmPhrase(phrase: string): Promise<void> {
     await this.#own.confirmPhrase(phrase);
-    this.#changes.publish("change");
+    this.#upkeep.noteChange();
   }
 
   /** Creates an encrypted team with a window for all devices. If the keeper refuses, there is no team. */
@@ -238,7 +164,7 @@ export class Account {
   /** The new team gets the devices that the account has now, so this node first hears of those. */
   async #prepare(phrase: string | undefined): Promise<void> {
     await this.#own.encryption.keepers.tell(await this.ensure(phrase));
-    await this.#chores.duties.run();
+    await this.#upkeep.chores.duties.run();
     if (!this.#own.ports.people.hasPhrase)
       throw new LatticeError(
         "unavailable",
@@ -246,16 +172,9 @@ export class Account {
       );
   }
 
-  /** Does now what would follow in a moment, because the caller may end the process next. */
-  async settle(...teams: (Store | undefined)[]): Promise<void> {
-    const own = this.#own;
-    const tell = (roots: (Store | undefined)[]): Promise<unknown> =>
-      Promise.all(roots.flatMap((root) => (root?.isOpen === true ? own.encryption.keepers.tell(root) : [])));
-    await this.#chores.duties.run();
-    await tell(teams);
-    await this.#chores.keepers.runAfresh();
-    await this.#chores.duties.run();
-    await tell([...teams, own.root]);
+  /** See `Upkeep.settle`. */
+  settle(...teams: (Store | undefined)[]): Promise<void> {
+    return this.#upkeep.settle(...teams);
   }
 
   /** Adds the root stores that this node has to the account, which it creates if necessary. With `force`, their own phrase is not needed. Returns warnings. */
@@ -321,102 +240,19 @@ export class Account {
     return { ...made, token: linkOfTicket(made.token) };
   }
 
-  /** Waits for a device to use a link. `isDone` says whether all teams have admitted it, and their keepers know that. */
-  async linked(link: string, signal: AbortSignal): Promise<{ name: string; isDone: boolean }> {
-    const own = this.#own;
-    const token = decodeInviteToken(ticketOfLink(link));
-    const userOf = (): PubKey | undefined =>
-      own
-        .open()
-        .system.invite(inviteId(token))
-        ?.users.find((key) => own.open().system.isMember(key as PubKey)) as PubKey | undefined;
-    const isUsed = await this.#until(() => userOf() !== undefined, {
-      timeoutMs: token.expiresMs - own.ports.clock.now(),
-      signal,
-    });
-    if (!isUsed)
-      throw new LatticeError("invite-expired", "no device has used the link in ten minutes: make a new one");
-    const device = userOf()!;
-    const isAdmitted = (team: Store): boolean =>
-      team.system.admissionOf(device) !== undefined || !team.system.hasTickets();
-    const isThere = async (): Promise<boolean> =>
-      own.notes.consents.has(bytesKey(device) + bytesKey(own.ports.self)) &&
-      own.teams().every(isAdmitted) &&
-      (await this.#areTold());
-    const isDone = await this.#until(isThere, { timeoutMs: LINK_WAIT_MS, signal });
-    return {
-      name: own.nameOf(device),
-      isDone: isDone && own.teams().every((team) => team.system.isMember(device)),
-    };
+  /** See `awaitLinked`. */
+  linked(link: string, signal: AbortSignal): Promise<{ name: string; isDone: boolean }> {
+    return awaitLinked(this.#upkeep, link, signal);
   }
 
-  /** Makes this device one of the account that has made the link. `isDone` says whether it has all teams, and their keepers know it. */
-  async join(
-    link: string,
-    { name, signal }: Pick<JoinChoices, "name" | "signal"> = {},
-  ): Promise<{ isDone: boolean }> {
-    const own = this.#own;
-    const ticket = ticketOfLink(link);
-    const { genesisHash, person } = decodeInviteToken(ticket);
-    if (!person?.length) throw new LatticeError("invite-invalid", "the link is damaged: ask for a new one");
-    await this.#enterAccount(genesisHash, ticket, { name, signal });
-    const isThere = async (): Promise<boolean> => {
-      if (own.notes.phraseKey === undefined) return false;
-      await this.#chores.fetches.runAfresh();
-      return missingTeams(own).length === 0 && (await this.#areTold());
-    };
-    const isDone = await this.#until(isThere, { timeoutMs: LINK_WAIT_MS, signal });
-    const over = signal ?? new AbortController().signal;
-    await Promise.all([own.open(), ...own.teams()].map((root) => own.ports.custody.catchUp(root, over)));
-    return { isDone };
+  /** See `joinByLink`. */
+  join(link: string, choices?: Pick<JoinChoices, "name" | "signal">): Promise<{ isDone: boolean }> {
+    return joinByLink(this.#upkeep, link, choices);
   }
 
-  /** Enters the account with its phrase, and then each team that it has ever listed. Returns those that have failed. */
-  async recover({ phrase, keeper, ...choices }: RecoveryRequest): Promise<TeamFailure[]> {
-    const { own, entry } = this.#parts;
-    const { hash, body, signature } = own.genesisOf(phrase);
-    entry.recoveryCount += 1;
-    try {
-      const copy = own.ports.catalog.byGenesis(hash)?.store;
-      if (copy === undefined || copy !== own.root || own.ending !== undefined || copy.gate.find("locked")) {
-        const members = await this.#keepersToAsk(keeper, copy, choices.signal);
-        const link = encodeStoreLink({ genesis: { body, signature: signature! }, members });
-        await this.#enterAccount(hash, link, { ...choices, phrase }).catch(withoutAccount);
-      }
-      await own.ports.people.usePhrase(keysOfPhrase(phrase).publicKey);
-      await own.confirmPhrase(phrase);
-      await own.ports.custody.catchUp(own.open(), choices.signal ?? new AbortController().signal);
-      const failures = await entry.enterAll({ ...choices, phrase });
-      await this.settle(...own.teams());
-      return failures;
-    } finally {
-      entry.recoveryCount -= 1;
-    }
-  }
-
-  async #keepersToAsk(address: string | undefined, copy: Store | undefined, signal: AbortSignal | undefined) {
-    const { ports, encryption } = this.#own;
-    if (address === undefined && copy === undefined)
-      throw new LatticeError("invalid-argument", "give the address of a keeper that one of your teams is on");
-    const keepers =
-      address === undefined
-        ? encryption.keepers.listOf(copy!).present
-        : [await findKeeper({ address, signal }, ports)];
-    return keepers.map(({ identity, addresses }) => ({ peer: identity, addresses, isKeeper: true }));
-  }
-
-  async #enterAccount(genesisHash: Hash, token: string, choices: JoinChoices): Promise<void> {
-    const own = this.#own;
-    await own.inTurn(async () => {
-      await own.choose(genesisHash);
-      try {
-        if (choices.name !== undefined) await own.ports.name.set(choices.name);
-        await lastOf(startJoin(token, choices, own.ports));
-      } finally {
-        if (own.entry === undefined) await own.discard();
-      }
-    });
-    await this.#chores.duties.run();
+  /** See the function `recover`. */
+  recover(request: RecoveryRequest): Promise<TeamFailure[]> {
+    return recover(this.#upkeep, request);
   }
 
   /** See the function `removeDevice`. */
@@ -439,7 +275,7 @@ export class Account {
   delete(request: PartingRequest): Promise<Reason[]> {
     return this.#own
       .inTurn(() => deleteAccount(this.#parts, request))
-      .finally(() => this.#changes.publish("change"));
+      .finally(() => this.#upkeep.noteChange());
   }
 
   /** See the function `signOut`. */
@@ -451,39 +287,6 @@ export class Account {
   /** Removes the account from this device, whatever is lost with it. */
   async discard(): Promise<void> {
     await this.#own.inTurn(() => this.#own.discard());
-    this.#changes.publish("change");
+    this.#upkeep.noteChange();
   }
-
-  async #areTold(): Promise<boolean> {
-    const own = this.#own;
-    await this.#chores.duties.run();
-    const told = await Promise.all(
-      [own.open(), ...own.teams()].map((root) => own.encryption.keepers.tell(root)),
-    );
-    return !told.includes(false);
-  }
-
-  /** A keeper's receipt comes without an event here, so this also looks now and then. Resolves with false if the time is up. */
-  async #until(
-    check: () => boolean | Promise<boolean>,
-    { timeoutMs, signal }: { timeoutMs: number; signal: AbortSignal | undefined },
-  ): Promise<boolean> {
-    const { clock } = this.#own.ports;
-    const endMs = clock.now() + timeoutMs;
-    while (!(await check())) {
-      signal?.throwIfAborted();
-      if (clock.now() >= endMs) return false;
-      await withTimeout({ clock, timeoutMs: ACCOUNT_RETRY_MS_MIN, signal }, async (over) => {
-        for await (const _ of this.changes(over)) break;
-      });
-    }
-    return true;
-  }
-}
-
-function withoutAccount(cause: unknown): never {
-  if (LatticeError.from(cause).code !== "invite-invalid") throw cause;
-  const text =
-    "the keeper has no account with this phrase: check the phrase, or try the keeper of another team";
-  throw new LatticeError("not-found", coded("account-not-found", {}, text), { cause });
 }
