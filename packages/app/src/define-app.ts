@@ -101,6 +101,7 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
   };
   const { firstTeam, ...withAccount } = lazyAccount({ schema, teamOptions });
   const app: App<Schema> = {
+    // Only the types know the tables of this schema.
     ...(withAccount as unknown as WithAccount<Schema>),
     schema,
     on: (other) => appOn(schema, other),

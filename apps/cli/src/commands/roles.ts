@@ -28,6 +28,14 @@ export const CUT_FLAGS: readonly Flag[] = [
   ...WAIT_FLAGS,
 ];
 
+export const KEEP_FLAG: Flag = {
+  name: "keep",
+  value: "DEVICE",
+  repeated: true,
+  help: "keep this device, although the removed one has added it",
+  completes: "device",
+};
+
 export const FORCE_FLAG: Flag = {
   name: "force",
   help: "do not fetch the files and child stores that only the member holds",

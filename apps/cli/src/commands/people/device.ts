@@ -3,7 +3,7 @@ import { explainOldNode } from "../../compat/old-node.ts";
 import { PAGE_FLAG, showInvite } from "../../people/show-invite.ts";
 import { storeKey } from "../../session/store-key.ts";
 import type { Command } from "../command.ts";
-import { changeRole, CUT_FLAGS, FORCE_FLAG } from "../roles.ts";
+import { changeRole, CUT_FLAGS, FORCE_FLAG, KEEP_FLAG } from "../roles.ts";
 
 export const ownDeviceCommands: readonly Command[] = [
   {
@@ -53,17 +53,7 @@ export const ownDeviceCommands: readonly Command[] = [
     group: "person",
     summary: "Remove a device, and the devices that it has added; an older one needs --phrase",
     positionals: [{ name: "device", completes: "device" }],
-    flags: [
-      {
-        name: "keep",
-        value: "DEVICE",
-        repeated: true,
-        help: "keep this device, although the removed one has added it",
-        completes: "device",
-      },
-      ...CUT_FLAGS,
-      FORCE_FLAG,
-    ],
+    flags: [KEEP_FLAG, ...CUT_FLAGS, FORCE_FLAG],
     run: (context, args) =>
       changeRole(context, args, {
         removes: "device",

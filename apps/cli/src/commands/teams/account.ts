@@ -2,7 +2,7 @@
 import { PHRASE_FILE_FLAG, phraseFlags, SAVE_PHRASE_FLAG } from "../../people/phrase-flags.ts";
 import { PAGE_FLAG } from "../../people/show-invite.ts";
 import type { Command } from "../command.ts";
-import { CUT_FLAGS, FORCE_FLAG } from "../roles.ts";
+import { CUT_FLAGS, FORCE_FLAG, KEEP_FLAG } from "../roles.ts";
 
 const load = () => import("../../teams/account-steps.ts");
 
@@ -65,12 +65,7 @@ export const accountCommands: readonly Command[] = [
     summary: "Remove a device, and those that it has added, from all teams",
     positionals: [{ name: "device", completes: "device" }],
     flags: [
-      {
-        name: "keep",
-        value: "DEVICE",
-        repeated: true,
-        help: "keep this device, although the removed one has added it",
-      },
+      KEEP_FLAG,
       ...CUT_FLAGS.filter(({ name }) => ["dry-run", "since", "yes", "phrase", "phrase-file"].includes(name)),
       FORCE_FLAG,
     ],
