@@ -69,6 +69,8 @@ describeOnScreens("the members of a store", (screen) => {
     await screen.type(dialog().getByLabel("Invite or link"), token);
     expect(await dialog().getByRole("alert").count()).toBe(0);
     await screen.use(button(dialog(), "Join"));
+    // The page warns that the account's phrase does not cover a store of this level.
+    await screen.use(page.getByRole("dialog").getByText("Open the store"));
     await expectShown(page.getByText("plan", { exact: true }));
     expect(page.url()).toMatch(/\/data$/);
   });
