@@ -16,7 +16,7 @@ import type { TableSchema } from "./schema/table-schema.ts";
 import { tableOf } from "./tables/table.ts";
 import { tablesByName } from "./tables/tables-by-name.ts";
 import { tablesStoreOf } from "./tables-store.ts";
-import { TeamParts } from "./team-parts.ts";
+import { saveEdits, TeamParts } from "./team-parts.ts";
 import type { AppSchema, Team } from "./team.ts";
 import { keepUnsavedTyping } from "./writing/unsaved-typing.ts";
 
@@ -189,8 +189,7 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema, previews 
     store,
     tablesStore,
     async signOut(options) {
-      if (options?.force !== true) await texts.save();
-      await parts.flush();
+      await saveEdits(options);
       await device.signOut(options);
       await parts.close();
       previews?.write();

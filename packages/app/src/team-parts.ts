@@ -27,7 +27,13 @@ const UNKNOWN_STATUS: StoreStatus = {
 };
 
 /** Those that are open in this program. They may hold edits that their node does not have yet. */
-export const openParts = new Set<TeamParts>();
+const openParts = new Set<TeamParts>();
+
+/** Gives their nodes the edits of all open teams. Unless it is forced, throws if a text cannot be saved. */
+export async function saveEdits({ force }: { readonly force?: boolean | undefined } = {}): Promise<void> {
+  for (const { texts, writer } of openParts)
+    await Promise.all([writer.flush(), force === true ? texts.flush() : texts.save()]);
+}
 
 export class TeamParts {
   readonly store: StoreHandle<RowsClient>;

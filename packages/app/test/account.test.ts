@@ -1,12 +1,13 @@
 import { join } from "node:path";
+import { LatticeError } from "@lattice/model";
 import { folderDevice } from "@lattice/runtime";
 import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
 import { strFromU8, unzipSync } from "fflate";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
 import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { until } from "../../../test/harness/until.ts";
-import { defineApp, file, problemOf, table, type Problem } from "../src/index.ts";
+import { defineApp, file, problemOf, richText, table, type Problem } from "../src/index.ts";
 
 const tables = { tasks: table({ title: z.string() }) };
 const own = { drafts: table({ text: z.string() }) };
@@ -103,6 +104,26 @@ it("links a device, asks for the phrase before it removes an older one, and take
   expect(await phone.account.removeDevice(older!, { phrase })).toEqual([]);
   await until(async () => expect((await team.me.ready()).devices).toMatchObject([{ name: "phone" }]));
   await until(async () => expect((await flat.status.ready()).problems).toMatchObject([{ code: "removed" }]));
+});
+
+it("does not sign out while another team has a text that it cannot save", async () => {
+  const { deviceOf, token } = await scene();
+  const app = defineApp({ tables: { notes: table({ body: richText() }) }, account: {} }).on({
+    device: deviceOf("ann"),
+  });
+  const [flat, work] = [
+    await app.create({ name: "flat", token: token() }),
+    await app.create({ name: "work", token: token() }),
+  ];
+  await savePhrase(app);
+  const { notes } = work.tables;
+  const { doc } = await (await notes.get(await notes.insert({})))!.body.open();
+  const refusal = new LatticeError("resource-exhausted", "the disk is full");
+  work.onError(() => undefined);
+  vi.spyOn(work.tablesStore.client, "pushText").mockRejectedValue(refusal);
+  doc.getText("text").insert(0, "x");
+  await expect(flat.signOut()).rejects.toBe(refusal);
+  await work.close();
 });
 
 it("exports the rows and files that only another version knows, under safe names", async () => {

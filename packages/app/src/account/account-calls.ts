@@ -13,7 +13,7 @@ import { pageAddress } from "../devices/page-address.ts";
 import { teamOver, type TeamOptions } from "../open-team.ts";
 import { rowsService } from "../rows-service.ts";
 import { invalid, TableSchema } from "../schema/table-schema.ts";
-import { openParts } from "../team-parts.ts";
+import { saveEdits } from "../team-parts.ts";
 import type { AppSchema, Team } from "../team.ts";
 import type { Account, WithAccount } from "./account.ts";
 import { shareOf, withCalls } from "./device-calls.ts";
@@ -45,7 +45,7 @@ export function accountCalls({ schema: { account }, teamOptions }: AccountPlace)
     );
   const signOut: Account["signOut"] = async (options) => {
     const { device: own, previews } = await teamOptions();
-    await saveEdits(options?.force);
+    await saveEdits(options);
     await own.signOut(options);
     previews?.write();
   };
@@ -121,13 +121,14 @@ export function accountCalls({ schema: { account }, teamOptions }: AccountPlace)
     },
     async export(options = {}) {
       checkOptions("export", options, { force: "boolean?" });
-      await saveEdits(options.force);
+      await saveEdits(options);
       return await (await import("./export-account.ts")).exportAccount(await device(), options);
     },
     signOut,
     async delete(options = {}) {
       checkOptions("delete", options, FORCED);
       const { phrase, force = false, signal } = options;
+      await saveEdits({ force: true });
       return await withCalls(await device(), async (calls) => {
         const problems = await calls.request("deleteAccount", { phrase, force }, { signal, isWrite: true });
         // A team that was never in the account stays on the device.
@@ -137,12 +138,6 @@ export function accountCalls({ schema: { account }, teamOptions }: AccountPlace)
     },
   };
   return self;
-}
-
-/** Unless it is forced, throws if a text cannot be saved. */
-async function saveEdits(force = false): Promise<void> {
-  for (const { texts, writer } of openParts)
-    await Promise.all([writer.flush(), force ? texts.flush() : texts.save()]);
 }
 
 async function openPrivate(tables: AppSchema["tables"], options: TeamOptions): Promise<Team | undefined> {
