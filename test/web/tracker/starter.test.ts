@@ -123,6 +123,15 @@ describeInEngines("the starter", ({ open }) => {
     await until(async () => expect(await tasksOf(ann)).toBe("Back,Buy milk"));
   });
 
+  it("Ben removes a lost device, which is older, with the phrase", async () => {
+    const deviceCount = () => ben.property('[aria-label="Your devices"]', "children.length");
+    await until(async () => expect(await deviceCount()).toBe(3));
+    await ben.click("Remove device");
+    await ben.submit("Recovery phrase", phrase);
+    await until(async () => expect(await deviceCount()).toBe(2));
+    await until(async () => expect(await ben.property("main", "textContent")).not.toContain("is still in"));
+  });
+
   it("Cara deletes her account", async () => {
     const words = await savePhrase(cara);
     await cara.with('[aria-label="Confirm the deletion"]', "found.click()");
