@@ -10,7 +10,9 @@ export const ZERO_STORE_ID = new Uint8Array(STORE_ID_BYTES) as StoreId;
 
 /** Returns the id of the store with this genesis. */
 export function storeIdOf(genesisHash: Hash): StoreId {
-  const id = new Uint8Array(genesisHash.subarray(0, STORE_ID_BYTES));
+  const id = new Uint8Array(STORE_ID_BYTES);
+  // `subarray` would move the hash out of the heap, which takes far longer.
+  for (let at = 0; at < STORE_ID_BYTES; at++) id[at] = genesisHash[at]!;
   id[6] = (id[6]! & 0x0f) | 0x80;
   id[8] = (id[8]! & 0x3f) | 0x80;
   return id as StoreId;
