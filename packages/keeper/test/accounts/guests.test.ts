@@ -62,6 +62,38 @@ it("drops a guest 30 days after its last membership, and no other", async () => 
   }
 });
 
+/** Ben has a team of his own on another keeper, and was removed from the only team that he had on the first. */
+async function removedFromOneKeeper(mesh: Mesh) {
+  const { keeper, laptop } = await founder(mesh);
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  await savePhrase(ben);
+  mesh.keeper("other").start();
+  await ben.client.node.createTeam({ name: "diary", keeper: mesh.keeper("other").token() });
+  await laptop.client.store.revoke({ store: "flat", member: "ben" });
+  await mesh.pass(5_000);
+  return { keeper, ben };
+}
+
+it("does not call an account saved that only a keeper without its teams has confirmed", async () => {
+  await using mesh = new Mesh();
+  const { ben } = await removedFromOneKeeper(mesh);
+  expect((await accountOf(ben)).saved).toBe(true);
+  await mesh.keeper("other").stop();
+  await put(await createChild(ben.node, ben.node.open("my-account"), "private"), "k", "v");
+  await mesh.pass(5_000);
+  expect((await accountOf(ben)).saved).toBe(false);
+});
+
+it("lets go of a keeper that has dropped the account", async () => {
+  await using mesh = new Mesh();
+  const { keeper, ben } = await removedFromOneKeeper(mesh);
+  await keeper.sweep();
+  mesh.skip(31 * DAY_MS);
+  await keeper.sweep();
+  await mesh.pass(180_000);
+  expect(ben.node.keepersOf(ben.node.open("my-account"))).toEqual([mesh.keeper("other").self]);
+});
+
 it("keeps a guest with a team of another customer when its first customer is deleted", async () => {
   await using mesh = new Mesh();
   const { keeper, laptop, phrase } = await founder(mesh);

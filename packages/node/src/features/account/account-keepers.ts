@@ -104,7 +104,9 @@ export class AccountKeepers {
     const all = ports.membership.keepersOf(root);
     // Another device may still be in a team that this one is out of, and would add its keeper again.
     const isOut = (copy: Store | undefined): boolean => copy !== undefined && !this.#own.isActive(copy);
-    const unwanted = all.filter((keeper) => !this.isWanted(keeper) && !this.#isListed(keeper, isOut));
+    const isRetained = (keeper: PubKey): boolean =>
+      this.#isListed(keeper, isOut) && !ports.receipts.isAbsent(root, keeper);
+    const unwanted = all.filter((keeper) => !this.isWanted(keeper) && !isRetained(keeper));
     if (
       unwanted.length === 0 ||
       (unwanted.length === all.length && (all.length < KEEPERS_MAX || this.#hosts().length === 0))

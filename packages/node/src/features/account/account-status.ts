@@ -77,11 +77,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
 /** A keeper that has none of its teams deletes it after 30 days. */
 export async function isAccountKept({ own, keepers }: AccountParts): Promise<boolean> {
   const { root } = own;
-  if (root === undefined) return false;
-  return (
-    own.ports.membership.keepersOf(root).some((each) => keepers.isWanted(each)) &&
-    (await isOnKeeper(own, root))
-  );
+  return root !== undefined && (await isOnKeeper(own, root, (each) => keepers.isWanted(each)));
 }
 
 function warningsOfTeam(own: OwnAccount, root: Store): Reason[] {
@@ -129,10 +125,14 @@ function disputesIn({ ports }: OwnAccount, root: Store): Reason[] {
     .filter((each) => adviceIn(each).some(({ kind }) => kind === "prune"));
 }
 
-async function isOnKeeper({ ports }: OwnAccount, root: Store): Promise<boolean> {
-  if (ports.membership.keepersOf(root).length === 0) return false;
+async function isOnKeeper(
+  { ports }: OwnAccount,
+  root: Store,
+  counts = (_keeper: PubKey): boolean => true,
+): Promise<boolean> {
+  if (!ports.membership.keepersOf(root).some(counts)) return false;
   const keepers = async (): Promise<Standing[]> =>
-    (await ports.custody.report(root)).standings.filter(({ isKeeper }) => isKeeper);
+    (await ports.custody.report(root)).standings.filter(({ key, isKeeper }) => isKeeper && counts(key));
   const isComplete = ({ verdict }: Standing): boolean => verdict === "complete";
   await ports.repairs.whenAllSwitched();
   const known = await keepers();
