@@ -31,9 +31,11 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   output.show("RemoveFromAccountReply", reply, () => [
     `account: ${reply.devices.map(oneLine).join(", ")} ${isDone ? "removed" : "would be removed"}`,
     ...reply.teams.flatMap(({ team, removal }) =>
-      roleChangeLines(removal!, { sinceMs, keepAdmitted: false, isDone, paint: output.paint }).map(
-        (line, at) => (at === 0 ? `${oneLine(team)}: ${line}` : `  ${line}`),
-      ),
+      // The first line has the devices.
+      roleChangeLines(
+        { ...removal!, devices: [] },
+        { sinceMs, keepAdmitted: false, isDone, paint: output.paint },
+      ).map((line, at) => (at === 0 ? `${oneLine(team)}: ${line}` : `  ${line}`)),
     ),
   ]);
   const ofTeams = reply.teams.flatMap(({ team, removal }) =>

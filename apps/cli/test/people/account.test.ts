@@ -72,6 +72,20 @@ it("takes the commands in another order, and confirms what cannot be undone", as
   expect(await phone.answer("store", "list")).toBe("");
 });
 
+it("removes a stolen device, and says what that does in each team", async () => {
+  const [laptop, phone] = [await started("laptop"), await started("phone")];
+  await laptop.answer("team", "create", "flat", "--keeper", await newToken());
+  const file = join(temporaryDirectory(), "phrase");
+  const link = await laptop.answer("account", "link", "--save-phrase", file, "--no-wait");
+  await phone.answer("account", "join", link, "--yes");
+  await phone.answer("put", "rent", "1", "--wait", "keeper");
+  const { out, err } = await laptop.run(["account", "remove-device", "phone", "--since", "2h", "--yes"]);
+  expect(out).toMatch(
+    /^account: phone removed\nflat: phone: owner -> not a member\n +since [^]* team-data: 1 cut\n +any others are cut\n$/,
+  );
+  expect(err).toBe("");
+});
+
 it("tells a user of the released commands that a recovery needs a link, until the account is saved", async () => {
   const [ann, token, file] = [await started("ann"), await newToken(), join(temporaryDirectory(), "phrase")];
   await ann.answer("person", "create", "--save-phrase", file);

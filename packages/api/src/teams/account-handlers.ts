@@ -96,9 +96,9 @@ export function accountHandlers(node: Node, hostName = ""): AccountHandlers {
       const { devices, teams, failures, warnings } = await account.removeDevice({ ...wanted, signal });
       return {
         devices: [...devices],
-        teams: teams.map(({ team, root: store, device: member, outcome }) => ({
+        teams: teams.map(({ team, root: store, device: member, name, outcome }) => ({
           team,
-          removal: toRoleReply(node, { store, member, outcome }, { isOfDevice: true }),
+          removal: { ...toRoleReply(node, { store, member, outcome }), name },
         })),
         failures: failures.map(failureText),
         needsPhrase: failures.some(({ error }) => codeIn(reasonOf(error))?.code === "phrase-needed"),

@@ -1,6 +1,7 @@
-import { toHex } from "@lattice/model";
+import { adviceIn, toHex } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
+import type { Device } from "../../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { moment } from "../scene.ts";
 import {
@@ -16,6 +17,12 @@ import {
   teamsOf,
   write,
 } from "./account-scene.ts";
+
+async function admitToAccount(mesh: Mesh, thief: Device, { self: member }: Device) {
+  const admit = { member, role: Role.READER, secretHash: new Uint8Array(0), name: "" };
+  await thief.node.open("my-account").submitSystem({ oneofKind: "admit", admit });
+  await mesh.pass(5_000);
+}
 
 it("removes a stolen device and what it has linked from all teams, and cuts its writes", async () => {
   await using mesh = new Mesh();
@@ -166,11 +173,70 @@ it("leaves a teammate alone whom a thief has written into the account", async ()
   const { laptop } = await founder(mesh);
   const [phone, ben] = [await linked(mesh, laptop, "phone"), await invited(mesh, laptop, "flat", "ben")];
   const sinceMs = await moment(mesh);
-  const admit = { member: ben.self, role: Role.READER, secretHash: new Uint8Array(0), name: "" };
-  await phone.node.open("my-account").submitSystem({ oneofKind: "admit", admit });
-  await mesh.pass(5_000);
+  await admitToAccount(mesh, phone, ben);
   await laptop.client.node.removeFromAccount({ device: "phone", sinceMs, force: true });
   expect(devicesIn(laptop, "flat")).toEqual(["ben", "laptop"]);
+});
+
+it("takes a stranger out of the account, but not out of its teams", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const [phone, ben] = [await linked(mesh, laptop, "phone"), await invited(mesh, laptop, "flat", "ben")];
+  await admitToAccount(mesh, phone, ben);
+  expect(findingsOf(laptop)).toContain("is not a device of its person");
+  await laptop.client.node.removeFromAccount({ device: toHex(ben.self), force: true });
+  expect([devicesIn(laptop, "flat"), findingsOf(laptop)]).toEqual([["ben", "laptop", "phone"], ""]);
+});
+
+it("leaves alone what a teammate has linked from a device that a thief writes into the account", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const [phone, ben] = [await linked(mesh, laptop, "phone"), await invited(mesh, laptop, "flat", "ben")];
+  await savePhrase(ben);
+  const old = await linked(mesh, ben, "old");
+  const fresh = await linked(mesh, old, "new");
+  const sinceMs = await moment(mesh);
+  await write(old, "flat", "of", "honest");
+  await (await old.node.account()).signOut(new AbortController().signal);
+  await admitToAccount(mesh, phone, old);
+  await laptop.client.node.removeFromAccount({ device: "phone", sinceMs, force: true });
+  expect([devicesIn(laptop, "flat"), await read(laptop, "flat", "of")]).toEqual([
+    ["ben", "laptop", "new"],
+    "honest",
+  ]);
+  await write(fresh, "flat", "alive");
+});
+
+it("names a removed device by its key if a present one has its name", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const phone = await linked(mesh, laptop, "phone");
+  await createTeam(mesh, phone, "club");
+  await mesh.until(async () => expect(await read(laptop, "club", "of")).toBe("club"));
+  await laptop.client.node.removeFromAccount({ device: "phone", force: true });
+  const adviceOf = () =>
+    laptop.node
+      .warnings()
+      .flatMap(adviceIn)
+      .find(({ kind }) => kind === "remove-from-account");
+  expect(JSON.stringify(adviceOf())).toContain('"phone"');
+  await phone.stop();
+  await laptop.client.node.setName({ name: "phone" });
+  await mesh.pass(5_000);
+  expect(JSON.stringify(adviceOf())).toContain(`"${toHex(phone.self).slice(0, 8)}"`);
+});
+
+it("leaves a shared team at the deletion, although one of its two keepers is gone", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  mesh.keeper("other").start();
+  await laptop.client.store.addKeeper({ store: "flat", token: mesh.keeper("other").token() });
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  const phrase = await savePhrase(ben);
+  await mesh.keeper("other").stop();
+  expect(await ben.client.node.deleteAccount({ phrase, force: true })).toEqual({ warnings: [] });
+  await mesh.pass(5_000);
+  expect(devicesIn(laptop, "flat")).toEqual(["laptop"]);
 });
 
 it("does not call an account saved whose keeper has none of its teams", async () => {

@@ -10,8 +10,8 @@ export interface ProblemData {
   "account-without-team": Nothing;
   "account-has-stranger": { name: string };
   "device-removed": Nothing;
-  "device-still-in-account": { device: string; team: string };
-  "device-still-in-team": { device: string; team: string };
+  "device-still-in-account": { device: string; key: string; team: string };
+  "device-still-in-team": { device: string; key: string; team: string };
   "link-for-account": Nothing;
   "phrase-invalid": Nothing;
   "phrase-needed": Nothing;

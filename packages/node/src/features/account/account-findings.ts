@@ -60,14 +60,15 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
   if (account === undefined || own.ending !== undefined || !own.isActive(root)) return [];
   const team = root.system.name();
   const nameOf = (key: PubKey): string => own.nameOf(key);
-  const remove = (text: string, key: PubKey): Reason => advice("remove-from-account", text, nameOf(key));
+  const remove = (text: string, key: PubKey): Reason =>
+    advice("remove-from-account", text, wordFor(own, key));
   const kept = root.system
     .devicesOf(root.author)
     .filter((key) => wasRemoved(account, key))
     .map((key) =>
       coded(
         "device-still-in-team",
-        { device: nameOf(key), team },
+        { device: nameOf(key), key: toHex(key), team },
         reason`${nameOf(key)} was removed from the account, but is still in this team: unless a thief has done that, ${remove("remove it again", key)}`,
       ),
     );
@@ -77,7 +78,7 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
     .map((key) =>
       coded(
         "device-still-in-account",
-        { device: nameOf(key), team },
+        { device: nameOf(key), key: toHex(key), team },
         reason`${nameOf(key)} was removed from this team, but gets all future teams of the account: if it is stolen, ${remove("remove it from the account", key)}`,
       ),
     );
@@ -107,10 +108,22 @@ export function missingTeams(own: OwnAccount): ListedTeam[] {
 }
 
 /** The members of an account that belong to another person. */
-export function strangersIn({ system, history }: Store): PubKey[] {
-  return system
-    .memberKeys()
-    .filter((key) => !equalBytes(system.personOf(key), history.genesis.intention.author));
+export function strangersIn(account: Store): PubKey[] {
+  return account.system.memberKeys().filter((key) => isStranger(account, key));
+}
+
+export function isStranger({ system, history }: Store, key: PubKey): boolean {
+  return !equalBytes(system.personOf(key), history.genesis.intention.author);
+}
+
+/** A name that another device shares would select that one. */
+function wordFor(own: OwnAccount, key: PubKey): string {
+  const name = own.nameOf(key);
+  const namesakes = own
+    .open()
+    .system.allKeys()
+    .filter((each) => own.nameOf(each) === name);
+  return namesakes.length > 1 ? toHex(key).slice(0, 8) : name;
 }
 
 /** A device that has signed out was not. */

@@ -15,7 +15,7 @@ import { revocationsIn } from "../members/revocations.ts";
 import { RoleChanges } from "../members/role-changes.ts";
 import type { RoleOutcome } from "../members/role-steps.ts";
 import { isCovered } from "../people/phrases.ts";
-import { missingTeams, strangersIn, wasRemoved, type AccountParts } from "./account-findings.ts";
+import { isStranger, missingTeams, strangersIn, wasRemoved, type AccountParts } from "./account-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import type { TeamFailure } from "./team-entry.ts";
 
@@ -45,6 +45,8 @@ interface TeamRemoval {
   readonly team: string;
   readonly root: Store;
   readonly device: PubKey;
+  /** That of the device. */
+  readonly name: string;
   readonly outcome: RoleOutcome;
 }
 
@@ -64,6 +66,7 @@ export async function removeDevice({ own, entry }: AccountParts, given: RemovalR
   await own.encryption.keepers.tell(account);
   // A cut can take a name away.
   const names = new Map(own.devices.map((key) => [bytesKey(key), own.nameOf(key)]));
+  const nameOf = (key: PubKey): string => names.get(bytesKey(key)) ?? own.nameOf(key);
   const earlier = earlierSince(account, device);
   const request = { ...given, sinceMs: given.sinceMs ?? earlier };
   const isDone = isOut(account, device) && (request.sinceMs ?? Infinity) >= (earlier ?? Infinity);
@@ -77,7 +80,7 @@ export async function removeDevice({ own, entry }: AccountParts, given: RemovalR
   const removals = roots.map(async (root) => {
     const team = root.system.name();
     try {
-      teams.push(...(await removeFromTeam(own, root, devices, { ...request, kept })));
+      teams.push(...(await removeFromTeam(own, root, devices, { ...request, kept, nameOf })));
     } catch (error) {
       signal.throwIfAborted();
       failures.push({ team, error: LatticeError.from(error) });
@@ -92,7 +95,7 @@ export async function removeDevice({ own, entry }: AccountParts, given: RemovalR
       ? []
       : await untoldAmong(own, [...new Set([account, ...own.teams(), ...teams.map(({ root }) => root)])]);
   return {
-    devices: devices.map((key) => names.get(bytesKey(key)) ?? own.nameOf(key)),
+    devices: devices.map(nameOf),
     teams: teams.sort((a, b) => (a.team < b.team ? -1 : 1)),
     failures,
     warnings: [...(outcome?.warnings ?? []), ...untold],
@@ -103,7 +106,7 @@ async function removeFromTeam(
   own: OwnAccount,
   root: Store,
   devices: readonly PubKey[],
-  step: Step,
+  step: Step & { readonly nameOf: (device: PubKey) => string },
 ): Promise<TeamRemoval[]> {
   const { system, author } = root;
   const { people, departures } = own.ports;
@@ -130,16 +133,16 @@ async function removeFromTeam(
     const isCutEnough = (step.sinceMs ?? Infinity) >= (earlierSince(root, device) ?? Infinity);
     const isPlanned = done.some(({ outcome }) => outcome.devices.some((key) => equalBytes(key, device)));
     const isDone = isOut(root, device) && (isCutEnough || !system.standingOf(device)?.terms.length);
-    // A thief can write into the account that it has added the device of another person.
+    // A thief can write the key of another person into the account, but cannot make it a device of this one.
     const isOfOther =
-      device !== devices[0] &&
-      system.isMember(device) &&
-      !equalBytes(system.personOf(device), system.personOf(author));
+      !equalBytes(system.personOf(device), system.personOf(author)) &&
+      (device !== devices[0] || isStranger(own.open(), device));
     if (!isDone && !isPlanned && !isOfOther)
       done.push({
         team: system.name(),
         root,
         device,
+        name: step.nameOf(device),
         outcome: await removeFrom(own, root, { ...step, device }),
       });
   }

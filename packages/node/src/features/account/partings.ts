@@ -203,7 +203,10 @@ function assertNotOnlyOwner(root: Store): void {
   throw new LatticeError("failed-precondition", coded("only-owner", { team }, text));
 }
 
-/** Resolves with false only if it is forced. A root without keepers and other members has no news. */
+/**
+ * Resolves with false only if it is forced. A root without keepers and other members has no news. One that would be
+ * destroyed needs all its keepers, because any of them may know of a newcomer.
+ */
 async function assertCurrent(
   own: OwnAccount,
   root: Store,
@@ -211,7 +214,8 @@ async function assertCurrent(
 ): Promise<boolean> {
   const isCurrent =
     own.ports.membership.peersOf(root).length === 0 ||
-    ((await own.ports.custody.catchUp(root, signal)) && (await own.encryption.keepers.tell(root)));
+    ((await own.ports.custody.catchUp(root, signal)) &&
+      (isShared(root) || (await own.encryption.keepers.tell(root))));
   if (!isCurrent && force !== true) throw unreachable(root.system.name());
   return isCurrent;
 }

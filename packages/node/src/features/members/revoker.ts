@@ -148,6 +148,8 @@ export class Revoker {
       outdated: upgrades
         .plan(root)
         .members.map(({ peer }) => ({ peer, readiness: upgrades.levelOf(peer, fence) }))
+        // Older software cannot join a store that has tickets.
+        .filter(({ readiness }) => readiness !== "unknown" || !root.system.hasTickets())
         .filter(({ peer, readiness }) => readiness !== "ready" && stays(peer)),
       warnings: [
         ...(request.isDryRun === true ? cutErasures(root, plan, this.#options) : []),
