@@ -44,7 +44,7 @@ export async function listTeams({ client, output, signal }: Context): Promise<vo
 
 export async function leaveTeam(context: Context, args: CommandArguments): Promise<void> {
   const [{ node }, { signal }] = [await context.client(), context];
-  const request = { team: teamIn(context, args), force: args.has("force") };
+  const request = { team: args.text("team"), force: args.has("force") };
   assertConfirmed(args, "all your devices leave the team, and only a new invite brings you back");
   const reply = await withPhrase(context, args, (given) =>
     node.leaveTeam({ ...request, ...given }, { signal }),
@@ -59,7 +59,7 @@ export async function destroyTeam(context: Context, args: CommandArguments): Pro
   const reply = await (
     await client()
   ).node
-    .destroyTeam({ team: teamIn(context, args) }, { signal })
+    .destroyTeam({ team: args.text("team") }, { signal })
     .catch(explainOldNode);
   output.show("PartingReply", reply, () => []);
   for (const text of reply.warnings) output.warn(text);
@@ -68,10 +68,6 @@ export async function destroyTeam(context: Context, args: CommandArguments): Pro
 
 export function assertConfirmed(args: CommandArguments, effect: string): void {
   if (!args.has("yes")) throw new LatticeError("failed-precondition", `${effect}: add --yes to continue`);
-}
-
-function teamIn({ storeQuery, session }: Context, args: CommandArguments): string {
-  return args.maybeText("team") ?? storeQuery ?? session.options.store ?? "";
 }
 
 async function warnOfAccount({ client, output, signal }: Context): Promise<void> {

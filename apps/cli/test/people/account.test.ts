@@ -41,6 +41,9 @@ it("knows a team and its data by one name, and an id means one store", async () 
   expect(await ann.answer("peer", "invite", "--team", "flat")).toMatch(/^lattice2/);
   await ann.answer("--team", "flat", "store", "erase", "rent", "--yes");
   expect(await ann.answer("team", "list")).toMatch(/flat .* owner +not all on a keeper\nshop /);
+  expect((await ann.run(["--team", "flat", "team", "destroy", "--yes"])).err).toContain("TEAM");
+  await ann.answer("--team", "flat", "team", "destroy", "shop", "--yes");
+  expect(await ann.answer("team", "list")).toMatch(/COPY\nflat [^\n]*$/);
 });
 
 it("takes the commands in another order, and confirms what cannot be undone", async () => {

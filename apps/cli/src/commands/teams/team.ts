@@ -5,7 +5,7 @@ import { WINDOW_FLAG } from "../pruning.ts";
 
 const load = () => import("../../teams/team-steps.ts");
 
-const TEAM: readonly Positional[] = [{ name: "team", optional: true, completes: "store" }];
+const TEAM: readonly Positional[] = [{ name: "team", completes: "store" }];
 const YES = { name: "yes", help: "confirm it; this cannot be undone" };
 
 export const teamCommands: readonly Command[] = [
