@@ -29,20 +29,25 @@ interface PhraseDialogProps {
 export function PhraseDialog({ isKnown, onClose }: PhraseDialogProps): ReactNode {
   const { person } = useNodeStatus().data ?? {};
   const hasAccount = (useAccount().data?.state ?? "none") !== "none";
+  const [isUnsaved] = useState(hasAccount && !isKnown);
   const [isReplacing] = useState(person?.hasPhrase === true && !hasAccount && !isKnown);
   const [name, setName] = useState(person?.name ?? "");
   const [step, setStep] = useState<Step>({ kind: isKnown ? "enter" : "explain" });
   const draw = async (): Promise<void> => {
-    const { phrase } = await lattice.node[isReplacing ? "newPhrase" : "showPhrase"]({});
+    const { phrase } = await lattice.node[isUnsaved ? "showPhrase" : "newPhrase"]({});
     setStep({ kind: "show", words: phrase.split(" ") });
   };
   const save = async (phrase: string): Promise<void> => {
     if (name.trim() !== "") await lattice.node.renamePerson({ name: name.trim() });
     if (isReplacing) await lattice.node.createPerson({ phrase, force: true });
-    else await lattice.node.saveAccount({ phrase }).then(() => lattice.node.confirmPhrase({ phrase }));
+    const confirmed = hasAccount ? await lattice.node.confirmPhrase({ phrase }) : undefined;
+    // Saving adds all stores of the node, also those that were made for this device only.
+    const account = isReplacing || isUnsaved ? confirmed : await lattice.node.saveAccount({ phrase });
     await Promise.all([reloadPerson(), reloadStores()]);
+    const stores = isReplacing ? "the stores that you create or join from now on" : "your stores";
+    const [warning] = account?.warnings ?? [];
     toast({
-      text: `Your recovery phrase protects ${isReplacing ? "the stores that you create or join from now on" : "your stores"}.`,
+      text: warning ? `Your recovery phrase is set. ${warning}` : `Your recovery phrase protects ${stores}.`,
     });
     onClose();
   };
