@@ -11,17 +11,30 @@ export async function forgetAll(host: Host, force: boolean, signal: AbortSignal)
   if (!force && roots.some(({ store }) => store && node.departures.stateOf(store)?.kind === "leaving"))
     throw new LatticeError(
       "failed-precondition",
-      `no member knows yet that ${words.self} leaves: wait until its membership is "left", or pass { force: true }`,
+      coded(
+        "leaving",
+        {},
+        `no member knows yet that ${words.self} leaves: wait until its membership is "left", or pass { force: true }`,
+      ),
     );
   if (!force && roots.some((root) => isOnlyReader(node, root)))
     throw new LatticeError(
       "failed-precondition",
-      `only ${words.self} has the keys of its team, so no keeper could bring it back: add a device, or pass { force: true }`,
+      coded(
+        "only-here",
+        {},
+        `only ${words.self} has the keys of its team, so no keeper could bring it back: add a device, or pass { force: true }`,
+      ),
     );
-  if (!force && roots.some((root) => isOnlyOwner(node, root)))
+  const owned = roots.find((root) => isOnlyOwner(node, root));
+  if (!force && owned !== undefined)
     throw new LatticeError(
       "failed-precondition",
-      `${words.self} is the only owner of its team, and nobody could replace it: add a device, hand the team over, or pass { force: true }`,
+      coded(
+        "only-owner",
+        { team: owned.store!.system.name() },
+        `${words.self} is the only owner of its team, and nobody could replace it: add a device, hand the team over, or pass { force: true }`,
+      ),
     );
   // The account goes last, because it lists the teams that are left.
   for (const root of roots.filter((each) => !node.isOfAccount(each))) {

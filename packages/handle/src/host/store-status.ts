@@ -1,6 +1,6 @@
 /** Tells a device how its copy of a store relates to those of the other members. */
 import type { Store } from "@lattice/kernel";
-import { codeIn, counted, reason, say, type Reason } from "@lattice/model";
+import { coded, codeIn, counted, reason, say, type Reason } from "@lattice/model";
 import type { CustodyReport, NodeCore, PartReport } from "@lattice/node";
 import { STATUS_BUSY_MS } from "../limits.ts";
 import { problemIn } from "../problem-of.ts";
@@ -18,7 +18,7 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
   const isOwn = (said: Reason): boolean => own.some((each) => say(each) === say(said));
   const all = [
     ...own,
-    ...whyOffline(node, store),
+    ...whyOffline(node, store).map((text) => coded("cannot-sync", {}, text)),
     ...parts.flatMap((part) =>
       problemsOf(host, part)
         .filter((said) => !isOwn(said))
@@ -57,7 +57,11 @@ function problemsOf({ node, words }: Host, { store, filesProblem, lostFileCount 
     filesProblem && `its files cannot be counted: ${say(filesProblem)}`,
     lostFileCount === 0
       ? ""
-      : `${counted(lostFileCount, "file is", "files are")} damaged or missing ${words.here}`,
+      : coded(
+          "files-damaged",
+          { count: lostFileCount },
+          `${counted(lostFileCount, "file is", "files are")} damaged or missing ${words.here}`,
+        ),
   ].filter((text) => text !== "");
 }
 

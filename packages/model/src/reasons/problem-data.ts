@@ -4,7 +4,9 @@ type Nothing = Record<never, never>;
 export interface ProblemData {
   // Accounts.
   "account-deleted": Nothing;
+  "account-ended": Nothing;
   "account-exists": Nothing;
+  "account-not-deleted": Nothing;
   "account-not-found": Nothing;
   "account-not-kept": Nothing;
   "account-without-team": Nothing;
@@ -13,17 +15,25 @@ export interface ProblemData {
   "device-still-in-account": { device: string; key: string; team: string };
   "device-still-in-team": { device: string; key: string; team: string };
   "link-for-account": Nothing;
+  "phrase-added-late": { teams: string };
   "phrase-invalid": Nothing;
   "phrase-needed": Nothing;
   "phrase-unsaved": Nothing;
   "phrase-wrong": Nothing;
   "team-doubtful": { team: string };
+  "team-ended": { team: string };
   "team-missing": { team: string };
   "team-not-in-account": { team: string };
   "team-not-kept": { team: string };
+  "team-not-left": { team: string };
   // Teams.
   "only-owner": { team: string };
   "only-here": Nothing;
+  "only-there": { member: string };
+  "admission-cut": { member: string };
+  "member-doubtful": { member: string };
+  "writes-cut": { count: number };
+  "writes-missed": { member: string; count: number };
   "members-offline": { team: string };
   leaving: Nothing;
   removed: Nothing;
@@ -31,9 +41,14 @@ export interface ProblemData {
   // Keepers.
   "keeper-unreachable": Nothing;
   "keeper-out-of-service": { keeper: string };
+  "keeper-outdated": { keeper: string };
   "quota-full": { keeper: string; usedBytes: number; quotaBytes: number };
   // This device.
   "clock-wrong": { aheadMs: number };
+  "writes-delayed": { waitMs: number };
+  "cannot-sync": Nothing;
+  "keys-missing": Nothing;
+  "files-damaged": { count: number };
   "disk-full": Nothing;
   "update-needed": Nothing;
 }

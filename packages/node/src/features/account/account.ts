@@ -203,7 +203,7 @@ export class Account {
     if (keeper !== undefined) await this.#parts.keepers.add(keeper);
     await this.settle(...own.teams());
     const warning = `in ${late.join(", ")}, the phrase can remove only the devices that you add from now on`;
-    return late.length > 0 ? [warning] : [];
+    return late.length > 0 ? [coded("phrase-added-late", { teams: late.join(", ") }, warning)] : [];
   }
 
   /** Another device of the person may have made the account already. If no keeper says so, two copies are founded and merge later. */

@@ -74,7 +74,13 @@ export class ClockWarnings implements NodeFeature {
         ? reason`; ${advice("copy-with-right-time", "copying it makes")} a new store with the right time`
         : "";
     const wait = `others see what is written here in ${durationText(waitMs)}`;
-    return [reason`${wait}, since an earlier write is dated ${ahead} ahead${remedy}`];
+    return [
+      coded(
+        "writes-delayed",
+        { waitMs },
+        reason`${wait}, since an earlier write is dated ${ahead} ahead${remedy}`,
+      ),
+    ];
   }
 
   #text(store: Store, difference: ClockDifference): Reason {

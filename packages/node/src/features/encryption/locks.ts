@@ -2,7 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import { blockReason, cipherOf, lockedWrites, unlock, type BlockOf } from "@lattice/kernel/internal";
 import type { RootCipher } from "@lattice/keyring";
-import { bytesKey, equalBytes, steadyNow, type Clock, type PubKey, type Reason } from "@lattice/model";
+import { bytesKey, coded, equalBytes, steadyNow, type Clock, type PubKey, type Reason } from "@lattice/model";
 import type { Logged } from "../../error-log.ts";
 import type { NodeFeature } from "../../feature.ts";
 import { UNLOCK_PAUSE_MS_MAX, UNLOCK_PAUSE_MS_MIN } from "../../limits.ts";
@@ -80,7 +80,7 @@ export class Locks implements NodeFeature {
 
   warnings({ gate }: Store): Reason[] {
     const block = gate.find("locked");
-    return block === undefined ? [] : [blockReason(block)];
+    return block === undefined ? [] : [coded("keys-missing", {}, blockReason(block))];
   }
 
   findings(store: Store): Reason[] {

@@ -1,6 +1,7 @@
 /** The members' side of joining: makes invites and links, and answers newcomers (weaver.md §7). Service. */
 import {
   bytesKey,
+  coded,
   compareBytes,
   equalBytes,
   idTimestamp,
@@ -54,9 +55,11 @@ export class Admissions implements NodeFeature {
       const names = [invite.usedBy as PubKey, member].map((key) =>
         this.#options.membership.labelOf(store, key),
       );
-      if ((invite.uses ?? 1) > 1)
-        return `${names[1]!} has joined with an invite that was used up; check that it belongs here`;
-      return `${names.join(" and ")} have joined with the same invite; check that both belong here`;
+      const text =
+        (invite.uses ?? 1) > 1
+          ? `${names[1]!} has joined with an invite that was used up; check that it belongs here`
+          : `${names.join(" and ")} have joined with the same invite; check that both belong here`;
+      return coded("member-doubtful", { member: names[1]! }, text);
     });
   }
 

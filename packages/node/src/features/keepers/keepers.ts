@@ -8,6 +8,7 @@ import type { Store } from "@lattice/kernel";
 import { assertAdmin, cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
+  coded,
   equalBytes,
   LatticeError,
   reason,
@@ -207,9 +208,12 @@ export class Keepers implements NodeFeature {
     const list = this.#kept.get(store)?.list;
     const lost = (list?.present() ?? [])
       .filter(({ identity }) => receipts.isAbsent(store, identity))
-      .map(
-        ({ identity }) =>
+      .map(({ identity }) =>
+        coded(
+          "team-not-kept",
+          { team: store.system.name() },
           reason`${membership.labelOf(store, identity)} does not have the store, or does not know this node: ${RESTORED_KEEPER_ADVICE}`,
+        ),
       );
     const isAdmin = store.roster.can(store.author, "admin");
     const cut = ((isAdmin && list?.cut()) || [])
@@ -221,9 +225,12 @@ export class Keepers implements NodeFeature {
     const level = store.parent === undefined ? store.system.levelNow() : 0;
     const outdated = (list?.present() ?? [])
       .filter(({ identity }) => upgrades.levelOf(identity, level) === "waiting")
-      .map(
-        ({ identity }) =>
+      .map(({ identity }) =>
+        coded(
+          "keeper-outdated",
+          { keeper: membership.labelOf(store, identity) },
           `${membership.labelOf(store, identity)} runs an older Lattice, and lets no newcomer in or sync: its operator must update it`,
+        ),
       );
     return [...lost, ...cut, ...outdated, ...this.#leftBehind(store), ...this.quotas.warnings(store)];
   }

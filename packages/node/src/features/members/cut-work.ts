@@ -2,6 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import {
   advice,
+  coded,
   counted,
   equalBytes,
   reason,
@@ -75,8 +76,16 @@ export class CutWork implements NodeFeature {
       if (kind !== "cut" || system.standingOf(key)!.revocations.length > 0) return [];
       const [name, admin] = [this.#membership.labelOf(store, key), this.#membership.labelOf(store, by)];
       if (system.kindOf(by) === KeyKind.INVITE)
-        return reason`${name} has joined with an invite that was used or closed: ${advice("readmit-or-revoke", "readmit or revoke it")}`;
-      return reason`${admin} admitted ${name} after its own role was revoked: ${advice("readmit-or-revoke", "readmit or revoke it")}`;
+        return coded(
+          "admission-cut",
+          { member: name },
+          reason`${name} has joined with an invite that was used or closed: ${advice("readmit-or-revoke", "readmit or revoke it")}`,
+        );
+      return coded(
+        "admission-cut",
+        { member: name },
+        reason`${admin} admitted ${name} after its own role was revoked: ${advice("readmit-or-revoke", "readmit or revoke it")}`,
+      );
     });
   }
 
@@ -88,7 +97,12 @@ export class CutWork implements NodeFeature {
       const isOwnPerson = equalBytes(members.personOf(member), members.personOf(store.author));
       if (equalBytes(member, store.author) || !(isAdmin || isOwnPerson)) return [];
       const keep = advice("keep-writes", "keep the writes of this member", toHex(member).slice(0, 8));
-      return reason`a revocation has cut ${counted(count, "earlier write")} of ${this.#membership.labelOf(store, member)} that its author had not seen, although a member or keeper had confirmed ${count === 1 ? "it" : "them"}: unless you distrust the dates, an admin should ${keep} within seven days`;
+      const name = this.#membership.labelOf(store, member);
+      return coded(
+        "writes-missed",
+        { member: name, count },
+        reason`a revocation has cut ${counted(count, "earlier write")} of ${name} that its author had not seen, although a member or keeper had confirmed ${count === 1 ? "it" : "them"}: unless you distrust the dates, an admin should ${keep} within seven days`,
+      );
     });
   }
 
@@ -97,7 +111,11 @@ export class CutWork implements NodeFeature {
     return missedRemovals(root).flatMap(({ id, member }) => {
       if (this.#clock.now() - root.history.local.get(id)!.wallMs >= CUT_WARNING_MS) return [];
       const name = this.#membership.labelOf(root, member);
-      return reason`a revocation has cut an earlier one of ${name}, which has its role again: if you do not trust it, ${advice("revoke", "remove it", name)}`;
+      return coded(
+        "member-doubtful",
+        { member: name },
+        reason`a revocation has cut an earlier one of ${name}, which has its role again: if you do not trust it, ${advice("revoke", "remove it", name)}`,
+      );
     });
   }
 
@@ -113,7 +131,11 @@ export class CutWork implements NodeFeature {
       const remedy = isOfDevice
         ? `${admin} removes it when it hears of that`
         : reason`if you do not trust it, ${advice("revoke", "remove it", name)}`;
-      return reason`a revocation has cut the admission of ${name}, which is a member only because ${admin} has changed its role meanwhile: ${remedy}`;
+      return coded(
+        "member-doubtful",
+        { member: name },
+        reason`a revocation has cut the admission of ${name}, which is a member only because ${admin} has changed its role meanwhile: ${remedy}`,
+      );
     });
   }
 
@@ -125,7 +147,11 @@ export class CutWork implements NodeFeature {
       const { count, lastSeq } = this.#cutOf(store);
       if (count === 0 || (isBrief && store.history.local.ownTip().seq > lastSeq + 1)) return [];
       const path = this.#catalog.pathOf(this.#catalog.entryOf(store)!);
-      return reason`a revocation has cut ${counted(count, "write")} of this node in "${path}": ${advice("show-history", "the history")} lists what no longer counts, so that you can restore it or write it again; files stay for seven days`;
+      return coded(
+        "writes-cut",
+        { count },
+        reason`a revocation has cut ${counted(count, "write")} of this node in "${path}": ${advice("show-history", "the history")} lists what no longer counts, so that you can restore it or write it again; files stay for seven days`,
+      );
     });
   }
 

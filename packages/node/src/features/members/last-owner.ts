@@ -16,7 +16,11 @@ export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void
 
 /** For a node that has become the last owner while it was leaving. */
 export function stayWarning(root: Store): Reason {
-  return reason`this node has not left the store, because it is now the only owner: ${remedy(root, ", then leave again")}`;
+  return coded(
+    "only-owner",
+    { team: root.system.name() },
+    reason`this node has not left the store, because it is now the only owner: ${remedy(root, ", then leave again")}`,
+  );
 }
 
 function remedy({ system, author }: Store, nextStep: string): Reason {

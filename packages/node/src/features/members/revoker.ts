@@ -8,6 +8,7 @@ import { assertEffect, assertOutranks, writeCut, type Store } from "@lattice/ker
 import { cutTipIds } from "@lattice/kernel/internal";
 import {
   advice,
+  coded,
   equalBytes,
   LatticeError,
   reason,
@@ -224,11 +225,19 @@ export class Revoker {
       throw refuse(`the recovery phrase does not outrank ${name}: ask an owner that does`);
     if (phrases.some((key) => equalBytes(key, target)))
       throw refuse(
-        reason`this also changes the role of your recovery key: ${advice("give-phrase", "give the phrase")}`,
+        coded(
+          "phrase-needed",
+          {},
+          reason`this also changes the role of your recovery key: ${advice("give-phrase", "give the phrase")}`,
+        ),
       );
     if (phrases.some((key) => roster.mayRevoke(key, target)))
       throw refuse(
-        reason`this node does not outrank ${name}, but its recovery phrase does: ${advice("give-phrase", "give the phrase")}`,
+        coded(
+          "phrase-needed",
+          {},
+          reason`this node does not outrank ${name}, but its recovery phrase does: ${advice("give-phrase", "give the phrase")}`,
+        ),
       );
     const remedy = equalBytes(target, root.history.genesis.intention.author)
       ? reason`it has created the store, so nobody outranks it; use that device, or ${advice("copy-store", "copy the store")} if it is stolen`

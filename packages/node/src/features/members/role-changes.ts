@@ -3,7 +3,16 @@
  *
  * Raising a role is a grant, and lowering one's own is a step down. Lowering that of another key is a revocation; see `Revoker`.
  */
-import { advice, bytesKey, equalBytes, LatticeError, reason, toHex, type PubKey } from "@lattice/model";
+import {
+  advice,
+  bytesKey,
+  coded,
+  equalBytes,
+  LatticeError,
+  reason,
+  toHex,
+  type PubKey,
+} from "@lattice/model";
 import { writeStepDown, type Store } from "@lattice/kernel";
 import { NONCE_BYTES, Role } from "@lattice/systemstore";
 import type { Features } from "../../feature.ts";
@@ -266,7 +275,11 @@ function assertNoRisk({ risks }: Rescued, names: string): void {
   if (risks.length > 0)
     throw new LatticeError(
       "failed-precondition",
-      reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}`,
+      coded(
+        "only-there",
+        { member: names },
+        reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}`,
+      ),
     );
 }
 
