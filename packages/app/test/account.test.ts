@@ -149,6 +149,23 @@ it("exports the rows and files that only another version knows, under safe names
   expect(strFromU8(files[read(`${folder}/scans.jsonl`)["scan"].path]!)).toBe("%PDF");
 });
 
+it("exports the values that have lost a conflict", async () => {
+  const { on, token } = await scene();
+  const app = on("ann");
+  const team = await app.create({ name: "flat", token: token() });
+  const id = await team.tables.tasks.insert({ title: "Sign" });
+  const stale = (await team.tables.tasks.get(id))!;
+  await team.confirmed();
+  await (await on("ben").join(await team.invite())).tables.tasks.update(id, { title: "Read" });
+  await until(async () => expect((await team.tables.tasks.get(id))!.title).toBe("Read"));
+  await stale.$set({ title: "Tear up" });
+  const files = unzipSync(new Uint8Array(await (await app.account.export()).arrayBuffer()));
+  expect(JSON.parse(strFromU8(files["flat/tasks.jsonl"]!))).toMatchObject({
+    title: "Tear up",
+    $conflicts: { title: ["Read"] },
+  });
+});
+
 it("leaves and destroys teams, and deletes the account, but abandons no shared team", async () => {
   const { on, token } = await scene();
   const [ann, ben] = [on("ann"), on("ben")];

@@ -2,7 +2,7 @@
  * Writes all that an account has into a ZIP file. It asks the stores what they hold, so it does not depend on the app's schema.
  *
  *   account.json                      the person, the devices, and each team with its folder and its members
- *   FOLDER/TABLE.jsonl                one row a line; rich texts are plain text, and a file is its path
+ *   FOLDER/TABLE.jsonl                one row a line; rich texts are plain text, a file is its path, and `$conflicts` has the other values
  *   FOLDER/files/HASH/NAME
  */
 import {
@@ -14,7 +14,7 @@ import {
   type StoreHandle,
   type TeamInfo,
 } from "@lattice/handle";
-import { coded, LatticeError, toHex, utf8 } from "@lattice/model";
+import { coded, LatticeError, reason, reasonOf, toHex, utf8 } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
 import { Zip, ZipDeflate, ZipPassThrough } from "fflate";
 import { rowsService } from "../rows-service.ts";
@@ -82,7 +82,10 @@ class Export {
     if (status!.state === "ended")
       this.#leaveOut(
         "the private tables and the destroyed teams",
-        new LatticeError("failed-precondition", "the account has ended on this device: recover it first"),
+        new LatticeError(
+          "failed-precondition",
+          coded("account-ended", {}, "the account has ended on this device: recover it first"),
+        ),
       );
     if (own !== undefined) {
       await using store = new Handle(this.#share.another(rowsService), own[1], rowsService);
@@ -138,16 +141,28 @@ class Export {
 
   /** Adds the row's new files to `files`. */
   #lineOf(row: rowsV1.Row, folder: string, files: [string, rowsV1.FileField][]): string {
-    const paths = row.files.map((file) => {
+    const fileOf = (file: rowsV1.FileField): object => {
       const wanted = `${folder}/files/${toHex(file.hash).slice(0, 16)}/${safeName(file.name)}`;
       if (!this.#filePaths.has(wanted)) {
         this.#filePaths.set(wanted, this.#freePath(wanted));
         files.push([this.#filePaths.get(wanted)!, file]);
       }
-      return [file.field, { name: file.name, type: file.type, path: this.#filePaths.get(wanted) }] as const;
-    });
-    const own = { id: row.id, $author: toHex(row.author), $created: row.createdMs, $updated: row.updatedMs };
-    return `${JSON.stringify({ ...own, ...(JSON.parse(row.fields || "{}") as object), ...Object.fromEntries(paths) })}\n`;
+      return { name: file.name, type: file.type, path: this.#filePaths.get(wanted) };
+    };
+    const valueOf = ({ file, value }: rowsV1.Version): unknown =>
+      file ? fileOf(file) : JSON.parse(value || "null");
+    const rivals = row.conflicts.map(
+      ({ field, versions }) => [field, versions.slice(1).map(valueOf)] as const,
+    );
+    return `${JSON.stringify({
+      id: row.id,
+      $author: toHex(row.author),
+      $created: row.createdMs,
+      $updated: row.updatedMs,
+      ...(JSON.parse(row.fields || "{}") as object),
+      ...Object.fromEntries(row.files.map((file) => [file.field, fileOf(file)])),
+      ...(rivals.length > 0 && { $conflicts: Object.fromEntries(rivals) }),
+    })}\n`;
   }
 
   async #addFile(
@@ -172,11 +187,11 @@ class Export {
 
   #leaveOut(what: string, cause: unknown): undefined {
     this.#options.signal?.throwIfAborted();
-    const { code, message } = LatticeError.from(cause);
+    const { code } = LatticeError.from(cause);
     if (this.#options.force !== true)
       throw new LatticeError(
         code,
-        `the export would lack ${what} (${message}): try again later, or pass { force: true }`,
+        reason`the export would lack ${what} (${reasonOf(cause)}): try again later, or pass { force: true }`,
         { cause },
       );
     this.#leftOut.push(what);
