@@ -22,6 +22,8 @@ export function wordsFor({ code, data, text }: Problem): string {
       return "Your account is deleted 30 days after you have left your last team.";
     case "team-missing":
       return `${data.team} is not on this device yet. Open the app on your other device, or enter your phrase.`;
+    case "team-ended":
+      return `You are out of ${data.team}, and this device has your last copy of it.`;
     case "team-not-kept":
     case "account-not-kept":
     case "only-here":

@@ -24,20 +24,34 @@ export function AccountBar() {
         {name !== "" && <Name />}
         {isPhraseSaved && <Devices />}
         {(state === "ended" || teams.some((team) => team.state === "missing")) && <Recover />}
-        <ActionForm button="Download my data" action={download} />
-        <ActionForm button="Sign out" action={({ force }) => account.signOut({ force: force === "on" })}>
-          {!isSaved && (
+        {teams
+          .filter((team) => team.state !== "member")
+          .map((team) => (
+            <ActionForm
+              key={team.id}
+              button={`I am no longer in ${team.name}`}
+              canForce
+              action={({ phrase, force }) => account.leave(team, { phrase, force: force === "on" })}
+            />
+          ))}
+        <ActionForm button="Download my data" canForce action={({ force }) => download(force === "on")} />
+        <ActionForm
+          button="Sign out"
+          canForce
+          action={({ force }) => account.signOut({ force: force === "on" })}
+        />
+        {state === "active" && (
+          <ActionForm
+            button="Delete my account"
+            canForce
+            action={({ phrase, force }) => account.delete({ phrase, force: force === "on" })}
+          >
             <label>
-              <input type="checkbox" name="force" /> even if I lose data
+              <input type="checkbox" required aria-label="Confirm the deletion" /> I leave all teams. Those
+              without other members are deleted.
             </label>
-          )}
-        </ActionForm>
-        <ActionForm button="Delete my account" action={({ phrase }) => account.delete({ phrase })}>
-          <label>
-            <input type="checkbox" required aria-label="Confirm the deletion" /> I leave all teams. Those
-            without other members are deleted.
-          </label>
-        </ActionForm>
+          </ActionForm>
+        )}
       </details>
     </>
   );
@@ -51,8 +65,8 @@ function Name() {
   );
 }
 
-async function download(): Promise<void> {
-  const href = URL.createObjectURL(await account.export());
+async function download(force: boolean): Promise<void> {
+  const href = URL.createObjectURL(await account.export({ force }));
   Object.assign(document.createElement("a"), { href, download: "my-data.zip" }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }

@@ -1,19 +1,23 @@
-import { problemOf } from "@lattice/app";
+import { problemOf, type Problem } from "@lattice/app";
 import { useState, type ReactNode, type SubmitEvent } from "react";
+import { showProblems } from "../errors.ts";
 import { wordsFor } from "../problems.ts";
 
 interface Props {
   readonly button: string;
-  /** Gets the values of the named inputs. */
+  /** Gets the values of the named inputs, and may resolve with warnings. */
   readonly action: (values: Record<string, string>) => Promise<unknown>;
+  /** After a refusal, the form then offers the input `force`. */
+  readonly canForce?: boolean;
   readonly children?: ReactNode;
 }
 
 /** Waits for its action, and shows why that has failed. If the action turns out to need the phrase, the form asks for it. */
-export function ActionForm({ button, action, children }: Props) {
+export function ActionForm({ button, action, canForce, children }: Props) {
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState("");
   const [needsPhrase, setNeedsPhrase] = useState(false);
+  const [offersForce, setOffersForce] = useState(false);
 
   async function submit(event: SubmitEvent<HTMLFormElement>) {
     event.preventDefault();
@@ -22,13 +26,18 @@ export function ActionForm({ button, action, children }: Props) {
     setBusy(true);
     setError("");
     try {
-      await action(values);
+      const warnings = await action(values);
+      if (Array.isArray(warnings)) showProblems(warnings as Problem[]);
       form.reset();
       setNeedsPhrase(false);
+      setOffersForce(false);
     } catch (caught) {
       const problem = problemOf(caught);
       if (problem.code === "phrase-needed") setNeedsPhrase(true);
-      setError(wordsFor(problem));
+      else if (canForce && !problem.code.startsWith("phrase-")) setOffersForce(true);
+      // The action may have removed its own form.
+      if (form.isConnected) setError(wordsFor(problem));
+      else showProblems([problem]);
     } finally {
       setBusy(false);
     }
@@ -38,6 +47,11 @@ export function ActionForm({ button, action, children }: Props) {
     <form onSubmit={(event) => void submit(event)}>
       {children}
       {needsPhrase && <PhraseInput />}
+      {offersForce && (
+        <label>
+          <input type="checkbox" name="force" /> even if data is lost
+        </label>
+      )}
       <button disabled={isBusy}>{button}</button>
       {error && <small role="alert">{error}</small>}
     </form>

@@ -1,8 +1,7 @@
-import type { AccountDevice, Problem } from "@lattice/app";
+import type { AccountDevice } from "@lattice/app";
 import { useSnapshot } from "@lattice/react";
 import { useState } from "react";
 import { account } from "../app.ts";
-import { wordsFor } from "../problems.ts";
 import { ActionForm } from "./action-form.tsx";
 import { ShareLink } from "./share-link.tsx";
 
@@ -10,7 +9,6 @@ export function Devices() {
   const { devices, problems } = useSnapshot(account.status).value;
   const [link, setLink] = useState<string>();
   const [outcome, setOutcome] = useState("");
-  const report = (warnings: Problem[]) => setOutcome([...new Set(warnings.map(wordsFor))].join(" "));
   // The account has lost these, but a team has not.
   const unfinished = new Map(
     problems.flatMap(({ code, data }) => (code === "device-still-in-team" ? [[data.key, data.device]] : [])),
@@ -37,7 +35,7 @@ export function Devices() {
             {device.isThisDevice ? (
               <small>this one</small>
             ) : (
-              <RemoveDevice device={device} others={devices} onDone={report} />
+              <RemoveDevice device={device} others={devices} />
             )}
           </li>
         ))}
@@ -46,7 +44,7 @@ export function Devices() {
         <ActionForm
           key={key}
           button={`Remove ${name} again`}
-          action={({ phrase }) => account.removeDevice(key, { phrase, force: true }).then(report)}
+          action={({ phrase }) => account.removeDevice(key, { phrase, force: true })}
         />
       ))}
       <ActionForm button="Add a device" action={add} />
@@ -62,19 +60,11 @@ export function Devices() {
   );
 }
 
-interface RemoveProps {
-  readonly device: AccountDevice;
-  readonly others: readonly AccountDevice[];
-  readonly onDone: (warnings: Problem[]) => void;
-}
-
 /** The user has the other devices in view, so those stay. But a stolen one takes along all that it has added. */
-function RemoveDevice({ device, others, onDone }: RemoveProps) {
+function RemoveDevice({ device, others }: { device: AccountDevice; others: readonly AccountDevice[] }) {
   const keep = others.filter(({ key }) => key !== device.key);
   const remove = ({ since, phrase }: Record<string, string>) =>
-    account
-      .removeDevice(device, { ...(since ? { since: new Date(since) } : { keep }), phrase, force: true })
-      .then(onDone);
+    account.removeDevice(device, { ...(since ? { since: new Date(since) } : { keep }), phrase, force: true });
   return (
     <details>
       <summary>Remove</summary>

@@ -37,7 +37,11 @@ export function Members() {
           hint={`It admits ${GROUP_SIZE} people for a week, or until somebody is removed.`}
         />
       )}
-      <ActionForm button="Leave the team" action={({ phrase }) => team.leave({ phrase })}>
+      <ActionForm
+        button="Leave the team"
+        canForce
+        action={({ phrase, force }) => team.leave({ phrase, force: force === "on" })}
+      >
         <Confirm label="All my devices leave it." />
       </ActionForm>
       {me.role === "owner" && (
