@@ -87,7 +87,8 @@ export async function joinAccount(context: Context, args: CommandArguments): Pro
 function reportLink({ output }: Context, { name, done, account }: daemon.LinkedDevice, rest: string): void {
   const { teams, warnings } = account!;
   for (const text of warnings) output.warn(text);
-  if (done) output.note(`done: ${oneLine(name)} is in the account and in ${counted(teams.length, "team")}`);
+  const count = teams.filter(({ state }) => state === "member").length;
+  if (done) output.note(`done: ${oneLine(name)} is in the account and in ${counted(count, "team")}`);
   else output.warn(`${oneLine(name)} is in the account, but not all teams and keepers know it yet: ${rest}`);
 }
 
@@ -109,7 +110,7 @@ export async function recover(context: Context, args: CommandArguments): Promise
   if (reply.failures.length > 0)
     throw new LatticeError(
       "unavailable",
-      `${counted(reply.failures.length, "team is", "teams are")} not back yet: run "account recover" again later`,
+      `${counted(reply.failures.length, "team is", "teams are")} not back yet: run "account recover" again later, or "team leave" for one that you are no longer in`,
     );
 }
 

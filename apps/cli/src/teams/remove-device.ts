@@ -31,11 +31,9 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   output.show("RemoveFromAccountReply", reply, () => [
     `account: ${reply.devices.map(oneLine).join(", ")} ${isDone ? "removed" : "would be removed"}`,
     ...reply.teams.flatMap(({ team, removal }) =>
-      // The first line has the devices.
-      roleChangeLines(
-        { ...removal!, devices: [] },
-        { sinceMs, keepAdmitted: false, isDone, paint: output.paint },
-      ).map((line, at) => (at === 0 ? `${oneLine(team)}: ${line}` : `  ${line}`)),
+      roleChangeLines(removal!, { sinceMs, keepAdmitted: false, isDone, paint: output.paint }).map(
+        (line, at) => (at === 0 ? `${oneLine(team)}: ${line}` : `  ${line}`),
+      ),
     ),
   ]);
   const ofTeams = reply.teams.flatMap(({ team, removal }) =>
@@ -46,7 +44,7 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   if (reply.failures.length > 0)
     throw new LatticeError(
       "failed-precondition",
-      `${counted(reply.failures.length, "team")} may still have the device: repeat the command to finish`,
+      `${counted(reply.failures.length, "team")} may still have the device: repeat the command to finish, or run "team leave" for one that you are no longer in`,
     );
 }
 
@@ -56,9 +54,10 @@ function assertReversible({ devices, teams }: daemon.RemoveFromAccountReply): vo
   const dropped = teams.flatMap(({ removal }) =>
     removal!.admitted.filter(({ cut }) => cut).map(({ name }) => oneLine(name)),
   );
+  const others = new Set([...devices.slice(1), ...teams.flatMap(({ removal }) => removal!.devices.slice(1))]);
   const effects = [
-    devices.length > 1 &&
-      `${devices.slice(1).map(oneLine).join(", ")} will be removed too, unless you add --keep DEVICE`,
+    others.size > 0 &&
+      `${[...others].map(oneLine).join(", ")} will be removed too, unless you add --keep DEVICE`,
     cutCount > 0 && `${counted(cutCount, "write")} will have no effect`,
     dropped.length > 0 && `${dropped.join(", ")} will lose the role that it granted`,
   ].filter((effect) => effect !== false);

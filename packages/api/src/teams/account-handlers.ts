@@ -96,9 +96,9 @@ export function accountHandlers(node: Node, hostName = ""): AccountHandlers {
       const { devices, teams, failures, warnings } = await account.removeDevice({ ...wanted, signal });
       return {
         devices: [...devices],
-        teams: teams.map(({ team, root: store, device: member, name, outcome }) => ({
+        teams: teams.map(({ team, root: store, device: member, names, outcome }) => ({
           team,
-          removal: { ...toRoleReply(node, { store, member, outcome }), name },
+          removal: { ...toRoleReply(node, { store, member, outcome }), name: names[0]!, devices: [...names] },
         })),
         failures: failures.map(failureText),
         needsPhrase: failures.some(({ error }) => codeIn(reasonOf(error))?.code === "phrase-needed"),

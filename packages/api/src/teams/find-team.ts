@@ -1,5 +1,6 @@
 /** Finds what a request about an account names. Pages do that too; see `internal.ts`. */
-import { advice, didYouMean, LatticeError, reason, storeIdOf, toHex } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import { advice, didYouMean, LatticeError, reason, storeIdOf, toHex, type PubKey } from "@lattice/model";
 import type { Account, AccountTeam, NodeCore, RemovalRequest } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { findDevice } from "../members/find-member.ts";
@@ -33,12 +34,25 @@ export async function removalOf(
   { device, keep, sinceMs, dryRun, ...choices }: daemon.RemoveFromAccountRequest,
 ): Promise<Omit<RemovalRequest, "signal">> {
   await node.noticeClock();
-  const { system } = (await node.account()).open();
-  const find = (word: string, purpose: string) => findDevice(word, system, { self: node.self, purpose });
+  const account = await node.account();
+  const findIn = ({ system }: Store, word: string, purpose: string): PubKey =>
+    findDevice(word, system, { self: node.self, purpose });
+  // A device from before the account is only in its teams.
+  const findKept = (
+    word: string,
+    [root, ...rest]: Store[] = [account.open(), ...account.teams()],
+  ): PubKey => {
+    try {
+      return findIn(root!, word, "keep the device");
+    } catch (error) {
+      if (rest.length === 0 || LatticeError.from(error).code !== "not-found") throw error;
+      return findKept(word, rest);
+    }
+  };
   return {
     ...choices,
-    device: find(device, "remove the device"),
-    keep: keep.map((word) => find(word, "keep the device")),
+    device: findIn(account.open(), device, "remove the device"),
+    keep: keep.map((word) => findKept(word)),
     sinceMs: Number(sinceMs) || undefined,
     isDryRun: dryRun,
   };

@@ -3,7 +3,8 @@ import { Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { moment } from "../scene.ts";
+import { allOf } from "../../../../test/harness/nodes/steps.ts";
+import { moment, started } from "../scene.ts";
 import {
   accountOf,
   createTeam,
@@ -205,6 +206,64 @@ it("leaves alone what a teammate has linked from a device that a thief writes in
     "honest",
   ]);
   await write(fresh, "flat", "alive");
+});
+
+it("names the devices that only a team has, and keeps them on request", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase, recover } = await founder(mesh);
+  const { token } = await laptop.client.store.addDevice({ store: "flat" });
+  await allOf((await started(mesh, "desktop")).client.node.join({ token }));
+  await mesh.pass(5_000);
+  const tablet = await recover();
+  const request = { device: "laptop", phrase, force: true };
+  expect((await tablet.client.node.removeFromAccount({ ...request, dryRun: true })).teams).toMatchObject([
+    { removal: { devices: ["laptop", "desktop"] } },
+  ]);
+  await tablet.client.node.removeFromAccount({ ...request, keep: ["desktop"] });
+  expect(devicesIn(tablet, "flat")).toEqual(["desktop", "tablet"]);
+});
+
+it("does not pretend to leave a team from a device that is out of it", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  const phrase = await savePhrase(ben);
+  const phone = await linked(mesh, ben, "phone");
+  await ben.client.store.revokeDevice({ store: "flat", device: "phone" });
+  await mesh.until(async () => expect(await teamsOf(phone)).toEqual(["flat: ended"]), 120_000);
+  await expect(phone.client.node.leaveTeam({ team: "flat", phrase })).rejects.toThrow(
+    "leave it on one that is still in",
+  );
+});
+
+it("says how to get rid of a team that has removed the person, and signs out of nothing before", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  await createTeam(mesh, ben, "diary");
+  await savePhrase(ben);
+  await laptop.client.store.revoke({ store: "flat", member: "ben" });
+  await mesh.until(async () => expect(await teamsOf(ben)).toContain("flat: ended"), 120_000);
+  const phone = await started(mesh, "phone");
+  await phone.client.node.joinAccount({ link: (await ben.client.node.linkDevice({})).token });
+  expect(findingsOf(phone)).toContain("if you are no longer in it");
+  await expect((await ben.node.account()).signOut(new AbortController().signal)).rejects.toThrow(
+    'is out of "flat"',
+  );
+  expect(devicesIn(ben, "diary")).toEqual(["ben", "phone"]);
+  expect(await ben.client.node.leaveTeam({ team: "flat", force: true })).toEqual({ warnings: [] });
+  await mesh.until(async () => expect(await accountOf(phone)).toMatchObject({ saved: true, warnings: [] }));
+});
+
+it("says that a removed device cannot delete the account", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const phone = await linked(mesh, laptop, "phone");
+  await laptop.client.node.removeFromAccount({ device: "phone" });
+  await mesh.until(async () => expect(await teamsOf(phone)).toEqual(["flat: ended"]), 120_000);
+  expect((await phone.client.node.deleteAccount({})).warnings).toEqual([
+    expect.stringContaining("is not deleted"),
+  ]);
 });
 
 it("names a removed device by its key if a present one has its name", async () => {

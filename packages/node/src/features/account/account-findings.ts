@@ -27,7 +27,7 @@ export function accountFindings(parts: AccountParts): Reason[] {
   if (own.isUnused) return [];
   const missing = missingTeams(own).map((listed) => {
     const [team, why] = [listed.listings[0]!.name, entry.whyMissing(listed) || "it has not been fetched"];
-    const text = reason`team "${team}" is not on this device (${why}): start the device that has linked this one, or ${advice("recover-account", "enter with the phrase")}`;
+    const text = reason`team "${team}" is not on this device (${why}): start the device that has linked this one, or ${advice("recover-account", "enter with the phrase")}; if you are no longer in it, ${advice("leave-team", "leave it", team)}`;
     return coded("team-missing", { team }, text);
   });
   const others = strangersIn(root).map((key) => {
@@ -108,12 +108,10 @@ export function missingTeams(own: OwnAccount): ListedTeam[] {
 }
 
 /** The members of an account that belong to another person. */
-export function strangersIn(account: Store): PubKey[] {
-  return account.system.memberKeys().filter((key) => isStranger(account, key));
-}
-
-export function isStranger({ system, history }: Store, key: PubKey): boolean {
-  return !equalBytes(system.personOf(key), history.genesis.intention.author);
+export function strangersIn({ system, history }: Store): PubKey[] {
+  return system
+    .memberKeys()
+    .filter((key) => !equalBytes(system.personOf(key), history.genesis.intention.author));
 }
 
 /** A name that another device shares would select that one. */

@@ -15,7 +15,7 @@ import { revocationsIn } from "../members/revocations.ts";
 import { RoleChanges } from "../members/role-changes.ts";
 import type { RoleOutcome } from "../members/role-steps.ts";
 import { isCovered } from "../people/phrases.ts";
-import { isStranger, missingTeams, strangersIn, wasRemoved, type AccountParts } from "./account-findings.ts";
+import { missingTeams, strangersIn, wasRemoved, type AccountParts } from "./account-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import type { TeamFailure } from "./team-entry.ts";
 
@@ -45,8 +45,8 @@ interface TeamRemoval {
   readonly team: string;
   readonly root: Store;
   readonly device: PubKey;
-  /** That of the device. */
-  readonly name: string;
+  /** That of the device, and then of those that go with it. */
+  readonly names: readonly string[];
   readonly outcome: RoleOutcome;
 }
 
@@ -80,7 +80,13 @@ export async function removeDevice({ own, entry }: AccountParts, given: RemovalR
   const removals = roots.map(async (root) => {
     const team = root.system.name();
     try {
-      teams.push(...(await removeFromTeam(own, root, devices, { ...request, kept, nameOf })));
+      teams.push(
+        ...(await removeFromTeam(own, root, devices, {
+          ...request,
+          kept: [...kept, ...(given.keep ?? [])],
+          nameOf,
+        })),
+      );
     } catch (error) {
       signal.throwIfAborted();
       failures.push({ team, error: LatticeError.from(error) });
@@ -134,17 +140,18 @@ async function removeFromTeam(
     const isPlanned = done.some(({ outcome }) => outcome.devices.some((key) => equalBytes(key, device)));
     const isDone = isOut(root, device) && (isCutEnough || !system.standingOf(device)?.terms.length);
     // A thief can write the key of another person into the account, but cannot make it a device of this one.
-    const isOfOther =
-      !equalBytes(system.personOf(device), system.personOf(author)) &&
-      (device !== devices[0] || isStranger(own.open(), device));
-    if (!isDone && !isPlanned && !isOfOther)
-      done.push({
-        team: system.name(),
-        root,
-        device,
-        name: step.nameOf(device),
-        outcome: await removeFrom(own, root, { ...step, device }),
-      });
+    const isOwn = hasBelongedTo(root, device) || (device === devices[0] && hasBelongedTo(own.open(), device));
+    if (isDone || isPlanned || !isOwn) continue;
+    const names = new Map(system.memberKeys().map((key) => [bytesKey(key), system.deviceName(key)]));
+    const outcome = await removeFrom(own, root, { ...step, device });
+    const others = outcome.devices.filter((key) => !equalBytes(key, device));
+    done.push({
+      team: system.name(),
+      root,
+      device,
+      names: [step.nameOf(device), ...others.map((key) => names.get(bytesKey(key)) || step.nameOf(key))],
+      outcome,
+    });
   }
   if (step.isDryRun !== true && step.sinceMs !== undefined) await undoCheckpoints(own, root, step.signal);
   // The device may have added the account's phrase, which has gone with it.
@@ -202,6 +209,12 @@ function addedBy({ system }: Store, device: PubKey, kept: readonly PubKey[]): Pu
     ),
   );
   return [...found].slice(1).flatMap(([name, key]) => (invites.has(name) ? [] : [key]));
+}
+
+/** Whether a key has had a grant as one of this node's person. A thief can make its key show in another. */
+function hasBelongedTo({ system, author }: Store, key: PubKey): boolean {
+  const own = system.personOf(author);
+  return system.standingOf(key)?.terms.some(({ person = key }) => equalBytes(person, own)) === true;
 }
 
 /** A device that has only signed out still needs its removal, which takes along those that it has linked. */

@@ -3,6 +3,7 @@ import type { Store } from "@lattice/kernel";
 import {
   advice,
   coded,
+  codeIn,
   equalBytes,
   LatticeError,
   reason,
@@ -13,7 +14,7 @@ import {
 import { RoleChanges } from "../members/role-changes.ts";
 import { presentKeys } from "../people/grants.ts";
 import { isCovered } from "../people/phrases.ts";
-import { missingTeams, PHRASE_UNSAVED, type AccountParts } from "./account-findings.ts";
+import { copyOf, missingTeams, PHRASE_UNSAVED, type AccountParts } from "./account-findings.ts";
 import { accountStatus, isAccountKept } from "./account-status.ts";
 import { hasNoData } from "./data-store.ts";
 import type { OwnAccount } from "./own-account.ts";
@@ -34,20 +35,27 @@ export async function leaveTeam(
 ): Promise<Reason[]> {
   const { catalog, departures } = own.ports;
   if (own.root !== undefined) own.active();
-  const copy = (): Store | undefined => catalog.byGenesis(genesisHash)?.store;
-  if (missingTeams(own).some((team) => equalBytes(team.genesisHash, genesisHash))) {
-    await entry.enterAll({
-      phrase: own.needPhrase(request.phrase, "leaving a team"),
-      signal: request.signal,
-    });
-    if (copy() === undefined && request.force !== true)
-      throw unreachable(own.listed({ genesisHash })!.listings[0]!.name);
+  const listed = own.listed({ genesisHash });
+  if (listed?.isGone === false && copyOf(own, listed) === undefined) {
+    const phrase = own.needPhrase(request.phrase, "leaving a team");
+    const [failure] = await entry.enterAll({ phrase, signal: request.signal }, [listed]);
+    if (copyOf(own, listed) === undefined && request.force !== true)
+      throw unreachable(listed.listings[0]!.name, failure?.error);
   }
-  const root = copy();
+  const root = catalog.byGenesis(genesisHash)?.store;
+  if (root !== undefined && listed?.isGone === false && request.force !== true) assertNotOutside(own, root);
   if (root !== undefined && own.isActive(root)) await leave(own, root, request);
   await noteParting(own, genesisHash);
   const state = root && departures.stateOf(root);
-  return state?.kind === "leaving" ? [state.text] : [];
+  return state?.kind === "leaving" ? [coded("leaving", {}, state.text)] : [];
+}
+
+/** A removed device cannot tell whether its person's other keys have gone too. */
+function assertNotOutside({ ports }: OwnAccount, root: Store): void {
+  if (!ports.departures.isOutside(root) || root.system.recoveryKeyOf(root.author) === undefined) return;
+  const team = root.system.name();
+  const text = reason`this device is out of "${team}": leave it on one that is still in, or ${advice("force", "force it")} off the list`;
+  throw new LatticeError("failed-precondition", coded("team-ended", { team }, text));
 }
 
 /** Destroys a team for all its members. Only an owner may do that. */
@@ -66,6 +74,7 @@ export async function deleteAccount(parts: AccountParts, request: PartingRequest
   const { own, entry } = parts;
   const { lifecycle, departures } = own.ports;
   const account = own.open();
+  const isRemoved = own.ending !== undefined && codeIn(own.ending)?.code === "device-removed";
   if (own.ending === undefined) {
     const phrase = own.needPhrase(request.phrase, "deleting an account");
     await assertCurrent(own, account, request);
@@ -83,11 +92,15 @@ export async function deleteAccount(parts: AccountParts, request: PartingRequest
     await assertTold(own, root, request);
   for (const root of ended) await removeCopy(own, root);
   await own.discard();
-  return roots.flatMap((root) =>
-    ended.includes(root)
-      ? []
-      : `this device is still a member of "${root.system.name()}", and keeps its copy`,
-  );
+  const stays = roots.filter((root) => !ended.includes(root)).map(({ system }) => system.name());
+  const livesOn =
+    "the account itself is not deleted, because it had removed this device: use another one, or recover first";
+  return [
+    ...(isRemoved ? [coded("account-not-deleted", {}, livesOn)] : []),
+    ...stays.map((team) =>
+      coded("team-not-left", { team }, `this device is still a member of "${team}", and keeps its copy`),
+    ),
+  ];
 }
 
 /** Who else is in a team decides its fate, so all are brought up to date before any is changed. */
@@ -113,6 +126,7 @@ export async function signOut(parts: AccountParts, signal: AbortSignal): Promise
     const stores = [...own.otherRoots(), root];
     await Promise.all(stores.map((each) => custody.catchUp(each, signal).then(() => custody.refresh(each))));
     await assertSaved(parts);
+    assertNoneEnded(own);
     const leaving = stores.filter((each) => own.isActive(each) && !each.roster.isLastOwner(each.author));
     await Promise.all(leaving.map((each) => departures.leave(each, { signal })));
   }
@@ -120,6 +134,17 @@ export async function signOut(parts: AccountParts, signal: AbortSignal): Promise
   for (const { genesisHash, isGone } of own.notes.teams.values()) {
     const copy = own.ports.catalog.byGenesis(genesisHash)?.store;
     if (copy !== undefined && isGone && departures.isOutside(copy)) await removeCopy(own, copy);
+  }
+}
+
+/** The phrase does not bring back a team that has removed its person, and this copy may be the last one with some writes. */
+function assertNoneEnded(own: OwnAccount): void {
+  for (const listed of own.notes.teams.values()) {
+    const copy = copyOf(own, listed);
+    if (listed.isGone || copy === undefined || !own.ports.departures.isOutside(copy)) continue;
+    const team = copy.system.name();
+    const text = reason`this device is out of "${team}", and its copy would be lost: ${advice("leave-team", "leave it", team)} first, or ${advice("force", "force it")}`;
+    throw new LatticeError("failed-precondition", coded("team-ended", { team }, text));
   }
 }
 

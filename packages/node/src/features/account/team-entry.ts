@@ -52,7 +52,10 @@ export class TeamEntry {
   }
 
   /** Tries the teams that the person has left too, because a thief may have written that. Only those fail in silence. */
-  async enterAll(choices: JoinChoices & { readonly phrase: string }): Promise<TeamFailure[]> {
+  async enterAll(
+    choices: JoinChoices & { readonly phrase: string },
+    teams: Iterable<ListedTeam> = this.#own.notes.teams.values(),
+  ): Promise<TeamFailure[]> {
     const own = this.#own;
     const failures: TeamFailure[] = [];
     const enter = async (team: ListedTeam): Promise<void> => {
@@ -67,7 +70,7 @@ export class TeamEntry {
       if (team.isGone && own.writable && own.isActive(root)) await listTeam(own, root, [own.ports.self]);
     };
     await Promise.all(
-      [...own.notes.teams.values()].map((team) =>
+      [...teams].map((team) =>
         this.#turns
           .take(team.genesisHash, () => enter(team))
           .catch((error: unknown) => {
