@@ -156,6 +156,33 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
     for (const node of [ann, cara]) await tablesAt(node).shows("list issues", /a1 .*\na2 .*\na4 .*$/);
   });
 
+  it("of 0.3 goes into an account, which is saved once its keeper is updated, beside a member of 0.3", async () => {
+    const oldKeeper = newKeeper({ release: "0.3" });
+    const [old, ben] = await Promise.all([
+      startNode(NODES["0.3"]),
+      startNode(NODES["0.3"]),
+      oldKeeper.start(),
+    ]);
+    const phrase = ["--phrase-file", await found(old, await oldKeeper.token())];
+    await old.stop();
+    const ann = await startNode({ ...IN_PROCESS, directory: old.dataDirectory });
+    await teamAt(ann).admit(teamAt(ben));
+    await teamAt(ann).answer("store wait keeper");
+    const { out, err } = await ann.run(["account", "save", ...phrase]);
+    expect(out).toMatch(/saved +no/);
+    expect(err).toMatch(/no keeper has the account, because .* older Lattice: its operator must update it/);
+
+    await oldKeeper.stop();
+    const keeper = newKeeper({ directory: oldKeeper.dataDirectory, port: oldKeeper.port });
+    const [recovered] = await Promise.all([startNode(IN_PROCESS), keeper.start()]);
+    await until(async () => expect(await ann.answer("account", "status")).toMatch(/saved +yes/));
+    await ann.stop();
+    await recovered.answer("account", "recover", `127.0.0.1:${keeper.port}`, ...phrase);
+    await expectWhole(recovered);
+    await teamAt(recovered).answer("put back 1 --wait keeper");
+    await teamAt(ben).shows("get back", /^1$/);
+  });
+
   it("of 0.3 is whole for today's code in its directory, in that of its keeper, and in its export", async () => {
     const oldKeeper = newKeeper({ release: "0.3" });
     const [old] = await Promise.all([startNode(NODES["0.3"]), oldKeeper.start()]);

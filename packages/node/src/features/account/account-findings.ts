@@ -1,6 +1,6 @@
 /** What needs attention in an account, and in each of its teams. */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { advice, coded, codeIn, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
 import { hasGoneAlone } from "../people/has-gone-alone.ts";
 import { isCovered, UPGRADE } from "../people/phrases.ts";
 import type { AccountKeepers } from "./account-keepers.ts";
@@ -51,6 +51,8 @@ function keeperFindings(root: Store, { own, keepers }: AccountParts): Reason[] {
     return all.some((each) => keepers.isWanted(each)) ? [] : [coded("account-without-team", {}, text)];
   }
   // Teams without a keeper are a choice, which the status of the account names.
+  if (codeIn(keepers.refusal)?.code === "keeper-outdated")
+    return [reason`no keeper has the account, because ${keepers.refusal}`];
   const text = reason`no keeper has the account (${keepers.refusal}): ${withToken}`;
   return keepers.refusal === "" ? [] : [coded("account-not-kept", {}, text)];
 }

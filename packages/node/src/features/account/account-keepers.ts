@@ -1,6 +1,16 @@
 /** Keeps an account on the keepers of its teams, as their guest (accounts.md). Service. */
 import type { Store } from "@lattice/kernel";
-import { bytesKey, equalBytes, reasonOf, toHex, type PubKey, type Reason } from "@lattice/model";
+import {
+  bytesKey,
+  coded,
+  equalBytes,
+  LatticeError,
+  reasonOf,
+  toHex,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import { TICKET_LEVEL } from "@lattice/systemstore";
 import { GUEST_RENEWAL_MS, KEEPERS_MAX } from "../../limits.ts";
 import { keeperKey } from "../../stores/inventory.ts";
 import { addressOf, askKeeper, type KeeperChoice } from "../keepers/ask-keeper.ts";
@@ -88,6 +98,11 @@ export class AccountKeepers {
   async #ask(root: Store, host: Host, signal: AbortSignal): Promise<void> {
     const { ports, encryption } = this.#own;
     const { identity, addresses } = host.keeper;
+    if (ports.upgrades.levelOf(identity, TICKET_LEVEL) === "waiting") {
+      const keeper = ports.membership.labelOf(host.team, identity);
+      const text = `${keeper} runs an older Lattice: its operator must update it`;
+      throw new LatticeError("failed-precondition", coded("keeper-outdated", { keeper }, text));
+    }
     const choice = { token: addressOf(host.keeper), host: host.team.genesisHash, signal };
     const named = encryption.keepers.listOf(root).present.find((each) => equalBytes(each.identity, identity));
     // Teams may know one keeper by different addresses, which must not make each request a write.
