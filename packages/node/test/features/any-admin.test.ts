@@ -1,4 +1,4 @@
-import { sha256, toHex } from "@lattice/model";
+import { say, sha256, toHex } from "@lattice/model";
 import { decodeInviteToken, proveInvite, Role, VoidReason } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
@@ -57,7 +57,7 @@ it("two newcomers that used one invite with admins that were apart are named", a
   await redeem(second, token);
   mesh.heal(owner, admin);
   await admin.sync(copy);
-  expect(admin.warnings()).toEqual([
+  expect(admin.warnings().map((each) => say(each))).toEqual([
     expect.stringContaining("first and second have joined with the same invite"),
   ]);
 });
@@ -121,7 +121,7 @@ describe("a writer", () => {
     await mesh.node("owner");
     await mesh.until(() => copy.system.roleNow(first.author) === Role.WRITER);
     expect(copy.system.roleNow(member)).toBe(Role.READER);
-    expect(writer.warnings()).toEqual([
+    expect(writer.warnings().map((each) => say(each))).toEqual([
       expect.stringContaining("and second have joined with the same invite"),
     ]);
   });

@@ -203,10 +203,10 @@ describe("a write that was sent with a wrong time", () => {
     await put(notes, "k", "later");
     await ann.sync(notes);
     await ann.settleTimes(notes);
-    expect(ann.storeWarnings(notes)).toEqual([
+    expect(ann.storeWarnings(notes).map((each) => say(each))).toEqual([
       "others see what is written here in 55 minutes, since an earlier write is dated 1 hour ahead",
     ]);
-    expect(ann.warnings()).toEqual([
+    expect(ann.warnings().map((each) => say(each))).toEqual([
       expect.stringContaining("store notes: others see what is written here in"),
     ]);
     expect(await get(copy, "k")).toBe("sent");
