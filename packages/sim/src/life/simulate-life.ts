@@ -33,7 +33,7 @@ import { assertErased } from "./commands/pruning.ts";
 import { readBack } from "./commands/read-back.ts";
 import { repair } from "./commands/repairs.ts";
 import { assertRulesHold } from "./commands/rules.ts";
-import { about, allOf, rootOf } from "./step.ts";
+import { about, allOf, rootOf, rootOn } from "./step.ts";
 import { Team, type LifeOutcome } from "./team.ts";
 
 const REPAIRS_MAX = 2;
@@ -124,9 +124,11 @@ async function repairAll(team: Team): Promise<void> {
 /** What is on a disk must also come out of the API. */
 async function readEverything(team: Team): Promise<void> {
   team.ledger.assertNothingLost();
-  // A removed member may get a later write from a liar, but not its key. A thief does not hear that its own revocation is void.
+  const isOut = (person: Person): boolean =>
+    team.outsiders.has(person) || rootOn(team, person)?.system.isFormerMember(person.machine.key) === true;
+  // A former member may get a later write from a liar, but not its key. A thief does not hear that its own revocation is void.
   const mayRead = (person: Person, item: Item): boolean =>
-    serves(person, item) && !(team.outsiders.has(person) && person.poisonReasonOf(item) !== undefined);
+    serves(person, item) && !(isOut(person) && person.poisonReasonOf(item) !== undefined);
   for (const item of team.ledger.items())
     for (const person of team.people.filter((each) => mayRead(each, item)))
       if (!(await isReadable(person, item).catch(isClosedStore)))
