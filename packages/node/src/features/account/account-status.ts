@@ -67,6 +67,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
         ? [reason`the account is not open: ${entry.problem}`]
         : []),
       ...accountFindings(parts),
+      ...(root === undefined || ending !== undefined ? [] : own.encryption.keepers.findings(root)),
       ...own
         .otherRoots()
         .flatMap((team) => warningsOfTeam(own, team).map((each) => reason`${team.system.name()}: ${each}`)),
