@@ -16,8 +16,15 @@ import { FIRST_FRAME_FIELDS_MAX, FIRST_FRAME_WAIT_MS } from "./limits.ts";
 import type { Team } from "./team/team.ts";
 
 export interface TeamFinder {
-  /** Opens the team of a store if one of the passes may do that. Undefined if not, if it bars one, or if there is no such store. */
-  find(genesisHash: string, passes: readonly Uint8Array[]): Promise<Team | undefined>;
+  /**
+   * Opens the team of a store if one of the passes or witnesses may do that. Undefined if not, if it bars a pass, or if there is no
+   * such store. An honest appeal can hold ops of barred keys too, so the team judges the witnesses.
+   */
+  find(
+    genesisHash: string,
+    passes: readonly Uint8Array[],
+    witnesses?: readonly Uint8Array[],
+  ): Promise<Team | undefined>;
   opened(): Iterable<Team>;
 }
 
@@ -42,7 +49,7 @@ function routesTo(teams: TeamFinder, clock: Clock): Record<string, Route> {
       find: (first, { peer }) => {
         const frame = decodeFrame(first);
         if (frame.oneofKind !== "hello") return undefined;
-        return teams.find(toHex(frame.hello.genesisHash), [peer, ...authorsIn(frame.hello)]);
+        return teams.find(toHex(frame.hello.genesisHash), [peer], authorsIn(frame.hello));
       },
       refuse: (channel) => acceptSession(channel, { clock, admit: () => false }),
     },

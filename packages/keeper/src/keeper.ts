@@ -99,7 +99,7 @@ export class Keeper implements AsyncDisposable {
     this.#alarms = new Alarms(registry, teams, options);
     serveTeams(
       transport,
-      { find: (hash, passes) => this.#find(hash, passes), opened: () => teams.open.values() },
+      { find: (...request) => this.#find(...request), opened: () => teams.open.values() },
       clock,
     );
     transport.handle(KEEP_PROTOCOL, (channel) => void this.#answer(channel));
@@ -158,9 +158,13 @@ export class Keeper implements AsyncDisposable {
     await this.#options.transport.close();
   }
 
-  async #find(genesisHash: string, passes: readonly Uint8Array[]): Promise<Team | undefined> {
+  async #find(
+    genesisHash: string,
+    passes: readonly Uint8Array[],
+    witnesses: readonly Uint8Array[] = [],
+  ): Promise<Team | undefined> {
     const record = this.#registry.ofStore(genesisHash);
-    if (record === undefined || !mayOpen(record, passes)) return undefined;
+    if (record === undefined || !mayOpen(record, [...passes, ...witnesses])) return undefined;
     const team = await this.#teams.reach(record.id);
     return team?.bars(passes) === true ? undefined : team;
   }

@@ -88,14 +88,16 @@ export function warningsOf({ node }: Device): string[] {
   return node.warnings().map((each) => say(each));
 }
 
-/** Returns a function that restores the keeper from this backup. */
-export async function backUpKeeper(mesh: Mesh): Promise<() => Promise<void>> {
+/** Returns a function that restores the keeper from this backup. With `keepsBars`, it then still knows whom its teams have removed. */
+export async function backUpKeeper(mesh: Mesh, { keepsBars = false } = {}): Promise<() => Promise<void>> {
   const [{ directory }, backup] = [mesh.keeper(), mesh.directoryOf("backup")];
   await mesh.keeper().stop();
   cpSync(directory, backup, { recursive: true });
   mesh.keeper().start();
   return async () => {
     await mesh.keeper().stop();
+    const filter = (path: string) => /(teams|teams.\w+|bars\.json)$/.test(path);
+    if (keepsBars) cpSync(`${directory}/teams`, `${backup}/teams`, { recursive: true, filter });
     rmSync(directory, { recursive: true });
     renameSync(backup, directory);
     mesh.keeper().start();

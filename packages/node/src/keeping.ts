@@ -11,6 +11,8 @@ export interface Keeping {
   mayAdopt(): boolean;
   /** Whether it takes the appeal of an unknown device. A backup may lack an enrolment that only the keeper had. */
   hearsStrangers(): boolean;
+  /** Whether it knows of a removal of this key that the log has lost. An op by that key then supports no appeal. */
+  bars(key: PubKey): boolean;
   /** What checks the batches of an appeal. */
   extendAppeal(session: SessionPort): SessionExtension[];
   /** Throws `resource-exhausted` if it takes no enrolment that this invite or recovery key has signed. */

@@ -8,6 +8,7 @@ import {
   createTeam,
   founder,
   invited,
+  linked,
   read,
   savePhrase,
   teamsOf,
@@ -97,6 +98,24 @@ it("returns to a keeper whose backup lacks the account", async () => {
     ["flat: member"],
     ["flat: member"],
   ]);
+});
+
+it("returns to a keeper whose backup lacks a theft, and the thief does not", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase, recover } = await founder(mesh);
+  const restore = await backUpKeeper(mesh, { keepsBars: true });
+  const burner = await linked(mesh, laptop, "burner");
+  const tablet = await recover();
+  await Promise.all([laptop.stop(), burner.stop()]);
+  await tablet.client.node.removeFromAccount({ device: "laptop", phrase, force: true });
+  await tablet.stop();
+  await restore();
+  await Promise.all([laptop.start(), burner.start()]);
+  await mesh.pass(120_000);
+  for (const { node } of [laptop, burner])
+    expect(node.livePeers(node.open("flat"))).not.toContainEqual(mesh.keeper().self);
+  await Promise.all([laptop.stop(), burner.stop(), tablet.start()]);
+  await mesh.until(async () => (await accountOf(tablet)).saved, 180_000);
 });
 
 it("tells a user of the released commands about the link, until the account is saved", async () => {

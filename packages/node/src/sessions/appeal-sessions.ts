@@ -52,7 +52,8 @@ export class AppealSessions {
     const counts = (author: PubKey): boolean =>
       (store.system.kindOf(author) !== KeyKind.INVITE && !store.system.isTicket(author)) ||
       (takesInvites && store.system.isTicket(author) && isOpen(store, author, this.#clock.now()));
-    if (!sessionCode().verifyAppeal(store, hello.appeal, counts)) return false;
+    const supports = (author: PubKey): boolean => counts(author) && this.#keeping?.bars(author) !== true;
+    if (!sessionCode().verifyAppeal(store, hello.appeal, supports)) return false;
     const clock = this.#clock;
     const extend = (port: SessionPort) => [
       sessionCode().addresses(port, { list: () => [], learn: () => {} }),
