@@ -137,8 +137,8 @@ export const keeperMutants: readonly (Mutant & { readonly test: string })[] = [
   {
     name: "opens-for-strangers",
     file: `${KEEPER}/keeper.ts`,
-    find: "|| !mayOpen(record, passes)",
-    replace: "|| (false && !mayOpen(record, passes))",
+    find: "|| !mayOpen(record, [...passes, ...witnesses])",
+    replace: "|| (false && !mayOpen(record, [...passes, ...witnesses]))",
     about: "a stranger can open a closed team",
     test: "closes an idle team",
   },
@@ -225,7 +225,7 @@ export const keeperMutants: readonly (Mutant & { readonly test: string })[] = [
   {
     name: "no-appeal",
     file: `${KEEPER}/front.ts`,
-    find: "[peer, ...authorsIn(frame.hello)]",
+    find: "[peer], authorsIn(frame.hello)",
     replace: "[peer]",
     about: "a restored keeper refuses a newcomer for good",
     test: "a newcomer that only",

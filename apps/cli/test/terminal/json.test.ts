@@ -17,6 +17,7 @@ const WORDS: Readonly<Record<string, string>> = {
   token: "good",
   link: "latticelink1",
   device: "phone",
+  team: "notes",
   address: "host:1",
   member: "alice",
   role: "reader",
