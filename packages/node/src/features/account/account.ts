@@ -32,8 +32,9 @@ import { removeDevice, type Removal, type RemovalRequest } from "./device-remova
 import { isDoubtful } from "./ledger.ts";
 import { awaitLinked, joinByLink } from "./linking.ts";
 import { OwnAccount, phraseNeeded } from "./own-account.ts";
-import { deleteAccount, destroyTeam, leaveTeam, signOut, type PartingRequest } from "./partings.ts";
+import { deleteAccount, destroyTeam, leaveTeam, type PartingRequest } from "./partings.ts";
 import { recover, type RecoveryRequest } from "./recovery.ts";
+import { signOut } from "./sign-out.ts";
 import { TeamEntry, type TeamFailure } from "./team-entry.ts";
 import { listTeam, setEntering } from "./team-listing.ts";
 import { Upkeep } from "./upkeep.ts";
