@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
-import { folderDevice } from "@lattice/runtime";
+import { folderDevice, openRuntime } from "@lattice/runtime";
 import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
 import { strFromU8, unzipSync } from "fflate";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -28,6 +28,7 @@ async function scene() {
     return device;
   };
   return {
+    folder,
     keeper,
     deviceOf,
     on: (name: string) => app.on({ device: deviceOf(name) }),
@@ -106,6 +107,29 @@ it("links a device, asks for the phrase before it removes an older one, and take
   await until(async () => expect((await flat.status.ready()).problems).toMatchObject([{ code: "removed" }]));
 });
 
+it("removes a device from the account although one store wants another phrase", async () => {
+  const { folder, on } = await scene();
+  const open = (name: string) => openRuntime({ dataDirectory: join(folder, name), serve: false });
+  let phrase = "";
+  {
+    await using laptop = await open("laptop");
+    await using phone = await open("phone");
+    const { node, store } = laptop.client;
+    await node.createPerson(await node.newPhrase({}));
+    await store.create({ name: "old" });
+    const { token } = await store.addDevice({ store: "old" });
+    for await (const _step of phone.client.node.join({ token }));
+    await node.saveAccount({ force: true });
+    await node.confirmPhrase(({ phrase } = await node.showPhrase({})));
+    await phone.client.node.joinAccount({ link: (await node.linkDevice({})).token });
+  }
+  const { account } = on("phone");
+  const [laptop] = (await account.status.ready()).devices;
+  const problem = await problemIn(account.removeDevice(laptop!, { phrase, force: true }));
+  expect(problem?.text).toMatch(/some teams still have the device.*old/);
+  await until(async () => expect((await account.status.ready()).devices).toHaveLength(1));
+});
+
 it("does not sign out while another team has a text that it cannot save", async () => {
   const { deviceOf, token } = await scene();
   const app = defineApp({ tables: { notes: table({ body: richText() }) }, account: {} }).on({
@@ -177,8 +201,16 @@ it("leaves and destroys teams, and deletes the account, but abandons no shared t
   const phrase = await savePhrase(ben);
   expect(await problemIn(his.destroy())).toMatchObject({ code: "permission-denied" });
   expect(await problemIn(his.leave())).toMatchObject({ code: "phrase-needed" });
+  // A page shows its next view after this code, and fails with any other.
+  const codes = new Set<string>();
+  for (const { me, status, members, tables: rows } of [his, club])
+    for (const live of [me, status, members, rows.tasks.query()]) {
+      live.subscribe(({ error }) => error && codes.add(`${error.code}: ${error.message}`));
+      await live.ready();
+    }
   expect(await his.leave({ phrase })).toEqual([]);
   expect(await club.destroy()).toEqual([]);
+  expect([...codes].filter((code) => !code.startsWith("closed"))).toEqual([]);
   await until(async () => expect([await namesOf(ann), await namesOf(ben)]).toEqual([["flat"], ["flat"]]));
   expect(await problemIn(ann.account.delete())).toMatchObject({ code: "only-owner", data: { team: "flat" } });
   expect(await ben.account.delete({ phrase })).toEqual([]);

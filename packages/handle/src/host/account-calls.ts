@@ -104,7 +104,8 @@ async function removeDevice(
   const request = { ...(await removalOf(node, given)), signal };
   const plan = await account.removeDevice({ ...request, isDryRun: true });
   const refusal = plan.failures.find(({ error }) => codeIn(reasonOf(error))?.code === "phrase-needed");
-  if (refusal !== undefined) throw new LatticeError("permission-denied", failureText(refusal));
+  if (refusal !== undefined && phrase === undefined)
+    throw new LatticeError("permission-denied", failureText(refusal));
   const { failures, warnings, teams } = await account.removeDevice(request);
   const [failure] = failures;
   if (failure !== undefined)

@@ -105,10 +105,16 @@ export function assertType({ row }: Entry, type: string): void {
 
 export function openedStore(host: Host, text: string): Store {
   const { node, words } = host;
-  const { store, row, problem } = resolve(host, text);
+  const { store, row, problem, isDeleting } = resolve(host, text);
   if (store !== undefined) return store;
+  if (isDeleting) throw new LatticeError("closed", "the store is being forgotten");
   const why = node.types.some(({ type }) => type === row.type) ? problem : words.unknownType(row.type);
   throw new LatticeError("failed-precondition", reason`the store is not open: ${why}`);
+}
+
+/** Also true while the copy is being deleted, when the store is still open, but has lost its root and its entry. */
+export function isForgotten(node: NodeCore, id: string): boolean {
+  return !node.entries().some(({ row, isDeleting }) => idText(row.id) === id && isDeleting !== true);
 }
 
 export function resolve({ node, words }: Host, text: string): Entry {

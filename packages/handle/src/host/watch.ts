@@ -1,7 +1,7 @@
 /** Turns something that can be read from a node into a stream of its changes. */
 import type { Store, StoreListener } from "@lattice/kernel";
 import { STATUS_IDLE_MS } from "../limits.ts";
-import { openedStore } from "./find-store.ts";
+import { isForgotten, openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
 import { betweenSwitches } from "./between-switches.ts";
 
@@ -64,7 +64,9 @@ export async function* watch<T>(host: Host, id: string, options: WatchOptions<T>
   signal.addEventListener("abort", wake);
   try {
     for (; !signal.aborted; change = Promise.withResolvers()) {
-      const value = await betweenSwitches(node, look);
+      const value = await betweenSwitches(node, look).catch((error: unknown) => {
+        if (!isForgotten(node, id)) throw error;
+      });
       if (value === undefined) return;
       const text = JSON.stringify(value);
       if (text !== last) {
