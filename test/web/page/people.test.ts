@@ -80,6 +80,13 @@ describeInBrowser("a person with several devices on the page", () => {
     await screen.check("people");
   });
 
+  it("shows no second phrase on a device that was added to one store", async () => {
+    await screen.use(button(await screen.open(phone), "Set up"));
+    await screen.use(button(dialog(), "Show my phrase"));
+    await expectShown(dialog().getByText("stores have a phrase"));
+    expect(await dialog().getByRole("listitem").count()).toBe(0);
+  });
+
   it("offers a phrase once to a member without one", async () => {
     const page = await screen.open(ben);
     await screen.use(button(page, "Not now"));

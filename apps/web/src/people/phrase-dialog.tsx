@@ -3,6 +3,7 @@
  *
  * The phrase lives only in the state of this dialog, so the calls bypass the caches of queries and mutations.
  */
+import { LatticeError, toHex } from "@lattice/model";
 import { useState, type FormEvent, type ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useAccount, useNodeStatus, useStores } from "../data/queries.ts";
@@ -34,6 +35,8 @@ export function PhraseDialog({ isKnown, onClose }: PhraseDialogProps): ReactNode
   const [name, setName] = useState(person?.name ?? "");
   const [step, setStep] = useState<Step>({ kind: isKnown ? "enter" : "explain" });
   const draw = async (): Promise<void> => {
+    if (!isUnsaved && !isReplacing && (isKnown || (await hasPhraseInStores())))
+      throw new LatticeError("already-exists", "your stores have a phrase: choose “I already have a phrase”");
     const { phrase } = await lattice.node[isUnsaved ? "showPhrase" : "newPhrase"]({});
     setStep({ kind: "show", words: phrase.split(" ") });
   };
@@ -83,6 +86,14 @@ export function PhraseDialog({ isKnown, onClose }: PhraseDialogProps): ReactNode
       )}
     </Dialog>
   );
+}
+
+/** A device that was added to single stores has not heard of its person's phrase. Saving would refuse a new one. */
+async function hasPhraseInStores(): Promise<boolean> {
+  const { stores } = await lattice.store.list({});
+  const roots = stores.filter(({ parentId, problem }) => parentId.length === 0 && problem === "");
+  const lists = await Promise.all(roots.map(({ id }) => lattice.store.listPeers({ store: toHex(id) })));
+  return lists.some(({ peers }) => peers.some(({ self, person }) => self && person?.hasPhrase === true));
 }
 
 function Explanation({ isReplacing }: { readonly isReplacing: boolean }): ReactNode {
