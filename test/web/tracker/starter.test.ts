@@ -22,6 +22,7 @@ describeInEngines("the starter", ({ open }) => {
     phone: new Site(build),
     spare: new Site(build),
     later: new Site(build),
+    mistaken: new Site(build),
   };
   let proxy: Line;
   let address = "";
@@ -132,6 +133,18 @@ describeInEngines("the starter", ({ open }) => {
     await until(async () => expect(await ben.property("main", "textContent")).not.toContain("is still in"));
   });
 
+  it("somebody who has created a team by mistake signs out with force", async () => {
+    const dan = await visit(sites.mistaken);
+    await dan.submit("Team name", "Mistake");
+    await dan.click("Sign out");
+    await dan.with('[name="force"]', "found.click()");
+    expect(await dan.property("form [role=alert]", "textContent")).toContain(
+      "Write down your recovery phrase",
+    );
+    await dan.click("Sign out");
+    await shows(dan, "main", "Create a team, or open an invite link");
+  });
+
   it("Cara deletes her account", async () => {
     const words = await savePhrase(cara);
     await cara.with('[aria-label="Confirm the deletion"]', "found.click()");
@@ -146,6 +159,18 @@ describeInEngines("the starter", ({ open }) => {
     await cara.submit("Recovery phrase", words);
     await shows(cara, "main", "Your account was deleted");
     expect(await tasksOf(cara)).toBe("");
+  });
+
+  it("Ben gives up his copy of a deleted team only after he has confirmed that", async () => {
+    await ann.with("label", "found.click()", "It ends for all members");
+    await ann.click("Delete the team");
+    await shows(ann, "main", "Create a team, or open an invite link");
+    const box = '[aria-label="Confirm leaving Flat"]';
+    await ben.click("I am no longer in Flat");
+    expect(await ben.property(box, "form.checkValidity()")).toBe(false);
+    await ben.with(box, "found.click()");
+    await ben.click("I am no longer in Flat");
+    await until(async () => expect(await ben.property("main", "textContent")).not.toContain("Flat"));
   });
 
   it("offers a new version to an open tab", async () => {

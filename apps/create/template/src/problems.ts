@@ -23,7 +23,7 @@ export function wordsFor({ code, data, text }: Problem): string {
     case "team-missing":
       return `${data.team} is not on this device yet. Open the app on your other device, or enter your phrase.`;
     case "team-ended":
-      return `You are out of ${data.team}, and this device has your last copy of it.`;
+      return `This device is out of ${data.team}, and its copy may be your last. If another device is still in, leave there.`;
     case "team-not-kept":
     case "account-not-kept":
     case "only-here":

@@ -25,14 +25,19 @@ export function AccountBar() {
         {isPhraseSaved && <Devices />}
         {(state === "ended" || teams.some((team) => team.state === "missing")) && <Recover />}
         {teams
-          .filter((team) => team.state !== "member")
+          .filter((team) => state === "active" && team.state !== "member")
           .map((team) => (
             <ActionForm
               key={team.id}
               button={`I am no longer in ${team.name}`}
               canForce
               action={({ phrase, force }) => account.leave(team, { phrase, force: force === "on" })}
-            />
+            >
+              <label>
+                <input type="checkbox" required aria-label={`Confirm leaving ${team.name}`} /> All my devices
+                leave it, and this copy is deleted.
+              </label>
+            </ActionForm>
           ))}
         <ActionForm button="Download my data" canForce action={({ force }) => download(force === "on")} />
         <ActionForm

@@ -34,7 +34,7 @@ export function ActionForm({ button, action, canForce, children }: Props) {
     } catch (caught) {
       const problem = problemOf(caught);
       if (problem.code === "phrase-needed") setNeedsPhrase(true);
-      else if (canForce && !problem.code.startsWith("phrase-")) setOffersForce(true);
+      else if (canForce && !["phrase-wrong", "phrase-invalid"].includes(problem.code)) setOffersForce(true);
       // The action may have removed its own form.
       if (form.isConnected) setError(wordsFor(problem));
       else showProblems([problem]);
