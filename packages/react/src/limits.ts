@@ -5,3 +5,5 @@ export const FILE_RETRY_MS = 1_000;
 export const FILE_RETRY_MS_MAX = 8_000;
 /** An object URL outlives its component by this time, because a new tab or a download may not have read it yet. */
 export const REVOKE_MS = 30_000;
+/** A provider learns within this time that its team has closed. */
+export const REPLACEMENT_MS_MAX = 10_000;

@@ -5,9 +5,11 @@
  * Two slow values could then unload each other in turn. So all stay subscribed until no component has waited for a moment.
  */
 import type { Live } from "@lattice/app";
-import { RENDER_AGAIN_MS } from "./limits.ts";
+import { RENDER_AGAIN_MS, REPLACEMENT_MS_MAX } from "./limits.ts";
 
 const held = new Map<Live<unknown>, () => void>();
+/** Holds the error itself once the wait is over. */
+const replacements = new WeakMap<Error, Promise<unknown> | Error>();
 let waitingCount = 0;
 let timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -22,6 +24,19 @@ export function suspend(live: Live<unknown>): never {
   // The next render finds an error in the snapshot. React 18 has no `use`, and both versions take a thrown promise.
   // oxlint-disable-next-line typescript/only-throw-error
   throw live.ready().then(endWait, endWait);
+}
+
+/** Suspends a view whose team has closed before it had anything to show. Throws the error if the provider keeps the view. */
+export function awaitReplacement(error: Error): never {
+  if (!replacements.has(error)) {
+    const waited = new Promise((resolve) => setTimeout(resolve, REPLACEMENT_MS_MAX));
+    replacements.set(
+      error,
+      waited.then(() => replacements.set(error, error)),
+    );
+  }
+  // oxlint-disable-next-line typescript/only-throw-error
+  throw replacements.get(error);
 }
 
 function endWait(): void {

@@ -128,10 +128,13 @@ export class TeamSession {
   async #show(target: Target | undefined, team: Team | undefined): Promise<void> {
     const before = this.#state.team;
     this.#stopWatching?.();
-    this.#stopWatching = team?.me.subscribe(({ error }) => {
+    const dropIfClosed = (): void => {
+      const { error } = team?.me.getSnapshot() ?? {};
       // This tab or another one has signed out, or the team had only a preview.
-      if (error?.code === "closed") void this.#enqueue(target!, () => this.#drop(team, error));
-    });
+      if (error?.code === "closed") void this.#enqueue(target!, () => this.#drop(team!, error));
+    };
+    this.#stopWatching = team?.me.subscribe(dropIfClosed);
+    dropIfClosed();
     if (target?.app.schema.account !== undefined && team === undefined)
       this.#stopWatching = this.#awaitTeam(target, before?.id);
     this.#set({ target, team, isJoining: false, progress: undefined });

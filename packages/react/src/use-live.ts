@@ -1,7 +1,7 @@
 /** Reads any live value: a query, a map, the members or the status. */
 import type { Live, Snapshot } from "@lattice/app";
 import { useContext, useSyncExternalStore } from "react";
-import { suspend } from "./suspend.ts";
+import { awaitReplacement, suspend } from "./suspend.ts";
 import { TeamContext } from "./team-context.ts";
 
 /** Suspends until the value is ready or has a preview, and throws its error to an error boundary. */
@@ -20,7 +20,8 @@ export function useValueOf<Value>(
 ): Value {
   const { value, isReady, isPreview, error } = snapshot;
   // After a sign-out, a query can learn of it before the provider does, which then replaces the view.
-  const isLeaving = useContext(TeamContext)?.app !== undefined && error?.code === "closed" && isReady;
+  const isLeaving = useContext(TeamContext)?.app !== undefined && error?.code === "closed";
   if (error !== undefined && !isLeaving) throw error;
+  if (error !== undefined && !isReady) awaitReplacement(error);
   return isReady || isPreview ? value : suspend(live);
 }

@@ -164,6 +164,36 @@ describe("a provider with an app", () => {
     expect(page.create.mock.lastCall).toEqual([{ database: page.database, name: "Team", token: "token" }]);
   });
 
+  it("drops a team that closes before its first rows, without an error", async () => {
+    const [{ team, me }, query] = [teamOf("team"), liveOf("rows", false)];
+    const app = partOf<App>({ schema: { tables: {} }, start: async () => team });
+    const views = { fallback: "waiting", noTeam: "no team" };
+    const page = await render(
+      h(
+        Boundary,
+        null,
+        h(
+          TeamProvider,
+          { app, ...views },
+          h(() => useLive(query)),
+        ),
+      ),
+    );
+    query.set({ ...CLOSED, isReady: false });
+    await nextTurn();
+    expect(page.text()).toBe("waiting");
+    me.set(CLOSED);
+    await page.shows("no team");
+  });
+
+  it("drops a team that has closed while it opened", async () => {
+    const { team, me } = teamOf("team");
+    me.set(CLOSED);
+    const page = await pageOf(async () => team);
+    await page.shows("no team");
+    expect(page.errors).toEqual([]);
+  });
+
   it("drops its team after a sign-out without an error, but not for other errors or an earlier team", async () => {
     const [first, second, query] = [teamOf("first"), teamOf("second"), liveOf("rows")];
     const page = await pageOf(async () => first.team);

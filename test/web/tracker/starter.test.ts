@@ -136,6 +136,7 @@ describeInEngines("the starter", ({ open }) => {
   it("somebody who has created a team by mistake signs out with force", async () => {
     const dan = await visit(sites.mistaken);
     await dan.submit("Team name", "Mistake");
+    await shows(dan, "main", "Members (1)");
     await dan.click("Sign out");
     await dan.with('[name="force"]', "found.click()");
     expect(await dan.property("form [role=alert]", "textContent")).toContain(
