@@ -28,12 +28,14 @@ it("a session that only receives takes the peer's writes, tells only its frontie
 });
 
 it.each([
-  [1, 2],
-  [2, 2],
-  [3, 1],
+  [1, 2, "one"],
+  [2, 2, "one"],
+  [3, 1, "one"],
+  [2, 2, "both"],
+  [3, 1, "both"],
 ])(
-  "an appeal brings a branch to a node that has %i writes of another one, and it has %i",
-  async (theirCount, ownCount) => {
+  "an appeal brings a branch to a node that has %i writes of another one, and it has %i, from a node with %s",
+  async (theirCount, ownCount, branches) => {
     const team = new Team(3);
     const [a, b, author] = [await team.member(0), await team.member(1), await team.member(2)];
     await put(author, "k", "before the fork");
@@ -42,6 +44,7 @@ it.each([
     for (let at = 0; at < ownCount; at++) await put(twin, "k", "the other");
     await a.ingest(logOf(author));
     await b.ingest(logOf(twin));
+    if (branches === "both") await b.ingest(logOf(author));
     const { wseq } = a.log.head;
     const { sides, end } = connect(a, b, team.clock, [{ onlyReceives: true }, { appeal: makeAppeal(b) }]);
     await sides[0].ended;

@@ -25,6 +25,7 @@ export type Batches = Generator<Batch, undefined>;
  * - The peer has nothing: the whole chain.
  * - This node does not have one of the peer's tips: nothing. Either the peer is ahead, or the author forked, which the
  *   reconciliation will find. Without a reconciliation, `overlapCount` starts that many writes before the shorter chain ends.
+ *   It also does if this node has a fork, whose other branch need not follow the peer's tips.
  */
 export function missingAt(
   theirs: readonly Tip[],
@@ -40,7 +41,8 @@ export function missingAt(
     // The genesis, of seq 0, is what both started from.
     if (their === undefined) missing.push({ author, fromSeq: 1 });
     else if (isSame(mine, their)) continue;
-    else if (their.every((tip) => log.holds(tip))) missing.push({ author, fromSeq: leastSeqOf(their) + 1 });
+    else if (their.every((tip) => log.holds(tip)) && (overlapCount === 0 || mine.length === 1))
+      missing.push({ author, fromSeq: leastSeqOf(their) + 1 });
     else if (overlapCount > 0)
       missing.push({ author, fromSeq: Math.max(1, leastSeqOf([...mine, ...their]) + 1 - overlapCount) });
   }
