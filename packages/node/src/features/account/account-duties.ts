@@ -27,6 +27,8 @@ export class AccountDuties {
       const team = own.ports.catalog.byGenesis(genesisHash)?.store;
       if (team === undefined || !own.isActive(team) || team.gate.find("locked")?.authors.length === 0)
         continue;
+      // A crash would still remove it.
+      if (own.ports.catalog.isDraft(team.id)) continue;
       await listTeam(own, team, own.devices);
       await setEntering(own, genesisHash, false);
     }
