@@ -428,6 +428,31 @@ windowScene(
   },
 );
 
+windowScene(
+  "a cut that a thief's erasure covers is repeated only after going back, with its tips",
+  ["admin", "writer"],
+  async (mesh, ann, ben, cara) => {
+    await put(cara, "plan", "real");
+    await mesh.pass(2_000);
+    await cara.stop();
+    await ben.client.store.revoke({ store: "team", member: "cara" });
+    await mesh.pass(10_000);
+    const sinceMs = BigInt(ann.node.nowMs);
+    await mesh.pass(1_000);
+    await ben.client.store.erase({ ...NOTES, key: utf8("plan") });
+    await mesh.pass(3_000);
+    await ben.stop();
+    await ann.client.store.revoke({ store: "team", member: "ben", sinceMs });
+    await mesh.pass(15_000);
+    await expectAll([ann], { plan: "real" });
+    const cuts = [...notes(ann).system.ops()].flatMap(({ op: { op } }) =>
+      op.oneofKind === "cut" ? op.cut : [],
+    );
+    // Ben's of Cara, and Ann's of both.
+    expect(cuts.map(({ tips }) => tips.length)).toEqual([1, 1, 1]);
+  },
+);
+
 const FORGERIES = {
   "changes a value": (rows) =>
     rows.values.forEach((row) => row.set(utf8("fake"), Buffer.from(row).indexOf("real"))),

@@ -42,12 +42,9 @@ export class ChildCuts {
    * not fetched would erase the member's past. Waiting costs nothing as long as there is no write to cut.
    */
   mayCut(child: Store, { member, untilMs }: Pick<Revocation, "member" | "untilMs">): boolean {
-    const { connector, holdings, windows } = this.#options;
-    const { snapshot, local } = child.history;
-    if (!isWhole(child)) return false;
-    // A thief may have invented what its snapshot covers, and a cut that cites that would be lost when the store goes back.
-    if (snapshot && windows.loaded?.checkpoint(child, snapshot.ref.name)?.counts !== true) return false;
-    if (local.tips(member).some(({ id }) => timeOf(id) >= untilMs)) return true;
+    const { connector, holdings } = this.#options;
+    if (!isWhole(child) || this.#mayGoBack(child)) return false;
+    if (child.history.local.tips(member).some(({ id }) => timeOf(id) >= untilMs)) return true;
     const sessions = connector.sessions(child);
     if (sessions.length > 0 && sessions.every(({ isLive }) => !isLive)) return false;
     return holdings.isFetched(child) && !this.#lacksWrites(child, member);
@@ -102,7 +99,10 @@ export class ChildCuts {
       return tips.length > 0 ? await write(tips) : undefined;
     }
     // A former admin could still extend its cut, unless a present one repeats it.
-    if (cut !== undefined) return await write(cut.tips.slice(0, CUT_TIPS_MAX) as IntentionId[]);
+    if (cut !== undefined)
+      return this.#mayGoBack(child)
+        ? undefined
+        : await write(cut.tips.slice(0, CUT_TIPS_MAX) as IntentionId[]);
     // A recovery key has no node that would make up for a cut that a crash has lost. Its person's devices do that.
     const own = [child.author, ...this.#options.membership.of(child).recoveryKeysOf(child.author)];
     const isInTransit =
@@ -111,6 +111,18 @@ export class ChildCuts {
       children.some((id) => equalBytes(id, child.id));
     if (!isInTransit && (isDue || this.mayCut(child, revocation)))
       await write(cutTipIds(child, member, untilMs));
+  }
+
+  /**
+   * Whether the copy stands on a checkpoint that does not count. A thief may have invented what it covers, and the cuts that it covers
+   * have lost their tips. A cut that rests on either would erase writes when the store goes back.
+   */
+  #mayGoBack(child: Store): boolean {
+    const { snapshot } = child.history;
+    return (
+      snapshot !== undefined &&
+      this.#options.windows.loaded?.checkpoint(child, snapshot.ref.name)?.counts !== true
+    );
   }
 
   /** Whether another member or a keeper has confirmed writes of `author` that are not here. */
