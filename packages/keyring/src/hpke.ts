@@ -44,15 +44,14 @@ export function open(
   binding: Binding,
 ): Uint8Array | undefined {
   const sender = sealed.subarray(0, KEY_BYTES);
+  let shared: Uint8Array;
   try {
-    return decrypt(
-      aeadOf(agree(sender), concatBytes(sender, publicKey), binding),
-      sealed.subarray(KEY_BYTES),
-    );
+    shared = agree(sender);
   } catch {
     // The key of the sender is invalid.
     return undefined;
   }
+  return decrypt(aeadOf(shared, concatBytes(sender, publicKey), binding), sealed.subarray(KEY_BYTES));
 }
 
 function aeadOf(shared: Uint8Array, keys: Uint8Array, { info, aad }: Binding): Aead {

@@ -25,7 +25,8 @@ import {
   type PubKey,
   type Random,
 } from "@lattice/model";
-import { decrypt, encrypt, scrypt } from "#sealing";
+import { scrypt } from "#sealing";
+import { decrypt, encrypt } from "./sealing/cipher.ts";
 import { PASSPHRASE_COST, PASSPHRASE_COST_MAX } from "../base/limits.ts";
 
 const CLEAR = /^lattice identity 1\npublic key: ([0-9a-f]{64})\nseed: ([0-9a-f]{64})$/;

@@ -7,13 +7,17 @@ import {
   createPublicKey,
   createSecretKey,
   diffieHellman,
+  getCiphers,
+  type DecipherChaCha20Poly1305,
   type KeyObject,
 } from "node:crypto";
-import { concatBytes } from "@lattice/model";
+import { concatBytes, LatticeError } from "@lattice/model";
 import * as noble from "./noble.ts";
 import { TAG_BYTES, type Aead, type KeyPair } from "./primitives.ts";
 
 const CIPHER = "chacha20-poly1305";
+/** Bun and Electron lack it. */
+const HAS_CIPHER = getCiphers().includes(CIPHER);
 const OPTIONS = { authTagLength: TAG_BYTES };
 /** Between other work, starting a native cipher takes longer than encrypting this much in JavaScript. */
 const SMALL_BYTES_MAX = 512;
@@ -43,7 +47,7 @@ export function x25519(secretKey: Uint8Array): KeyPair {
 
 /** Returns the ciphertext, followed by its tag. */
 export function encrypt({ key, nonce, aad }: Aead, plain: Uint8Array): Uint8Array {
-  if (plain.length <= SMALL_BYTES_MAX) return noble.encrypt({ key, nonce, aad }, plain);
+  if (!HAS_CIPHER || plain.length <= SMALL_BYTES_MAX) return noble.encrypt({ key, nonce, aad }, plain);
   const cipher = createCipheriv(CIPHER, objectOf(key), nonce, OPTIONS);
   if (aad !== undefined) cipher.setAAD(aad, { plaintextLength: plain.length });
   return concatBytes(cipher.update(plain), cipher.final(), cipher.getAuthTag());
@@ -51,9 +55,10 @@ export function encrypt({ key, nonce, aad }: Aead, plain: Uint8Array): Uint8Arra
 
 /** Undefined if the bytes are for another key, or were changed. */
 export function decrypt({ key, nonce, aad }: Aead, sealed: Uint8Array): Uint8Array | undefined {
+  if (!HAS_CIPHER) return noble.decrypt({ key, nonce, aad }, sealed);
   const length = sealed.length - TAG_BYTES;
   if (length < 0) return undefined;
-  const cipher = createDecipheriv(CIPHER, objectOf(key), nonce, OPTIONS);
+  const cipher = decipherFor({ key, nonce });
   if (aad !== undefined) cipher.setAAD(aad, { plaintextLength: length });
   cipher.setAuthTag(sealed.subarray(length));
   const plain = cipher.update(sealed.subarray(0, length));
@@ -63,6 +68,15 @@ export function decrypt({ key, nonce, aad }: Aead, sealed: Uint8Array): Uint8Arr
     return undefined;
   }
   return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
+}
+
+function decipherFor({ key, nonce }: Aead): DecipherChaCha20Poly1305 {
+  try {
+    return createDecipheriv(CIPHER, objectOf(key), nonce, OPTIONS);
+  } catch (cause) {
+    const text = `this program cannot decrypt the store (${LatticeError.from(cause).message}): run it with Node`;
+    throw new LatticeError("internal", text, { cause, details: { cipher: CIPHER } });
+  }
 }
 
 function objectOf(key: Uint8Array): KeyObject {

@@ -1,10 +1,12 @@
+import crypto from "node:crypto";
+import { syncBuiltinESMExports } from "node:module";
 import { createGenesis, type Store } from "@lattice/kernel";
 import { cipherOf, lockedWrites, stateOf } from "@lattice/kernel/internal";
 import { coveredEnd } from "@lattice/kernel/internal/pruning";
 import { kvstore } from "@lattice/kvstore";
 import { HybridClock, say, utf8, type FileRef } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import {
   allOf,
@@ -47,6 +49,26 @@ async function readFile(node: Node, store: Store, key: string): Promise<{ text: 
 }
 
 describe("an encrypted store", () => {
+  it("never looks empty if the runtime's cipher fails", async () => {
+    await using mesh = new Mesh();
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const root = await createRoot(ann, "team", ENCRYPTED);
+    await put(root, "key", "value");
+    const token = await invite(ann, root);
+    const usual = crypto.createDecipheriv;
+    const broken = vi.spyOn(crypto, "createDecipheriv").mockImplementation((...given) => {
+      if (ben.entries().length > 0) throw new Error("Unknown cipher");
+      return usual(...given);
+    });
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      broken.mockRestore();
+      syncBuiltinESMExports();
+    });
+    const reading = redeem(ben, token).then((bens) => get(bens, "key"));
+    await expect(reading).rejects.toThrow("this program cannot decrypt the store (Unknown cipher)");
+  });
+
   it("shows members its values and names, has neither in its log, and survives a restart and a rebuild", async () => {
     await using mesh = new Mesh();
     const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];

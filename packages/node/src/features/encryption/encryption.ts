@@ -23,7 +23,7 @@ import { recoveryKeysOf } from "../people/boxes.ts";
 import { loadPhraseCode } from "../people/load-phrase-code.ts";
 import { KeyDuties, mayWriteUnasked, type KeyDutiesOptions } from "./key-duties.ts";
 import { keyScreen } from "./key-screen.ts";
-import { Locks, type LocksOptions } from "./locks.ts";
+import { failIfBroken, Locks, type LocksOptions } from "./locks.ts";
 
 export interface EncryptionOptions
   extends KeyDutiesOptions, LocksOptions, KeepersOptions, TeamFounderOptions {
@@ -118,7 +118,10 @@ export class Encryption {
     let taking: Promise<void> | undefined;
     // The duties repeat what has failed.
     const arrive = (): Promise<void> =>
-      (taking ??= take().catch(logged("take the keys of a store")).finally(resume));
+      (taking ??= take()
+        .catch((error: unknown) => failIfBroken(root, error))
+        .catch(logged("take the keys of a store"))
+        .finally(resume));
     this.#arrivals.set(root, [...(this.#arrivals.get(root) ?? []), arrive]);
     return arrive;
   }

@@ -2,7 +2,16 @@
 import type { Store } from "@lattice/kernel";
 import { blockReason, cipherOf, lockedWrites, unlock, type BlockOf } from "@lattice/kernel/internal";
 import type { RootCipher } from "@lattice/keyring";
-import { bytesKey, coded, equalBytes, steadyNow, type Clock, type PubKey, type Reason } from "@lattice/model";
+import {
+  bytesKey,
+  coded,
+  equalBytes,
+  LatticeError,
+  steadyNow,
+  type Clock,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
 import type { Logged } from "../../error-log.ts";
 import type { NodeFeature } from "../../feature.ts";
 import { UNLOCK_PAUSE_MS_MAX, UNLOCK_PAUSE_MS_MIN } from "../../limits.ts";
@@ -36,7 +45,7 @@ export class Locks implements NodeFeature {
     const lock = this.#locks.get(store);
     if (lock === undefined || !store.isOpen) return;
     const [nowMs, { rebuiltMs, pauseMs }] = [steadyNow(this.#options.clock), lock];
-    if (await unlock(store)) {
+    if (await unlock(store).catch((error: unknown) => failIfBroken(store, error))) {
       const isRare = nowMs - rebuiltMs > 2 * UNLOCK_PAUSE_MS_MAX;
       lock.pauseMs = isRare ? UNLOCK_PAUSE_MS_MIN : Math.min(UNLOCK_PAUSE_MS_MAX, 2 * pauseMs);
       lock.rebuiltMs = nowMs;
@@ -104,4 +113,10 @@ export class Locks implements NodeFeature {
       .map((author) => this.#options.membership.labelOf(store, author));
     return authors.length === 0 ? undefined : { kind: "locked", authors };
   }
+}
+
+/** If the cipher itself fails, the locked writes would stay hidden, and the store would look empty. */
+export function failIfBroken(store: Store, cause: unknown): never {
+  if (cause instanceof LatticeError && "cipher" in cause.details) store.fail(cause);
+  throw cause;
 }
