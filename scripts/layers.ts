@@ -14,7 +14,8 @@
  *  8. Outside the kernel, the product sees the log of a store only through `store.history`.
  */
 import { existsSync, globSync, readFileSync } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
+import { toSlashes } from "./run.ts";
 import { checkStructure } from "./structure/check-structure.ts";
 import { findCommandNames } from "./structure/command-names.ts";
 import { findLogUses } from "./structure/log-uses.ts";
@@ -24,7 +25,7 @@ import { PACKAGE_PARENTS, packageFolder } from "./workspace.ts";
 /** From top to bottom. Each package lists the workspace packages that its `src` may import. */
 export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
-    "apps/cli": ["model", "proto", "check", "rpc", "net", "runtime", "cluster", "etcd-proto"],
+    "apps/cli": ["model", "system", "proto", "check", "rpc", "net", "runtime", "cluster", "etcd-proto"],
     "apps/create": [],
     "apps/web": ["model", "proto", "rpc", "http-client"],
     "examples/counter-store": ["store"],
@@ -42,6 +43,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
     runtime: [
       "model",
+      "system",
       "storage",
       "store",
       "kvstore",
@@ -86,6 +88,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
     cluster: [
       "model",
+      "system",
       "proto",
       "storage",
       "store",
@@ -107,30 +110,30 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   { handle: ["model", "storage", "store", "kernel", "net", "files", "node", "rpc", "api"] },
   {
     api: ["model", "proto", "store", "rpc", "systemstore", "kernel", "files", "node"],
-    keeper: ["model", "proto", "storage", "store", "kernel", "sync", "net", "files", "node"],
+    keeper: ["model", "system", "proto", "storage", "store", "kernel", "sync", "net", "files", "node"],
   },
   { "raft-node": ["model", "raft", "raft-net"] },
   {
     node: ["model", "proto", "storage", "store", "systemstore", "kernel", "keyring", "sync", "net", "files"],
     testkit: ["model", "storage", "store", "net", "raft", "etcd-proto"],
-    "raft-log": ["model", "raft"],
+    "raft-log": ["model", "system", "raft"],
     "raft-net": ["model", "raft"],
   },
-  { files: ["model", "kernel", "net"] },
+  { files: ["model", "system", "kernel", "net"] },
   {
     sync: ["model", "proto", "kernel"],
-    net: ["model"],
+    net: ["model", "system"],
     keyring: ["model", "proto", "store", "systemstore", "kernel"],
   },
   {
-    kernel: ["model", "proto", "storage", "store", "systemstore"],
+    kernel: ["model", "system", "proto", "storage", "store", "systemstore"],
     mvcc: ["model", "storage", "etcd-proto"],
     http: ["model", "proto", "store", "rpc"],
     "http-client": ["model", "store", "rpc"],
     rows: ["model", "store", "kvstore", "yjs"],
   },
   {
-    rpc: ["model", "proto", "store"],
+    rpc: ["model", "system", "proto", "store"],
     systemstore: ["model", "proto", "store"],
     kvstore: ["model", "store"],
     logstore: ["model", "store"],
@@ -140,14 +143,15 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     yjs: ["store"],
   },
   {
-    storage: ["model"],
+    storage: ["model", "system"],
     store: ["model"],
     raft: ["model"],
     check: ["model"],
-    "grpc-front": ["model"],
+    "grpc-front": ["model", "system"],
     "etcd-proto": ["model"],
     bbolt: ["model"],
   },
+  { system: ["model"] },
   { model: [], proto: [] },
 ];
 
@@ -355,7 +359,7 @@ function checkFile(context: Context, path: string): string[] {
 
 function checkRelative({ root, place }: Context, path: string, specifier: string): string | undefined {
   const folder = join(root, place.folder);
-  const target = relative(folder, resolve(folder, dirname(path), specifier));
+  const target = toSlashes(relative(folder, resolve(folder, dirname(path), specifier)));
   if (path === "build.ts" && target.startsWith("../../scripts/")) return undefined;
   const isHarness = toSlashes(relative(root, resolve(folder, target))).startsWith("test/harness/");
   if (isHarness && (place.isFree || !path.startsWith("src/"))) return undefined;
@@ -408,10 +412,6 @@ export function drawLayers(): string {
     return `| ${layers.length - row} | ${cell(false)} | ${cell(true)} |`;
   });
   return ["| layer | mesh, and what both use | cluster |", "| --- | --- | --- |", ...rows].join("\n");
-}
-
-function toSlashes(path: string): string {
-  return path.split(sep).join("/");
 }
 
 if (import.meta.main) {

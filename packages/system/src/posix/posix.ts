@@ -1,0 +1,93 @@
+/** What Linux, macOS and the BSDs have in common. */
+import { closeSync, fsyncSync, lstatSync, mkdirSync, openSync, renameSync, statSync } from "node:fs";
+import { chmod, open, rename } from "node:fs/promises";
+import { homedir } from "node:os";
+import { isAbsolute, join } from "node:path";
+import { nodeFlags } from "../open-flags.ts";
+import type { Exposure, System } from "../system.ts";
+import { mountedNetworkDisk } from "./bsd-mounts.ts";
+import { callC, errorName, lastError } from "./c-library.ts";
+
+const LOCK_EX = 2;
+const LOCK_NB = 4;
+const F_TLOCK = 2;
+
+export const posix: System = {
+  // The XDG specification says to ignore relative paths.
+  dataHome: ({ XDG_DATA_HOME: home = "" }) => (isAbsolute(home) ? home : join(homedir(), ".local", "share")),
+  bootId: () => undefined,
+  processStart: () => undefined,
+  descriptorLimit: () => undefined,
+  errorName,
+  quote,
+
+  makePrivateDirectory: (path) => mkdirSync(path, { mode: 0o700 }),
+  openPrivate: (path, flags) => openSync(path, nodeFlags(flags), 0o600),
+  exposureOf,
+
+  sync(path) {
+    const fd = openSync(path, "r");
+    try {
+      fsyncSync(fd);
+    } finally {
+      closeSync(fd);
+    }
+  },
+  async syncInBackground(path) {
+    await using file = await open(path, "r");
+    await file.sync();
+  },
+  writesThrough: true,
+  rename: (from, to) => renameSync(from, to),
+  renameInBackground: (from, to) => rename(from, to),
+  replacesOpenFiles: true,
+  networkDiskOf: mountedNetworkDisk,
+
+  lockFile: (fd) => isTaken(callC("int flock(int fd, int operation)", fd, LOCK_EX | LOCK_NB)),
+  // Each process that has the database open has a shared lock on this first byte.
+  lockLmdb: (fd) => isTaken(callC("int lockf(int fd, int command, long bytes)", fd, F_TLOCK, 1)),
+  prepareLmdbLock: () => {},
+
+  // The size of `sun_path`, without the terminating zero.
+  socketPathBytesMax: 103,
+  createSocket: (path, listen) => listen(path).then(() => chmod(path, 0o600)),
+  isSocket: (path) => lstatSync(path).isSocket(),
+  socketAddress: (path) => path,
+  guardsLocalNetwork: false,
+
+  onSignal(name, handler) {
+    process.on(name, handler);
+    return () => void process.off(name, handler);
+  },
+  interrupt: () => void process.kill(0, "SIGINT"),
+  endBySignal(name) {
+    process.removeAllListeners(name);
+    process.kill(process.pid, name);
+  },
+
+  canMap: () => true,
+  unshareMap: () => {},
+  mapLargeBlocks: () => {},
+  returnFreeMemory: () => {},
+};
+
+function quote(word: string): string {
+  return /^[\w@%+:,./=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+function exposureOf(path: string): Exposure {
+  const stats = statSync(path);
+  return {
+    isPrivate: (stats.mode & 0o077) === 0,
+    isWritable: stats.uid !== process.getuid!() || (stats.mode & 0o022) !== 0,
+    rights: `mode ${(stats.mode & 0o777).toString(8)}`,
+    remedy: `chmod ${stats.isDirectory() ? 700 : 600} ${quote(path)}`,
+  };
+}
+
+function isTaken(result: number | bigint): boolean {
+  if (result === 0) return true;
+  const error = lastError("the file cannot be locked");
+  if (["EAGAIN", "EWOULDBLOCK", "EACCES"].includes(error.code)) return false;
+  throw error;
+}
