@@ -1,12 +1,9 @@
-/** Where a node keeps its data. This duplicates rules of the runtime, because loading a node only for a path would be slow. A test compares them. */
-import { homedir, platform } from "node:os";
-import { isAbsolute, join } from "node:path";
+/** Where a node keeps its data. This repeats two names of the runtime, because loading a node only for a path would be slow. A test compares them. */
+import { join } from "node:path";
+import { system } from "@lattice/system";
 
 export function defaultDataDirectory(env: NodeJS.ProcessEnv): string {
-  const { LATTICE_DATA: own = "", XDG_DATA_HOME: shared = "" } = env;
-  if (own !== "") return own;
-  if (platform() === "darwin") return join(homedir(), "Library", "Application Support", "lattice");
-  return join(isAbsolute(shared) ? shared : join(homedir(), ".local", "share"), "lattice");
+  return env["LATTICE_DATA"] || join(system.dataHome(env), "lattice");
 }
 
 export function socketPath(dataDirectory: string): string {

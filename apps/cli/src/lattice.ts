@@ -26,9 +26,7 @@ function isOlder(version: string, needed: string): boolean {
 }
 
 const needed = neededNode();
-if (process.platform === "win32") {
-  fail("Lattice does not run on Windows: use WSL 2 (wsl --install), and install Lattice there");
-} else if (isOlder(process.versions.node, needed)) {
+if (isOlder(process.versions.node, needed)) {
   fail(
     "lattice needs Node " +
       needed +

@@ -2,11 +2,11 @@
 import { constants } from "node:os";
 import process from "node:process";
 import { isatty } from "node:tty";
+import { system } from "@lattice/system";
 import { argumentsOf } from "./process/etcd-link.ts";
 import { endOnUnhandledSignals } from "./process/first-process.ts";
 import { settleServerMemory } from "./process/server-memory.ts";
 import { relay } from "./relay/client.ts";
-import type { SignalName } from "./world.ts";
 
 export async function start(): Promise<void> {
   const argv = argumentsOf(process.argv[1] ?? "", process.argv.slice(2));
@@ -29,7 +29,7 @@ export async function start(): Promise<void> {
     output: process.stdout,
     errors: process.stderr,
     unread: unread.signal,
-    onSignal: listen,
+    onSignal: system.onSignal,
   };
   const relayed = await relay({ ...caller, isInputTerminal: isatty(0) });
   const runHere = async (): Promise<number> => {
@@ -47,7 +47,7 @@ export async function start(): Promise<void> {
       keepHeapSmall,
       node: systemNodeAccess,
       serveCommands: async (directory) => await (await import("./relay/server.ts")).serveCommands(directory),
-      interrupt: () => void process.kill(0, "SIGINT"),
+      interrupt: system.interrupt,
     });
   };
   const code = typeof relayed === "number" ? relayed : await runHere();
@@ -65,22 +65,14 @@ async function reportCutOff(error: Error): Promise<void> {
   process.exit(1);
 }
 
-function listen(name: SignalName, handler: () => void): () => void {
-  process.on(name, handler);
-  return () => process.off(name, handler);
-}
-
 /**
  * If the exit code stands for a signal, ends the process by that signal. Shells check this, not the number,
  * to decide whether Ctrl-C also ends the calling script.
  */
 function end(code: number): never {
   const signal = (["SIGINT", "SIGHUP"] as const).find((name) => code === 128 + constants.signals[name]);
-  if (signal !== undefined) {
-    process.removeAllListeners(signal);
-    process.kill(process.pid, signal);
-  }
-  // Reached in a container, where signals do not end the first process.
+  if (signal !== undefined) system.endBySignal(signal);
+  // Also reached in a container, where signals do not end the first process.
   process.exit(code);
 }
 

@@ -1,8 +1,9 @@
 /** Everything that `lattice` gets from its process. Tests pass their own. */
 import type { Readable, Writable } from "node:stream";
+import type { SignalName } from "@lattice/system";
 import type { NodeAccess } from "./node-access.ts";
 
-export type SignalName = "SIGINT" | "SIGTERM" | "SIGHUP";
+export type { SignalName };
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface World {
@@ -20,7 +21,7 @@ export interface World {
   readonly keepHeapSmall?: () => void;
   readonly node: NodeAccess;
   /** Lets a daemon run the simple commands of other processes, if the process is its own. */
-  readonly serveCommands?: (dataDirectory: string) => Promise<Disposable>;
+  readonly serveCommands?: (dataDirectory: string) => Promise<AsyncDisposable>;
   /** Returns a function that removes the handler. */
   onSignal(name: SignalName, handler: () => void): () => void;
   /** Sends SIGINT to the whole foreground job, like Ctrl-C at a terminal. */

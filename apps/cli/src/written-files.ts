@@ -1,7 +1,9 @@
 /** Helps to write files durably and reports errors. */
-import { closeSync, fsyncSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, fsyncSync, rmSync, writeFileSync } from "node:fs";
+import { open, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isOutOfRoom, LatticeError, systemErrorName } from "@lattice/model";
+import { system } from "@lattice/system";
 
 const DENIED = ["permission denied", "check the rights to its directory"] as const;
 const REASONS: Readonly<Record<string, readonly [reason: string, remedy?: string]>> = {
@@ -22,10 +24,10 @@ const REASONS: Readonly<Record<string, readonly [reason: string, remedy?: string
 export function writeSecretFile(path: string, text: string): void {
   let file: number | undefined;
   try {
-    file = openSync(path, "wx", 0o600);
+    file = system.openPrivate(path, "wx");
     writeFileSync(file, text);
     fsyncSync(file);
-    syncDirectory(dirname(path));
+    system.sync(dirname(path));
   } catch (error) {
     if (file !== undefined) rmSync(path, { force: true });
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw writeError(path, error);
@@ -37,14 +39,10 @@ export function writeSecretFile(path: string, text: string): void {
   }
 }
 
-/** Makes new files in the directory survive a crash. */
-export function syncDirectory(path: string): void {
-  const directory = openSync(path, "r");
-  try {
-    fsyncSync(directory);
-  } finally {
-    closeSync(directory);
-  }
+/** Like `writeSecretFile`, for a caller that writes in parts. */
+export function openSecretFile(path: string, flags: "w" | "wx"): Promise<FileHandle> {
+  closeSync(system.openPrivate(path, flags));
+  return open(path, "r+");
 }
 
 /** Describes system errors and returns others unchanged. `elsewhere` says how to write to another place. */

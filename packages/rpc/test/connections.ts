@@ -15,7 +15,7 @@ import {
 
 /** Its path has spaces, which the address of a socket must survive. */
 export async function scratchDirectory(): Promise<string> {
-  const directory = join(temporaryDirectory(), "an api ");
+  const directory = join(temporaryDirectory(), "an api folder");
   await mkdir(directory, { mode: 0o700 });
   return directory;
 }

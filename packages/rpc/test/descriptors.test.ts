@@ -21,8 +21,8 @@ const RUNS_PER_TYPE = effort(4, 15);
 
 const { KvStore } = kvstoreV1;
 const { LogStore } = logstoreV1;
-const BUF = new URL("../../testkit/node_modules/.bin/buf", import.meta.url).pathname;
-const ROOT = new URL("../../..", import.meta.url).pathname;
+const BUF = join(import.meta.dirname, "../../testkit/node_modules/@bufbuild/buf/bin/buf");
+const ROOT = join(import.meta.dirname, "../../..");
 
 const { FieldDescriptorProto_Label: Label, FieldDescriptorProto_Type: Type } = descriptor;
 
@@ -126,10 +126,14 @@ describe("a descriptor set", () => {
 
   test("matches the compiler's own, except for options.proto and comments", async () => {
     const file = join(await scratchDirectory(), "image.json");
-    const built = spawnSync(BUF, ["build", "--as-file-descriptor-set", "--exclude-source-info", "-o", file], {
-      cwd: ROOT,
-      encoding: "utf8",
-    });
+    const built = spawnSync(
+      process.execPath,
+      [BUF, "build", "--as-file-descriptor-set", "--exclude-source-info", "-o", file],
+      {
+        cwd: ROOT,
+        encoding: "utf8",
+      },
+    );
     expect(built.stderr).toBe("");
     const image = descriptor.FileDescriptorSet.fromJson(JSON.parse(await readFile(file, "utf8")), {
       ignoreUnknownFields: true,
@@ -162,7 +166,7 @@ describe("a descriptor set", () => {
 
   test("from the compiler, with its real options and proto2 files, restores the generated services", async () => {
     const file = join(await scratchDirectory(), "image.binpb");
-    spawnSync(BUF, ["build", "--as-file-descriptor-set", "-o", file], { cwd: ROOT });
+    spawnSync(process.execPath, [BUF, "build", "--as-file-descriptor-set", "-o", file], { cwd: ROOT });
     const types = messageTypesOf(await readFile(file));
     for (const service of SERVICES.slice(0, -1)) {
       expect(shapeOf(types.service(service.typeName))).toEqual(shapeOf(service));

@@ -1,9 +1,11 @@
 import { execFile } from "node:child_process";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, onTestFinished, test } from "vitest";
 import * as grpc from "@grpc/grpc-js";
 import { daemon, descriptor, NodeServiceClient, reflection } from "@lattice/proto";
 import { serviceInfoOf } from "@lattice/store";
+import { system } from "@lattice/system";
 import { messageTypesOf } from "../src/index.ts";
 import { serveFake } from "./connections.ts";
 
@@ -11,12 +13,15 @@ type Ask = (
   request: reflection.ServerReflectionRequest["messageRequest"],
 ) => Promise<reflection.ServerReflectionResponse>;
 
-const BUF = new URL("../../testkit/node_modules/.bin/buf", import.meta.url).pathname;
+const BUF = join(import.meta.dirname, "../../testkit/node_modules/@bufbuild/buf/bin/buf");
 const PATH = "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo";
 
 async function reflectionStream(): Promise<{ ask: Ask; call: grpc.ClientDuplexStream<Buffer, Buffer> }> {
   const server = await serveFake();
-  const client = new grpc.Client(`unix:${server.socketPath}`, grpc.credentials.createInsecure());
+  const client = new grpc.Client(
+    `unix:${system.socketAddress(server.socketPath)}`,
+    grpc.credentials.createInsecure(),
+  );
   const same = (bytes: Buffer): Buffer => bytes;
   const call = client.makeBidiStreamRequest(PATH, same, same);
   call.on("error", () => {});
@@ -115,33 +120,36 @@ describe("grpc.reflection.v1.ServerReflection", () => {
     expect((await status).code).toBe(grpc.status.INVALID_ARGUMENT);
   });
 
-  test("lets another implementation call the node without its .proto files", async () => {
-    const { socketPath } = await serveFake({
-      node: {
-        async *events() {
-          yield { kind: daemon.NodeEvent_Kind.PEER_CONNECTED, text: "köln", timeMs: 2n ** 60n };
-          yield { kind: daemon.NodeEvent_Kind.GAP };
+  // buf cannot use a named pipe.
+  if (process.platform !== "win32")
+    test("lets another implementation call the node without its .proto files", async () => {
+      const { socketPath } = await serveFake({
+        node: {
+          async *events() {
+            yield { kind: daemon.NodeEvent_Kind.PEER_CONNECTED, text: "köln", timeMs: 2n ** 60n };
+            yield { kind: daemon.NodeEvent_Kind.GAP };
+          },
         },
-      },
-      store: { status: async ({ store }) => ({ role: store, rejected: { "bad-signature": 3n } }) },
+        store: { status: async ({ store }) => ({ role: store, rejected: { "bad-signature": 3n } }) },
+      });
+      const curl = async (method: string, request: object): Promise<string> => {
+        const target = ["--unix-socket", socketPath, `http://localhost/lattice.daemon.v1.${method}`];
+        const { stdout } = await promisify(execFile)(process.execPath, [
+          BUF,
+          "curl",
+          "--protocol",
+          "grpc",
+          "-d",
+          JSON.stringify(request),
+          ...target,
+        ]);
+        return stdout.replace(/\s/g, "");
+      };
+      expect(await curl("StoreService/Status", { store: "mine" })).toBe(
+        '{"role":"mine","rejected":{"bad-signature":"3"}}',
+      );
+      expect(await curl("NodeService/Events", {})).toBe(
+        '{"kind":"KIND_PEER_CONNECTED","timeMs":"1152921504606846976","text":"köln"}{"kind":"KIND_GAP"}',
+      );
     });
-    const curl = async (method: string, request: object): Promise<string> => {
-      const target = ["--unix-socket", socketPath, `http://localhost/lattice.daemon.v1.${method}`];
-      const { stdout } = await promisify(execFile)(BUF, [
-        "curl",
-        "--protocol",
-        "grpc",
-        "-d",
-        JSON.stringify(request),
-        ...target,
-      ]);
-      return stdout.replace(/\s/g, "");
-    };
-    expect(await curl("StoreService/Status", { store: "mine" })).toBe(
-      '{"role":"mine","rejected":{"bad-signature":"3"}}',
-    );
-    expect(await curl("NodeService/Events", {})).toBe(
-      '{"kind":"KIND_PEER_CONNECTED","timeMs":"1152921504606846976","text":"köln"}{"kind":"KIND_GAP"}',
-    );
-  });
 });

@@ -1,16 +1,12 @@
 /** The data directory of a node (see ARCHITECTURE.md). */
 import { existsSync, rmSync } from "node:fs";
-import { homedir } from "node:os";
-import { isAbsolute, join } from "node:path";
+import { join } from "node:path";
 import { advice, LatticeError, reason, type Reason } from "@lattice/model";
-import { claimDirectory, syncDirectory, type ClaimedDirectory } from "@lattice/storage";
+import { claimDirectory, type ClaimedDirectory } from "@lattice/storage";
+import { system } from "@lattice/system";
 
 export function defaultDataDirectory(env: NodeJS.ProcessEnv = process.env): string {
-  if (env["LATTICE_DATA"] !== undefined && env["LATTICE_DATA"] !== "") return env["LATTICE_DATA"];
-  if (process.platform === "darwin") return join(homedir(), "Library", "Application Support", "lattice");
-  const { XDG_DATA_HOME: shared = "" } = env;
-  // The XDG specification says to ignore relative paths.
-  return join(isAbsolute(shared) ? shared : join(homedir(), ".local", "share"), "lattice");
+  return env["LATTICE_DATA"] || join(system.dataHome(env), "lattice");
 }
 
 /** Files that a node creates at its first start. */
@@ -77,7 +73,7 @@ export function eraseIdentity(directory: string): void {
     // The identity goes last, so that a new one never inherits the name and the contacts of the old one.
     for (const name of CONTENTS.toReversed())
       if (name !== "types.json") rmSync(join(directory, name), { force: true });
-    syncDirectory(directory);
+    system.sync(directory);
   } finally {
     lock.release();
   }

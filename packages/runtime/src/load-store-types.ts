@@ -131,10 +131,15 @@ const RESOLVE = "process.stdout.write(import.meta.resolve(process.argv[1]))";
  */
 async function resolvePackage(name: string, from: string): Promise<string> {
   if (!existsSync(from)) throw notFound(name, `the directory ${from} no longer exists`);
-  const env = { ...process.env, NODE_OPTIONS: "" };
+  // Otherwise Electron would start its app again.
+  const env = { ...process.env, NODE_OPTIONS: "", ELECTRON_RUN_AS_NODE: "1" };
   try {
     const args = ["--input-type=module", "--eval", RESOLVE, name];
-    const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: from, env });
+    const { stdout } = await promisify(execFile)(process.execPath, args, {
+      cwd: from,
+      env,
+      windowsHide: true,
+    });
     if (stdout.startsWith("file:")) return stdout;
     throw notFound(name, "it is not a file or a package");
   } catch (error) {

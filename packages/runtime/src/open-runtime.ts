@@ -41,7 +41,7 @@ import { dataPaths, lockDataDirectory } from "./data-directory.ts";
 import { NetworkReport } from "./network/network-report.ts";
 import { logEvents } from "./telemetry/node-log.ts";
 import { openTransport } from "./network/open-transport.ts";
-import { portWarnings } from "./network/port-warnings.ts";
+import { portWarnings, WITHOUT_QUIC } from "./network/port-warnings.ts";
 import { gatherStoreTypes, type GatheredTypes } from "./remembered-modules.ts";
 import { shippedStoreTypes } from "./store-types.ts";
 import { traceSyncs } from "./telemetry/trace-syncs.ts";
@@ -90,7 +90,8 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
       report,
     });
     opened.add(() => transport.close());
-    warnings.push(...portWarnings(options.listen ?? [], transport.traversal?.listening ?? []));
+    const listening = transport.traversal?.listening ?? [];
+    warnings.push(...portWarnings(options.listen ?? [], listening, !warnings.includes(WITHOUT_QUIC)));
     const surface = options.web && new (await import("./web-surface.ts")).WebSurface();
     const node = await startNode({
       ...options,

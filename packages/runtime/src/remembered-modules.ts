@@ -9,10 +9,10 @@
  *  3. The file decides which code runs, so it is ignored unless the user who runs the node owns it and nobody
  *     else can write to it.
  */
-import { statSync } from "node:fs";
 import { advice, isOutOfRoom, LatticeError, reason, systemErrorName, type Reason } from "@lattice/model";
 import { replaceFile } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
+import { system } from "@lattice/system";
 import { loadTypeModules, locate, type LoadedModule, type TypeModule } from "./load-store-types.ts";
 import { readJson } from "./read-json.ts";
 
@@ -95,9 +95,7 @@ function readRemembered(file: string, warnings: Reason[]): readonly RememberedMo
 }
 
 function assertOwn(file: string): void {
-  const { uid, mode } = statSync(file);
-  if (process.getuid === undefined) return;
-  if (uid === process.getuid() && (mode & 0o022) === 0) return;
+  if (!system.exposureOf(file).isWritable) return;
   throw new LatticeError("permission-denied", "other users can write to it");
 }
 

@@ -1,10 +1,11 @@
 /** The TLS certificate for other devices: the owner's, or one that the node makes and keeps. */
 import { createPrivateKey, KeyObject, X509Certificate } from "node:crypto";
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import type { Certificate } from "@lattice/http";
 import { isOutOfRoom, LatticeError, systemClock, systemErrorName } from "@lattice/model";
 import { replaceFile } from "@lattice/storage";
+import { system } from "@lattice/system";
 
 const DAY_MS = 24 * 60 * 60_000;
 /** Apple's systems refuse certificates that are valid for more than 825 days. */
@@ -48,7 +49,7 @@ export async function loadOwnCertificate(path: string, hosts: readonly string[])
 /** Returns undefined if the certificate needs to be renewed. */
 function readOwn(path: string): string | undefined {
   const remedy = "delete it, and the next start creates a new one";
-  if ((statSync(path).mode & 0o077) !== 0)
+  if (!system.exposureOf(path).isPrivate)
     throw new LatticeError("failed-precondition", `${path} can be read by others: ${remedy}`);
   const pem = readPem(path);
   const certificate = parsed(pem, pem);

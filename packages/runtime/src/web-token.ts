@@ -1,8 +1,9 @@
 /** `lattice.token`: anyone who can read it can use the node over HTTP. */
 import { randomBytes } from "node:crypto";
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { decodeText, isOutOfRoom, LatticeError, systemErrorName } from "@lattice/model";
 import { replaceFile } from "@lattice/storage";
+import { system } from "@lattice/system";
 
 const TOKEN_BYTES = 32;
 
@@ -23,7 +24,7 @@ export function loadWebToken(path: string): string {
 }
 
 function readToken(path: string): string {
-  if ((statSync(path).mode & 0o077) !== 0) {
+  if (!system.exposureOf(path).isPrivate) {
     throw new LatticeError(
       "failed-precondition",
       `${path} can be read by others: delete it, and the next start creates a new one`,

@@ -1,25 +1,14 @@
 /** Durable file operations: once they return, a crash cannot undo them. Only the owner can read the results. */
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { closeSync, existsSync, fsyncSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { LatticeError } from "@lattice/model";
+import { system } from "@lattice/system";
 
 /** Writes a new file and renames it, so that there is always a complete one, old or new. */
 export function replaceFile(path: string, content: string | Uint8Array): void {
   const aside = `${path}.new`;
   rmSync(aside, { force: true });
   try {
-    writeFileSync(aside, content, { mode: 0o600, flush: true });
+    writePrivateFile(aside, content);
     renameDurably(aside, path);
   } catch (error) {
     rmSync(aside, { force: true });
@@ -27,27 +16,32 @@ export function replaceFile(path: string, content: string | Uint8Array): void {
   }
 }
 
+/** Creates or overwrites a file. Its content is durable when this returns, but not yet its name. */
+export function writePrivateFile(path: string, content: string | Uint8Array): void {
+  const fd = system.openPrivate(path, "w");
+  try {
+    writeFileSync(fd, content);
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
+
 /** Renames a file or directory. The new name is durable when this returns. */
 export function renameDurably(from: string, to: string): void {
-  renameSync(from, to);
-  syncDirectory(dirname(to));
+  system.rename(from, to);
+  system.sync(dirname(to));
 }
 
 /**
  * Creates a directory with its parents, and returns those that it created, lowest last. Node's recursive mode
- * is not used, because it never returns below some directories, such as /proc. Everything that keeps data
- * starts here, so this refuses Windows, which has other locks and cannot sync a directory.
+ * is not used, because it never returns below some directories, such as /proc.
  */
 export function makeDirectory(path: string): string[] {
-  if (process.platform === "win32")
-    throw new LatticeError(
-      "failed-precondition",
-      "Lattice does not run on Windows: use WSL 2 (wsl --install), and run this program there",
-    );
   const above = dirname(path);
   const made = above !== path && !existsSync(above) ? makeDirectory(above) : [];
   try {
-    mkdirSync(path, { mode: 0o700 });
+    system.makePrivateDirectory(path);
   } catch (error) {
     if (isDirectory(path)) return made;
     removeEmpty(made);
@@ -78,23 +72,8 @@ export function removeEmpty(made: readonly string[]): void {
 /** Ignores missing permission to open the directory, which is not needed to write in it. */
 function syncParent(path: string): void {
   try {
-    syncDirectory(path);
+    system.sync(path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EACCES") throw error;
-  }
-}
-
-/** Makes earlier changes to the entries of a directory durable. */
-export function syncDirectory(path: string): void {
-  syncFile(path);
-}
-
-/** Makes earlier writes to a file durable, whichever process made them. */
-export function syncFile(path: string): void {
-  const fd = openSync(path, "r");
-  try {
-    fsyncSync(fd);
-  } finally {
-    closeSync(fd);
   }
 }

@@ -1,5 +1,6 @@
 /** The text of a lock file: the id and the start time of the process that owns it. */
 import { readFileSync } from "node:fs";
+import { system } from "@lattice/system";
 
 export function readOwner(path: string): string | undefined {
   try {
@@ -11,7 +12,7 @@ export function readOwner(path: string): string | undefined {
 }
 
 export function ownerText(pid: number): string {
-  return `${pid}\n${startOf(pid)}\n`;
+  return `${pid}\n${system.processStart(pid) ?? ""}\n`;
 }
 
 export function pidOf(owner: string): string {
@@ -29,13 +30,7 @@ export function isAlive(owner: string): boolean {
   return owner === ownerText(pid);
 }
 
-/** Returns the start time of a process in system ticks; empty if it is unknown. */
-function startOf(pid: number): string {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // Counts from the last bracket, because the second field is the command's name, which may contain anything.
-    return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19] ?? "";
-  } catch {
-    return "";
-  }
+/** Without a start time, the process may be a later one with the same id, as after a restart of the machine. */
+export function isSurelyAlive(owner: string): boolean {
+  return isAlive(owner) && system.processStart(Number(pidOf(owner))) !== undefined;
 }

@@ -1,5 +1,5 @@
-import { closeSync, constants, fstatSync, openSync, statSync } from "node:fs";
-import { lockFile } from "./system-calls.ts";
+import { closeSync, fstatSync, statSync } from "node:fs";
+import { system } from "@lattice/system";
 
 /**
  * Opens and locks a file, and creates it if necessary. Returns undefined if it is already locked. Closing the
@@ -7,10 +7,10 @@ import { lockFile } from "./system-calls.ts";
  */
 export function openLocked(path: string): number | undefined {
   for (;;) {
-    const fd = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600);
+    const fd = system.openPrivate(path, "update");
     let isKept = false;
     try {
-      if (!lockFile(fd)) return undefined;
+      if (!system.lockFile(fd)) return undefined;
       // The last owner may have removed the file after it was opened here. The next process would then lock a
       // new file with the same name.
       isKept = isAt(path, fd);
@@ -21,7 +21,10 @@ export function openLocked(path: string): number | undefined {
   }
 }
 
-function isAt(path: string, fd: number): boolean {
-  const [own, found] = [fstatSync(fd), statSync(path, { throwIfNoEntry: false })];
-  return own.ino === found?.ino && own.dev === found.dev;
+/** Whether the path leads to the open file. */
+export function isAt(path: string, fd: number): boolean {
+  const own = fstatSync(fd, { bigint: true });
+  const found = statSync(path, { bigint: true, throwIfNoEntry: false });
+  // Both are in one directory. Some versions of Node for Windows would report two devices.
+  return own.ino === found?.ino;
 }

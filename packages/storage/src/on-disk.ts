@@ -11,5 +11,5 @@ export {
   verifyLmdbStorage,
 } from "./lmdb/lmdb-storage.ts";
 export type { LmdbStorage, LmdbStorageOptions } from "./lmdb/lmdb-storage-options.ts";
-export { makeDirectory, renameDurably, replaceFile, syncDirectory } from "./durable-files.ts";
+export { makeDirectory, renameDurably, replaceFile, writePrivateFile } from "./durable-files.ts";
 export { syncInBackground } from "./lmdb/journal/sync-in-background.ts";

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { bytesKey, utf8 } from "@lattice/model";
+import { system } from "@lattice/system";
 import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { openLmdbStorage, type Storage } from "../src/index.ts";
 import { IDLE_THREAD_MS } from "../src/limits.ts";
@@ -107,7 +108,7 @@ describe.each(["journal", "lazy"] as const)(
       expectRows(open(directory, durability), { b: "1", c: "2" });
     });
 
-    it("does not go to another file that has taken the path", async () => {
+    it.runIf(system.replacesOpenFiles)("does not go to another file that has taken the path", async () => {
       const [directory, moved] = [temporaryDirectory(), temporaryDirectory()];
       const storage = open(directory, durability);
       renameSync(directory, moved);

@@ -1,6 +1,7 @@
 /** Runs the example of the README. The tests that it registers belong to this file. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, it } from "vitest";
 
 const [, example] = /```ts\n([\s\S]*?)```/.exec(
@@ -11,7 +12,7 @@ const [, example] = /```ts\n([\s\S]*?)```/.exec(
 const file = join(import.meta.dirname, `readme-${process.pid}.ts`);
 try {
   writeFileSync(file, example!);
-  await import(file);
+  await import(pathToFileURL(file).href);
 } finally {
   rmSync(file, { force: true });
 }

@@ -1,12 +1,13 @@
 /** Saves the data of a cluster to a file, and creates a new cluster from it. */
 import { writeFileSync } from "node:fs";
-import { open, rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { TrailingChecksum } from "@lattice/cluster/client";
 import { counted } from "@lattice/model";
+import { system } from "@lattice/system";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
-import { syncDirectory, writeError } from "../written-files.ts";
+import { openSecretFile, writeError } from "../written-files.ts";
 import { withCluster, type ClusterCall } from "./client.ts";
 import { restoreOptions } from "./restore-options.ts";
 
@@ -16,8 +17,8 @@ export function save(context: Context, args: CommandArguments): Promise<void> {
     const part = `${path}.part`;
     try {
       const bytes = await receive(context, call, part);
-      await rename(part, path);
-      syncDirectory(dirname(path));
+      system.rename(part, path);
+      system.sync(dirname(path));
       if (context.output.json) context.output.document({ file: path, size: bytes });
       else context.output.line(`${path}  ${bytes} bytes`);
     } catch (error) {
@@ -40,7 +41,7 @@ async function receive(
   { client, options }: ClusterCall,
   path: string,
 ): Promise<number> {
-  const file = await open(path, "w", 0o600);
+  const file = await openSecretFile(path, "w");
   try {
     const end = new TrailingChecksum();
     for await (const { blob } of client.maintenance.snapshot({}, options)) {

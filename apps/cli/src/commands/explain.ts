@@ -1,10 +1,11 @@
 import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import { system } from "@lattice/system";
 import type { Context } from "../line/context.ts";
 import { bytesOfWord } from "../fields/value.ts";
 import { storeKey } from "../session/store-key.ts";
 import type { StoreMethod } from "../session/store-methods.ts";
-import { quoteForShell, quoteWord } from "../line/quote.ts";
+import { quoteWord } from "../line/quote.ts";
 import type { Command } from "./command.ts";
 
 export const explainCommand: Command = {
@@ -51,6 +52,6 @@ function commandLine(context: Context, call: readonly string[]): string {
   const { mode, typedBefore } = context.session.options;
   const own = context.isHidden(call[0]!) ? ["store", "call", ...call] : call;
   const store = context.storeQuery === undefined ? [] : ["--store", context.storeQuery];
-  const quote = mode === "one-shot" ? quoteForShell : quoteWord;
+  const quote = mode === "one-shot" ? system.quote : quoteWord;
   return [...typedBefore, ...own, ...store].map(quote).join(" ");
 }

@@ -4,15 +4,13 @@ import { join } from "node:path";
 import process from "node:process";
 import { counted } from "@lattice/model";
 import { socketPath } from "../data-directory.ts";
-import { quoteForShell } from "../line/quote.ts";
 import { ok, problem, warning, type Finding } from "@lattice/model/internal/finding";
+import { system } from "@lattice/system";
 
 /** Below the first limit, `node doctor` warns. Below the second, it reports a problem. */
 const FREE_BYTES_LOW = 512 * 2 ** 20;
 const FREE_BYTES_MIN = 32 * 2 ** 20;
 const SEED_BYTES = 32;
-/** Maximum length of a socket path in bytes. */
-const SOCKET_PATH_BYTES_MAX = process.platform === "darwin" ? 103 : 107;
 
 export function examineMachine(directory: string): Finding<string>[] {
   try {
@@ -53,8 +51,8 @@ function examine(directory: string): Finding<string>[] {
 function examineSocketPath(directory: string): Finding<string> {
   const path = socketPath(directory);
   const size = Buffer.byteLength(path);
-  if (size <= SOCKET_PATH_BYTES_MAX)
-    return ok("socket path", `${size} of at most ${SOCKET_PATH_BYTES_MAX} bytes`);
+  const max = system.socketPathBytesMax;
+  if (size <= max) return ok("socket path", max === Infinity ? path : `${size} of at most ${max} bytes`);
   return problem(
     "socket path",
     `${path} is too long for a socket`,
@@ -70,15 +68,9 @@ function examineDirectory(directory: string, stats: Stats): Finding<string> {
       "move it away, or choose another one with --data",
     );
   }
-  const mode = (stats.mode & 0o777).toString(8);
-  if ((stats.mode & 0o077) !== 0) {
-    return warning(
-      "data directory",
-      `${directory} can be read by others (mode ${mode})`,
-      `chmod 700 ${quoteForShell(directory)}`,
-    );
-  }
-  return ok("data directory", `${directory}, mode ${mode}`);
+  const { isPrivate, rights, remedy } = system.exposureOf(directory);
+  if (!isPrivate) return warning("data directory", `${directory} can be read by others (${rights})`, remedy);
+  return ok("data directory", `${directory}, ${rights}`);
 }
 
 function examineIdentity(directory: string): Finding<string>[] {
@@ -91,15 +83,9 @@ function examineIdentity(directory: string): Finding<string>[] {
       problem("identity", `${path} has ${counted(stats.size, "byte")}, but a key has ${SEED_BYTES}`, remedy),
     ];
   }
-  if ((stats.mode & 0o077) !== 0) {
-    return [
-      problem(
-        "identity",
-        `${path} can be read by others; the node does not start`,
-        `chmod 600 ${quoteForShell(path)}`,
-      ),
-    ];
-  }
+  const { isPrivate, remedy } = system.exposureOf(path);
+  if (!isPrivate)
+    return [problem("identity", `${path} can be read by others; the node does not start`, remedy)];
   return [ok("identity", "exists, readable only by its owner")];
 }
 

@@ -10,9 +10,9 @@ import { errorText } from "../errors.ts";
 import { oneLine } from "../print/text.ts";
 import { shortHex } from "../print/value.ts";
 import { storeKey } from "../session/store-key.ts";
-import { quoteForShell } from "../line/quote.ts";
 import { packageVersion } from "../version.ts";
 import { ok, problem, warning, type Finding } from "@lattice/model/internal/finding";
+import { system } from "@lattice/system";
 import { labelOf, toFinding } from "./steps.ts";
 
 const NAMED_HOLDERS_MAX = 5;
@@ -37,7 +37,7 @@ export async function examineNode(context: Context): Promise<Finding<string>[]> 
       return [problem("node", oneLine(message), "run this as the user of the node")];
     if ("running" in details) return [problem("node", oneLine(message), "")];
     if (code !== "unavailable") return [problem("node", oneLine(message), "restart it")];
-    const directory = quoteForShell(context.session.options.dataDirectory);
+    const directory = system.quote(context.session.options.dataDirectory);
     const remedy = `start one with: lattice --daemon --data ${directory}`;
     return [warning("node", "no node is running on this data directory", remedy)];
   }

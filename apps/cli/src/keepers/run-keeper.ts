@@ -1,12 +1,12 @@
 /** Implements `lattice keeper`, which runs a keeper until a signal. */
 import { resolve } from "node:path";
 import { openKeeper, type OpenKeeperOptions, type RunningKeeper } from "@lattice/runtime/keeper";
+import { system } from "@lattice/system";
 import type { CommandArguments } from "../commands/command.ts";
 import { UsageError } from "../errors.ts";
 import type { Context } from "../line/context.ts";
 import { logSettings } from "../line/log-flags.ts";
 import { networkSettings, parseListenAddress } from "../line/network-flags.ts";
-import { quoteForShell } from "../line/quote.ts";
 import { COMMAND_WORDING } from "../print/wording.ts";
 import { openLog } from "../process/log.ts";
 import { aborted } from "../process/signals.ts";
@@ -69,7 +69,7 @@ function announce(
       address,
       metrics: metricsUrl ?? "",
     });
-  const place = args.value("data") === undefined ? "" : ` --data ${quoteForShell(data)}`;
+  const place = args.value("data") === undefined ? "" : ` --data ${system.quote(data)}`;
   const lines = [
     `keeper ${output.verbose ? identity : identity.slice(0, 8)} ready, data ${data}`,
     ...addresses.map((each) => `address ${each}`),

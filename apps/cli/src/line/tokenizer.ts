@@ -1,7 +1,9 @@
 /**
  * Splits a line into words like a POSIX shell. Single quotes keep everything literally. A backslash escapes
- * any character; in double quotes, only " and itself. There are no variables and no globs.
+ * any character; in double quotes, only " and itself. There are no variables and no globs. Where paths have
+ * backslashes, one escapes only a quote or a blank.
  */
+import { sep } from "node:path";
 import { UsageError } from "../errors.ts";
 
 export interface Split {
@@ -13,11 +15,12 @@ export interface Split {
 }
 
 const BLANK = /\s/;
+const ESCAPED_BESIDE_PATHS = /['"\s]/;
 /** Lines without these characters need no scan, which matters in long scripts. */
 const QUOTING = /['"\\]/;
 
 /** Never throws, so it also works while a line is being typed. */
-export function splitWords(line: string): Split {
+export function splitWords(line: string, pathSeparator: string = sep): Split {
   const words: string[] = [];
   let word: string | undefined;
   let start = line.length;
@@ -40,7 +43,8 @@ export function splitWords(line: string): Split {
     } else if (character === "\\" && quote !== "'") {
       const next = line[at + 1];
       if (next === undefined) return { words: [...words, word], lastStart: start, open: "\\" };
-      if (quote === '"' && next !== '"' && next !== "\\") word += character;
+      const isInPath = pathSeparator === character && !ESCAPED_BESIDE_PATHS.test(next);
+      if (isInPath || (quote === '"' && next !== '"' && next !== "\\")) word += character;
       word += next;
       at++;
     } else {

@@ -1,13 +1,13 @@
 /** Runs commands at a prompt, from a script or from the command line, on a running or embedded node. */
 import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
+import { system } from "@lattice/system";
 import { askSecretly } from "../terminal/ask-secretly.ts";
 import { findCommand } from "../commands/registry.ts";
 import { streamConsole } from "../terminal/console.ts";
 import type { Invocation } from "../line/invocation.ts";
 import { Session, type SessionOptions } from "../session/session.ts";
 import { StateFiles } from "../session/state-files.ts";
-import { quoteForShell } from "../line/quote.ts";
 import type { World } from "../world.ts";
 import { openNode } from "./open-node.ts";
 import { runOneShot } from "./one-shot.ts";
@@ -100,7 +100,7 @@ function daemonNode(world: World, invocation: Invocation): Node {
 function noDaemon(invocation: Invocation, cause: unknown): unknown {
   if (!(cause instanceof LatticeError) || cause.code !== "unavailable" || "running" in cause.details)
     return cause;
-  const data = invocation.hasOwnDataDirectory ? ` --data ${quoteForShell(invocation.dataDirectory)}` : "";
+  const data = invocation.hasOwnDataDirectory ? ` --data ${system.quote(invocation.dataDirectory)}` : "";
   return new LatticeError(
     "unavailable",
     `no node is running on ${invocation.dataDirectory}; start one with: lattice --daemon${data} (or add --embedded)`,

@@ -7,6 +7,7 @@
  *   fish       like zsh, but only the last word is as typed; the others are unquoted
  */
 import { existsSync } from "node:fs";
+import { system } from "@lattice/system";
 import type { Candidate } from "../completion/candidate.ts";
 import { candidates, typedWords, type TypedWords } from "../completion/completion.ts";
 import { streamConsole } from "../terminal/console.ts";
@@ -16,7 +17,6 @@ import { defaultDataDirectory, socketPath } from "../data-directory.ts";
 import { oneLine } from "../print/text.ts";
 import { Session } from "../session/session.ts";
 import { StateFiles } from "../session/state-files.ts";
-import { quoteForShell } from "../line/quote.ts";
 import { splitWords } from "../line/tokenizer.ts";
 import type { World } from "../world.ts";
 
@@ -100,5 +100,5 @@ function bashWord(line: string, typed: string, { word }: Candidate): string {
   if (open === "'" || open === '"') return word;
   const at = Math.max(typed.lastIndexOf("="), typed.lastIndexOf(":")) + 1;
   const rest = word.slice(at);
-  return rest.endsWith("=") ? rest : quoteForShell(rest);
+  return rest.endsWith("=") ? rest : system.quote(rest);
 }

@@ -21,7 +21,7 @@ export async function runDaemon(world: World, invocation: Invocation): Promise<n
   if (isLarge) world.keepHeapSmall?.();
   const node = await openNode(world, invocation);
   try {
-    using _commands = await world.serveCommands?.(node.dataDirectory);
+    await using _commands = await world.serveCommands?.(node.dataDirectory);
     const { publicKey } = node;
     const name = toHex(publicKey).slice(0, SHORT_KEY_DIGITS);
     const link = node.web?.link();

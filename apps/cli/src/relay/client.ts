@@ -1,6 +1,7 @@
 /** Lets the daemon run a simple command, and prints what it answers; see frames.ts. */
 import { connect } from "node:net";
 import { resolve } from "node:path";
+import { system } from "@lattice/system";
 import { defaultDataDirectory } from "../data-directory.ts";
 import type { World } from "../world.ts";
 import { frameOf, Kind, programName, readFrames, relayPath, type Request } from "./frames.ts";
@@ -34,11 +35,13 @@ export function relay(caller: Caller): Promise<number | "lost" | undefined> {
     },
     columns: errors.columns,
   };
+  const address = addressIn(directory);
+  if (address === undefined) return Promise.resolve(undefined);
   return new Promise((end) => {
     let outcome: number | "lost" | undefined;
     const removers: (() => void)[] = [];
     const forgetSignals = (): void => removers.splice(0).forEach((remove) => remove());
-    const socket = connect(relayPath(directory));
+    const socket = connect(address);
     const timer = setTimeout(() => socket.destroy(), HELLO_MS_MAX);
     const begin = (): void => {
       outcome = "lost";
@@ -73,4 +76,13 @@ export function relay(caller: Caller): Promise<number | "lost" | undefined> {
       end(outcome);
     });
   });
+}
+
+function addressIn(directory: string): string | undefined {
+  try {
+    return system.socketAddress(relayPath(directory));
+  } catch {
+    // The daemon is too busy, which the command itself will say.
+    return undefined;
+  }
 }

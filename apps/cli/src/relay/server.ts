@@ -1,9 +1,8 @@
 /** Runs simple commands in the daemon, for callers that then need not load their code; see frames.ts. */
 import { once } from "node:events";
-import { rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
-import process from "node:process";
 import { Readable, Writable } from "node:stream";
+import { claimSocket } from "@lattice/system";
 import { main } from "../main.ts";
 import { systemNodeAccess, type NodeAccess, type Reflection } from "../node-access.ts";
 import type { SignalName, World } from "../world.ts";
@@ -11,25 +10,21 @@ import { frameOf, Kind, programName, readFrames, relayPath, type Request } from 
 import { simpleCommand } from "./simple-command.ts";
 
 /** Call it while this process has the data directory. If it cannot listen, commands run themselves. */
-export async function serveCommands(dataDirectory: string): Promise<Disposable> {
+export async function serveCommands(dataDirectory: string): Promise<AsyncDisposable> {
   const hello = frameOf(Kind.hello, programName());
   const node = accessTo(dataDirectory);
   const server = createServer((socket) => serve(socket.unref(), { hello, node }));
-  const path = relayPath(dataDirectory);
-  // A mode that is set afterwards would let others in for a moment.
-  const mask = process.umask(0o077);
-  try {
-    rmSync(path, { force: true });
-    server.listen(path);
-  } catch {
-    return { [Symbol.dispose]: () => {} };
-  } finally {
-    process.umask(mask);
-  }
   server.on("error", () => {});
+  const listen = async (address: string): Promise<void> =>
+    void (await once(server.listen(address), "listening"));
   // Without the socket, commands run themselves.
-  await once(server, "listening").catch(() => undefined);
-  return { [Symbol.dispose]: () => void server.close() };
+  const claim = await claimSocket(relayPath(dataDirectory), listen).catch(() => undefined);
+  return {
+    async [Symbol.asyncDispose]() {
+      server.close();
+      await claim?.release();
+    },
+  };
 }
 
 /** The commands call the daemon over its socket like any other, so it logs, counts and limits them alike. */

@@ -1,4 +1,6 @@
 /** Implements `store import`. Signed exports come first, then the other files in the given order. */
+import { existsSync, readdirSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { EXPORT_MAGIC } from "@lattice/rpc/backup";
 import { equalBytes, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
@@ -14,7 +16,8 @@ import { describeSigned, importSigned } from "./signed-import.ts";
 export async function importFiles(context: Context, args: CommandArguments): Promise<void> {
   const files: InputFile[] = [];
   try {
-    for (const path of args.list("file")) files.push(await InputFile.open(context, path));
+    for (const path of args.list("file").flatMap(expandPattern))
+      files.push(await InputFile.open(context, path));
     const formats = await Promise.all(files.map((file) => file.named(formatOf(file, args))));
     for (const format of formats) checkFlags(format, args);
     const signed = files.filter((_, at) => formats[at] === "lattice");
@@ -43,4 +46,13 @@ async function formatOf(file: InputFile, args: CommandArguments): Promise<Format
     ? "save the sheet as CSV"
     : "unpack it if it is compressed; for text, add --format csv or --format jsonl";
   throw new LatticeError("invalid-argument", `not a Lattice export: ${remedy}`);
+}
+
+/** Neither the prompt nor the shells of Windows expand a star in a file's name. */
+function expandPattern(path: string): string[] {
+  const [folder, parts] = [dirname(path), basename(path).split("*")];
+  if (parts.length === 1 || existsSync(path) || !existsSync(folder)) return [path];
+  const pattern = new RegExp(`^(?!\\.)${parts.map((part) => part.replace(/\W/g, "\\$&")).join(".*")}$`);
+  const names = readdirSync(folder).filter((name) => pattern.test(name));
+  return names.length === 0 ? [path] : names.toSorted().map((name) => join(folder, name));
 }

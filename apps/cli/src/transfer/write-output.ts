@@ -1,12 +1,12 @@
 /** Writes an export to a file or to standard output. A file gets its name only when it is complete and on disk. */
 import { randomBytes } from "node:crypto";
-import { realpathSync, renameSync, rmSync, statSync } from "node:fs";
-import { open } from "node:fs/promises";
+import { realpathSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { LatticeError } from "@lattice/model";
+import { system } from "@lattice/system";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
-import { syncDirectory, writeError } from "../written-files.ts";
+import { openSecretFile, writeError } from "../written-files.ts";
 
 interface Target {
   readonly path: string;
@@ -33,15 +33,15 @@ async function writeFile(
 ): Promise<void> {
   const partial = `${finalPath(target)}.${randomBytes(4).toString("hex")}.partial`;
   const discard = (): void => rmSync(partial, { force: true });
-  await using file = await open(partial, "wx", 0o600);
+  await using file = await openSecretFile(partial, "wx");
   // After a signal, the process may end before this function does.
   signal.addEventListener("abort", discard);
   try {
     for await (const part of parts) await file.writeFile(part);
     await file.sync();
     signal.throwIfAborted();
-    renameSync(partial, finalPath(target));
-    syncDirectory(dirname(partial));
+    system.rename(partial, finalPath(target));
+    system.sync(dirname(partial));
   } finally {
     signal.removeEventListener("abort", discard);
     discard();

@@ -45,3 +45,14 @@ test("splitWords finds the start of the word that is being typed", () => {
   expect(splitWords("store ")).toEqual({ words: ["store"], lastStart: 6 });
   expect(splitWords("a 'b c")).toEqual({ words: ["a", "b c"], lastStart: 2, open: "'" });
 });
+
+test("where paths have backslashes, one escapes only a quote or a blank", () => {
+  const line = String.raw`C:\data\new.csv \\host\share "D:\my files\a" a\ b \"`;
+  expect(splitWords(line, "\\").words).toEqual([
+    String.raw`C:\data\new.csv`,
+    String.raw`\\host\share`,
+    String.raw`D:\my files\a`,
+    "a b",
+    '"',
+  ]);
+});

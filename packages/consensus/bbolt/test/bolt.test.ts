@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { LatticeError } from "@lattice/model";
 import fc from "fast-check";
 import { afterAll, describe, expect, it, vi } from "vitest";
@@ -163,8 +164,13 @@ it("the example in the README reads what it wrote", async () => {
   const file = join(import.meta.dirname, `readme-${process.pid}.ts`);
   const said = vi.spyOn(console, "log").mockReturnValue();
   try {
-    writeFileSync(file, example!.replace("@lattice/bbolt", "../src/index.ts").replaceAll("example.db", path));
-    await import(file);
+    writeFileSync(
+      file,
+      example!
+        .replace("@lattice/bbolt", "../src/index.ts")
+        .replaceAll("example.db", path.replaceAll("\\", "/")),
+    );
+    await import(pathToFileURL(file).href);
     expect(said.mock.calls).toEqual([["color is blue"]]);
   } finally {
     said.mockRestore();

@@ -1,6 +1,7 @@
 /** Runs the README's example. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, it, vi } from "vitest";
 
 it("the README's example encodes a request and names an error", async () => {
@@ -11,7 +12,7 @@ it("the README's example encodes a request and names an error", async () => {
   const said = vi.spyOn(console, "log").mockReturnValue();
   try {
     writeFileSync(file, example!.replace('"@lattice/etcd-proto"', '"../src/index.ts"'));
-    await import(file);
+    await import(pathToFileURL(file).href);
     expect(said.mock.calls.flat()).toEqual([
       "etcdserverpb.KV takes 6 bytes",
       "etcdserver: mvcc: required revision has been compacted",

@@ -1,6 +1,7 @@
 /** Runs the example in the README. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { etcdserverpb } from "@lattice/etcd-proto";
 import { expect, it, vi } from "vitest";
 
@@ -12,7 +13,7 @@ it("the example in the README reads a value from an earlier revision", async () 
   const said = vi.spyOn(console, "log").mockReturnValue();
   try {
     writeFileSync(file, example!.replace('"@lattice/mvcc"', '"../src/index.ts"'));
-    await import(file);
+    await import(pathToFileURL(file).href);
     const [[revision], [answer]] = said.mock.calls as [[string], [etcdserverpb.RangeResponse]];
     expect(revision).toBe("revision 3");
     expect(answer.kvs.map(({ value }) => Buffer.from(value).toString())).toEqual(["1"]);

@@ -2,11 +2,12 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { LatticeError } from "@lattice/model";
+import { system } from "@lattice/system";
 import { toLatticeError } from "./fault.ts";
 import { SEGMENT_BYTES_DEFAULT } from "./limits.ts";
 import { RaftLog } from "./raft-log.ts";
 import { recoverLog, type RecoveredLog } from "./recover-log.ts";
-import { listSegments, SegmentFiles, segmentPath, syncDirectory } from "./segment-files.ts";
+import { listSegments, SegmentFiles, segmentPath } from "./segment-files.ts";
 
 export interface OpenRaftLogOptions {
   /**
@@ -37,7 +38,7 @@ export async function openRaftLog(options: OpenRaftLogOptions): Promise<RaftLog>
   } = options;
   try {
     const made = mkdirSync(directory, { recursive: true });
-    if (made !== undefined) syncDirectory(dirname(made));
+    if (made !== undefined) system.sync(dirname(made));
     const recovered = recover(directory);
     return await goOn(recovered, { directory, segmentBytes, onSync, schedule });
   } catch (error) {

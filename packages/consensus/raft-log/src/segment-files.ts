@@ -10,12 +10,9 @@
  */
 import {
   close,
-  closeSync,
   constants,
   fdatasync,
   fdatasyncSync,
-  fsync,
-  fsyncSync,
   open,
   openSync,
   readdirSync,
@@ -27,6 +24,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { system } from "@lattice/system";
 import { toWriteError } from "./fault.ts";
 import type { LogEnd, SegmentWrite } from "./log-writer.ts";
 import type { LogDisk } from "./raft-log.ts";
@@ -42,7 +40,6 @@ const openFile = promisify(open);
 const closeFile = promisify(close);
 const writeFile = promisify(write);
 const syncFile = promisify(fdatasync);
-const syncAll = promisify(fsync);
 const unlinkFile = promisify(unlink);
 
 interface Segment {
@@ -142,7 +139,7 @@ export class SegmentFiles implements LogDisk {
   async removeNow(segments: readonly number[]): Promise<void> {
     if (segments.length === 0) return;
     for (const number of segments) await unlinkFile(this.#path(number));
-    await this.#syncDirectory();
+    await system.syncInBackground(this.#options.directory);
   }
 
   async close(): Promise<void> {
@@ -178,7 +175,7 @@ export class SegmentFiles implements LogDisk {
     const fd = await openFile(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL, 0o600);
     try {
       await this.#fill(fd, 0, bytes);
-      await this.#syncDirectory();
+      await system.syncInBackground(this.#options.directory);
       return { number, fd, bytes };
     } catch (error) {
       // Free the space. The first error matters more than a failure to do so.
@@ -196,28 +193,8 @@ export class SegmentFiles implements LogDisk {
     }
   }
 
-  /** On a busy disk, this waits for the writes of other programs, so it must not block the event loop. */
-  async #syncDirectory(): Promise<void> {
-    const fd = await openFile(this.#options.directory, "r");
-    try {
-      await syncAll(fd);
-    } finally {
-      await closeFile(fd);
-    }
-  }
-
   #path(number: number): string {
     return segmentPath(this.#options.directory, number);
-  }
-}
-
-/** Makes created and removed files durable. */
-export function syncDirectory(path: string): void {
-  const fd = openSync(path, "r");
-  try {
-    fsyncSync(fd);
-  } finally {
-    closeSync(fd);
   }
 }
 

@@ -1,6 +1,7 @@
 /** Runs the example in the README. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, it, vi } from "vitest";
 import { SteppedClock } from "../../../../test/harness/clusters/stepped-clock.ts";
 
@@ -13,7 +14,7 @@ it("the example in the README prints what it promises", async () => {
   const log = vi.spyOn(console, "log").mockImplementation(() => {});
   try {
     writeFileSync(file, example!.replaceAll(/@lattice\/raft-node(\/testing)?/g, "../src$1/index.ts"));
-    await import(file);
+    await import(pathToFileURL(file).href);
     expect(log.mock.calls).toEqual([[40], [42]]);
   } finally {
     log.mockRestore();

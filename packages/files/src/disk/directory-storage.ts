@@ -2,9 +2,10 @@
  * Blobs as files in a directory, each named by its hash. The directory is created with the first write. The notes are
  * beside it, in a file with its name and `.json`.
  */
-import { mkdir, open, readdir, readFile, rename, rm, stat, statfs } from "node:fs/promises";
+import { mkdir, open, readdir, readFile, rm, stat, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { advice, isOutOfRoom, LatticeError, reason, systemErrorName } from "@lattice/model";
+import { system } from "@lattice/system";
 import type { BlobStorage } from "./blob-storage.ts";
 import { OLD_NOTES } from "../compat/old-notes.ts";
 import { RESERVE_BYTES_MAX, RESERVE_SHARE } from "../limits.ts";
@@ -77,7 +78,7 @@ export class DirectoryStorage implements BlobStorage {
   }
 
   async flush(): Promise<void> {
-    await this.#read(syncDirectory(this.#directory));
+    await this.#read(system.syncInBackground(this.#directory));
   }
 
   async roomBytes(): Promise<number> {
@@ -95,7 +96,7 @@ export class DirectoryStorage implements BlobStorage {
   async writeNotes(text: string): Promise<void> {
     const whole = `${this.#directory}.json`;
     await this.#replace({ partial: whole + PARTIAL, whole }, Buffer.from(text));
-    await this.#read(syncDirectory(dirname(whole)));
+    await this.#read(system.syncInBackground(dirname(whole)));
     await this.remove(OLD_NOTES);
   }
 
@@ -113,7 +114,7 @@ export class DirectoryStorage implements BlobStorage {
       } finally {
         await file.close();
       }
-      await rename(partial, whole);
+      await system.renameInBackground(partial, whole);
     } catch (error) {
       const wasRemoved = !isRepeat && systemErrorName(error) === "ENOENT";
       this.#exists = false;
@@ -126,7 +127,7 @@ export class DirectoryStorage implements BlobStorage {
 
   async #create(): Promise<void> {
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
-    await syncDirectory(dirname(this.#directory));
+    await system.syncInBackground(dirname(this.#directory));
     this.#exists = true;
   }
 
@@ -150,9 +151,4 @@ export class DirectoryStorage implements BlobStorage {
     const text = `cannot ${verb} ${this.#directory} (${systemErrorName(cause) ?? "unknown error"}): check the disk and the permissions`;
     return new LatticeError("failed-precondition", text, { cause });
   }
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  await using directory = await open(path);
-  await directory.sync();
 }

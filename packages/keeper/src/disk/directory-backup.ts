@@ -4,11 +4,12 @@
  * A new copy grows beside the old one as `<id>.new`, and shares the files that have not changed. Once it is checked, the old one
  * becomes `<id>.old`, and the new one takes its name. No file is ever changed in place, so generations share them too.
  */
-import { existsSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
-import { copyFile, link, mkdir, readdir, rename, rm, utimes } from "node:fs/promises";
+import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
+import { copyFile, link, mkdir, readdir, rm, utimes } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { LatticeError, systemErrorName } from "@lattice/model";
 import { copyLmdbStorage } from "@lattice/storage";
+import { system } from "@lattice/system";
 import type { Backup } from "../keeper-disk.ts";
 import { GENERATION_COUNT } from "../limits.ts";
 import { damageIn, findDamage } from "./check-team.ts";
@@ -25,7 +26,6 @@ import {
   TERMS_FILE,
 } from "./layout.ts";
 import { findMissing, refill } from "./missing-files.ts";
-import { syncPath } from "./replace-file.ts";
 import { readSealed, writeSealed } from "./sealed-file.ts";
 
 /** A store computes its state again, locks end with their process, and a journal goes with its database. */
@@ -68,9 +68,9 @@ export class DirectoryBackup implements Backup {
         throw new LatticeError("corrupt", missing.replace(fresh, join(teamsIn(this.#from), id)));
       await this.#inTurn(async () => {
         await copySealed(join(teamsIn(this.#from), id, BARS_FILE), join(fresh, BARS_FILE));
-        if (existsSync(target)) await rename(target, old);
-        await rename(fresh, target);
-        await syncPath(teamsIn(this.#to));
+        if (existsSync(target)) await system.renameInBackground(target, old);
+        await system.renameInBackground(fresh, target);
+        await system.syncInBackground(teamsIn(this.#to));
       });
       await rm(old, { recursive: true, force: true });
       await this.spread(join(teamsIn(""), id, BARS_FILE));
@@ -131,11 +131,11 @@ export class DirectoryBackup implements Backup {
     const [fresh, old] = [join(folder, "new"), join(folder, "old")];
     await rm(fresh, { recursive: true, force: true });
     await linkTree(this.#to, fresh);
-    await rename(fresh, join(folder, name));
-    await syncPath(folder);
+    await system.renameInBackground(fresh, join(folder, name));
+    await system.syncInBackground(folder);
     for (const oldest of generationsIn(this.#to).slice(0, -GENERATION_COUNT)) {
       await rm(old, { recursive: true, force: true });
-      await rename(join(folder, oldest), old);
+      await system.renameInBackground(join(folder, oldest), old);
     }
     await rm(old, { recursive: true, force: true });
     return join(folder, name);
@@ -167,7 +167,7 @@ async function copySealed(from: string, to: string): Promise<void> {
 export function recoverCopies(teams: string): void {
   for (const name of existsSync(teams) ? readdirSync(teams) : []) {
     const [, id, kind] = /^([0-9a-f]{64})\.(old|new|dropped)$/.exec(name) ?? [];
-    if (kind === "old" && !existsSync(join(teams, id!))) renameSync(join(teams, name), join(teams, id!));
+    if (kind === "old" && !existsSync(join(teams, id!))) system.rename(join(teams, name), join(teams, id!));
     else if (kind !== undefined) rmSync(join(teams, name), { recursive: true, force: true });
   }
 }
@@ -188,14 +188,14 @@ async function copyTree({ from, to, earlier }: Paths): Promise<void> {
         if (!CHUNK.test(name) || systemErrorName(error) !== "ENOENT") throw error;
       });
   }
-  await syncPath(to);
+  await system.syncInBackground(to);
 }
 
 async function copyChecked(paths: Paths, name: string): Promise<void> {
   const { from, to, earlier } = paths;
   if (CHUNK.test(name) && existsSync(earlier)) return await linkOrCopy(earlier, to);
   if (DATABASE.test(name) && (await shareDatabase(paths))) return;
-  if (!DATABASE.test(name)) await copyFile(from, to).then(() => syncPath(to));
+  if (!DATABASE.test(name)) await copyFile(from, to).then(() => system.syncInBackground(to));
   else await copyDatabase(paths);
   const text = CHUNK.test(name) || DATABASE.test(name) ? await damageIn(to) : undefined;
   if (text !== undefined) throw new LatticeError("corrupt", text.replace(to, from));
@@ -238,10 +238,10 @@ async function linkTree(from: string, to: string): Promise<void> {
     if (entry.name === GENERATIONS || /^lattice\.lock|\.partial$/.test(entry.name)) continue;
     await (entry.isDirectory() ? linkTree : linkOrCopy)(join(from, entry.name), join(to, entry.name));
   }
-  await syncPath(to);
+  await system.syncInBackground(to);
 }
 
 /** Some file systems have no links. */
 function linkOrCopy(existing: string, path: string): Promise<void> {
-  return link(existing, path).catch(() => copyFile(existing, path).then(() => syncPath(path)));
+  return link(existing, path).catch(() => copyFile(existing, path).then(() => system.syncInBackground(path)));
 }

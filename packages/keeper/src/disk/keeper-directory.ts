@@ -8,12 +8,13 @@
  *     stores/      as on a node
  */
 import { existsSync, readdirSync, statfsSync } from "node:fs";
-import { rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { DirectoryStorage } from "@lattice/files/directory";
 import { directoryPlace } from "@lattice/kernel";
 import { LatticeError, systemErrorName, type Log, type Random } from "@lattice/model";
 import { openLmdbStorage } from "@lattice/storage";
+import { system } from "@lattice/system";
 import type { Terms } from "../accounts/customers.ts";
 import { TEAM_TABLES, type Checking, type KeeperDisk, type Lasting, type TeamDisk } from "../keeper-disk.ts";
 import type { TeamRecord } from "../team-record.ts";
@@ -147,7 +148,7 @@ export class KeeperDirectory implements KeeperDisk {
   /** The rename comes first, so that a crash leaves no part of a team. */
   async remove(id: string): Promise<void> {
     const dropped = join(this.#teams, `${id}.dropped`);
-    await rename(join(this.#teams, id), dropped).catch((error: unknown) => {
+    await system.renameInBackground(join(this.#teams, id), dropped).catch((error: unknown) => {
       if (systemErrorName(error) !== "ENOENT") throw error;
     });
     await rm(dropped, { recursive: true, force: true });

@@ -1,10 +1,11 @@
 /** Finds the files that a team's record expects in vain, and takes them from the backup. */
 import { existsSync } from "node:fs";
-import { copyFile, mkdir, readdir, rename, rm } from "node:fs/promises";
+import { copyFile, mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { storePaths } from "@lattice/kernel";
 import { fromHex, storeIdOf, type Hash } from "@lattice/model";
 import { copyLmdbStorage, renameDurably } from "@lattice/storage";
+import { system } from "@lattice/system";
 import type { TeamRecord } from "../team-record.ts";
 import { damageIn, ifGone } from "./check-team.ts";
 import { CHUNK, INVENTORY_FILE, journalOf, RECORD_FILE, storeIn } from "./layout.ts";
@@ -56,7 +57,7 @@ async function refillChunks(from: string, to: string): Promise<void> {
     if (!CHUNK.test(name) || existsSync(path) || (await damageIn(copy)) !== undefined) continue;
     await mkdir(to, { recursive: true, mode: 0o700 });
     await copyFile(copy, `${path}.partial`);
-    await rename(`${path}.partial`, path);
+    await system.renameInBackground(`${path}.partial`, path);
   }
 }
 

@@ -1,6 +1,8 @@
-import { mkdir, open, rename } from "node:fs/promises";
+import { closeSync } from "node:fs";
+import { mkdir, open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isOutOfRoom, LatticeError } from "@lattice/model";
+import { system } from "@lattice/system";
 
 /** Replaces a file atomically and durably, and creates its directory if necessary. Throws `disk-full`. */
 export async function replaceFile(path: string, text: string): Promise<void> {
@@ -8,21 +10,17 @@ export async function replaceFile(path: string, text: string): Promise<void> {
   try {
     const created = await mkdir(directory, { recursive: true, mode: 0o700 });
     {
-      await using file = await open(`${path}.partial`, "w", 0o600);
+      closeSync(system.openPrivate(`${path}.partial`, "w"));
+      await using file = await open(`${path}.partial`, "r+");
       await file.writeFile(text);
       await file.datasync();
     }
-    await rename(`${path}.partial`, path);
-    await syncPath(directory);
-    if (created !== undefined) await syncPath(dirname(directory));
+    await system.renameInBackground(`${path}.partial`, path);
+    await system.syncInBackground(directory);
+    if (created !== undefined) await system.syncInBackground(dirname(directory));
   } catch (cause) {
     throw isOutOfRoom(cause)
       ? new LatticeError("disk-full", "the disk is full: free some space", { cause })
       : cause;
   }
-}
-
-export async function syncPath(path: string): Promise<void> {
-  await using file = await open(path);
-  await file.sync();
 }

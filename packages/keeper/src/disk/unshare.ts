@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import { copyFile, readdir, rename, stat } from "node:fs/promises";
+import { copyFile, readdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { system } from "@lattice/system";
 import { DATABASE } from "./layout.ts";
-import { syncPath } from "./replace-file.ts";
 
 /** A generation of a backup shares its files with the others, and a keeper changes databases in place. */
 export async function unshare(directory: string): Promise<void> {
@@ -16,14 +16,16 @@ export async function unshare(directory: string): Promise<void> {
     )
       continue;
     await copyFile(path, `${path}.partial`);
-    await syncPath(`${path}.partial`);
-    await rename(`${path}.partial`, path);
+    await system.syncInBackground(`${path}.partial`);
+    await system.renameInBackground(`${path}.partial`, path);
   }
 }
 
 /** After a crash in a switch, the log and the newest archive are one file. The store finds that by their inodes. */
 async function isBeingArchived(path: string): Promise<boolean> {
   const names = (await readdir(dirname(path))).filter((name) => DATABASE.test(name));
-  const inodes = await Promise.all(names.map(async (name) => (await stat(join(dirname(path), name))).ino));
+  const inodes = await Promise.all(
+    names.map(async (name) => (await stat(join(dirname(path), name), { bigint: true })).ino),
+  );
   return new Set(inodes).size < inodes.length;
 }

@@ -12,8 +12,8 @@ import {
   syncInBackground,
   type Storage,
 } from "@lattice/storage";
+import { system } from "@lattice/system";
 import { SYSTEM_TABLES } from "@lattice/systemstore";
-import { bootId } from "../base/boot-id.ts";
 import type { DraftState, StateOptions, StorePlace } from "../base/place.ts";
 import { LOG_TABLES } from "../base/tables.ts";
 
@@ -78,6 +78,7 @@ export function directoryPlace(
     name: paths.log,
     exists: () => (statSync(paths.log, { throwIfNoEntry: false })?.size ?? 0) > 0,
     openLog: () => {
+      removeUnfinishedArchive(paths.log);
       try {
         return openLog(paths.log);
       } catch (cause) {
@@ -120,7 +121,8 @@ export function directoryPlace(
     },
     openState: (tables, given) => openState(paths.state, tables, { ...given, onRepair }),
     removeState: () => remove(paths.state),
-    bootId: () => bootId(random),
+    // Without an id, each start counts as one of the machine.
+    bootId: () => system.bootId() ?? `unknown-${toHex(random.bytes(8))}`,
     openNewLog: () => {
       remove(fresh);
       return openLog(fresh, { isMovedAfterClose: true });
@@ -172,7 +174,6 @@ export function directoryPlace(
     },
     removeLeftovers: () => {
       [fresh, salvaged].forEach(remove);
-      removeUnfinishedArchive(paths.log);
       const folder = dirname(paths.state);
       for (const name of readdirSync(folder).filter((each) => each.startsWith(DRAFT_PREFIX))) {
         const path = join(folder, name);
@@ -194,10 +195,10 @@ function archiveNames(log: string): number[] {
     .sort((a, b) => a - b);
 }
 
-/** A crash in the middle of a switch leaves the log with a second name. */
+/** A crash in the middle of a switch leaves the log with a second name. Windows cannot remove that while the log is open. */
 function removeUnfinishedArchive(log: string): void {
   const name = archiveNames(log).at(-1);
-  if (name === undefined) return;
+  if (name === undefined || !existsSync(log)) return;
   const inodeOf = (path: string): bigint => statSync(path, { bigint: true }).ino;
   if (inodeOf(archivePath(log, name)) === inodeOf(log)) rmSync(archivePath(log, name));
 }
@@ -233,7 +234,7 @@ function remove(path: string): void {
 
 /** Freeing a large file takes long. It happens when the last descriptor is closed, which another thread does. */
 function freeInBackground(path: string, unlink: () => void): void {
-  if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) < LARGE_FILE_BYTES) return unlink();
+  if (!system.replacesOpenFiles || sizeOf(path) < LARGE_FILE_BYTES) return unlink();
   const fd = openSync(path, "r");
   try {
     unlink();
@@ -255,10 +256,8 @@ function openState(
       checksums: true,
       verifiedBytesMax: options.hasCrashed === true ? Infinity : VERIFIED_BYTES_MAX,
       remedy: "it is rebuilt from the log when the store opens again",
-      onDamage: (error) => {
-        rmSync(path, { force: true });
-        options.onDamage?.(error);
-      },
+      removesDamagedFile: true,
+      ...(options.onDamage && { onDamage: options.onDamage }),
       overlayBytesMax: STATE_OVERLAY_BYTES,
       ...WHEN_IDLE,
     });

@@ -1,8 +1,9 @@
 /** The identity file: a seed of 32 bytes that only its owner may read. */
-import { existsSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, linkSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { LatticeError, SEED_BYTES, signerFromSeed, systemRandom, toHex, type Signer } from "@lattice/model";
-import { makeDirectory, syncDirectory } from "@lattice/storage";
+import { makeDirectory, writePrivateFile } from "@lattice/storage";
+import { system } from "@lattice/system";
 
 /**
  * Reads the seed in `path`, or creates it if there is no such file. Throws `failed-precondition` if other
@@ -15,13 +16,10 @@ export function loadIdentitySeed(path: string): Uint8Array {
 /** Like `loadIdentitySeed`, but returns undefined if there is no such file. */
 export function readIdentitySeed(path: string): Uint8Array | undefined {
   if (!existsSync(path)) return undefined;
-  const { mode, size } = statSync(path);
-  if ((mode & 0o077) !== 0) {
-    throw new LatticeError(
-      "failed-precondition",
-      `${path} can be read by others (mode ${(mode & 0o777).toString(8)}): run chmod 600 on it`,
-    );
-  }
+  const { isPrivate, rights, remedy } = system.exposureOf(path);
+  if (!isPrivate)
+    throw new LatticeError("failed-precondition", `${path} can be read by others (${rights}): run ${remedy}`);
+  const { size } = statSync(path);
   if (size !== SEED_BYTES) {
     throw new LatticeError(
       "failed-precondition",
@@ -49,7 +47,7 @@ function createIdentity(path: string): Uint8Array {
 export function placeIdentitySeed(path: string, seed: Uint8Array): boolean {
   const aside = `${path}.${toHex(systemRandom.bytes(4))}`;
   try {
-    writeFileSync(aside, seed, { mode: 0o600, flush: true });
+    writePrivateFile(aside, seed);
     linkSync(aside, path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
@@ -57,6 +55,6 @@ export function placeIdentitySeed(path: string, seed: Uint8Array): boolean {
   } finally {
     rmSync(aside, { force: true });
   }
-  syncDirectory(dirname(path));
+  system.sync(dirname(path));
   return true;
 }

@@ -11,7 +11,8 @@ import {
 import { join } from "node:path";
 import { HybridClock, LatticeError, systemRandom, toHex, u64be, utf8 } from "@lattice/model";
 import { kvstore, type KvStoreClient } from "@lattice/kvstore";
-import { openLmdbStorage, type Table } from "@lattice/storage";
+import { openLmdbStorage, type Table, writePrivateFile } from "@lattice/storage";
+import { system } from "@lattice/system";
 import { FakeClock, seededRandom, signerNamed } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
 import { putOps } from "../../../../test/harness/stores/ops.ts";
@@ -394,7 +395,7 @@ describe("state.db", () => {
 
     it("is rebuilt at opening if it is small, or if the process has crashed", async () => {
       const [small, large] = [await changed({ isLarge: false }), await changed({ isLarge: true })];
-      const boot = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+      const boot = system.bootId()!;
       await editLog(large, (table) => table("meta").put(utf8("opened-on-boot"), utf8(boot)));
       for (const directory of [small, large]) {
         await using store = await open(directory);
@@ -444,11 +445,7 @@ describe("state.db", () => {
 
   it.each([
     ["is rebuilt after a crash of the machine", "another boot", false],
-    [
-      "is kept after a crash of the process",
-      readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim(),
-      true,
-    ],
+    ["is kept after a crash of the process", system.bootId()!, true],
   ])("%s", async (_, boot, isKept) => {
     const { directory, want } = await written();
     await editState(directory, (table) => table("poison").put(strange, strange));
@@ -516,7 +513,7 @@ describe("an identity file", () => {
   it("is created once, readable only by its owner, and then reused", () => {
     const path = join(temporaryDirectory(), "below", "identity.key");
     const made = loadIdentity(path);
-    expect(statSync(path).mode & 0o777).toBe(0o600);
+    expect(system.exposureOf(path).isPrivate).toBe(true);
     expect(statSync(path).size).toBe(32);
     expect(loadIdentity(path).publicKey).toEqual(made.publicKey);
     expect(readdirSync(join(path, ".."))).toEqual(["identity.key"]);
@@ -524,15 +521,18 @@ describe("an identity file", () => {
 
   it.each([0, 31, 33])("is rejected and not overwritten if it has %i bytes", (size) => {
     const path = join(temporaryDirectory(), "identity.key");
-    writeFileSync(path, new Uint8Array(size), { mode: 0o600 });
+    writePrivateFile(path, new Uint8Array(size));
     expect(() => loadIdentity(path)).toThrow(/has \d+ bytes/);
     expect(existsSync(path) && statSync(path).size).toBe(size);
   });
 
-  it.each([0o640, 0o604, 0o660])("is rejected if others can read it", (mode) => {
-    const path = join(temporaryDirectory(), "identity.key");
-    loadIdentity(path);
-    chmodSync(path, mode);
-    expect(() => loadIdentity(path)).toThrow(/chmod 600/);
-  });
+  it.each(process.platform === "win32" ? [] : [0o640, 0o604, 0o660])(
+    "is rejected if others can read it",
+    (mode) => {
+      const path = join(temporaryDirectory(), "identity.key");
+      loadIdentity(path);
+      chmodSync(path, mode);
+      expect(() => loadIdentity(path)).toThrow(/chmod 600/);
+    },
+  );
 });

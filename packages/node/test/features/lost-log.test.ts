@@ -104,7 +104,10 @@ it.each([
   await expectWhole(again, ben);
   for (const each of spoiled)
     expect(readdirSync(join(folders[each], "damaged-1"), { recursive: true })).toEqual(
-      expect.arrayContaining(["state/state.db", ...(spoil === lose ? [] : ["intentions/log.db"])]),
+      expect.arrayContaining([
+        join("state", "state.db"),
+        ...(spoil === lose ? [] : [join("intentions", "log.db")]),
+      ]),
     );
 });
 

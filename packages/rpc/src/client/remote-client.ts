@@ -1,5 +1,5 @@
 /**
- * A client for a node in another process, over gRPC on its Unix socket.
+ * A client for a node in another process, over gRPC on its socket.
  *
  * It uses grpc-js directly instead of `@protobuf-ts/grpc-transport`, which ignores backpressure: it buffers
  * all replies that the consumer has not read yet.
@@ -14,8 +14,8 @@ import { CONNECT_TIMEOUT_MS, MESSAGE_BYTES_MAX, RECONNECT_BACKOFF_MS_MAX } from 
 import { decodeMessage, encodeMessage } from "../wire/messages.ts";
 import { replyStream } from "../wire/reply-stream.ts";
 import { GrpcCode } from "@lattice/model/grpc-code";
+import { checkedSocketPath, isListening, system } from "@lattice/system";
 import { codeOfGrpcStatus } from "../wire/status.ts";
-import { checkedSocketPath, isListening } from "../wire/unix-socket.ts";
 import { untilAborted } from "../wire/until-aborted.ts";
 import { decodeError } from "../wire/wire-error.ts";
 
@@ -57,13 +57,34 @@ function noNode(path: string, cause?: unknown): LatticeError {
 
 class RemoteCaller implements Caller {
   readonly #path: string;
-  readonly #client: Grpc.Client;
+  readonly #grpc: typeof Grpc;
+  #address: string;
+  #last: Grpc.Client;
   readonly #metadata: Grpc.Metadata;
 
   constructor(grpc: typeof Grpc, path: string) {
     this.#path = path;
     this.#metadata = new grpc.Metadata();
-    this.#client = new grpc.Client(`unix:${path}`, grpc.credentials.createInsecure(), {
+    this.#grpc = grpc;
+    this.#address = system.socketAddress(path);
+    this.#last = this.#connect();
+  }
+
+  /** A node that has restarted may have another address. */
+  get #client(): Grpc.Client {
+    const { IDLE, TRANSIENT_FAILURE } = this.#grpc.connectivityState;
+    const state = this.#last.getChannel().getConnectivityState(false);
+    const address = [IDLE, TRANSIENT_FAILURE].includes(state)
+      ? system.socketAddress(this.#path)
+      : this.#address;
+    if (address === this.#address) return this.#last;
+    this.#last.close();
+    this.#address = address;
+    return (this.#last = this.#connect());
+  }
+
+  #connect(): Grpc.Client {
+    return new this.#grpc.Client(`unix:${this.#address}`, this.#grpc.credentials.createInsecure(), {
       "grpc.max_receive_message_length": MESSAGE_BYTES_MAX,
       "grpc.max_send_message_length": MESSAGE_BYTES_MAX,
       "grpc.initial_reconnect_backoff_ms": 100,
@@ -78,7 +99,7 @@ class RemoteCaller implements Caller {
 
   async ready(): Promise<void> {
     await new Promise<void>((resolve, reject) => {
-      this.#client.waitForReady(Date.now() + CONNECT_TIMEOUT_MS, (error) => {
+      this.#last.waitForReady(Date.now() + CONNECT_TIMEOUT_MS, (error) => {
         if (error === undefined) resolve();
         else
           reject(
@@ -91,7 +112,7 @@ class RemoteCaller implements Caller {
   }
 
   close(): Promise<void> {
-    this.#client.close();
+    this.#last.close();
     return Promise.resolve();
   }
 

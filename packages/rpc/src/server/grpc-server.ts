@@ -1,5 +1,5 @@
 /**
- * Serves a node over gRPC on a Unix socket. Only the user who runs the node can connect, so there is no
+ * Serves a node over gRPC on a local socket. Only the user who runs the node can connect, so there is no
  * further authentication.
  *
  * Invariants:
@@ -12,6 +12,7 @@ import type { EventEmitter } from "node:events";
 import type * as Grpc from "@grpc/grpc-js";
 import { LatticeError } from "@lattice/model";
 import { reflection } from "@lattice/proto";
+import { checkedSocketPath, claimSocket, type SocketClaim } from "@lattice/system";
 import type { MethodInfo, ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import { callError } from "../wire/call-error.ts";
 import { decodeRequest } from "./decoding.ts";
@@ -21,7 +22,6 @@ import type { LatticeHandlers } from "../client/in-process-client.ts";
 import { CLOSE_GRACE_MS, MESSAGE_BYTES_MAX } from "../limits.ts";
 import { encodeMessage } from "../wire/messages.ts";
 import { Reflection } from "./reflection.ts";
-import { checkedSocketPath, claimSocket, type SocketClaim } from "../wire/unix-socket.ts";
 import { untilAborted } from "../wire/until-aborted.ts";
 import { encodeError } from "../wire/wire-error.ts";
 

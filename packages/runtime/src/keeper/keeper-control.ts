@@ -1,11 +1,11 @@
 /** Lets the operator's commands reach a running keeper: each is a POST of its arguments, over a socket in the keeper's directory. */
 import { once } from "node:events";
-import { chmodSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { createServer, request, type IncomingMessage } from "node:http";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { isErrorCode, LatticeError, systemErrorName } from "@lattice/model";
-import { checkedSocketPath } from "@lattice/api";
+import { checkedSocketPath, system } from "@lattice/system";
 import type { KeeperOperations } from "./keeper-operations.ts";
 
 const CONTROL_SOCKET = "keeper.sock";
@@ -30,19 +30,28 @@ export async function serveControl(directory: string, operations: KeeperOperatio
   const server = createServer(
     (asked, response) => void answer(asked).then((each) => response.end(JSON.stringify(each))),
   );
+  const close = (): void => {
+    server.close().closeAllConnections();
+    rmSync(path, { force: true });
+  };
   rmSync(path, { force: true });
-  await once(server.listen(path), "listening");
-  chmodSync(path, 0o600);
-  // Another user may have connected before that.
+  // `claimSocket` needs a block of the disk, but a full one is when an operator needs these commands.
+  await system
+    .createSocket(path, async (address) => void (await once(server.listen(address), "listening")))
+    .catch((error: unknown) => {
+      close();
+      throw error;
+    });
+  // Another user may have connected before it was private.
   server.closeAllConnections();
-  return () => server.close().closeAllConnections();
+  return close;
 }
 
 /** The operations of the keeper that runs in this directory. Each throws `unavailable` if none does. */
 export function reachKeeper(directory: string): KeeperOperations {
   const call = async (name: string, args: readonly unknown[]): Promise<unknown> => {
     const asking = request({
-      socketPath: checkedSocketPath(join(directory, CONTROL_SOCKET)),
+      socketPath: system.socketAddress(checkedSocketPath(join(directory, CONTROL_SOCKET))),
       method: "POST",
       path: `/${name}`,
       agent: false,
@@ -52,7 +61,7 @@ export function reachKeeper(directory: string): KeeperOperations {
       const [response] = (await once(asking.end(JSON.stringify(args)), "response")) as [IncomingMessage];
       answer = (await json(response)) as Answer;
     } catch (cause) {
-      if (systemErrorName(cause) === "EACCES")
+      if (["EACCES", "EPERM"].includes(systemErrorName(cause)!))
         throw new LatticeError(
           "permission-denied",
           `no permission to use ${directory}: run this as the keeper's user`,

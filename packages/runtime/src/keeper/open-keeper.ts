@@ -26,6 +26,7 @@ import type { NetworkOptions } from "../network/open-transport.ts";
 import { OpenedParts } from "../opened-parts.ts";
 import { VERSION } from "../version.ts";
 import { openStoresMax } from "./descriptors.ts";
+import { WITHOUT_QUIC } from "../network/port-warnings.ts";
 import { serveControl } from "./keeper-control.ts";
 import { lockKeeperDirectory, writeAddress } from "./keeper-files.ts";
 import { backUpKeys, loadKeys, sealKeys } from "./keeper-keys.ts";
@@ -174,6 +175,7 @@ async function listen(seed: Uint8Array, options: OpenKeeperOptions, warnings: Re
     announce,
     hidesBehindProxy: true,
     browsers: browsers === false ? undefined : { carriers, ports, onWarning },
+    onWithoutQuic: () => onWarning(WITHOUT_QUIC),
     connectionCountMax: CONNECTIONS_COUNT_MAX,
   });
   const taken = takenPort(addresses, transport) ?? takenPagePort(ports, warnings);

@@ -4,7 +4,7 @@
  */
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeSync } from "node:fs";
 import { isOpenElsewhere } from "../lmdb/storage-lock.ts";
-import { isAlive, readOwner } from "../lock-owner.ts";
+import { isSurelyAlive, readOwner } from "../lock-owner.ts";
 
 /** Writes `mine` into the lock file. Returns false if release 0.1 owns the directory. */
 export function claimLockFile(path: string, mine: string, databases: readonly string[]): boolean {
@@ -14,7 +14,7 @@ export function claimLockFile(path: string, mine: string, databases: readonly st
     create(path, mine);
     const owner = readWrittenOwner(path);
     if (owner === mine) return true;
-    if (attempt === 3 || (owner !== undefined && isAlive(owner))) return false;
+    if (attempt === 3 || (owner !== undefined && isSurelyAlive(owner))) return false;
     if (owner !== undefined) discard(path, owner);
   }
 }

@@ -4,8 +4,8 @@
  */
 import { Worker } from "node:worker_threads";
 import { LatticeError, type ErrorCode } from "@lattice/model";
+import { system } from "@lattice/system";
 import { IDLE_THREAD_MS } from "../limits.ts";
-import { returnFreeMemory } from "../system-calls.ts";
 
 export interface MergeOptions {
   readonly path: string;
@@ -111,7 +111,7 @@ function rest(): void {
 
 function endIfIdle(): void {
   if (waitingByNumber.size > 0) return;
-  void worker?.terminate().then(returnFreeMemory);
+  void worker?.terminate().then(() => system.returnFreeMemory());
   worker = undefined;
 }
 

@@ -1,8 +1,7 @@
 /** An open LMDB file with its databases: the tables, the notes, the rest of long keys, and the checksums of all these. */
-import { closeSync, openSync, statfsSync } from "node:fs";
+import { system } from "@lattice/system";
 import { open } from "lmdb";
 import { SPARE_MAP_BYTES } from "../limits.ts";
-import { unshareMap } from "../system-calls.ts";
 import { CheckedRows, SUMS_PREFIX } from "./checksums/checked-rows.ts";
 import { CONTINUED } from "./lmdb-table.ts";
 import { NOTES, Notes } from "./notes.ts";
@@ -30,7 +29,6 @@ interface RootStats extends TreeStats {
   readonly free: TreeStats;
 }
 
-const EXT4 = 0xef53;
 const META_PAGES = 2;
 /** What LMDB stores with each row. */
 const ROW_EXTRA_BYTES = 10;
@@ -113,6 +111,7 @@ export class Databases {
 
 export function openRoot(options: RootOptions, bytes: number): Root {
   const { path, tables, sync, isShared = false, onOpened, spareMapBytes = SPARE_MAP_BYTES } = options;
+  if (!isShared) system.prepareLmdbLock(`${path}-lock`);
   const root = open<Uint8Array, Uint8Array>({
     path,
     noSubdir: true,
@@ -124,7 +123,9 @@ export function openRoot(options: RootOptions, bytes: number): Root {
     mapSize: bytes + spareMapBytes,
   });
   openOrClose(root, () => {
-    if (!isShared) unshareLock(path);
+    // LMDB writes to its lock file through memory, even to read. On a full disk with copy-on-write, such as btrfs, that
+    // crashes the process. The file is only needed to coordinate with other processes, and there are none.
+    if (!isShared) system.unshareMap(`${path}-lock`);
     onOpened?.();
   });
   return root;
@@ -147,19 +148,4 @@ export function statsOf(root: Root): RootStats {
 export function endOf(root: Root): number {
   const { lastPageNumber, pageSize } = statsOf(root);
   return (lastPageNumber + 1) * pageSize;
-}
-
-/**
- * Maps LMDB's lock file privately. LMDB writes to it through memory, even to read. On a full disk with
- * copy-on-write, such as btrfs, that crashes the process. The file is only needed to coordinate with other
- * processes, and there are none. Finding the map takes a while, so this skips ext4, which writes in place.
- */
-function unshareLock(path: string): void {
-  if (statfsSync(path).type === EXT4) return;
-  const fd = openSync(`${path}-lock`, "r+");
-  try {
-    unshareMap(`${path}-lock`, fd);
-  } finally {
-    closeSync(fd);
-  }
 }

@@ -1,18 +1,11 @@
 /** Converts errors of the disk and LMDB. */
 import { isOutOfRoom, LatticeError } from "@lattice/model";
+import { system } from "@lattice/system";
 
-/** LMDB's codes for ENOSPC, EDQUOT and EFBIG. */
-const NO_ROOM = new Set<unknown>([28, 122, 27]);
-/** Write errors that may pass: EIO, and EROFS, because file systems become read-only after errors. */
-const REFUSED: ReadonlyMap<unknown, string> = new Map<unknown, string>([
-  ["EIO", "EIO"],
-  [5, "EIO"],
-  ["EROFS", "EROFS"],
-  [30, "EROFS"],
-]);
-const NO_ACCESS = new Set<unknown>(["EACCES", "EPERM", "EROFS", 13, 1, 30]);
-const NO_DESCRIPTOR = new Set<unknown>(["EMFILE", 24]);
-const ENOMEM = 12;
+const NO_ROOM = new Set<unknown>(["ENOSPC", "EDQUOT", "EFBIG"]);
+/** Write errors that may pass. File systems become read-only after errors. */
+const REFUSED = new Set<unknown>(["EIO", "EROFS"]);
+const NO_ACCESS = new Set<unknown>(["EACCES", "EPERM", "EROFS"]);
 const MDB_CORRUPTED = -30796;
 /** The others are MDB_PAGE_NOTFOUND, MDB_VERSION_MISMATCH, MDB_INVALID, MDB_CURSOR_FULL and MDB_INCOMPATIBLE. */
 const DAMAGED = new Set<unknown>([MDB_CORRUPTED, -30797, -30794, -30793, -30787, -30784]);
@@ -29,14 +22,14 @@ export interface Fault {
  * does not matter what the system lost.
  */
 export function toWriteError(error: unknown, fault: Fault): LatticeError {
-  const system = REFUSED.get(codeOf(error));
-  if (system === undefined) return toLatticeError(error, fault);
+  const code = codeOf(error) as string;
+  if (!REFUSED.has(code)) return toLatticeError(error, fault);
   return new LatticeError(
     "disk-full",
-    `the disk has failed to write ${fault.file} (${system}): check the disk`,
+    `the disk has failed to write ${fault.file} (${code}): check the disk`,
     {
       cause: error,
-      details: { file: fault.file, system },
+      details: { file: fault.file, system: code },
     },
   );
 }
@@ -88,8 +81,8 @@ export function toLatticeError(error: unknown, fault: Fault): LatticeError {
   if (NO_ACCESS.has(code)) {
     return new LatticeError("permission-denied", `${at} cannot be read and written: ${text}`, options);
   }
-  if (code === ENOMEM) return noAddressSpace(fault.file, error);
-  if (NO_DESCRIPTOR.has(code)) {
+  if (code === "ENOMEM") return noAddressSpace(fault.file, error);
+  if (code === "EMFILE") {
     const advice = 'raise "ulimit -Hn", or LimitNOFILE of the service';
     return new LatticeError("resource-exhausted", `${at}: too many open files; ${advice}`, options);
   }
@@ -99,6 +92,8 @@ export function toLatticeError(error: unknown, fault: Fault): LatticeError {
   return new LatticeError("internal", `${at}: ${text}`, options);
 }
 
+/** LMDB reports the system's errors by their numbers. */
 function codeOf(error: unknown): unknown {
-  return error instanceof Error && "code" in error ? error.code : undefined;
+  const code = error instanceof Error && "code" in error ? error.code : undefined;
+  return typeof code === "number" ? (system.errorName(code) ?? code) : code;
 }

@@ -15,15 +15,14 @@
  * 2. An idle file is closed only while another file is opened, and never during a range.
  * 3. Once a file with checksums has shown damage, nothing more is written to it.
  */
-import { renameSync, rmSync, statfsSync, statSync, truncateSync } from "node:fs";
+import { rmSync, statfsSync, statSync, truncateSync } from "node:fs";
 import { dirname } from "node:path";
 import { assert, LatticeError } from "@lattice/model";
+import { system } from "@lattice/system";
 import type { Transaction } from "lmdb";
-import { syncDirectory, syncFile } from "../durable-files.ts";
 import { SPARE_MAP_BYTES } from "../limits.ts";
 import type { LmdbRow } from "./row-cursor.ts";
 import type { StorageSize } from "../storage.ts";
-import { canMap } from "../system-calls.ts";
 import { addChecksums } from "./checksums/add-checksums.ts";
 import { copyRows } from "./copy-rows.ts";
 import { Databases, endOf, openOrClose, openRoot, statsOf, type RootOptions } from "./databases.ts";
@@ -54,7 +53,7 @@ export class LmdbFile implements TableSource, IdleFile {
   /** Identifies the journal that belongs to this file. */
   readonly salt: Uint8Array;
   readonly #options: LmdbFileOptions;
-  #inode: number;
+  #inode: bigint;
   /** Undefined while the file is closed. */
   #databases: Databases | undefined;
   #hasEnded = false;
@@ -68,7 +67,7 @@ export class LmdbFile implements TableSource, IdleFile {
   private constructor(options: LmdbFileOptions) {
     this.path = options.path;
     this.#options = options;
-    this.#inode = statSync(options.path).ino;
+    this.#inode = statSync(options.path, { bigint: true }).ino;
     const { salt, isChecked } = this.#open();
     this.salt = salt;
     if (options.checksums === true && !isChecked) this.#addChecksums();
@@ -88,7 +87,7 @@ export class LmdbFile implements TableSource, IdleFile {
       if (!isNew && !isShared && statSync(path).size <= verifiedBytesMax) verifyFile(path);
       else if (!isNew && !isShared) verifyTableList(path);
       const file = new LmdbFile(options);
-      if (isNew && options.sync) syncDirectory(dirname(path));
+      if (isNew && options.sync) system.sync(dirname(path));
       return file;
     } catch (error) {
       throw toLatticeError(error, { file: path });
@@ -170,6 +169,7 @@ export class LmdbFile implements TableSource, IdleFile {
     try {
       prepareFile(path);
       const root = openRoot({ path, tables: this.#options.tables, sync: false }, this.bytesUsed);
+      let end: number;
       try {
         if (!this.hasPlenty(this.bytesUsed)) extendFile(path, this.bytesUsed + COPY_SLACK_BYTES);
         // Checksums are copied as they are, so that damage stays visible.
@@ -177,12 +177,14 @@ export class LmdbFile implements TableSource, IdleFile {
           const copy = new PlainRows(root, name);
           copyRows(rows, root, ({ key, value }) => copy.append(key, value));
         }
-        truncateSync(path, endOf(root));
+        end = endOf(root);
       } finally {
         void root.close();
         rmSync(`${path}-lock`, { force: true });
       }
-      syncFile(path);
+      // Windows cannot shorten a file that is mapped.
+      truncateSync(path, end);
+      system.sync(path);
     } catch (error) {
       throw this.#writeFault(error);
     }
@@ -197,8 +199,8 @@ export class LmdbFile implements TableSource, IdleFile {
     if (!hasRoomToOpen(this.path)) throw noRoom(this.path);
     return this.#reopen(
       () => {
-        renameSync(copy, this.path);
-        this.#inode = statSync(this.path).ino;
+        system.rename(copy, this.path);
+        this.#inode = statSync(this.path, { bigint: true }).ino;
       },
       () => assert(endOf(this.#root) === size, "a file that was replaced is opened again"),
     );
@@ -282,7 +284,7 @@ export class LmdbFile implements TableSource, IdleFile {
     const end = endOf(this.#root) + bytes;
     const { mapSize } = statsOf(this.#root);
     // A write that outgrows more than one map gets several.
-    return end < mapSize || canMap((end < 2 * mapSize ? 2 : 4) * end + SPARE_MAP_BYTES);
+    return end < mapSize || system.canMap((end < 2 * mapSize ? 2 : 4) * end + SPARE_MAP_BYTES);
   }
 
   /**
@@ -331,6 +333,8 @@ export class LmdbFile implements TableSource, IdleFile {
         body();
         for (const [name, table] of this.#tables) databases.notes.write(`long/${name}`, table.longCount);
       });
+      // LMDB writes the page that commits last, and asks for no sync after it.
+      if (this.#options.sync && !system.writesThrough) system.sync(this.path);
     } catch (error) {
       this.#fault = this.faultOf(this.#writeFault(error));
       throw this.#fault;
@@ -340,7 +344,7 @@ export class LmdbFile implements TableSource, IdleFile {
   /** Makes earlier writes durable. Needed only without the option `sync`. */
   sync(): void {
     try {
-      syncFile(this.path);
+      system.sync(this.path);
     } catch (error) {
       throw toWriteError(error, { file: this.path });
     }
@@ -364,7 +368,7 @@ export class LmdbFile implements TableSource, IdleFile {
 
   /** Whether the path still leads to the file that was first opened, so that another thread finds it there. */
   get isAtPath(): boolean {
-    return statSync(this.path, { throwIfNoEntry: false })?.ino === this.#inode;
+    return statSync(this.path, { bigint: true, throwIfNoEntry: false })?.ino === this.#inode;
   }
 
   /** The free space of the disk. */

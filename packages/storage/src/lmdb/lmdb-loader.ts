@@ -5,7 +5,8 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { assert, compareBytes, copyBytes, LatticeError } from "@lattice/model";
-import { makeDirectory, syncDirectory } from "../durable-files.ts";
+import { system } from "@lattice/system";
+import { makeDirectory } from "../durable-files.ts";
 import { checkBounds } from "../key-bounds.ts";
 import { SPARE_MAP_BYTES } from "../limits.ts";
 import { checkRow } from "../row-bounds.ts";
@@ -46,7 +47,7 @@ export class LmdbLoader implements AsyncDisposable {
   /** Makes the file durable. Before that, a crash may leave anything. */
   finish(): void {
     this.#file.sync();
-    syncDirectory(dirname(this.#file.path));
+    system.sync(dirname(this.#file.path));
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -20,6 +20,8 @@ export interface LmdbStorageOptions {
   readonly verifiedBytesMax?: number;
   /** Called once if an open storage with checksums finds damage, just before the error is thrown. */
   readonly onDamage?: (error: LatticeError) => void;
+  /** Deletes a file that has shown such damage when it is closed. Windows cannot do that earlier. Default: false. */
+  readonly removesDamagedFile?: boolean;
   /** What the owner does about such damage. It ends the message, and is `details.remedy`. */
   readonly remedy?: string;
   /** The overlay is merged when it takes about this much memory. */

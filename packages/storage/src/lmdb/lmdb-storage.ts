@@ -149,6 +149,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       verifiedBytesMax:
         options.durability === "journal" ? VERIFIED_BYTES_MAX : options.checksums === true ? Infinity : 0,
       onDamage: () => undefined,
+      removesDamagedFile: false,
       remedy: "",
       spareMapBytes: SPARE_MAP_BYTES,
       closesIdleFile: false,
@@ -470,6 +471,8 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       if (this.#hasJournal && !this.#file.damage) clearSuspect(this.#options.path);
       this.#lock?.release();
       openPaths.delete(this.#options.path);
+      if (this.#options.removesDamagedFile && this.#file.damage && this.#file.isAtPath)
+        rmSync(this.#options.path);
     }
   }
 

@@ -1,7 +1,7 @@
 /**
  * The thread that merges rows into LMDB files and copies them. Each request is one transaction.
  * The thread does nothing else, so it can wait for the disk.
- * It must not use `system-calls.ts`, because koffi leaks about 20 kB in each thread that loads it.
+ * On Linux it makes no native call of `system`, because koffi leaks about 20 kB in each thread that loads it.
  */
 import { parentPort } from "node:worker_threads";
 import { LatticeError } from "@lattice/model";

@@ -2,8 +2,8 @@
  * Bounds how many LMDB files of this process are open, because each takes memory, address space and three descriptors. The one
  * that was unused for the longest time is closed first.
  */
+import { system } from "@lattice/system";
 import { FEW_FILES_COUNT_MAX, OPEN_FILES_COUNT_MAX } from "../limits.ts";
-import { mapLargeBlocks } from "../system-calls.ts";
 
 /**
  * The smallest of the blocks that LMDB and its binding allocate for each file. They take 3.6 MiB together, of which only a few
@@ -35,11 +35,11 @@ export function nextUse(): number {
 export function openWithinBounds<T>(open: () => T): T {
   if (files.size < FEW_FILES_COUNT_MAX) return open();
   makeRoom();
-  mapLargeBlocks(BLOCK_BYTES_MIN);
+  system.mapLargeBlocks(BLOCK_BYTES_MIN);
   try {
     return open();
   } finally {
-    mapLargeBlocks(HEAP_BLOCK_BYTES_MAX);
+    system.mapLargeBlocks(HEAP_BLOCK_BYTES_MAX);
   }
 }
 

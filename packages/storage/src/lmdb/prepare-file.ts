@@ -16,6 +16,7 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { isOutOfRoom, LatticeError } from "@lattice/model";
+import { system } from "@lattice/system";
 import { makeDirectory } from "../durable-files.ts";
 import { readMetas, UNWRITTEN_BYTES_MAX } from "./pages/meta-pages.ts";
 
@@ -45,7 +46,7 @@ function makeFile(path: string): void {
   const { bavail, bsize } = statfsSync(dirname(path));
   if (bavail * bsize < NEW_FILE_BYTES)
     throw notOurs("disk-full", path, "cannot be created: the disk is full; free some space");
-  closeSync(openSync(path, "a", 0o600));
+  closeSync(system.openPrivate(path, "a"));
 }
 
 function checkFile(path: string): void {
@@ -67,7 +68,7 @@ function checkFile(path: string): void {
 }
 
 function prepareLock(path: string): void {
-  const fd = openSync(path, "a+", 0o600);
+  const fd = system.openPrivate(path, "a+");
   try {
     const missing = LOCK_BYTES - fstatSync(fd).size;
     if (missing > 0) writeSync(fd, Buffer.alloc(missing));

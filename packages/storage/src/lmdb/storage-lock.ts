@@ -11,10 +11,10 @@
 import { closeSync, existsSync, fstatSync, openSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { LatticeError } from "@lattice/model";
+import { system } from "@lattice/system";
 import { makeDirectory } from "../durable-files.ts";
-import { openLocked } from "../locked-file.ts";
+import { isAt, openLocked } from "../locked-file.ts";
 import { refuseNetworkDisk } from "../network-disk.ts";
-import { lockByte } from "../system-calls.ts";
 import { toLatticeError } from "./fault.ts";
 
 export interface StorageLockOptions {
@@ -56,8 +56,13 @@ export class StorageLock {
   /** Must be called each time after LMDB opens the file, or closes it for a while. Throws `in-use`. */
   opened(): void {
     const { path } = this.#options;
+    if (this.#shared !== undefined && !isAt(lmdbLockPath(path), this.#shared)) {
+      // `prepareLmdbLock` has replaced the file.
+      closeSync(this.#shared);
+      this.#shared = undefined;
+    }
     this.#shared ??= openSync(lmdbLockPath(path), "r+");
-    if (!lockByte(this.#shared)) throw inUse(path);
+    if (!system.lockLmdb(this.#shared)) throw inUse(path);
   }
 
   /** Must be called after LMDB has closed the file, because this also ends LMDB's own lock. */
@@ -75,7 +80,7 @@ export function isOpenElsewhere(path: string): boolean {
   if (!existsSync(lmdbLockPath(path))) return false;
   const fd = openSync(lmdbLockPath(path), "r+");
   try {
-    return !lockByte(fd);
+    return !system.lockLmdb(fd);
   } finally {
     closeSync(fd);
   }

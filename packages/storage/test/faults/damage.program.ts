@@ -7,14 +7,14 @@ import { LatticeError, u64be } from "@lattice/model";
 import { openLmdbStorage } from "../../src/index.ts";
 
 const path = process.argv[2]!;
-const PAGE_BYTES = 4096;
 /** The number of the damaged row, whose value repeats this byte. */
 const NUMBER = 0x63;
 
 const bytes = readFileSync(path);
-for (let at = 0; at < bytes.length; at += PAGE_BYTES) {
+const pageBytes = bytes.readUInt32LE(48);
+for (let at = 0; at < bytes.length; at += pageBytes) {
   // These bytes have the page number and mark the page as a leaf.
-  if (bytes.subarray(at, at + PAGE_BYTES).includes(Buffer.alloc(150, NUMBER))) bytes.fill(0, at, at + 20);
+  if (bytes.subarray(at, at + pageBytes).includes(Buffer.alloc(150, NUMBER))) bytes.fill(0, at, at + 20);
 }
 writeFileSync(path, bytes);
 

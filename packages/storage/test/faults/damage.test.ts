@@ -163,7 +163,7 @@ it("a file that has lost only its last pages causes an error, not a crash", asyn
   const child = startChild({ program: "faults/damage.program.ts", args: [path] });
   const { how, errors } = await child.ended;
   expect(how, "no signal").toBe(1);
-  expect(errors).toMatch(/log\.db is damaged: page \d+ is wrong/);
+  expect(errors).toMatch(/log\.db( \(.*\))? is damaged: page \d+ is wrong/);
 });
 
 it("damaged pages are reported with their file, table and key, and the others can be read", async () => {

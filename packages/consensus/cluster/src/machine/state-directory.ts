@@ -10,10 +10,11 @@
  * After the start, other threads wait for the disk, because a member must answer while it receives a state.
  */
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { rename, rm, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { PackReader, PackWriter, readEntryId, writeEntryId, type EntryId } from "@lattice/raft";
 import { makeDirectory, syncInBackground, type CheckpointedStorage } from "@lattice/storage";
+import { system } from "@lattice/system";
 import { STATE_STAGED_BYTES_MAX } from "../limits.ts";
 import { StateReader } from "./state-stream.ts";
 
@@ -151,7 +152,7 @@ export class StateDirectory {
 
   async #rename(from: string, to: string): Promise<void> {
     const { directory } = this.#options;
-    await rename(join(directory, from), join(directory, to));
+    await system.renameInBackground(join(directory, from), join(directory, to));
     await syncInBackground(directory);
   }
 

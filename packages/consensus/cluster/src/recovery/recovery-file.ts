@@ -3,7 +3,8 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { memberId, type MemberId } from "@lattice/raft";
-import { replaceFile, syncDirectory } from "@lattice/storage";
+import { replaceFile } from "@lattice/storage";
+import { system } from "@lattice/system";
 import { idText } from "../member/start/identity.ts";
 
 const STAGES = [
@@ -48,7 +49,7 @@ export function readRecovery(directory: string): Recovery | undefined {
 export function abandonRecovery(directory: string): void {
   if (readRecovery(directory)?.stage !== "begun") return;
   rmSync(join(directory, NAME));
-  syncDirectory(directory);
+  system.sync(directory);
 }
 
 /** From now on, this member starts only with the flag. */

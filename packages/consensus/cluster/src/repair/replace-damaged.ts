@@ -4,13 +4,13 @@
  * data directory.
  */
 import { randomBytes } from "node:crypto";
-import { existsSync, renameSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import type { LogIndex } from "@lattice/raft";
 import { introduce } from "@lattice/raft-net";
 import { askToReplace, systemMonotonicClock } from "@lattice/raft-node";
-import { syncDirectory } from "@lattice/storage";
+import { system } from "@lattice/system";
 import { ASK_MS, REPLACE_TIMEOUT_MS } from "../limits.ts";
 import { encodeMember, type MemberRow } from "../machine/member-rows.ts";
 import type { MemberIdentity } from "../member/start/claim-directory.ts";
@@ -118,7 +118,7 @@ async function takenInBy(
 function setAside(directory: string, name: string): void {
   for (const part of ["log", "state", "snapshot"]) {
     const path = join(directory, part);
-    if (existsSync(path)) renameSync(path, join(directory, `damaged-${name}-${part}`));
+    if (existsSync(path)) system.rename(path, join(directory, `damaged-${name}-${part}`));
   }
-  syncDirectory(directory);
+  system.sync(directory);
 }

@@ -1,9 +1,10 @@
 /** `log/timelines`: how far each member has got. It is in the log's directory, so that it is moved and copied with it. */
-import { readFile, rename, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import type { TimelineFile } from "@lattice/raft-node";
 import { syncInBackground } from "@lattice/storage";
+import { system } from "@lattice/system";
 
 const NAME = "timelines";
 
@@ -17,7 +18,7 @@ export function timelineFile(logDirectory: string): TimelineFile {
       }),
     async write(bytes) {
       await writeFile(`${path}.new`, bytes, { mode: 0o600, flush: true });
-      await rename(`${path}.new`, path);
+      await system.renameInBackground(`${path}.new`, path);
       await syncInBackground(logDirectory);
     },
   };

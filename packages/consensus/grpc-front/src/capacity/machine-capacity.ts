@@ -1,6 +1,6 @@
 /** How many clients this process can serve. */
-import { readFileSync } from "node:fs";
 import { getHeapStatistics } from "node:v8";
+import { system } from "@lattice/system";
 import { HEAP_BYTES_PER_CALL, HEAP_BYTES_PER_CONNECTION, RESERVED_FILES } from "../limits.ts";
 
 export interface Capacity {
@@ -12,7 +12,10 @@ export interface Capacity {
 const OPEN_FILES_UNKNOWN = 10_240;
 
 export function machineCapacity(): Capacity {
-  return capacityOf({ openFilesMax: openFilesMax(), heapBytes: getHeapStatistics().heap_size_limit });
+  return capacityOf({
+    openFilesMax: system.descriptorLimit() ?? OPEN_FILES_UNKNOWN,
+    heapBytes: getHeapStatistics().heap_size_limit,
+  });
 }
 
 export function capacityOf({
@@ -27,14 +30,4 @@ export function capacityOf({
     connections: Math.floor(Math.min(files, heapBytes / HEAP_BYTES_PER_CONNECTION)),
     calls: Math.floor(heapBytes / HEAP_BYTES_PER_CALL),
   };
-}
-
-/** Node raises the soft limit to the hard one when it starts. Only Linux reports it. */
-function openFilesMax(): number {
-  try {
-    const limit = /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "latin1"))?.[1];
-    return Number(limit ?? Infinity);
-  } catch {
-    return OPEN_FILES_UNKNOWN;
-  }
 }

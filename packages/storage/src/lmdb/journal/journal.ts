@@ -11,18 +11,10 @@
  * 3. `generation` is one more than that of the last merge, which LMDB stores. So a fully merged journal is
  *    never replayed, whenever a crash happens.
  */
-import {
-  closeSync,
-  constants,
-  fdatasyncSync,
-  fstatSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeSync,
-} from "node:fs";
+import { closeSync, fdatasyncSync, fstatSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { LatticeError } from "@lattice/model";
+import { system } from "@lattice/system";
 import { JOURNAL_BYTES_MIN, JOURNAL_STEP_BYTES } from "../../limits.ts";
 import { DataSync } from "./data-sync.ts";
 import { toWriteError } from "../fault.ts";
@@ -37,7 +29,6 @@ import {
   type FrameHeader,
   type JournalSection,
 } from "./journal-frame.ts";
-import { syncDirectory } from "../../durable-files.ts";
 
 export interface JournalOptions {
   readonly path: string;
@@ -66,7 +57,7 @@ export class Journal {
     this.#salt = saltOf(options.salt);
     this.#generation = options.mergedGeneration + 1;
     this.#ownsFd = options.fd === undefined;
-    this.#fd = options.fd ?? openSync(options.path, constants.O_RDWR | constants.O_CREAT, 0o600);
+    this.#fd = options.fd ?? system.openPrivate(options.path, "update");
     this.#sync = new DataSync(this.#fd);
     this.#fileBytes = fstatSync(this.#fd).size;
   }
@@ -75,7 +66,7 @@ export class Journal {
     try {
       const journal = new Journal(options);
       try {
-        if (journal.#fileBytes === 0) syncDirectory(dirname(options.path));
+        if (journal.#fileBytes === 0) system.sync(dirname(options.path));
         else journal.#replay(options.replay);
         return journal;
       } catch (error) {

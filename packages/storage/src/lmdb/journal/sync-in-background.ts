@@ -1,4 +1,4 @@
-import { open } from "node:fs/promises";
+import { system } from "@lattice/system";
 import { toWriteError } from "../fault.ts";
 
 /** The limit of concurrent syncs. Each takes a descriptor, and a node closes all its stores at once. */
@@ -12,12 +12,7 @@ export async function syncInBackground(path: string): Promise<void> {
   if (runningCount < AT_ONCE_MAX) runningCount += 1;
   else await new Promise<void>((resolve) => waiting.push(resolve));
   try {
-    const file = await open(path, "r");
-    try {
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    await system.syncInBackground(path);
   } catch (error) {
     throw toWriteError(error, { file: path });
   } finally {

@@ -1,6 +1,7 @@
 /** The metrics of a member. A metric has etcd's name only if it means the same, so that etcd's alerts stay true. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { counter, gauge, ProcessMetrics, type Labels, type Metric } from "@lattice/http/metrics";
+import { system } from "@lattice/system";
 import type { MemberParts } from "../../member/member-parts.ts";
 import { ETCD_VERSION } from "../../services/etcd-version.ts";
 import type { HealthChecks } from "../health-checks.ts";
@@ -117,10 +118,9 @@ function* stateMetrics({ machine, space, quotaBytes, hub, counts }: MemberParts)
 }
 
 function fileMetrics(): readonly Metric[] {
-  const limit = /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "latin1"))?.[1];
   return [
     gauge("process_open_fds", "Open file descriptors.", readdirSync("/proc/self/fd").length),
-    gauge("process_max_fds", "The limit for file descriptors.", Number(limit ?? Infinity)),
+    gauge("process_max_fds", "The limit for file descriptors.", system.descriptorLimit() ?? Infinity),
   ];
 }
 
