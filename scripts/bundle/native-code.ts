@@ -16,7 +16,7 @@ interface NativePackage {
 const STORAGE = ["@lattice/runtime", "@lattice/storage"];
 const NET = ["@lattice/runtime", "@lattice/net"];
 const NATIVE_PACKAGES: readonly NativePackage[] = [
-  { name: "koffi", through: STORAGE },
+  { name: "koffi", through: ["@lattice/system"] },
   { name: "lmdb", through: STORAGE },
   { name: "@chainsafe/libp2p-quic", through: NET },
   { name: "@matrixai/quic", through: NET },
@@ -38,6 +38,9 @@ export const nativeCode: Plugin = {
     bundler.onResolve({ filter: /^lattice:require-through$/ }, () => ({
       path: join(import.meta.dirname, "require-through.ts"),
     }));
+    bundler.onResolve({ filter: /^lattice:errors$/ }, () => ({
+      path: join(import.meta.dirname, "../../packages/model/src/errors.ts"),
+    }));
     bundler.onLoad(
       { filter: /[/\\]node_modules[/\\](koffi|@chainsafe[/\\]libp2p-quic)[/\\].*\.js$/ },
       ({ path }) => {
@@ -57,7 +60,7 @@ export const nativeCode: Plugin = {
       contents: firstBinary("@matrixai/quic", "@matrixai/quic-", [""]),
     }));
     bundler.onLoad({ filter: /[/\\]lib[/\\]node-datachannel\.mjs$/ }, () => ({
-      contents: firstBinary("node-datachannel", "@node-datachannel/", ["", "-gnu", "-musl"]),
+      contents: firstBinary("node-datachannel", "@node-datachannel/", ["", "-gnu", "-musl", "-msvc"]),
     }));
     // Programs can import the bundle on platforms without this native code, as long as they open no directory.
     bundler.onResolve(
@@ -68,8 +71,8 @@ export const nativeCode: Plugin = {
         return { path, namespace: "at-first-use", pluginData: found.path };
       },
     );
-    bundler.onLoad({ filter: /./, namespace: "at-first-use" }, ({ pluginData }) => ({
-      contents: atFirstUse(`./${basename(pluginData as string)}`),
+    bundler.onLoad({ filter: /./, namespace: "at-first-use" }, ({ path, pluginData }) => ({
+      contents: atFirstUse(path, `./${basename(pluginData as string)}`),
       resolveDir: dirname(pluginData as string),
     }));
     // Finds the native code of LMDB. Without it, the bundle would need the whole package.
@@ -88,13 +91,23 @@ export const nativeCode: Plugin = {
 };
 
 /** Returns a module with the exports of LMDB and koffi that we use, which loads the package when one of them is used. */
-function atFirstUse(path: string): string {
+function atFirstUse(name: string, path: string): string {
   return `
-    const real = () => require(${JSON.stringify(path)});
+    import { LatticeError } from "lattice:errors";
+    function real() {
+      try {
+        return require(${JSON.stringify(path)});
+      } catch (cause) {
+        const here = process.platform + "-" + process.arch;
+        const text = "the native code of ${name} for " + here + " is missing or cannot load: install Lattice on this machine, with its optional dependencies";
+        throw new LatticeError("failed-precondition", text, { cause });
+      }
+    }
     export const open = (options) => real().open(options);
     export const load = (name) => real().load(name);
     export const errno = () => real().errno();
-    export const os = { get errno() { return real().os.errno; } };
+    export const struct = (members) => real().struct(members);
+    export const pointer = (type) => real().pointer(type);
   `;
 }
 
@@ -149,5 +162,5 @@ export function nativeDependencies(bundled: readonly string[]): Record<string, s
     string,
     string
   >;
-  return Object.fromEntries(Object.entries(all).filter(([name]) => !name.includes("win32")));
+  return all;
 }

@@ -44,6 +44,8 @@ export interface Libp2pTransportOptions {
   readonly portMapping?: boolean;
   /** Called after the first attempt, and whenever the outcome changes. */
   readonly onPortMapping?: (outcome: PortMappingOutcome) => void;
+  /** Called during the start if QUIC's native library does not load or start. The node then uses only TCP. */
+  readonly onWithoutQuic?: () => void;
   /** Default: 300. */
   readonly connectionCountMax?: number;
   /** Timeout for dialling a peer over all its addresses. */

@@ -4,6 +4,7 @@ const FAILURE_TEXTS = {
   silent: "no answer",
   refused: "nothing listens on this port",
   "no-route": "no route from this machine",
+  "no-local-network": "no route, or this program may not reach the local network",
   "no-such-host": "the name does not resolve",
   "not-allowed": "not dialled, because the name points into a private network",
   "other-identity": "a node with another identity answers",

@@ -1,6 +1,7 @@
 /** Dials one address, and says exactly why that fails. */
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
+import { system } from "@lattice/system";
 import type { Connection } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
 import { covers, formatEndpoint, parseEndpoint, scopeOfHost, type Endpoint } from "../address.ts";
@@ -33,8 +34,9 @@ export async function dialAddress(
 ): Promise<Connection> {
   const { peer, signal } = options;
   const proxy = parseProxy(address);
+  const routes = await resolveAddress(address, options);
   const connection = await staggeredRace({
-    routes: await resolveAddress(address, options),
+    routes,
     attempt: async (endpoint, lost) => {
       const dial = { ...options, signal: lost };
       if (proxy === undefined) return await connect(node, endpoint, dial);
@@ -46,7 +48,10 @@ export async function dialAddress(
   }).catch(({ errors }: AggregateError) => {
     if (signal.aborted) fail(address, "silent");
     // The answer of a proxy says more than a missing route for the other IP version.
-    throw errors.find((error) => error instanceof UnreachableError) ?? fail(address, failureOf(errors[0]));
+    throw (
+      errors.find((error) => error instanceof UnreachableError) ??
+      fail(address, failureAt(routes[0]!, errors[0]))
+    );
   });
   if (peer === undefined || connection.remotePeer.equals(peer)) return connection;
   abortConnection(connection);
@@ -97,6 +102,12 @@ async function connect(
   } finally {
     probe.abort();
   }
+}
+
+function failureAt({ host }: Endpoint, error: unknown): DialFailure {
+  const failure = failureOf(error);
+  const isGuarded = system.guardsLocalNetwork && scopeOfHost(host) === "private";
+  return failure === "no-route" && isGuarded ? "no-local-network" : failure;
 }
 
 function failureOf(error: unknown): DialFailure {

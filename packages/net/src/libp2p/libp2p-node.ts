@@ -2,8 +2,9 @@
  * Configures the libp2p node and limits what strangers can use. It runs none of libp2p's services, so it contacts
  * nobody by itself. A peer learns our protocols by requesting one, and our addresses from the application.
  */
+import { getCiphers } from "node:crypto";
 import { privateKeyFromRaw } from "@libp2p/crypto/keys";
-import { noise } from "@libp2p/noise";
+import { noise, pureJsCrypto } from "@libp2p/noise";
 import { tcp } from "@libp2p/tcp";
 import type { Connection, PeerId, Transport, Upgrader } from "@libp2p/interface";
 import type { Multiaddr } from "@multiformats/multiaddr";
@@ -51,9 +52,15 @@ export async function startLibp2pNode(
   seed: Uint8Array,
   maxConnections: number = CONNECTIONS_COUNT_MAX,
 ): Promise<Libp2pNode> {
+  const quic = await quicFactory();
+  // QUIC opens its sockets at the start, with options that a system may refuse.
+  const node = quic && (await start(seed, maxConnections, quic).catch(() => undefined));
+  return node ?? (await start(seed, maxConnections));
+}
+
+async function start(seed: Uint8Array, maxConnections: number, quic?: TransportFactory): Promise<Libp2pNode> {
   // Deriving the public key with libp2p takes about 80 ms.
   const privateKey = privateKeyFromRaw(concatBytes(seed, signerFromSeed(seed).publicKey));
-  const quic = await quicFactory();
   const isRefused = (peer: PeerId): boolean =>
     pubKeyOf(peer) === undefined || libp2p.getConnections(peer).length >= CONNECTIONS_PER_PEER_COUNT_MAX;
   const libp2p = await createLibp2p({
@@ -61,7 +68,8 @@ export async function startLibp2pNode(
     start: false,
     addresses: { listen: [] },
     transports: [...(quic === undefined ? [] : [quic]), tcp({ maxConnections })],
-    connectionEncrypters: [noise()],
+    // Bun and Electron lack the cipher, which the library would ask them for at the first large frame.
+    connectionEncrypters: [noise(getCiphers().includes("chacha20-poly1305") ? {} : { crypto: pureJsCrypto })],
     streamMuxers: [limitedYamux()],
     connectionGater: {
       denyInboundEncryptedConnection: isRefused,

@@ -11,6 +11,7 @@ import type { Libp2pTransportOptions } from "../transport-options.ts";
 
 export async function startNodeTransport(options: Libp2pTransportOptions): Promise<Transport> {
   const node = await startLibp2pNode(options.seed, options.connectionCountMax);
+  if (!node.carriers.includes("quic")) options.onWithoutQuic?.();
   const interfaces = new Interfaces();
   const transport = new Libp2pTransport({
     node,

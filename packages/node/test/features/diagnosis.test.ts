@@ -17,6 +17,7 @@ it.each<[string, Partial<ConnectionFacts>]>([
   ["address: no address of it can be dialled from here", { addresses: [], ...dial() }],
   ["dial: none of its addresses answers", dial([PUBLIC, "silent"], [BRIDGE, "other-identity"])],
   ["dial: nothing listens at its address", dial([PUBLIC, "refused"])],
+  ["dial: macOS may keep this program from the local network", dial([PUBLIC, "no-local-network"])],
   ["dial: this machine has no route to its addresses", dial([PUBLIC, "no-route"])],
   ["identity: a node with another identity has its address", dial([PUBLIC, "other-identity"])],
   ["membership: it does not have this store open", { failure: { kind: "refused", code: "", message: "" } }],

@@ -3,6 +3,7 @@ import { openLibp2pTransport, parseEndpoint, type ListenAddress, type Transport 
 import type { Inventory } from "@lattice/node";
 import { browserListening, rememberBrowserPorts, type BrowserOptions } from "./browser-ports.ts";
 import type { NetworkReport } from "./network-report.ts";
+import { WITHOUT_QUIC } from "./port-warnings.ts";
 
 /** How a node meets other members (docs/network.md). */
 export interface NetworkOptions {
@@ -46,6 +47,7 @@ export async function openTransport(
       browsers === false
         ? undefined
         : { ...browserListening(browsers === true ? {} : browsers, inventory), onWarning },
+    onWithoutQuic: () => onWarning(WITHOUT_QUIC),
     discovery,
     onDiscovery: (outcome) => report.noteDiscovery(outcome),
     portMapping,

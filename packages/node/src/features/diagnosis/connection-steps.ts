@@ -246,6 +246,12 @@ function dialProblem({ name, isNearby }: ConnectionFacts, failures: readonly Dia
       "nothing listens at its address",
       reason`start the node of ${name}; if it runs, ${ELSEWHERE}`,
     );
+  if (failures.includes("no-local-network"))
+    return problem(
+      "dial",
+      "macOS may keep this program from the local network",
+      `allow it, or its terminal, under System Settings > Privacy & Security > Local Network, and check that ${name} is on`,
+    );
   if (isNearby)
     return problem(
       "dial",
