@@ -46,11 +46,6 @@ allowBuilds:
   node-datachannel: false
   protobufjs: false
 
-# Nothing here runs on Windows.
-ignoredOptionalDependencies:
-  - "*win32*"
-  - "*windows*"
-
 # @libp2p/webrtc would install React Native.
 overrides:
   "@libp2p/webrtc>react-native-webrtc": "-"

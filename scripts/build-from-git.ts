@@ -7,7 +7,7 @@ import { removeMapReferences } from "./package/source-maps.ts";
 import { root } from "./run.ts";
 
 const [web, cli] = [join(root, "apps/web"), join(root, "apps/cli")];
-execFileSync(join(web, "node_modules/.bin/vite"), ["build"], { cwd: web, stdio: "inherit" });
+execFileSync(process.execPath, ["node_modules/vite/bin/vite.js", "build"], { cwd: web, stdio: "inherit" });
 execFileSync(process.execPath, ["build.ts"], { cwd: cli, stdio: "inherit" });
 removeMapReferences(join(cli, "dist"));
 const bundled = JSON.parse(readFileSync(join(cli, "dist/bundled.json"), "utf8")) as string[];

@@ -1,6 +1,4 @@
 // Loaded before every script (`node --import`). Plain JavaScript, so that old versions of Node can read it.
-import "./refuse-windows.mjs";
-
 const [major = 0] = process.versions.node.split(".").map(Number);
 if (major < 24) {
   console.error(

@@ -7,7 +7,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseSync } from "oxc-parser";
-import { root } from "./run.ts";
+import { root, toSlashes } from "./run.ts";
 
 const PHRASES: readonly { readonly found: RegExp; readonly instead: string }[] = [
   { found: /\banew\b/i, instead: "again" },
@@ -59,7 +59,7 @@ function* documents(): Generator<Text> {
 /** String literals of several words. */
 function* messages(): Generator<Text> {
   for (const file of globSync("{packages,packages/*,apps}/*/src/**/*.{ts,tsx}", { cwd: root })) {
-    if (FIXED.test(file)) continue;
+    if (FIXED.test(toSlashes(file))) continue;
     const source = read(file);
     for (const { start, text } of literalsOf(parseSync(file, source).program)) {
       if (/\w \w+ \w/.test(text)) yield { file, line: source.slice(0, start).split("\n").length, text };

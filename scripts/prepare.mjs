@@ -1,11 +1,11 @@
 // Builds the command when npm or pnpm installs this repository from its git URL. They then pack it as package.json says.
-// An install in a checkout only checks the platform. Plain JavaScript, for every version of Node.
-import "./refuse-windows.mjs";
+// An install in a checkout does nothing here. Plain JavaScript, for every version of Node.
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, rmSync, unlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 
 const { env } = process;
+const isWindows = process.platform === "win32";
 const manifest = JSON.parse(readFileSync("package.json", "utf8"));
 
 // pnpm installs the workspace and runs `prepack`. npm runs `prepare` twice: in an inner install, then before it packs.
@@ -41,7 +41,12 @@ function build() {
  * clone. That would leave no command. This restores the folder, with the native code that npm had put there.
  */
 function replaceGlobalLink() {
-  const folder = join(env.npm_config_global_prefix ?? "", "lib/node_modules", manifest.name);
+  const folder = join(
+    env.npm_config_global_prefix ?? "",
+    isWindows ? "" : "lib",
+    "node_modules",
+    manifest.name,
+  );
   if (!existsSync(folder) || realpathSync(folder) !== realpathSync(".")) return;
   unlinkSync(folder);
   mkdirSync(folder);
@@ -52,7 +57,12 @@ function replaceGlobalLink() {
 }
 
 function run(program, args) {
-  const { status, error } = spawnSync(program, args, { stdio: "inherit", env: { ...env, CI: "true" } });
+  // On Windows, these programs are scripts for the shell. No word needs quotes.
+  const { status, error } = spawnSync([program, ...args].join(" "), {
+    shell: true,
+    stdio: "inherit",
+    env: { ...env, CI: "true" },
+  });
   if (error !== undefined) console.error(`cannot run ${program}: ${error.message}`);
   if (status !== 0) process.exit(1);
 }

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from "node:child_process";
-import { join } from "node:path";
+import { delimiter, join, sep } from "node:path";
 
 export const root = join(import.meta.dirname, "..");
 
@@ -9,7 +9,7 @@ function environment(): NodeJS.ProcessEnv {
     NODE_COMPILE_CACHE: join(root, "node_modules/.cache/node"),
     GOGC: "400",
     ...process.env,
-    PATH: `${join(root, "node_modules/.bin")}:${process.env["PATH"] ?? ""}`,
+    PATH: `${join(root, "node_modules/.bin")}${delimiter}${process.env["PATH"] ?? ""}`,
     TURBO_TELEMETRY_DISABLED: "1",
     TURBO_NO_UPDATE_NOTIFIER: "1",
   };
@@ -23,14 +23,30 @@ export interface Outcome {
 
 /** Runs a command at the root of the workspace. */
 export async function run(command: readonly string[]): Promise<Outcome> {
-  const [program = "", ...args] = command;
-  const child = spawn(program, args, { cwd: root, env: environment(), stdio: ["ignore", "pipe", "pipe"] });
+  // On Windows, the programs of packages are scripts for the shell.
+  const shell = process.platform === "win32";
+  const [program = "", ...args] = shell ? [command.map(quoted).join(" ")] : command;
+  const child = spawn(program, args, {
+    cwd: root,
+    env: environment(),
+    stdio: ["ignore", "pipe", "pipe"],
+    shell,
+  });
   let output = "";
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding("utf8").on("data", (text: string) => (output += text));
   }
   const failure = await ended(child);
   return { ok: failure === undefined, output: failure === undefined ? output : `${output}${failure}\n` };
+}
+
+function quoted(word: string): string {
+  return /^[\w.-]+$/.test(word) ? word : `"${word}"`;
+}
+
+/** Turns a path of this system into one of the repository. */
+export function toSlashes(path: string): string {
+  return path.replaceAll(sep, "/");
 }
 
 async function ended(child: ChildProcess): Promise<string | undefined> {

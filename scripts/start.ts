@@ -1,8 +1,9 @@
 /**
- * `pnpm start`: builds if necessary, then starts a node with a prompt. It replaces this process, so it gets
+ * `pnpm start`: builds if necessary, then starts a node with a prompt. It runs in this process, so it gets
  * the terminal and all signals, and sets the exit code.
  */
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { build } from "./build.ts";
 import { root } from "./run.ts";
 
@@ -17,11 +18,8 @@ clearTimeout(telling);
 
 if (ok) {
   const program = join(root, "apps/cli/dist/lattice.js");
-  process.execve!(
-    process.execPath,
-    [process.execPath, program, "--embedded", ...process.argv.slice(2)],
-    process.env,
-  );
+  process.argv.splice(1, 1, program, "--embedded");
+  await import(pathToFileURL(program).href);
 } else {
   process.stderr.write(`${output}Lattice could not be built.\n`);
   process.exitCode = 1;

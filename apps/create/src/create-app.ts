@@ -1,5 +1,14 @@
-import { cpSync, existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import { findTarball } from "./tarballs.ts";
 
 export interface CreateOptions {
@@ -25,14 +34,25 @@ export function createApp(folder: string, { template, tarballs }: CreateOptions)
   const manifest = JSON.parse(readFileSync(join(template, "package.json"), "utf8")) as Manifest;
   const copies = tarballs === undefined ? [] : useTarballs(manifest, tarballs);
 
-  cpSync(template, folder, { recursive: true });
+  for (const file of filesIn(template)) copy(join(template, file), join(folder, file));
   // With its own copies, the app also installs on other machines.
-  for (const path of copies) cpSync(path, join(folder, "vendor", basename(path)));
+  for (const path of copies) copy(path, join(folder, "vendor", basename(path)));
   // npm does not pack a file named .gitignore.
   renameSync(join(folder, "gitignore"), join(folder, ".gitignore"));
   writeFileSync(join(folder, "package.json"), `${JSON.stringify({ ...manifest, name }, null, 2)}\n`);
   for (const path of FILES_WITH_NAME.map((file) => join(folder, file)))
     writeFileSync(path, readFileSync(path, "utf8").replaceAll(PLACEHOLDER, name));
+}
+
+function filesIn(folder: string): string[] {
+  const all = readdirSync(folder, { recursive: true, encoding: "utf8" });
+  return all.filter((file) => statSync(join(folder, file)).isFile());
+}
+
+/** On Windows, `cpSync` of some versions of Node fails for names beyond ASCII. */
+function copy(from: string, to: string): void {
+  mkdirSync(dirname(to), { recursive: true });
+  copyFileSync(from, to);
 }
 
 function assertEmpty(folder: string): void {

@@ -49,6 +49,7 @@ try {
 }
 
 function install(folder: string): void {
-  if (spawnSync("npm", ["install"], { cwd: folder, stdio: "inherit" }).status !== 0)
+  // On Windows, npm is a script for the shell.
+  if (spawnSync("npm install", { cwd: folder, stdio: "inherit", shell: true }).status !== 0)
     throw new Error(`the files are written, but the installation failed: run "npm install" in ${folder}`);
 }

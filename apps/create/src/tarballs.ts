@@ -1,10 +1,10 @@
 /** Finds Lattice's packages if they are files, and not in a registry. */
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, resolve, sep } from "node:path";
 
 /** `home` is where this package is installed. npx and its kin note in a package.json where they got it from. */
 export function ownTarballFolder(home: string): string | undefined {
-  const project = home.slice(0, Math.max(0, home.indexOf("/node_modules/")));
+  const project = home.slice(0, Math.max(0, home.indexOf(`${sep}node_modules${sep}`)));
   const path = join(project, "package.json");
   if (project === "" || !existsSync(path)) return undefined;
   const { dependencies, devDependencies } = JSON.parse(readFileSync(path, "utf8")) as Record<

@@ -9,7 +9,9 @@ export async function configToHide(folder: string, { server }: UserConfig): Prom
   const files = `${normalizePath(folder).replace(/[^\w/. -]/g, "\\$&")}/**`;
   // A list replaces Vite's own, which protects files such as `.env`.
   const usual = server?.fs?.deny === undefined ? await deniedByDefault() : [];
-  return { server: { fs: { deny: [...usual, files] }, watch: { ignored: [files] } } };
+  // The watcher would take the backslashes of a pattern for those of a path on Windows.
+  const isInside = (path: string): boolean => normalizePath(path).startsWith(`${normalizePath(folder)}/`);
+  return { server: { fs: { deny: [...usual, files] }, watch: { ignored: [isInside] } } };
 }
 
 async function deniedByDefault(): Promise<string[]> {

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
-import type { Plugin } from "vite";
+import { normalizePath, type Plugin } from "vite";
 import { serviceWorker, type Build } from "./service-worker.ts";
 
 const WORKER = "service-worker.js";
@@ -41,6 +41,7 @@ export function offlinePlugin(): Plugin {
 
 function buildIn(folder: string): Build {
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .map(normalizePath)
     .filter((file) => !NOT_KEPT.test(file) && statSync(join(folder, file)).isFile())
     .toSorted();
   const hash = createHash("sha256");
