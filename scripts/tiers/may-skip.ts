@@ -1,5 +1,6 @@
 /** The only tests that may skip. Any other fails its tier, so a missing program never goes unnoticed. */
 import { relative } from "node:path";
+import { toSlashes } from "../run.ts";
 
 /** Each is a file and the full name of a test. */
 const MAY_SKIP: readonly string[] = [
@@ -27,7 +28,7 @@ export function wronglySkipped(report: string, root: string): string[] {
     .flatMap(({ name, assertionResults }) =>
       assertionResults
         .filter(({ status }) => status !== "passed" && status !== "failed")
-        .map(({ fullName }) => `${relative(root, name)}: ${fullName}`),
+        .map(({ fullName }) => `${toSlashes(relative(root, name))}: ${fullName}`),
     )
     .filter((test) => !MAY_SKIP.includes(test));
 }

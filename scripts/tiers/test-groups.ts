@@ -18,6 +18,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
   { name: "patroni", tier: "soak", files: ["test/cluster/http/{patroni,tooz}.test.ts"] },
   { name: "chaos", tier: "soak", files: testsIn("test/cluster/chaos") },
   { name: "image", tier: "soak", files: testsIn("test/packaging/image") },
+  { name: "platforms", tier: "soak", files: testsIn("test/platforms") },
   { name: "reach", tier: "soak", files: ["test/reach/!(second-machine).test.ts"] },
   {
     // CI has one journey for each browser, screen size, release and feature. These are the others.
@@ -67,6 +68,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       "packages/consensus/cluster/test/readme.test.ts",
       "packages/{testkit/test/{libp2p,lmdb-storage},rpc/test/{grpc-server,client},app/test/{account,keeper,team}}.test.ts",
       "packages/{testkit/test/grpc-channel,consensus/raft-node/test/tcp}.test.ts",
+      "packages/system/test/semaphores.test.ts",
       "test/repo/node-version.test.ts",
       ...testsIn("apps/{cli,create}/test", "examples/*/test"),
       ...testsIn("test/{cluster,crash,e2e,fuzz,keeper,packaging,reach,released,web}"),
