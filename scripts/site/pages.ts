@@ -49,6 +49,7 @@ export const SECTIONS: readonly Section[] = [
     title: "Run it",
     pages: [
       page("Operations", "docs/operations.md"),
+      page("Systems", "docs/systems.md"),
       page("Network", "docs/network.md"),
       page("Keepers", "docs/keepers.md"),
       page("Files", "docs/files.md"),

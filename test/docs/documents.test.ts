@@ -24,7 +24,8 @@ const ABSENT = /\/dist\b|[A-Z]{4}|^vectors\/porcupine$/;
 
 it.each(documents)("%s names only paths that exist", (file) => {
   // The tutorial names the files of the reader's own package.
-  const bases = file === "docs/store-types.md" ? [".", "examples/counter-store"] : [".", dirname(file)];
+  const bases =
+    file === join("docs", "store-types.md") ? [".", "examples/counter-store"] : [".", dirname(file)];
   const missing = [...readFileSync(join(root, file), "utf8").matchAll(PATH)]
     .map(([, path]) => path!)
     .filter((path) => !ABSENT.test(path))
