@@ -2,7 +2,7 @@
 import { constants } from "node:os";
 import process from "node:process";
 import { isatty } from "node:tty";
-import { system } from "@lattice/system";
+import { system } from "@lattice/system/basics";
 import { argumentsOf } from "./process/etcd-link.ts";
 import { endOnUnhandledSignals } from "./process/first-process.ts";
 import { settleServerMemory } from "./process/server-memory.ts";

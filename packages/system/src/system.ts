@@ -98,3 +98,6 @@ interface Memory {
   readonly mapLargeBlocks: (bytes: number) => void;
   readonly returnFreeMemory: () => void;
 }
+
+/** What a command needs to find a running node, and to end. */
+export type Basics = Pick<System, "dataHome" | "socketAddress" | "onSignal" | "interrupt" | "endBySignal">;

@@ -1,7 +1,7 @@
 /** Lets the daemon run a simple command, and prints what it answers; see frames.ts. */
 import { connect } from "node:net";
 import { resolve } from "node:path";
-import { system } from "@lattice/system";
+import { system } from "@lattice/system/basics";
 import { defaultDataDirectory } from "../data-directory.ts";
 import type { World } from "../world.ts";
 import { frameOf, Kind, programName, readFrames, relayPath, type Request } from "./frames.ts";

@@ -6,7 +6,7 @@
  *   command  request; later a signal, or that nobody reads the output
  *   daemon   output and errors, then the exit code
  *
- * A frame is kind u8 ‖ length u32 ‖ bytes. This file and client.ts must load fast, so they import only from Node and `system`.
+ * A frame is kind u8 ‖ length u32 ‖ bytes. This file and client.ts must load fast, so they import only from Node and the basics of `system`.
  */
 import { statSync } from "node:fs";
 import type { Socket } from "node:net";

@@ -1,10 +1,9 @@
 /** What Linux, macOS and the BSDs have in common. */
 import { closeSync, fsyncSync, lstatSync, mkdirSync, openSync, renameSync, statSync } from "node:fs";
 import { chmod, open, rename } from "node:fs/promises";
-import { homedir } from "node:os";
-import { isAbsolute, join } from "node:path";
 import { nodeFlags } from "../open-flags.ts";
 import type { Exposure, System } from "../system.ts";
+import { posixBasics } from "./basics.ts";
 import { mountedNetworkDisk } from "./bsd-mounts.ts";
 import { callC, errorName, lastError } from "./c-library.ts";
 
@@ -13,8 +12,7 @@ const LOCK_NB = 4;
 const F_TLOCK = 2;
 
 export const posix: System = {
-  // The XDG specification says to ignore relative paths.
-  dataHome: ({ XDG_DATA_HOME: home = "" }) => (isAbsolute(home) ? home : join(homedir(), ".local", "share")),
+  ...posixBasics,
   bootId: () => undefined,
   processStart: () => undefined,
   descriptorLimit: () => undefined,
@@ -52,18 +50,7 @@ export const posix: System = {
   socketPathBytesMax: 103,
   createSocket: (path, listen) => listen(path).then(() => chmod(path, 0o600)),
   isSocket: (path) => lstatSync(path).isSocket(),
-  socketAddress: (path) => path,
   guardsLocalNetwork: false,
-
-  onSignal(name, handler) {
-    process.on(name, handler);
-    return () => void process.off(name, handler);
-  },
-  interrupt: () => void process.kill(0, "SIGINT"),
-  endBySignal(name) {
-    process.removeAllListeners(name);
-    process.kill(process.pid, name);
-  },
 
   canMap: () => true,
   unshareMap: () => {},
