@@ -86,11 +86,11 @@ it("two databases never share their semaphores, as they would with the calls of 
   expect(await run("macos")).toEqual({ code: 0, output: "written\n", errors: "" });
 });
 
+/** Only Linux gives LMDB a private map of its lock file. */
+const STORAGE_TESTS = globSync("packages/storage/test/**/!(lock-map).test.ts", { cwd: root });
+
 it.each([
-  [
-    "of storage",
-    ["packages/storage/test", "--exclude=**/lock-map.test.ts", "packages/testkit/test/lmdb-storage.test.ts"],
-  ],
+  ["of storage", [...STORAGE_TESTS, "packages/testkit/test/lmdb-storage.test.ts"]],
   ["of `pnpm verify`", groupsOf("verify").map((name) => `--project=${name}`)],
 ])("the tests %s pass", async (_, choice) => {
   const vitest = [
