@@ -182,8 +182,8 @@ export const churnMutants: readonly Mutant[] = [
   {
     name: "child-cut-not-written",
     file: "packages/node/src/features/membership/members/child-cuts.ts",
-    find: "if (!isInTransit && (isDue || this.mayCut(child, revocation)))",
-    replace: "if (isInTransit && isDue)",
+    find: "if (isInTransit) return;",
+    replace: "if (!isInTransit || !isDue) return;",
     about: "a child store that the revoker did not hold never gets the cut",
   },
   {

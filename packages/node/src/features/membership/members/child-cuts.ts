@@ -2,11 +2,12 @@
  * Writes the cuts that revocations still lack in child stores (weaver.md §7). Every admin's node does this, because the
  * revoker may not hold a child, and children are created later too. Service.
  */
-import { equalBytes, type IntentionId, type PubKey } from "@lattice/model";
+import { equalBytes, type Clock, type IntentionId, type PubKey } from "@lattice/model";
 import { writeCut, type Store } from "@lattice/kernel";
 import { cutTipIds } from "@lattice/kernel/internal";
 import { CUT_TIPS_MAX, mayAdminister } from "@lattice/systemstore";
 import type { Connector } from "../../../sessions/connector.ts";
+import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
 import type { Receipts } from "../../copies/receipts/receipts.ts";
@@ -16,6 +17,7 @@ import { revocationsIn, timeOf, type Revocation } from "./revocations.ts";
 import { unkeptTips } from "./seen-writes.ts";
 
 export interface ChildCutsOptions {
+  readonly clock: Clock;
   readonly catalog: StoreCatalog;
   readonly membership: Membership;
   readonly connector: Connector;
@@ -44,7 +46,7 @@ export class ChildCuts {
   mayCut(child: Store, { member, untilMs }: Pick<Revocation, "member" | "untilMs">): boolean {
     const { connector, holdings } = this.#options;
     if (!isWhole(child) || this.#mayGoBack(child)) return false;
-    if (child.history.local.tips(member).some(({ id }) => timeOf(id) >= untilMs)) return true;
+    if (hasLateWrite(child, { member, untilMs })) return true;
     const sessions = connector.sessions(child);
     if (sessions.length > 0 && sessions.every(({ isLive }) => !isLive)) return false;
     return holdings.isFetched(child) && !this.#lacksWrites(child, member);
@@ -109,8 +111,17 @@ export class ChildCuts {
       !own.some((key) => equalBytes(key, by)) &&
       isAdmin(by) &&
       children.some((id) => equalBytes(id, child.id));
-    if (!isInTransit && (isDue || this.mayCut(child, revocation)))
+    if (isInTransit) return;
+    if (!isDue && this.mayCut(child, revocation)) await this.#fetchRest(child, revocation);
+    if (child.system.cutOf(name) === undefined && (isDue || this.mayCut(child, revocation)))
       await write(cutTipIds(child, member, untilMs));
+  }
+
+  /** The revocation comes through the root's session, so it can overtake the member's last writes in the child's. */
+  async #fetchRest(child: Store, revocation: Revocation): Promise<void> {
+    if (hasLateWrite(child, revocation)) return;
+    const ports = { ...this.#options, signal: undefined };
+    await Promise.all(ports.connector.sessions(child).map(({ peer }) => syncWithPeer(child, peer, ports)));
   }
 
   /**
@@ -143,6 +154,13 @@ export class ChildCuts {
 /** Whether the copy has this node's own writes, and knows its system ops. */
 function isWhole({ gate, state }: Store): boolean {
   return !gate.find("returning") && !gate.find("missing-own-writes") && !state?.isSystemBehind;
+}
+
+function hasLateWrite(
+  { history }: Store,
+  { member, untilMs }: Pick<Revocation, "member" | "untilMs">,
+): boolean {
+  return history.local.tips(member).some(({ id }) => timeOf(id) >= untilMs);
 }
 
 /** Leaves out those that a snapshot covers. */
