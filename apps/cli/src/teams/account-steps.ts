@@ -69,6 +69,7 @@ export async function joinAccount(context: Context, args: CommandArguments): Pro
   const [{ node }, { output, session, signal }] = [await context.client(), context];
   const { ask } = session.options;
   const effect = "the maker of this link gets all teams that this device creates or joins";
+  if (!args.has("yes") && ask !== undefined) context.progress(undefined);
   if (args.has("yes") || ask === undefined) assertConfirmed(args, effect);
   else if (
     !/^y(es)?$/i.test(
