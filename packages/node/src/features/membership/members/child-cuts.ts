@@ -2,7 +2,7 @@
  * Writes the cuts that revocations still lack in child stores (weaver.md §7). Every admin's node does this, because the
  * revoker may not hold a child, and children are created later too. Service.
  */
-import { equalBytes, type Clock, type IntentionId, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, type Clock, type IntentionId, type PubKey } from "@lattice/model";
 import { writeCut, type Store } from "@lattice/kernel";
 import { cutTipIds } from "@lattice/kernel/internal";
 import { CUT_TIPS_MAX, mayAdminister } from "@lattice/systemstore";
@@ -34,6 +34,8 @@ interface CheckpointSource {
 
 export class ChildCuts {
   readonly #options: ChildCutsOptions;
+  /** By session and revocation. The end of a sync calls `follow`, which must not start another. */
+  readonly #syncs = new WeakMap<object, Map<string, Promise<unknown>>>();
 
   constructor(options: ChildCutsOptions) {
     this.#options = options;
@@ -121,7 +123,15 @@ export class ChildCuts {
   async #fetchRest(child: Store, revocation: Revocation): Promise<void> {
     if (hasLateWrite(child, revocation)) return;
     const ports = { ...this.#options, signal: undefined };
-    await Promise.all(ports.connector.sessions(child).map(({ peer }) => syncWithPeer(child, peer, ports)));
+    const name = bytesKey(revocation.name);
+    await Promise.all(
+      ports.connector.sessions(child).map((session) => {
+        const syncs = this.#syncs.get(session) ?? new Map<string, Promise<unknown>>();
+        if (!syncs.has(name)) syncs.set(name, syncWithPeer(child, session.peer, ports));
+        this.#syncs.set(session, syncs);
+        return syncs.get(name)!;
+      }),
+    );
   }
 
   /**
