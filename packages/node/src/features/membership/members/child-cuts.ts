@@ -35,7 +35,7 @@ interface CheckpointSource {
 export class ChildCuts {
   readonly #options: ChildCutsOptions;
   /** By session and revocation. The end of a sync calls `follow`, which must not start another. */
-  readonly #syncs = new WeakMap<object, Map<string, Promise<unknown>>>();
+  readonly #syncs = new WeakMap<object, Map<string, "running" | "ended">>();
 
   constructor(options: ChildCutsOptions) {
     this.#options = options;
@@ -114,24 +114,34 @@ export class ChildCuts {
       isAdmin(by) &&
       children.some((id) => equalBytes(id, child.id));
     if (isInTransit) return;
-    if (!isDue && this.mayCut(child, revocation)) await this.#fetchRest(child, revocation);
+    if (!isDue && this.mayCut(child, revocation) && !hasLateWrite(child, revocation)) {
+      // The call that waits for the sync writes the cut.
+      if (this.#isFetching(child, revocation)) return;
+      await this.#fetchRest(child, revocation);
+    }
     if (child.system.cutOf(name) === undefined && (isDue || this.mayCut(child, revocation)))
       await write(cutTipIds(child, member, untilMs));
   }
 
   /** The revocation comes through the root's session, so it can overtake the member's last writes in the child's. */
-  async #fetchRest(child: Store, revocation: Revocation): Promise<void> {
-    if (hasLateWrite(child, revocation)) return;
-    const ports = { ...this.#options, signal: undefined };
-    const name = bytesKey(revocation.name);
+  async #fetchRest(child: Store, { name }: Revocation): Promise<void> {
+    const { clock, connector } = this.#options;
+    const key = bytesKey(name);
     await Promise.all(
-      ports.connector.sessions(child).map((session) => {
-        const syncs = this.#syncs.get(session) ?? new Map<string, Promise<unknown>>();
-        if (!syncs.has(name)) syncs.set(name, syncWithPeer(child, session.peer, ports));
-        this.#syncs.set(session, syncs);
-        return syncs.get(name)!;
+      connector.sessions(child).map(async (session) => {
+        const syncs = this.#syncs.get(session) ?? new Map<string, "running" | "ended">();
+        if (syncs.has(key)) return;
+        this.#syncs.set(session, syncs.set(key, "running"));
+        await syncWithPeer(child, session.peer, { clock, connector, signal: undefined });
+        syncs.set(key, "ended");
       }),
     );
+  }
+
+  #isFetching(child: Store, { name }: Revocation): boolean {
+    return this.#options.connector
+      .sessions(child)
+      .some((session) => this.#syncs.get(session)?.get(bytesKey(name)) === "running");
   }
 
   /**
