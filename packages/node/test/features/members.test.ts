@@ -165,6 +165,33 @@ describe("a revocation", () => {
     expect(later.store!.system.cutOf(name!)?.tips).toEqual([]);
   });
 
+  it("that overtakes the member's last write in a child does not cut it", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, cat } = await team(mesh);
+    const dan = await mesh.node("dan");
+    await share(ann, ann.open("notes"), dan);
+    for (const node of [dan, ben]) await syncAll(node);
+    await ann.lifecycle.syncChildren(ann.open("notes"), "none");
+    await ann.lifecycle.delete(ann.resolve("child"), { force: false });
+    mesh.cut(cat, ann, ben, dan);
+    mesh.cut(ann, ben, dan);
+    await put(cat.open("child"), "k", "before");
+    await mesh.pass(10);
+    await change(ann, cat, NONE);
+    const child = ben.open("child");
+
+    await Promise.all([
+      syncStores(cat.open("child"), dan.open("child")),
+      syncStores(ann.open("notes"), ben.open("notes")),
+    ]);
+    expect(await get(child, "k")).toBeUndefined();
+    await mesh.pass(10_000);
+
+    expect(await get(child, "k")).toBe("before");
+    const cuts = [...child.system.ops()].filter(({ op }) => op.op.oneofKind === "cut");
+    expect(cuts).toHaveLength(1);
+  });
+
   it.each([false, true])(
     "from an earlier time cuts admissions, unless they are kept: %s",
     async (keepsAdmitted) => {

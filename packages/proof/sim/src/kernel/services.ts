@@ -50,7 +50,7 @@ export async function withServices<T>(
       pathOf: () => "",
     },
     connector: {
-      sessions: () => [{ isSame: true, isLive: true }],
+      sessions: () => [],
       session: () => undefined,
       retryNow: () => undefined,
     },
