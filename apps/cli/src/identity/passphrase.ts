@@ -18,15 +18,13 @@ export async function givenPassphrase(
 }
 
 /** Asks with each prompt; all answers must be equal. */
-export async function askPassphrase(context: Context, prompts: readonly string[]): Promise<string> {
-  const { ask } = context.session.options;
+export async function askPassphrase({ ask }: Context, prompts: readonly string[]): Promise<string> {
   if (ask === undefined) {
     throw new UsageError(
       "there is no terminal to ask for a passphrase; use --passphrase-file or LATTICE_PASSPHRASE",
     );
   }
-  context.progress(undefined);
-  const [first, ...others] = (await ask(prompts, context.signal)) as [string, ...string[]];
+  const [first, ...others] = (await ask(prompts)) as [string, ...string[]];
   if (others.some((other) => other !== first)) {
     throw new LatticeError("invalid-argument", "the passphrases differ: try again");
   }

@@ -5,6 +5,9 @@ import type { Output } from "../terminal/output.ts";
 import type { Session } from "../session/session.ts";
 import type { StreamSource } from "../session/subscriptions.ts";
 
+/** Returns one answer for each prompt. The terminal does not show them. */
+export type Ask = (prompts: readonly string[]) => Promise<readonly string[]>;
+
 export interface Context {
   readonly session: Session;
   readonly output: Output;
@@ -25,6 +28,8 @@ export interface Context {
   readonly input: (words: readonly string[]) => Promise<Uint8Array | undefined>;
   /** Shows progress on a terminal. `undefined` removes the text. */
   readonly progress: (text: string | undefined) => void;
+  /** Undefined without a terminal. */
+  readonly ask: Ask | undefined;
   /** Prints help for these words, or else the first steps, or everything. */
   readonly help: (words: readonly string[], options?: { readonly wantsAll?: boolean }) => Promise<void>;
   /** Runs a line in another session. */

@@ -151,6 +151,7 @@ function contextOf(
   { signal, progress, isAboutData }: Running & { readonly isAboutData: boolean },
 ): Context {
   const { options } = session;
+  const { ask } = options;
   const query = given.values.get("store")?.[0];
   const output = new Output(options.console, {
     json: options.json || given.switches.has("json"),
@@ -178,6 +179,7 @@ function contextOf(
       return follow(context, source);
     },
     progress: (text) => (text === undefined ? progress.stop() : progress.tell(text)),
+    ask: ask && ((prompts) => progress.hiddenDuring(() => ask(prompts, signal))),
     storeQuery: query,
     stale: options.stale || given.switches.has("stale"),
     isHidden: (method) => findCommand([method]) !== undefined || halfCommand([method]) !== undefined,

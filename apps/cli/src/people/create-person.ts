@@ -81,8 +81,8 @@ export function deliveryOf(
   context: Context,
   path: string | undefined,
 ): (phrase: string) => Promise<void> | void {
-  const { output } = context;
-  const { ask, console } = context.session.options;
+  const { ask, output } = context;
+  const { console } = context.session.options;
   if (path === "-" && output.json)
     throw new UsageError("use either --json or --save-phrase -, not both: both write to standard output");
   if (path !== undefined)

@@ -1,9 +1,8 @@
 import type { Context } from "../line/context.ts";
 
 /** Mentions the recovery phrase after the first store of a node, and only to a user at a terminal. */
-export async function offerPhrase({ client, output, session, signal }: Context): Promise<void> {
-  const { ask, console } = session.options;
-  if (ask === undefined || !console.isTerminal || output.json) return;
+export async function offerPhrase({ ask, client, output, session, signal }: Context): Promise<void> {
+  if (ask === undefined || !session.options.console.isTerminal || output.json) return;
   // The store exists, so the command must not fail over a hint.
   const status = await (await client()).node.getStatus({}, { signal }).catch(() => undefined);
   if (status?.storeCount === 1 && status.person?.hasPhrase !== true)

@@ -21,20 +21,18 @@ export async function readPhrase(context: Context, args: CommandArguments): Prom
   return phrase;
 }
 
-async function askForPhrase({ session, signal, progress }: Context): Promise<string> {
-  const { ask } = session.options;
+async function askForPhrase({ ask }: Context): Promise<string> {
   if (ask === undefined)
     throw new UsageError(
       "there is no terminal to ask for the recovery phrase; use --phrase-file or LATTICE_PHRASE",
     );
-  progress(undefined);
-  return (await ask(["Recovery phrase (not shown): "], signal))[0]!;
+  return (await ask(["Recovery phrase (not shown): "]))[0]!;
 }
 
 async function readText(context: Context, path: string): Promise<string> {
-  const { ask, readInput } = context.session.options;
+  const { readInput } = context.session.options;
   // A terminal would show the words.
-  if (path === "-" && ask !== undefined) return await askForPhrase(context);
+  if (path === "-" && context.ask !== undefined) return await askForPhrase(context);
   if (path === "-" && readInput === undefined)
     throw new UsageError("standard input has the script: give --phrase-file a file, or use LATTICE_PHRASE");
   const text = decodeText(await (path === "-" ? readInput!() : readSmallFile(path, "a recovery phrase")));

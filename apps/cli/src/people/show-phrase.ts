@@ -1,11 +1,8 @@
 /** Shows a new recovery phrase at a terminal, and checks that the user has written it down. */
 import { randomInt } from "node:crypto";
 import { utf8 } from "@lattice/model";
-import type { Context } from "../line/context.ts";
+import type { Ask, Context } from "../line/context.ts";
 import { alignRows } from "../print/table.ts";
-import type { SessionOptions } from "../session/session.ts";
-
-type Ask = NonNullable<SessionOptions["ask"]>;
 
 const CHECKED_WORD_COUNT = 3;
 const WORDS_PER_ROW = 3;
@@ -16,13 +13,12 @@ const LEAVE_SCREEN = "\u001b[H\u001b[2J\u001b[?1049l";
 /** Repeats until the user types the right words or cancels. */
 export async function showUntilCopied(context: Context, phrase: string, ask: Ask): Promise<void> {
   const words = phrase.split(" ");
-  context.progress(undefined);
   let opening = "Write down these words in this order, and keep them away from your devices.";
   for (;;) {
     await show(context, { words, opening, ask });
     const places = drawPlaces(words.length);
     const prompts = places.map((at) => `Word ${at + 1} of your copy (not shown): `);
-    const answers = await ask(prompts, context.signal);
+    const answers = await ask(prompts);
     const wrong = places.find((at, index) => answers[index]!.trim().toLowerCase() !== words[at]);
     if (wrong === undefined) return;
     opening = `Word ${wrong + 1} was wrong. Compare your copy with these words.`;
@@ -30,7 +26,7 @@ export async function showUntilCopied(context: Context, phrase: string, ask: Ask
 }
 
 async function show(
-  { output, session, signal }: Context,
+  { output, session }: Context,
   { words, opening, ask }: { words: readonly string[]; opening: string; ask: Ask },
 ): Promise<void> {
   const hasScreens = session.options.env["TERM"] !== "dumb";
@@ -40,7 +36,7 @@ async function show(
   try {
     output.lines([opening, "", ...alignRows([...rows.values()]), ""]);
     output.line("Anyone who has them can act as you. Lattice keeps no copy.");
-    await ask(["Press Enter when you have them. "], signal);
+    await ask(["Press Enter when you have them. "]);
   } finally {
     if (hasScreens) output.content(utf8(LEAVE_SCREEN));
   }

@@ -31,7 +31,7 @@ export interface SessionOptions {
   readonly readInput?: () => Promise<Uint8Array>;
   /** Standard input and output, for data of any size. Undefined at the prompt and in scripts. */
   readonly streams?: Pick<World, "input" | "output" | "errors" | "outliveReader">;
-  /** Asks for passwords. Undefined without a terminal. */
+  /** Undefined without a terminal. Commands use `Context.ask`, which the progress line does not erase. */
   readonly ask?: (prompts: readonly string[], signal: AbortSignal) => Promise<readonly string[]>;
   readonly dataDirectory: string;
   /** The words before a command in the user's shell: `lattice` and its flags. Empty at the prompt. */

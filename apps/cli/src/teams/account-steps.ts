@@ -66,19 +66,15 @@ export async function linkDevice(context: Context, args: CommandArguments): Prom
 }
 
 export async function joinAccount(context: Context, args: CommandArguments): Promise<void> {
-  const [{ node }, { output, session, signal }] = [await context.client(), context];
-  const { ask } = session.options;
-  const effect = "the maker of this link gets all teams that this device creates or joins";
-  if (!args.has("yes") && ask !== undefined) context.progress(undefined);
-  if (args.has("yes") || ask === undefined) assertConfirmed(args, effect);
-  else if (
-    !/^y(es)?$/i.test(
-      (
-        await ask([`Have you made this link yourself? Its maker gets all your future teams. [y/N] `], signal)
-      )[0]!.trim(),
-    )
-  )
-    throw new LatticeError("cancelled", "this device has not joined");
+  const [{ node }, { ask, output, signal }] = [await context.client(), context];
+  if (args.has("yes") || ask === undefined)
+    assertConfirmed(args, "the maker of this link gets all teams that this device creates or joins");
+  else {
+    const [answer] = await ask([
+      "Have you made this link yourself? Its maker gets all your future teams. [y/N] ",
+    ]);
+    if (!/^y(es)?$/i.test(answer!.trim())) throw new LatticeError("cancelled", "this device has not joined");
+  }
   context.progress("joining the account and its teams");
   const linked = await node.joinAccount({ link: args.text("link") }, { signal }).catch(explainOldNode);
   output.show("LinkedDevice", linked, () => teamLines(linked.account!, output.paint));
@@ -123,7 +119,7 @@ export async function save(context: Context, args: CommandArguments): Promise<vo
   );
   const canShow =
     args.value("save-phrase") !== undefined ||
-    (session.options.ask !== undefined && session.options.console.isTerminal);
+    (context.ask !== undefined && session.options.console.isTerminal);
   if (account.phraseSaved || !canShow) return show(context, account);
   const before = (await node.getAccount({}, { signal })).warnings;
   await takePhraseOff(context, args);

@@ -23,7 +23,7 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   const send = (more: Partial<daemon.RemoveFromAccountRequest>): Promise<daemon.RemoveFromAccountReply> =>
     node.removeFromAccount((request = { ...request, ...more }), { signal });
   let reply = await withPhrase(context, args, send);
-  const canAsk = session.options.ask !== undefined || session.options.env["LATTICE_PHRASE"] !== undefined;
+  const canAsk = context.ask !== undefined || session.options.env["LATTICE_PHRASE"] !== undefined;
   if (reply.needsPhrase && canAsk) reply = await send({ phrase: await readPhrase(context, args) });
   const isDone = !args.has("dry-run");
   if (isDone && !args.has("yes")) assertReversible(reply);

@@ -10,6 +10,7 @@ export class Progress implements Disposable {
   readonly #startMs = performance.now();
   #timer: NodeJS.Timeout | undefined;
   #text: string;
+  #isHidden = false;
 
   /** `text` describes the work, such as the command. */
   constructor(console: Console, text: string) {
@@ -21,6 +22,17 @@ export class Progress implements Disposable {
   /** Changes the text. */
   tell(text: string): void {
     this.#text = text;
+  }
+
+  /** Hides the progress until `work` has ended. */
+  async hiddenDuring<T>(work: () => Promise<T>): Promise<T> {
+    this.#isHidden = true;
+    this.#console.progress(undefined);
+    try {
+      return await work();
+    } finally {
+      this.#isHidden = false;
+    }
   }
 
   /** Hides the progress permanently. */
@@ -41,6 +53,7 @@ export class Progress implements Disposable {
   }
 
   #draw(): void {
+    if (this.#isHidden) return;
     const seconds = Math.floor((performance.now() - this.#startMs) / 1_000);
     this.#console.progress(`${oneLine(this.#text)} … ${seconds} s`);
   }

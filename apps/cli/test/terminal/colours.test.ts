@@ -1,12 +1,14 @@
 import { stripVTControlCharacters } from "node:util";
-import { describe, expect, test } from "vitest";
+import { inProcessClient } from "@lattice/rpc";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { fakeHandlers } from "../../../../test/harness/nodes/fake-handlers.ts";
 import { main } from "../../src/main.ts";
 import { ProgressLine } from "../../src/terminal/progress-line.ts";
 import { Progress } from "../../src/terminal/progress.ts";
 import { streamConsole } from "../../src/terminal/console.ts";
 import type { World } from "../../src/world.ts";
 import { FakeNode } from "../fake-node.ts";
-import { Input, Sink, temporaryDirectory } from "../harness.ts";
+import { Input, Sink, start, temporaryDirectory } from "../harness.ts";
 
 const ESCAPE = "\u001b[";
 
@@ -131,5 +133,32 @@ describe("progress", () => {
     }
     expect(drawn[0]).toMatch(/^store sync: 12 intentions here … \d+ s$/);
     expect(drawn.at(-1)).toBeUndefined();
+  });
+
+  test("leaves a question on the screen, and returns after the answer", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "setInterval", "clearInterval"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const [called, reply] = [Promise.withResolvers<void>(), Promise.withResolvers<never>()];
+    const joinAccount = () => {
+      called.resolve();
+      return reply.promise;
+    };
+    const connect = async () => inProcessClient(fakeHandlers({ node: { joinAccount } }));
+    const access = { ...new FakeNode().access, connect };
+    const { input, output, exit } = start(["account", "join", "link"], {
+      access,
+      terminal: "full",
+      merge: true,
+    });
+    await output.until((text) => text.includes("[y/N]"));
+    vi.advanceTimersByTime(2_000);
+    expect(output.text).toMatch(/\[y\/N\] $/);
+
+    input.write("y\r");
+    await called.promise;
+    vi.advanceTimersByTime(1_000);
+    expect(output.text).toMatch(/joining the account and its teams … \d+ s$/);
+    reply.reject(new Error("no peer"));
+    await exit;
   });
 });
