@@ -8,7 +8,7 @@ import { phraseFlags, wantsPhrase } from "../people/phrase-flags.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
 import { shortHex } from "../print/value.ts";
-import { ancestry, isInUse } from "../session/store-family.ts";
+import { ancestry, dataOf, isInUse } from "../session/store-family.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import { WAIT_FLAGS } from "../session/wait.ts";
@@ -170,12 +170,16 @@ async function syncChildren(context: Context, args: CommandArguments): Promise<v
   const pattern = args.maybeText("pattern");
   if (pattern === "")
     throw new UsageError('PATTERN is empty; use all, none, or names such as "notes,photos-*"');
-  const request = { store: storeKey(await context.store()), pattern: pattern ?? "" };
+  const store = await context.store();
+  const request = { store: storeKey(store), pattern: pattern ?? "" };
   const reply = await (await context.client()).store.syncChildren(request, { signal }).catch(explainOldNode);
   output.show("SyncChildrenReply", reply, () => [
     `fetches: ${oneLine(reply.pattern)}`,
     ...alignRows(reply.children.map((child) => [childLabel(child), choiceText(child)])),
   ]);
+  const data = reply.children.find(({ storeId: id }) => storeHex({ id }) === storeHex(dataOf(store)));
+  if (data?.wanted === false)
+    output.warn(`the team's own data is in "${data.firstName}": add that name to the pattern`);
   if (pattern === undefined || reply.pattern === "all" || reply.pattern === "none") return;
   const known = new Set(reply.children.flatMap(({ name, firstName }) => [name, firstName]));
   for (const name of reply.pattern.split(","))

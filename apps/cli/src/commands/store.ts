@@ -5,7 +5,7 @@ import { ENCRYPT_FLAG, encryptField } from "../keepers/encrypt-flag.ts";
 import { offerPhrase } from "../people/offer-phrase.ts";
 import { collectPages, LIMIT_FLAGS, limitOf } from "../session/pages.ts";
 import { oneLine } from "../print/text.ts";
-import { ancestry, isInUse } from "../session/store-family.ts";
+import { ancestry, dataOf, isInUse } from "../session/store-family.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
 import type { Context } from "../line/context.ts";
 import { typeNamed } from "../line/type-named.ts";
@@ -204,13 +204,18 @@ export const storeCommands: readonly Command[] = [
     async run(context, args) {
       const limit = limitOf(args);
       const client = await context.client();
-      const store = storeKey(await context.store());
+      const selected = await context.store();
+      const store = storeKey(selected);
       const fetchPage = (page: { limit: number; cursor: Uint8Array }) =>
         client.store.history({ store, ...page }, { signal: context.signal });
       const page = await collectPages(fetchPage, limit);
       const { historyLines } = await import("../print/history.ts");
       context.output.show("IntentionPage", page, () => historyLines(page.intentions, context.output));
       if (page.next.length > 0) context.output.noteMore(`showing the latest ${limit}; --all shows all`);
+      if (selected.dataId !== undefined)
+        context.output.note(
+          `the team's data has a history of its own: add --store ${storeKey(dataOf(selected))}`,
+        );
     },
   },
   {

@@ -47,6 +47,18 @@ it("knows a team and its data by one name, and an id means one store", async () 
   expect(await ann.answer("team", "list")).toMatch(/COPY\nflat [^\n]*$/);
 });
 
+it("points to a team's data where a command leaves it out", async () => {
+  const ann = await started("ann");
+  await ann.answer("team", "create", "flat");
+  await ann.answer("put", "rent", "900");
+  const { out, err } = await ann.run(["store", "history"]);
+  expect(out).not.toContain("rent");
+  expect(await ann.answer("store", "history", "--store", /--store (\S+)/.exec(err)![1]!)).toContain("rent");
+  const warning = async (pattern: string) => (await ann.run(["store", "sync-children", pattern])).err;
+  expect(await warning("photos-*")).toContain(`the team's own data is in "team-data"`);
+  expect(await warning("team-data,photos-*")).not.toContain("own data");
+});
+
 it("takes the commands in another order, and confirms what cannot be undone", async () => {
   const [laptop, phone, token, file] = [
     await started("laptop"),
