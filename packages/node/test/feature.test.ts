@@ -82,13 +82,14 @@ function declareUptime(): void {
     name: string,
     fields: object[],
   ) => Codec;
-  const addField = (type: object, field: object): void => {
+  const addField = (type: object, field: { no: number; [more: string]: unknown }): void => {
+    expect((type as Codec).fields.map(({ no }) => no)).not.toContain(field.no);
     const wider = new MessageType("Wider", [...(type as Codec).fields, field]);
     vi.spyOn(type as Codec, "internalBinaryRead").mockImplementation(wider.internalBinaryRead.bind(wider));
     vi.spyOn(type as Codec, "internalBinaryWrite").mockImplementation(wider.internalBinaryWrite.bind(wider));
   };
   const [bool, uint32] = [8, 13];
   const uptime = new MessageType("Uptime", [{ no: 1, name: "seconds", kind: "scalar", T: uint32 }]);
-  addField(sync.Frame, { no: 22, name: "uptime", kind: "message", oneof: "frame", T: () => uptime });
-  addField(sync.Hello, { no: 14, name: "uptime", kind: "scalar", opt: true, T: bool });
+  addField(sync.Frame, { no: 25, name: "uptime", kind: "message", oneof: "frame", T: () => uptime });
+  addField(sync.Hello, { no: 16, name: "uptime", kind: "scalar", opt: true, T: bool });
 }
