@@ -1,5 +1,7 @@
+import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { transform } from "esbuild";
 import { describe, expect, it } from "vitest";
 import { bundleSearch, ROOT } from "../mutants/bundle.ts";
@@ -50,5 +52,16 @@ describe("the mutants", () => {
     const [sound, mutated] = await Promise.all([bundleSearch("seeds"), bundleSearch("seeds", mutant)]);
     expect(mutated).not.toBe(sound);
     expect(Math.abs(mutated.length - sound.length)).toBeLessThan(1000);
+  });
+
+  it("of keepers are tried with tests that load without vitest", async () => {
+    const { name, test } = keeperMutants[0]!;
+    const { stdout } = await promisify(execFile)(process.execPath, [
+      "--conditions=@lattice/source",
+      "--experimental-transform-types",
+      join(ROOT, "packages/proof/sim/mutants/entries/keepers.ts"),
+      name,
+    ]);
+    expect(JSON.parse(stdout)).toMatchObject({ check: expect.stringContaining(test) });
   });
 });

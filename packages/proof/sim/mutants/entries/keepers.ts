@@ -1,6 +1,6 @@
 /**
- * Runs the tests of encrypted stores and keepers, like mesh.ts. Each counts as one seed. With the name of a mutant, it runs only the
- * test that must find it. They need real disks, so Node loads the sources and nothing is bundled.
+ * Runs the tests that must find the mutants of encrypted stores and keepers. Each counts as one seed. With the name of a mutant, it
+ * runs only its test. They need real disks, so Node loads the sources and nothing is bundled.
  */
 import { globSync, readFileSync } from "node:fs";
 import { registerHooks } from "node:module";
@@ -25,4 +25,4 @@ registerHooks({
 });
 
 for (const file of globSync(FILES, { cwd: ROOT })) await import(pathToFileURL(join(ROOT, file)).href);
-await playScenes({ only: mutant?.test });
+await playScenes((mutant === undefined ? keeperMutants : [mutant]).map(({ test }) => test));

@@ -1,4 +1,4 @@
-/** Plays the scenes of pruning, like mesh.ts. */
+/** Plays the scenes of pruning. */
 import { playScenes } from "./scene-list.ts";
 
 await import("../../../../node/test/scenes/pruning.test.ts");
