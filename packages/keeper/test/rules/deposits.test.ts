@@ -175,6 +175,17 @@ it("forgets a file whose content has not come within a week, but not while its s
   expect(isKept()).toBe(false);
 });
 
+it("goes on counting a file that is listed, or that a writer asked for after the list", async () => {
+  for (const list of [{ listedMs: 1, files: [FILE] }, { listedMs: 0 }]) {
+    const keeper = newKeeper();
+    await keeper.take();
+    keeper.follow(list);
+    keeper.write(WRITE_LAG_MS + 1);
+    await keeper.tickAfter(2 * FILE_GRACE_MS);
+    expect([keeper.isKept(), keeper.bytes()]).toEqual([true, 1_000 + FILE_EXTRA_BYTES]);
+  }
+});
+
 it("stops counting a file that a list lacks, and deletes it a week later unless a write may need it", async () => {
   for (const [writtenMs, isKept] of [
     [WRITE_LAG_MS, true],

@@ -544,3 +544,28 @@ windowScene(
     await expectAll([ann, cara], {});
   },
 );
+
+windowScene(
+  "nodes on a checkpoint that is cut warn, and keep their archives until an admin goes back",
+  ["admin", "writer"],
+  async (mesh, ann, ben, cara) => {
+    await ann.client.store.keepArchives({ ...NOTES, keepMs: 0n });
+    await put(ann, "plan", "sail");
+    await mesh.pass(2_000);
+    const sinceMs = BigInt(Math.floor(ann.node.nowMs));
+    await mesh.pass(1_000);
+    await ben.client.store.erase({ ...NOTES, key: utf8("plan") });
+    await mesh.pass(5_000);
+    await Promise.all([ben.stop(), cara.stop()]);
+    await ann.client.store.revoke({ store: "team", member: "ben", sinceMs, force: true });
+    await cara.start();
+    await mesh.pass(3 * WINDOW_MS);
+    for (const device of [ann, cara]) {
+      expect(await contentOf(device)).toEqual({});
+      expect(warningsOf(device).join()).toContain("a revocation has cut the checkpoint by ben");
+    }
+    await ann.client.store.prune({ ...NOTES, from: "start" });
+    await mesh.pass(5_000);
+    await expectAll([ann, cara], { plan: "sail" });
+  },
+);

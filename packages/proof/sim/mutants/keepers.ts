@@ -196,7 +196,7 @@ export const keeperMutants: readonly (Mutant & { readonly test: string })[] = [
     find: " && listedMs > deposit.askedMs",
     replace: "",
     about: "a snapshot frees files that came after its list",
-    test: "follows checkpoints",
+    test: "goes on counting a file",
   },
   {
     name: "frees-listed-files",
@@ -204,7 +204,7 @@ export const keeperMutants: readonly (Mutant & { readonly test: string })[] = [
     find: "!keys.has(key) && ",
     replace: "",
     about: "a snapshot frees the files that it lists",
-    test: "follows checkpoints",
+    test: "goes on counting a file",
   },
   {
     name: "nobody-takes-over",

@@ -11,7 +11,11 @@ import { mutate } from "../mutant.ts";
 import { playScenes } from "./scene-list.ts";
 
 const ROOT = join(import.meta.dirname, "../../../../..");
-const FILES = ["packages/keeper/test/*.test.ts", "packages/node/test/features/encryption.test.ts"];
+const FILES = [
+  "packages/keeper/test/*.test.ts",
+  "packages/keeper/test/rules/deposits.test.ts",
+  "packages/node/test/features/encryption.test.ts",
+];
 
 const mutant = keeperMutants.find(({ name }) => name === process.argv[2]);
 const sceneList = import.meta.resolve("./scene-list.ts");
