@@ -42,7 +42,7 @@ function teamOf(id: string) {
   };
 }
 
-async function pageOf(start: Open, props: Partial<TeamProviderProps> = {}) {
+async function pageOf(start: Open, props: Partial<TeamProviderProps> = {}, parts: object = {}) {
   const calls = {
     start: vi.fn<Open>(start),
     resume: vi.fn<Open>(refuse("no resume")),
@@ -50,7 +50,7 @@ async function pageOf(start: Open, props: Partial<TeamProviderProps> = {}) {
     create: vi.fn<Open>(),
   };
   const [app, errors, database] = [
-    partOf<App>({ ...calls, schema: { tables: {} } }),
+    partOf<App>({ ...calls, schema: { tables: {} }, ...parts }),
     [] as string[],
     `database ${pageCount++}`,
   ];
@@ -221,6 +221,29 @@ describe("a provider with an app", () => {
     expect(await page.turn()).toBe("no team");
   });
 
+  it("opens another team of the device by its id", async () => {
+    const first = teamOf("first");
+    const page = await pageOf(async () => first.team);
+    await page.turn();
+    page.resume.mockResolvedValue(teamOf("second").team);
+    await act(() => page.last.joining.open("id"));
+    expect([page.text(), first.close.mock.calls.length]).toEqual(["second", 1]);
+    expect(page.resume.mock.calls).toEqual([[{ database: page.database, store: "id" }]]);
+  });
+
+  it("shows why the node has not started behind a preview, unless it has no team", async () => {
+    for (const [opening, text] of [
+      ["disk-full", "no team no room"],
+      ["not-found", "no team"],
+    ] as const) {
+      const { team, me } = teamOf("preview");
+      const page = await pageOf(async () => team);
+      await page.turn();
+      me.set({ error: new LatticeError("closed", "no room", { details: { opening } }) });
+      expect(await page.turn()).toBe(text);
+    }
+  });
+
   it("takes invites from the address only while it is mounted", async () => {
     const page = await pageOf(async () => undefined);
     const visit = (address: string) => {
@@ -293,6 +316,71 @@ describe("a provider with a team", () => {
     query.set(CLOSED);
     await nextTurn();
     expect(page.text()).toBe("caught: signed out");
+  });
+});
+
+describe("a provider with an account", () => {
+  const listOf = (...ids: string[]) => ({ value: ids.map((id) => ({ id, state: "member" })) });
+
+  async function accountPage(start: Open, props: object = {}) {
+    const [teams, ownTeams] = [liveOf<object[]>([]), liveOf<object[]>([])];
+    const on = vi.fn<(place: object) => object>(() => ({ teams }));
+    const page = await pageOf(start, props, { schema: { tables: {}, account: {} }, on, teams: ownTeams });
+    page.resume.mockImplementation(async ({ store }: { store: string }) => teamOf(store).team);
+    await page.turn();
+    const tried = () => page.resume.mock.calls.map(([{ store }]: [{ store: string }]) => store);
+    return { ...page, teams, ownTeams, on, tried };
+  }
+
+  it("opens the first team that arrives, and then stops watching", async () => {
+    const page = await accountPage(async () => undefined);
+    page.teams.set({ value: [{ id: "on its way", state: "missing" }] });
+    expect([await page.turn(), page.tried()]).toEqual(["no team", []]);
+    page.teams.set(listOf("first", "second"));
+    page.teams.set(listOf("first", "second"));
+    expect([await page.turn(), page.teams.listeners.size]).toEqual(["first", 0]);
+    expect(page.resume.mock.calls).toEqual([[{ database: page.database, store: "first" }]]);
+  });
+
+  it.each(["device", "database", "folder"])("watches the teams of its %s", async (option) => {
+    const page = await accountPage(async () => undefined, { options: { [option]: "place" } });
+    expect(page.on.mock.calls).toEqual([[{ [option]: "place" }]]);
+  });
+
+  it("watches the app's own teams if it has no options", async () => {
+    const page = await accountPage(async () => undefined, { options: {} });
+    page.ownTeams.set(listOf("own"));
+    expect([await page.turn(), page.on.mock.calls]).toEqual(["own", []]);
+  });
+
+  it("tries a team only once", async () => {
+    const page = await accountPage(async () => undefined);
+    page.resume.mockImplementationOnce(refuse("damaged"));
+    for (const _ of [1, 2]) {
+      page.teams.set(listOf("broken"));
+      expect([await page.turn(), page.tried()]).toEqual(["no team damaged", ["broken"]]);
+    }
+    page.teams.set(listOf("broken", "sound"));
+    expect([await page.turn(), page.tried()]).toEqual(["sound damaged", ["broken", "sound"]]);
+  });
+
+  it("goes on to another team when its own closes, although the list still has that", async () => {
+    const { team, me } = teamOf("left");
+    const page = await accountPage(async () => team);
+    page.teams.set(listOf("left", "other"));
+    expect([await page.turn(), page.teams.listeners.size]).toEqual(["left", 0]);
+    me.set(CLOSED);
+    expect([await page.turn(), page.tried()]).toEqual(["other", ["other"]]);
+  });
+
+  it("opens no other team if its options name one, or if it unmounts meanwhile", async () => {
+    const named = await accountPage(async () => undefined, { options: { store: "named" } });
+    named.ownTeams.set(listOf("other"));
+    expect([await named.turn(), named.tried()]).toEqual(["no team", []]);
+    const page = await accountPage(async () => undefined);
+    page.teams.set(listOf("late"));
+    page.show(null);
+    expect([await page.turn(), page.tried(), page.teams.listeners.size]).toEqual(["", [], 0]);
   });
 });
 
