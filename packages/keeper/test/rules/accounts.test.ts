@@ -116,3 +116,30 @@ it("a team is found by each store that it has now", () => {
   for (const child of ["old", "new"]) registry.put(recordOf("a", { stores: ["a", child] }));
   expect(["a", "new", "old"].map((store) => registry.ofStore(store)?.id)).toEqual(["a", "a", undefined]);
 });
+
+describe("a guest", () => {
+  const seat = (id: string, isPresent = true) => ({ person: `person of ${id}`, id, isPresent });
+
+  it("counts with its bytes, but not as a team", () => {
+    const registry = new Registry();
+    registry.put(recordOf("guest", { isGuest: true, bytes: 7 }));
+    registry.put(recordOf("empty", { grant: { ...GRANT, account: "second" } }));
+    expect(registry.accounts()).toMatchObject([
+      { teamCount: 0, usedBytes: 7 },
+      { teamCount: 1, usedBytes: 0 },
+    ]);
+  });
+
+  it("has as hosts the teams that still use the keeper, and in which its person is a member", () => {
+    const registry = new Registry();
+    const hostsOf = (guest: string) => registry.hostsOf(guest).map(({ id }) => id);
+    registry.put(recordOf("first", { guests: [seat("ann"), seat("ben")] }));
+    registry.put(recordOf("second", { guests: [seat("ann")] }));
+    registry.put(recordOf("left", { guests: [seat("ann", false), seat("ben")] }));
+    registry.put(recordOf("released", { guests: [seat("ann")], releasedMs: 1 }));
+    expect(["ann", "ben", "cara"].map(hostsOf)).toEqual([["first", "second"], ["first", "left"], []]);
+    registry.remove("first");
+    registry.put(recordOf("left"));
+    expect(["ann", "ben"].map(hostsOf)).toEqual([["second"], []]);
+  });
+});

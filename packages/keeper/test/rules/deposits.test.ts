@@ -39,9 +39,11 @@ interface List {
 function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
   const [registry, clock] = [new Registry(), new FakeClock()];
   registry.put(recordOf("team"));
-  const disk = { delivered: [FILE], archives: [] as number[], freeCount: 0 };
+  const disk = { delivered: [FILE], archives: [] as number[], freeCount: 0, isInDoubt: false };
+  const damage: string[] = [];
   const files = {
     entrusted: async () => disk.delivered.map((file) => ({ file })),
+    status: async () => ({ files: [true, false, false].map((isHere) => ({ isHere })) }),
     free: async () => (disk.freeCount += 1),
   };
   const writes: object[] = [];
@@ -65,13 +67,13 @@ function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
     {
       storage,
       quota: new Quota("team", { registry, clock }),
-      onDamage: () => {},
-      isInDoubt: () => false,
+      onDamage: (text) => damage.push(text),
+      isInDoubt: () => disk.isInDoubt,
     },
   );
   const host = deposits.hostOf(store);
   return {
-    ...{ clock, disk, host, store, storage },
+    ...{ clock, damage, deposits, disk, host, store, storage },
     bytes: () => registry.get("team")!.bytes,
     take: (file = FILE, peer = WRITER) => host.take!(peer, file),
     /** One that the snapshot does not cover, at a time from now. */
@@ -200,6 +202,38 @@ it("stops counting a file that a list lacks, and deletes it a week later unless 
     await keeper.tickAfter(SWEEP_MS);
     expect(keeper.isKept()).toBe(isKept);
   }
+});
+
+it("frees nothing after damage, and tends its files at once after a switch", async () => {
+  const { take, follow, isKept, deposits, damage, disk, host, store, bytes } = newKeeper();
+  await take();
+  expect(deposits.hasLeftovers).toBe(false);
+  host.onDamage!();
+  disk.isInDoubt = true;
+  follow({ listedMs: 2 * FILE_GRACE_MS });
+  await deposits.onReopened(store);
+  expect(damage).toEqual([expect.stringContaining("is damaged or gone")]);
+  expect([isKept(), host.isSettled!(), deposits.hasLeftovers]).toEqual([true, false, true]);
+  disk.isInDoubt = false;
+  await deposits.onReopened(store);
+  expect([isKept(), deposits.hasLeftovers, bytes()]).toEqual([false, false, 0]);
+});
+
+it("counts the files whose content is missing, in stores that have any", async () => {
+  const { take, deposits } = newKeeper();
+  expect(await deposits.lackedCount()).toBe(0);
+  await take();
+  expect(await deposits.lackedCount()).toBe(2);
+});
+
+it("counts an unlisted file again when a writer asks for it", async () => {
+  const { take, follow, tickAfter, bytes } = newKeeper();
+  await take();
+  follow({ listedMs: 1 });
+  await tickAfter(SWEEP_MS);
+  expect(bytes()).toBe(0);
+  await take();
+  expect(bytes()).toBe(1_000 + FILE_EXTRA_BYTES);
 });
 
 it("a shelf has the files of its own store, in a new map whenever one comes or goes", async () => {

@@ -7,10 +7,12 @@ import { expect, it } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
 import {
   DAY_MS,
+  GUEST_BYTES_MAX,
   OVERDRAFT_BYTES,
   REMOVAL_ALLOWANCE_BYTES,
   RESERVE_SHARE_BYTES,
   ROOT_ALLOWANCE_BYTES,
+  SIZE_TOLERANCE,
 } from "../../src/limits.ts";
 import { Registry } from "../../src/accounts/registry.ts";
 import { Quota } from "../../src/team/quota.ts";
@@ -201,4 +203,73 @@ it("tells a session when it starts and stops dropping batches, and then asks for
     ...[frame(0, false), frame(quotaBytes, true), frame(1, false)],
     ...[frame(quotaBytes, true), frame(quotaBytes + 1, true), frame(0, false), "sync", frame(0, false)],
   ]);
+});
+
+it("tells a session of a new size only when that has moved, and at once of a full disk or a suspension", () => {
+  const { world, registry, quota, connect } = newTeam();
+  const { told, flagged } = connect("ann");
+  const usedBytes = quotaBytes * SIZE_TOLERANCE + 1;
+  flagged.open!();
+  for (const bytes of [usedBytes - 1, usedBytes]) quota.setFileBytes(CHILD, bytes);
+  world.diskRoomBytes = 0;
+  quota.tellChanges();
+  world.diskRoomBytes = Infinity;
+  registry.customers.put({ account: GRANT.account, isSuspended: true });
+  quota.tellChanges();
+  const figures = { usedBytes, quotaBytes, isRefusing: false };
+  expect(told.slice(1)).toEqual(
+    [figures, { ...figures, isDiskFull: true }, { ...figures, isRefusing: true, isSuspended: true }].map(
+      (each) => ({ oneofKind: "quota", quota: each }),
+    ),
+  );
+});
+
+it("a suspended customer takes a removal, until its sender is in sync, and nothing else", () => {
+  const { registry, quota, connect } = newTeam();
+  registry.customers.put({ account: GRANT.account, isSuspended: true });
+  const { flagged, told, isTaken, announceRemoval } = connect("ann");
+  const onCompared = flagged.onCompared as (isSame: boolean) => void;
+  quota.measure(CHILD, placeOf(500));
+  const child = partOf<Store>({ id: CHILD, history: { windowMs: 1_000 } });
+  flagged.open!();
+  flagged.receive.quota!({ usedBytes: 0, quotaBytes: 0, isRefusing: false });
+  expect([quota.roomBytes, quota.snapshotBytesMax(child), isTaken()]).toEqual([0, 0, false]);
+  announceRemoval();
+  expect(told).toMatchObject([{ quota: { isRefusing: true } }, { quota: { isRefusing: false } }]);
+  onCompared(false);
+  expect(isTaken()).toBe(true);
+  onCompared(true);
+  expect(isTaken()).toBe(false);
+});
+
+const LARGE = { ...GRANT, quotaBytes: 4 * GUEST_BYTES_MAX };
+
+it.each([
+  ["its share", 0, GUEST_BYTES_MAX],
+  ["what the teams have left", LARGE.quotaBytes - 1_000, 1_000],
+  ["what it has, if they are full", 2 * LARGE.quotaBytes, 300],
+])("a guest sees only its own bytes, and may use %s", (_, teamBytes, share) => {
+  const { registry, quota, connect } = newTeam();
+  registry.remove("team");
+  for (const record of [
+    { id: "team", isGuest: true },
+    { id: "host", bytes: teamBytes },
+  ])
+    registry.put(recordOf(record.id, { ...record, grant: { ...LARGE, issuedMs: 2 } }));
+  quota.setFileBytes(CHILD, 300);
+  const { told, flagged } = connect("ann");
+  flagged.open!();
+  expect([quota.roomBytes, told]).toMatchObject([
+    share - 300,
+    [{ quota: { usedBytes: 300, quotaBytes: share } }],
+  ]);
+});
+
+it.each([
+  [1.5 * GUEST_BYTES_MAX, true],
+  [1.5 * GUEST_BYTES_MAX + 1, false],
+])("a guest with %i bytes takes writes to its root, whatever its host has left: %s", (bytes, isTaken) => {
+  const { registry, connect } = newTeam();
+  registry.put(recordOf("team", { isGuest: true, bytes, grant: { ...LARGE, issuedMs: 2 } }));
+  expect(connect("ann").isTaken()).toBe(isTaken);
 });
