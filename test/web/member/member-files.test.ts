@@ -20,11 +20,12 @@ const inPage = (page: Page, key: string): Promise<string> =>
   run(page, `return hashOf(await notes.getFile("${key}"))`);
 const putInPage = (page: Page, key: string): Promise<string> =>
   run(page, `const blob = randomBlob(); await notes.putFile("${key}", blob); return hashOf(blob)`);
+/** Only the code that builds and checks chunk lists has their label. */
 const hasFileCode = (page: Page): Promise<boolean> =>
   run(
     page,
     `const scripts = performance.getEntriesByType("resource").map(async ({ name }) => (await fetch(name)).text());
-    return (await Promise.all(scripts)).some((text) => text.includes("SavedBlobs"))`,
+    return (await Promise.all(scripts)).some((text) => text.includes("lattice/file/1"))`,
   );
 
 describeInBrowser("files in pages", () => {
