@@ -15,6 +15,7 @@ import {
   coveredEnd,
   isBetter,
   lineOf,
+  replacedBy,
   systemVersion,
 } from "../../src/pruning.ts";
 import { Copy } from "./copy.ts";
@@ -23,7 +24,7 @@ const givenOf = (nonce: string, rest: Partial<checkpoint.Checkpoint> = {}) =>
   checkpoint.Checkpoint.create({ store: utf8("child"), snapshot: utf8(nonce), nonce: utf8(nonce), ...rest });
 
 describe("among checkpoints", () => {
-  /** "b<a" builds on a, "!" marks an erasure, "?" one that is cut, and "=e" one that repeats e. */
+  /** "b<a" builds on a, "!" marks an erasure, "?" one that is cut, "=e" one that repeats e, and "-r" one that replaces r. */
   function checkpointsOf(text: string) {
     const [all, author, names] = [
       new Checkpoints(),
@@ -37,7 +38,7 @@ describe("among checkpoints", () => {
         basis: named("<")[0] ?? utf8(""),
         isErasure: word.includes("!"),
         repeats: named("="),
-        replaces: [],
+        replaces: named("-"),
         isReturn: false,
       });
       names.set(word[0]!, checkpointName(author, given));
@@ -66,6 +67,11 @@ describe("among checkpoints", () => {
     const { all, get } = checkpointsOf("e! f! g!? a<e b<a=f");
     expect(["", "a", "b"].map((own) => lettersOf(all.erasuresMissedBy(get(own))))).toEqual(["ef", "f", ""]);
     expect(lettersOf(lineOf(get("b")))).toBe("bae");
+  });
+
+  it("a rival stays replaced for all that build on its replacement", () => {
+    const { get } = checkpointsOf("r a-r b<a");
+    expect(["", "r", "b"].map((own) => replacedBy(get(own)))).toEqual([[], [], [get("r")!.name]]);
   });
 });
 

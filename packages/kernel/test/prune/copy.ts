@@ -20,6 +20,8 @@ export class Copy {
   readonly #type: Type;
   readonly #genesis: Offered;
   store: Store<KvStoreClient>;
+  /** What the last switch has lost. */
+  lost: readonly string[] = [];
 
   private constructor(device: Device, type: Type, store: Store<KvStoreClient>) {
     [this.device, this.#type, this.store, this.#genesis] = [device, type, store, logOf(store)[0]!];
@@ -93,7 +95,7 @@ export class Copy {
     );
     const live = { store, close: () => store.close() };
     const { type, outerRoles: roles, author: self } = store;
-    await switchStore(store.place!, device.random, {
+    const { lost } = await switchStore(store.place!, device.random, {
       live,
       type,
       roles,
@@ -102,7 +104,7 @@ export class Copy {
       source,
       ...options,
     });
-    this.store = await device.openChild(this.#type, this.#genesis);
+    [this.store, this.lost] = [await device.openChild(this.#type, this.#genesis), lost];
     return this;
   }
 

@@ -53,6 +53,24 @@ describe("a snapshot", () => {
     });
   });
 
+  it("is compressed once the store has a later layout, except for what a keeper reads", async () => {
+    const ann = await Copy.create("", { type: { ...kvstore, layout: 1, layoutOf: (schema) => schema } });
+    const value = new Uint8Array(20_000);
+    const bytesOf = (parts: Parts) => Buffer.concat(parts).length;
+    const plain = await (await ann.put("a", value)).snapshot();
+    await ann.store.raise({ schema: 2 });
+    await ann.store.state!.rebuilt();
+    const parts = await ann.snapshot();
+    const manifests = [plain, parts].map((each) => checkpoint.Manifest.fromBinary(each[0]!));
+    expect(manifests.map(({ layout, isCompressed }) => [layout, isCompressed])).toEqual([
+      [1, undefined],
+      [2, true],
+    ]);
+    expect([plain, parts].map((each) => bytesOf(each) > value.length)).toEqual([true, false]);
+    expect(checkpoint.SnapshotRows.fromBinary(parts[1]!).keys).toHaveLength(1);
+    expect(await (await ann.switchTo(parts)).keys()).toBe("a");
+  });
+
   it("joins no spans over a fork that stays in the log", async () => {
     const ann = await Copy.create("a");
     const [early, late] = [await ann.copyFor("ann"), await ann.copyFor("ann")];
@@ -238,6 +256,19 @@ describe("the audit", () => {
     expect(await audit(await ann.switchTo(forged(await ann.snapshot(), { keys: [], values: [] })))).toBe(
       "different",
     );
+  });
+
+  it("has no verdict if a new cut has judged no write here, or an old one has judged a newly covered write", async () => {
+    const ann = await Copy.create("a");
+    const ben = await (await ann.copyFor("ben")).put("b");
+    const emptied = async () =>
+      await audit(await ann.switchTo(forged(await ann.snapshot(), { keys: [], values: [] })));
+    await ann.cut(ben);
+    expect(await emptied()).toBe("unknown");
+    await (await ann.pull(ben)).put("c");
+    expect(await emptied()).toBe("unknown");
+    await ann.put("d");
+    expect(await emptied()).toBe("different");
   });
 
   it("has no verdict if this node lacks the schema of a covered write", async () => {

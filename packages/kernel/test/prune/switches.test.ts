@@ -6,7 +6,13 @@ import { describe, expect, it } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
 import { WitnessLog } from "../../src/log/log.ts";
 import { unprovenBy } from "../../src/prune/left-behind.ts";
-import { archivesOf, copyArchivedSnapshot, offerArchive, reviewArchive } from "../../src/pruning.ts";
+import {
+  archivedPart,
+  archivesOf,
+  copyArchivedSnapshot,
+  offerArchive,
+  reviewArchive,
+} from "../../src/pruning.ts";
 import { Copy, forged } from "./copy.ts";
 
 const review = (copy: Copy) =>
@@ -53,6 +59,25 @@ describe("a switch", () => {
       "abcd",
       4,
       false,
+    ]);
+  });
+
+  it("goes back without archives only from a checkpoint that is replaced, and reports the loss of its own writes", async () => {
+    const ann = await Copy.create("a");
+    const first = await ann.snapshot();
+    const second = await (await ann.put("b")).snapshot();
+    const [other, own] = [sha256(first[0]!), sha256(second[0]!)];
+    await (await ann.switchTo(second)).switchTo(first, { replaces: [own] });
+    expect([await ann.keys(), ann.lost]).toEqual(["ab", []]);
+    await ann.switchTo(second);
+    for (const name of ann.archives.list()) ann.archives.remove(name);
+    await expect(ann.switchTo(first, { replaces: [other] })).rejects.toMatchObject({
+      details: { rival: "true" },
+    });
+    await ann.switchTo(first, { replaces: [other, own] });
+    expect([await ann.keys(), ann.lost]).toEqual([
+      "a",
+      ["writes of this node were only in the old snapshot"],
     ]);
   });
 
@@ -110,6 +135,17 @@ describe("an archive", () => {
     });
     expect(tips.filter(({ isCovered }) => isCovered)).toEqual([{ author, seq, id, isCovered: true }]);
     expect(tips).toHaveLength(2);
+  });
+
+  it("has the parts of the snapshot that it begins at, and no others", async () => {
+    const ann = await Copy.create("a");
+    const parts = await ann.snapshot();
+    const partsOfArchive = () =>
+      ann.inLastArchive((archive) => [...parts, "beyond"].map((_, index) => archivedPart(archive, index)));
+    await ann.switchTo(parts);
+    expect(new Set(await partsOfArchive())).toEqual(new Set([undefined]));
+    await ann.prune();
+    expect(await partsOfArchive()).toEqual([...parts, undefined]);
   });
 
   it("offers its writes again", async () => {
