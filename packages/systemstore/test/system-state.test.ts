@@ -252,6 +252,8 @@ describe("the system table", () => {
     expect(state.invite(secret(1))!.usedBy).toEqual(key("a"));
     expect(state.invites()).toHaveLength(1);
     expect(state.children().map(({ alias }) => alias)).toEqual(["child"]);
+    const { genesisHash, ...row } = state.children()[0]!;
+    expect([state.child(genesisHash), state.child(sha256(genesisHash))]).toEqual([row, undefined]);
     expect([idAt(99), idAt(14), genesis.id].map((at) => agreedAt(state.raises(), 1, at))).toEqual([4, 1, 0]);
     expect(state.voidReason(idAt(99))).toBeUndefined();
   });

@@ -1,7 +1,7 @@
 /** The rules of people.md that level 4 adds. */
 import { describe, expect, it } from "vitest";
 import { inviteIdOf, keyOf, nameOf, SystemScript } from "../../../test/harness/system-script.ts";
-import { DEVICES_MAX } from "../src/index.ts";
+import { DEVICES_MAX, isUncut, peopleOfWrite, roleName } from "../src/index.ts";
 import { outcomeOf } from "./outcome.ts";
 
 const BEN = "l: ann raise 4; ann admit ben writer;";
@@ -127,6 +127,67 @@ describe("a ticket for a device", () => {
   ])("%s", (_, steps, others) => {
     expect(outcomeOf(play(steps))).toBe(`ann:owner ${others}`);
   });
+});
+
+describe("a device that has used a ticket", () => {
+  const USE = `${CODE} u: token use phone writer person=ben;`;
+  const grantsOf = (steps: string, key: string): string[] =>
+    play(steps)
+      .system.standingOf(keyOf(key))!
+      .terms.map(
+        ({ role, person = keyOf(key), isUnconfirmed }) =>
+          `${roleName(role)}@${nameOf(person)}${isUnconfirmed ? "?" : ""}`,
+      );
+
+  // prettier-ignore
+  it.each([
+    ["is unconfirmed, so a promotion makes it a person of its own", "", ["writer@ben?", "admin@phone"]],
+    ["is confirmed by a closing of its person", "ben close token keeps=u;", ["writer@ben", "admin@ben"]],
+    ["is confirmed by a device that its person has confirmed",
+      "ben admit pad writer person=ben; pad admit phone writer person=ben;", ["writer@ben", "writer@ben", "admin@ben"]],
+    ["is not confirmed by the closing of an admin", "ann close token keeps=u;", ["writer@ben?", "admin@phone"]],
+  ])("%s", (_, steps, grants) => {
+    expect(grantsOf(`${USE} ${steps} ann admit phone admin person=ben`, "phone")).toEqual(grants);
+  });
+
+  it("is no ticket itself, and the ticket needs no confirmation", () => {
+    const { system } = play(USE);
+    expect(["token", "phone", "stranger"].map((key) => system.isTicket(keyOf(key)))).toEqual([
+      true,
+      false,
+      false,
+    ]);
+    expect([system.hasTickets(), new SystemScript().play("ann raise 3").system.hasTickets()]).toEqual([
+      true,
+      false,
+    ]);
+    expect(grantsOf(USE, "token")).toEqual(["writer@ben"]);
+  });
+});
+
+it("a device whose enrolment is cut was last changed by the ticket, not by its recovery key", () => {
+  const admitterOf = (steps: string): string => nameOf(play(steps).system.lastChangeOf(keyOf("cy"))!.by);
+  const enrolled = (kind: string): string =>
+    `${TICKET} ann close token keeps=nothing; token use key writer person=key ${kind}; key admit cy writer person=key`;
+  expect([enrolled("kind=recovery"), enrolled("")].map(admitterOf)).toEqual(["token", "key"]);
+});
+
+it("a write counts for the people in which its author may write", () => {
+  const script = play(`ann admit cy reader; ben admit phone writer person=ben
+    cy admit phone reader person=cy; ann admit phone writer; w: phone write`);
+  const [phone, position] = [keyOf("phone"), script.context.ancestry.positionOf(script.idOf("w"))];
+  expect(namesOf(peopleOfWrite(script.system.standingOf(phone)!, phone, position))).toBe("ben phone");
+});
+
+it.each([
+  ["of a member", "ben", "", true],
+  ["after a step down", "ben", "ben step-down none;", true],
+  ["beyond a cut", "ben", "ann revoke ben none;", false],
+  ["of a stranger", "spy", "", false],
+])("isUncut judges an op %s", (_, author, steps, expected) => {
+  const script = play(`${steps} op: ${author} name-store x`);
+  const position = script.context.ancestry.positionOf(script.idOf("op"));
+  expect(isUncut(script.system.standingOf(keyOf(author)), position)).toBe(expected);
 });
 
 describe("a standing consent", () => {
