@@ -452,6 +452,7 @@ const logs: readonly Mutant[] = [
     find: 'return isMissing ? { kind: "torn" } : damaged(offset, frame.what);',
     replace: 'return isMissing ? { kind: "torn" } : { kind: "torn" };',
     about: "a final frame with a flipped bit is truncated as if it were incomplete",
+    seedsMax: 5000,
   },
   {
     name: "damage-in-the-middle-cut-off",
