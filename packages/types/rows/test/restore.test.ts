@@ -3,8 +3,9 @@ import { utf8 } from "@lattice/model";
 import { MemoryReplica } from "@lattice/testkit";
 import { expect, test } from "vitest";
 import { rows } from "../src/index.ts";
+import { BATCH_ROW_COUNT_MAX } from "../src/limits.ts";
 import { storedName } from "../src/rules.ts";
-import { DELETE, fileNamed, INSERT, pair, replica, sync, write, type Replica } from "./replicas.ts";
+import { DELETE, fileNamed, INSERT, pair, replica, rowOf, sync, write, type Replica } from "./replicas.ts";
 
 async function restore(on: Replica, past: Replica, { prefix = "", dryRun = false, holdsFiles = true } = {}) {
   const context = { ...on.commandContext(), holdFile: async () => holdsFiles };
@@ -73,6 +74,41 @@ test("a field that had a conflict gets the value that was shown", async () => {
   expect(await restore(ann, past)).toEqual(["unchanged t/a!"]);
   await write(ann, { fields: { n: 3 } });
   expect([await restore(ann, past), await dumpOf(ann)]).toEqual([["changed t/a!"], before]);
+});
+
+test("a conflict that the past did not have ends, although it shows the right value", async () => {
+  for (const earlier of [[2], [0, 2]]) {
+    const [ann, ben] = await pair();
+    const writeApart = async (values: number[]) => {
+      for (const [at, n] of values.entries())
+        await write([ann, ben].at(at - values.length)!, { fields: { n } });
+      sync(ann, ben);
+    };
+    await writeApart(earlier);
+    const [past, before] = [ann.reopen(), await dumpOf(ann)];
+    await write(ann, { fields: { n: 3 } });
+    sync(ann, ben);
+    await writeApart([1, 2]);
+    expect(await dumpOf(ann)).toEqual(before);
+    expect(await restore(ann, past)).toEqual([earlier.length > 1 ? "changed t/a!" : "changed t/a"]);
+    expect((await rowOf(ann))!.conflicts).toEqual([]);
+  }
+});
+
+test.each([
+  ["many rows", BATCH_ROW_COUNT_MAX + 1, ""],
+  ["large rows", 5, "x".repeat(250_000)],
+])("%s come back in several writes, and a repetition writes nothing", async (_, count, text) => {
+  const ann = replica("ann");
+  for (let at = 0; at < count; at++) await write(ann, { kind: INSERT, id: `r${at}`, fields: { text } });
+  const past = ann.reopen();
+  await write(
+    ann,
+    ...Array.from({ length: count }, (_each, at) => ({ id: `r${at}`, fields: { text: "new" } })),
+  );
+  const { length } = ann.log;
+  for (const _round of [1, 2]) expect(await restore(ann, past)).toHaveLength(count);
+  expect([ann.log.length - length, await dumpOf(ann)]).toEqual([2, await dumpOf(past)]);
 });
 
 test("a row whose file is gone stays as it is", async () => {

@@ -139,3 +139,11 @@ test("real stores cut a forged op alike, and keep the author's rows after a remo
     expect((await verifyStore(store)).problems).toEqual([]);
   }
 });
+
+test("a write keeps its rules beside a table without one, also when its ids are replaced", async () => {
+  const ann = member("ann", { role: "admin" });
+  await write(ann, { kind: INSERT, table: PRICES }, { kind: INSERT });
+  await write(ann, { kind: INSERT, id: "plain" });
+  const payloads = ann.log.map(({ op }) => rows.replaceIds!(op.payload as rowsV1.RowsOp, (id) => id));
+  expect(payloads.map(({ hasRules }) => hasRules)).toEqual([true, undefined]);
+});

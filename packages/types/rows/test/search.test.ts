@@ -5,11 +5,15 @@ import type { Json, rowsV1 } from "../src/index.ts";
 import {
   CHOICE_COUNT_MAX,
   CONDITION_COUNT_MAX,
+  INDEX_COUNT_MAX,
+  INDEXED_ELEMENT_COUNT_MAX,
   INDEXED_UNIT_COUNT_MAX,
   ORDER_COUNT_MAX,
 } from "../src/limits.ts";
+import { isExact, keyOf } from "../src/select/column.ts";
 import { countRows, selectRows } from "../src/select/select.ts";
 import { selectionOf } from "../src/select/selection.ts";
+import { kindOf, kindOfContent } from "../src/state/content.ts";
 import { DELETE, INSERT, replica, write, type Replica } from "./replicas.ts";
 
 interface Query {
@@ -175,6 +179,56 @@ test("an index reads only the rows that were written since the last query", asyn
     { id: "64", fields: { odd: 1 } },
   );
   expect([await ids(query), take()]).toMatchObject(["68 02 62", { rows: 3 + 3, scanned: 0 }]);
+});
+
+test("a sorted search for a rare text scans the table, once it has read many rows in vain", async () => {
+  const { ids, take } = readerOf(await tableOf(128, (n) => ({ n, title: n % 60 === 5 ? "needle" : "hay" })));
+  const found = async (contains: string) => [
+    await ids({ where: { title: { contains } }, orderBy: "n", limit: 10 }),
+    take().rows,
+  ];
+  // It gives up after 64 rows and one in 32.
+  expect(await found("needle")).toEqual(["05 65 125", 69 + 3]);
+  expect(await found("thread")).toEqual(["", 69]);
+});
+
+test("a page by id begins after its cursor, backwards too, and also if the query names one row", async () => {
+  const { ids } = readerOf(await tableOf(4, () => ({})));
+  const after = { id: "02" };
+  expect([await ids({ orderBy: "id", after }), await ids({ orderBy: "-id", after })]).toEqual([
+    "03",
+    "01 00",
+  ]);
+  const named = (id: string) => ids({ where: { id }, orderBy: "id", after });
+  expect([await named("01"), await named("03")]).toEqual(["", "03"]);
+});
+
+test("a table keeps the indexes that were used last", async () => {
+  const { ids, take } = readerOf(await tableOf(2, () => ({})));
+  const isScanned = async (at: number) => {
+    await ids({ orderBy: `f${at}` });
+    return take().scanned > 0;
+  };
+  for (let at = 0; at < INDEX_COUNT_MAX; at++) await isScanned(at);
+  expect([await isScanned(0), await isScanned(INDEX_COUNT_MAX)]).toEqual([false, true]);
+  expect([await isScanned(0), await isScanned(1)]).toEqual([false, true]);
+});
+
+test("an index keeps a value whole only if that is small and flat", () => {
+  const zeros = (length: number) => Array<Json>(length).fill(0);
+  const whole = [1, null, true, "text", [1, "text"], zeros(INDEXED_ELEMENT_COUNT_MAX)];
+  const large = [LONG, {}, { length: 1 }, [1, LONG], [1, []], zeros(INDEXED_ELEMENT_COUNT_MAX + 1)];
+  expect(whole.map(keyOf)).toEqual(whole);
+  expect(large.filter((value) => isExact(keyOf(value)))).toEqual([]);
+});
+
+test("a value and its stored content have the same kind", () => {
+  const values: Json[] = ["text", 1, true, false, null, [], {}];
+  const kinds = ["string", "number", "boolean", "boolean", "null", "array", "object"];
+  expect([values.map(kindOf), values.map((value) => kindOfContent(JSON.stringify(value)))]).toEqual([
+    kinds,
+    kinds,
+  ]);
 });
 
 test("a count reads no row if the index can tell", async () => {
