@@ -228,7 +228,7 @@ it("a suspended customer takes a removal, until its sender is in sync, and nothi
   const { registry, quota, connect } = newTeam();
   registry.customers.put({ account: GRANT.account, isSuspended: true });
   const { flagged, told, isTaken, announceRemoval } = connect("ann");
-  const onCompared = flagged.onCompared as (isSame: boolean) => void;
+  const onCompared = (isSame: boolean) => (flagged.onCompared as (isSame: boolean) => void)(isSame);
   quota.measure(CHILD, placeOf(500));
   const child = partOf<Store>({ id: CHILD, history: { windowMs: 1_000 } });
   flagged.open!();

@@ -328,7 +328,7 @@ describe("a provider with an account", () => {
     const page = await pageOf(start, props, { schema: { tables: {}, account: {} }, on, teams: ownTeams });
     page.resume.mockImplementation(async ({ store }: { store: string }) => teamOf(store).team);
     await page.turn();
-    const tried = () => page.resume.mock.calls.map(([{ store }]: [{ store: string }]) => store);
+    const tried = () => page.resume.mock.calls.flat().map(({ store }: { store: string }) => store);
     return { ...page, teams, ownTeams, on, tried };
   }
 

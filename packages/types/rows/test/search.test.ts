@@ -217,7 +217,7 @@ test("a table keeps the indexes that were used last", async () => {
 test("an index keeps a value whole only if that is small and flat", () => {
   const zeros = (length: number) => Array<Json>(length).fill(0);
   const whole = [1, null, true, "text", [1, "text"], zeros(INDEXED_ELEMENT_COUNT_MAX)];
-  const large = [LONG, {}, { length: 1 }, [1, LONG], [1, []], zeros(INDEXED_ELEMENT_COUNT_MAX + 1)];
+  const large: Json[] = [LONG, {}, { length: 1 }, [1, LONG], [1, []], zeros(INDEXED_ELEMENT_COUNT_MAX + 1)];
   expect(whole.map(keyOf)).toEqual(whole);
   expect(large.filter((value) => isExact(keyOf(value)))).toEqual([]);
 });
