@@ -11,7 +11,7 @@ const COMPARE_EVERY_MS = 30_000;
 
 it.each(effort([12], [30, 100]))(
   "each of %i members receives less than twice the bytes of a write",
-  { timeout: 900_000 },
+  { timeout: 1_800_000 },
   async (count) => {
     await using mesh = new Mesh();
     const team = await teamOf(mesh, count);

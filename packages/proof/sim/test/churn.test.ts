@@ -32,7 +32,7 @@ const CHANGES = [
 /** These show everything between them. If the plans change, the test goes on with other seeds. */
 const LIKELY_SEEDS = [5n, 6n, 12n, 26n, 27n, 38n, 114n, 135n].map(seedOf);
 
-describe("churn", { timeout: 300_000 }, () => {
+describe("churn", () => {
   it("produces every scene and every change, and breaks no rule", async () => {
     const missing = new Set([
       ...SCENES.map((name) => `scene ${name}`),

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 
 const folder = join(import.meta.dirname, "..");
 
-it("the program in the README runs unchanged", { timeout: 300_000 }, () => {
+it("the program in the README runs unchanged", () => {
   const [, program] = /```ts\n([\s\S]*?)```/.exec(readFileSync(join(folder, "README.md"), "utf8"))!;
   // In the package, so that imports resolve as they do for users.
   const file = join(folder, "test", `readme-${process.pid}.ts`);

@@ -4,7 +4,7 @@ import { seedOf } from "../src/seed.ts";
 import { makeRowsPlan } from "../src/workloads/rows/make-rows-plan.ts";
 import { workloadsOf } from "../src/workloads/shipped.ts";
 
-describe("stores of rows", { timeout: 300_000 }, () => {
+describe("stores of rows", () => {
   it("break no rule, and give the same result every time", async () => {
     const plan = makeRowsPlan({ seed: seedOf(2n), workloadCount: 1 });
     const first = await simulate({ plan, workloads: workloadsOf(plan) });

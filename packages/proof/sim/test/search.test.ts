@@ -5,7 +5,7 @@ import { search } from "../src/cli/search.ts";
 
 const main = join(import.meta.dirname, "..", "src", "cli", "main.ts");
 
-it("a search simulates the same plan as a repeated seed, with as many machines", { timeout: 300_000 }, () => {
+it("a search simulates the same plan as a repeated seed, with as many machines", () => {
   const searched = figuresOf("--seeds", "1", "--start", "24", "--machines", "3");
   expect(searched).toBe(figuresOf("--seed", "24", "--machines", "3"));
 });

@@ -5,7 +5,7 @@ import { shippedWorkloads as workloads } from "../src/workloads/shipped.ts";
 
 const planOf = (seed: bigint) => makePlan({ seed: seedOf(seed), workloadCount: workloads.length });
 
-describe("a simulation", { timeout: 300_000 }, () => {
+describe("a simulation", () => {
   it("gives the same result every time", async () => {
     const [first, again] = [
       await simulate({ plan: planOf(3n), workloads }),
