@@ -29,7 +29,7 @@ const PARTS: Readonly<Record<string, Step["run"]>> = {
       () => searchOf(world, { seeds, start: seed, needsAllPairs: true }).run(),
     ]),
   ),
-  explore: script("explore", "raft", "--seconds=3600"),
+  explore: script("explore", "raft"),
   mutants: script("mutants", `--jobs=${availableParallelism()}`),
   mutate: script("mutate"),
   packages: script("package", "--all"),

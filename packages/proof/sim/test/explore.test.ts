@@ -1,3 +1,5 @@
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
 import type { Message } from "@lattice/raft";
 import { describe, expect, it } from "vitest";
 import { effort } from "../../../../test/harness/effort.ts";
@@ -51,6 +53,16 @@ describe("a small cluster", () => {
     expect(found?.violation.message).toBeUndefined();
     expect(isExhausted).toBe(true);
   });
+});
+
+it.each([
+  { option: "--members=1", status: 0, says: "every state was checked" },
+  { option: "--states=1", status: 1, says: "stopped by --states" },
+])("the command with $option exits with $status", ({ option, status, says }) => {
+  const fromSources = ["--conditions=@lattice/source", "--experimental-transform-types"];
+  const program = join(import.meta.dirname, "../src/cli/explore.ts");
+  const ended = spawnSync(process.execPath, [...fromSources, program, "raft", option], { encoding: "utf8" });
+  expect(ended).toMatchObject({ status, stdout: expect.stringContaining(says) });
 });
 
 describe("a deliberate bug", () => {

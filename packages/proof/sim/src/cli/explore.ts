@@ -33,8 +33,8 @@ An option from the first group selects one cluster instead. Defaults are in pare
   --step-downs N    leaders that step down because they hear no majority (0)
   --instant-disks   writes complete at once
 
-  --seconds N       stop after N seconds (100)
-  --states N        stop after about N states (20,000,000, which need 1.5 GB)
+  --seconds N       fail after N seconds (3600)
+  --states N        fail after about N states (20,000,000, which need 1.5 GB)
   --replay PATH     repeat a printed path; needs the options that were printed with it`;
 
 const STATES_AT_ONCE = 2000;
@@ -91,7 +91,7 @@ function readArguments(args: readonly string[]): Arguments {
   const isDescribed = isInstant || described.length > 0 || given["replay"] !== undefined;
   return {
     bounds: isDescribed ? bounds : undefined,
-    seconds: countOf("seconds", given["seconds"] ?? "100", [1, 1e6]),
+    seconds: countOf("seconds", given["seconds"] ?? "3600", [1, 1e6]),
     states: countOf("states", given["states"] ?? "20000000", [1, 1e8]),
     replay: typeof given["replay"] === "string" ? given["replay"].split(",") : undefined,
   };
@@ -120,7 +120,7 @@ function main(): boolean {
   return all.every((world) => explored(world, limits));
 }
 
-/** Returns whether no rule was broken. */
+/** Returns whether every state was checked, and none broke a rule. */
 function explored({ name, bounds }: NamedWorld, limits: Limits): boolean {
   console.log(`${name}: ${boundsText(bounds)}`);
   const explorer = new Explorer({ bounds });
@@ -141,9 +141,9 @@ function explored({ name, bounds }: NamedWorld, limits: Limits): boolean {
   console.log(
     explorer.isExhausted
       ? "  every state was checked, and no rule was broken"
-      : `  stopped by ${ended}; no rule was broken so far`,
+      : `  stopped by ${ended}; no rule was broken so far, but states are left: raise that limit`,
   );
-  return true;
+  return explorer.isExhausted;
 }
 
 function limitReached({ states }: Figures, limits: Limits): string {

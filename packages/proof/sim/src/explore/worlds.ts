@@ -1,7 +1,4 @@
-/**
- * Small clusters that are worth exploring completely. Each covers something that the others do not. Together
- * they take about 90 seconds on one core.
- */
+/** Small clusters that are worth exploring completely. Each covers something that the others do not. */
 import { smallBounds, type Bounds } from "./bounds.ts";
 
 export interface NamedWorld {
@@ -45,6 +42,6 @@ export const worlds: readonly NamedWorld[] = [
     bounds: { ...instant, members: 1, outsiders: 1, terms: 2, entries: 1, faults: 1, changes: 1 },
   },
   { name: "removing one of three members", bounds: { ...instant, changes: 1 } },
-  // The largest one comes last, because it may not finish in time.
+  // The largest one comes last, because it takes about as long as all others.
   { name: "leaders of two terms and an entry", bounds: { ...instant, terms: 2, entries: 1 } },
 ];
