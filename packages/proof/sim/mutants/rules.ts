@@ -155,7 +155,7 @@ export const ruleMutants: readonly Mutant[] = [
     name: "fork-tip-replaced",
     file: LOG_WRITER,
     find: "if (equalBytes(main.tip.id, storePrev)) {",
-    replace: "if (seq > main.tip.seq) {",
+    replace: "if (tip.seq > main.tip.seq) {",
     about: "the longest branch of a fork always becomes the author's tip",
   },
   {
