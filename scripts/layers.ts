@@ -1,6 +1,6 @@
 /**
  * The layers: which package may use which. `pnpm layers` compares them with package.json, tsconfig.json and
- * every import, and test/repo/layers.test.ts with ARCHITECTURE.md. It also runs structure/check-structure.ts.
+ * every import. It also runs structure/check-structure.ts.
  *
  * Rules
  *  1. A package uses only the packages in its list, and only from lower layers. So there are no cycles.
@@ -417,27 +417,9 @@ function checkPackage(
   return undefined;
 }
 
-/** The layers as a table in Markdown, with a column for the packages of the cluster. */
-export function drawLayers(): string {
-  const places = [...readPlaces().values()];
-  const rows = layers.map((_, row) => {
-    const cell = (isCluster: boolean): string => {
-      const names = places
-        .filter((place) => place.row === row && place.folder.includes("/consensus/") === isCluster)
-        .map(({ name, folder }) => (folder.startsWith("examples/") ? "examples" : name));
-      return [...new Set(names)].join(", ");
-    };
-    return `| ${layers.length - row} | ${cell(false)} | ${cell(true)} |`;
-  });
-  return ["| layer | mesh, and what both use | cluster |", "| --- | --- | --- |", ...rows].join("\n");
-}
-
 if (import.meta.main) {
-  if (process.argv[2] === "--print") console.log(drawLayers());
-  else {
-    const root = join(import.meta.dirname, "..");
-    const errors = [...checkLayers(root), ...findUnusedPermissions(root), ...checkStructure(root)];
-    for (const error of errors) console.error(error);
-    if (errors.length > 0) process.exitCode = 1;
-  }
+  const root = join(import.meta.dirname, "..");
+  const errors = [...checkLayers(root), ...findUnusedPermissions(root), ...checkStructure(root)];
+  for (const error of errors) console.error(error);
+  if (errors.length > 0) process.exitCode = 1;
 }

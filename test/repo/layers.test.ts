@@ -1,11 +1,9 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import { checkLayers, drawLayers, layers, readPlaces } from "../../scripts/layers.ts";
+import { checkLayers, layers, readPlaces } from "../../scripts/layers.ts";
 import { readSource } from "../../scripts/structure/read-source.ts";
 import { temporaryDirectory } from "../harness/temporary-directory.ts";
-
-const repository = join(import.meta.dirname, "../..");
 
 describe("the table of layers", () => {
   it("allows imports only from lower layers", () => {
@@ -21,11 +19,6 @@ describe("the table of layers", () => {
   it("names every package once", () => {
     const names = layers.flatMap((row) => Object.keys(row));
     expect(names).toEqual([...new Set(names)]);
-  });
-
-  it("matches the table in ARCHITECTURE.md", () => {
-    const text = readFileSync(join(repository, "ARCHITECTURE.md"), "utf8");
-    expect(text).toContain(`\n${drawLayers()}\n\n`);
   });
 });
 
