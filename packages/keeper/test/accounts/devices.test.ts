@@ -1,3 +1,4 @@
+import { toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { allOf, createRoot } from "../../../../test/harness/nodes/steps.ts";
@@ -150,4 +151,32 @@ it("gives the other devices no store that a released command has made, until the
   ]);
   await laptop.client.node.saveAccount({});
   await mesh.until(async () => expect(await teamsOf(phone)).toContain("notes: member"), 60_000);
+});
+
+it("calls a store without a name by the start of its id", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const name = toHex((await createRoot(laptop.node, "")).id).slice(0, 8);
+  expect((await accountOf(laptop)).warnings).toEqual([
+    expect.stringMatching(`^${name}: it is not in the account`),
+  ]);
+  await laptop.client.node.saveAccount({});
+  expect(await teamsOf(laptop)).toContain(`${name}: member`);
+});
+
+it("neither asks to save the account nor calls it saved while a new team is on its way there", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  await mesh.until(async () => (await accountOf(laptop)).saved);
+  const creating = createTeam(mesh, laptop, "club");
+  const seen = new Set<string>();
+  await mesh.until(async () => {
+    const isOpen = laptop.node.entries().some(({ store }) => store?.system.name() === "club");
+    const { teams, saved, warnings } = await laptop.client.node.getAccount({});
+    const asks = warnings.join().includes("not in the account");
+    if (isOpen && teams.length === 1) seen.add(`saved: ${saved}, asks: ${asks}`);
+    return teams.length === 2;
+  });
+  await creating;
+  expect([...seen]).toEqual(["saved: false, asks: false"]);
 });

@@ -2,6 +2,12 @@ import { assertEffect, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
 import { LatticeError, utf8 } from "@lattice/model";
 import { NAME_BYTES_MAX } from "@lattice/systemstore";
+import { shortId } from "./store-catalog.ts";
+
+/** What messages call a root store. Commands accept it too. */
+export function teamName({ system, id }: Store): string {
+  return system.name() || shortId(id);
+}
 
 /** Renames a store for all members. Other nodes would ignore a new name from anyone but an admin or an owner. */
 export async function renameStore(store: Store, name: string): Promise<void> {

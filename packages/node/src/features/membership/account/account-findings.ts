@@ -1,6 +1,7 @@
 /** What needs attention in an account, and in each of its teams. */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { teamName } from "../../../stores/store-name.ts";
 import { hasGoneAlone } from "../people/has-gone-alone.ts";
 import { isCovered, UPGRADE } from "../people/phrases.ts";
 import type { AccountKeepers } from "./account-keepers.ts";
@@ -60,7 +61,7 @@ function keeperFindings(root: Store, { own, keepers }: AccountParts): Reason[] {
 export function teamFindings(own: OwnAccount, root: Store): Reason[] {
   const [account, listed] = [own.root, own.listed(root)];
   if (account === undefined || own.ending !== undefined || !own.isActive(root)) return [];
-  const team = root.system.name();
+  const team = teamName(root);
   const nameOf = (key: PubKey): string => own.nameOf(key);
   const remove = (text: string, key: PubKey): Reason =>
     advice("remove-from-account", text, wordFor(own, key));

@@ -11,12 +11,13 @@ import {
   type Reason,
 } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
+import { teamName } from "../../../stores/store-name.ts";
 import { hasAllWrites, type Standing } from "../../copies/custody/standing.ts";
 import { isCovered } from "../people/phrases.ts";
 import { accountFindings, copyOf, teamFindings, type AccountParts } from "./account-findings.ts";
 import type { ListedTeam } from "./ledger.ts";
 import type { OwnAccount } from "./own-account.ts";
-import { isListedAsItIs } from "./team-listing.ts";
+import { entering, isListedAsItIs } from "./team-listing.ts";
 
 export interface AccountTeam {
   readonly genesisHash: Hash;
@@ -50,6 +51,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const { own } = parts;
   const { people, self } = own.ports;
   const listed = [...own.notes.teams.values()].filter(({ isGone }) => !isGone);
+  const listsAll = !own.otherRoots().some((team) => isAboutToBeListed(own, team));
   const teams = await Promise.all(listed.map((team) => teamOf(own, team)));
   const isKept = await isAccountKept(parts);
   const { root, ending, unsavedPhrase, entry } = own;
@@ -59,7 +61,11 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
     name: people.name,
     isPhraseSaved,
     isSaved:
-      isPhraseSaved && !ending && isKept && teams.every(({ state, isSaved }) => isSaved || state === "ended"),
+      isPhraseSaved &&
+      !ending &&
+      isKept &&
+      listsAll &&
+      teams.every(({ state, isSaved }) => isSaved || state === "ended"),
     teams: teams.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))),
     devices: own.devices.map((key) => ({ key, name: own.nameOf(key), isSelf: equalBytes(key, self) })),
     warnings: [
@@ -70,7 +76,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
       ...(root === undefined || ending !== undefined ? [] : own.encryption.keepers.findings(root)),
       ...own
         .otherRoots()
-        .flatMap((team) => warningsOfTeam(own, team).map((each) => reason`${team.system.name()}: ${each}`)),
+        .flatMap((team) => warningsOfTeam(own, team).map((each) => reason`${teamName(team)}: ${each}`)),
     ],
   };
 }
@@ -82,8 +88,8 @@ export async function isAccountKept({ own, keepers }: AccountParts): Promise<boo
 }
 
 function warningsOfTeam(own: OwnAccount, root: Store): Reason[] {
-  const team = root.system.name();
-  if (own.ending !== undefined) return [];
+  const team = teamName(root);
+  if (own.ending !== undefined || isAboutToBeListed(own, root)) return [];
   if (own.listed(root)?.isGone !== false) {
     const text = reason`it is not in the account, so a recovery needs its link: ${advice("save-account", "save the account")}`;
     return [...teamFindings(own, root), coded("team-not-in-account", { team }, text)];
@@ -95,6 +101,12 @@ function warningsOfTeam(own: OwnAccount, root: Store): Reason[] {
     ...disputesIn(own, root),
     ...(hasKeeper ? [] : [coded("team-not-kept", { team }, text)]),
   ];
+}
+
+/** Whether this node is creating or joining the team, and will add it to the account by itself. */
+function isAboutToBeListed(own: OwnAccount, root: Store): boolean {
+  const isEntering = entering(own).some((each) => equalBytes(each, root.genesisHash));
+  return isEntering && own.listed(root)?.isGone !== false && own.writable !== undefined;
 }
 
 async function teamOf(own: OwnAccount, { genesisHash, listings }: ListedTeam): Promise<AccountTeam> {

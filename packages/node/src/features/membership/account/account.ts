@@ -13,7 +13,7 @@ import { coded, equalBytes, LatticeError, type Hash, type Reason } from "@lattic
 import { decodeInviteToken, decodeStoreLink } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../feature.ts";
 import { TEAM_WINDOW_MS } from "../../../limits.ts";
-import { checkStoreName } from "../../../stores/store-name.ts";
+import { checkStoreName, teamName } from "../../../stores/store-name.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import type { MadeInvite } from "../joining/create-invite.ts";
@@ -198,7 +198,7 @@ export class Account {
     });
     const late: string[] = [];
     for (const root of due) {
-      if (!isCovered(root, phraseKey!) && (await people.cover(root))) late.push(root.system.name());
+      if (!isCovered(root, phraseKey!) && (await people.cover(root))) late.push(teamName(root));
       await listTeam(own, root, own.devices);
     }
     if (keeper !== undefined) await this.#parts.keepers.add(keeper);

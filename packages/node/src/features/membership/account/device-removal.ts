@@ -11,6 +11,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
+import { teamName } from "../../../stores/store-name.ts";
 import { revocationsIn } from "../members/revocations.ts";
 import { RoleChanges } from "../members/role-changes.ts";
 import type { RoleOutcome } from "../members/role-steps.ts";
@@ -78,7 +79,7 @@ export async function removeDevice({ own, entry }: AccountParts, given: RemovalR
   const teams: TeamRemoval[] = [];
   const roots = own.ports.catalog.open().filter((root) => root.parent === undefined && root !== account);
   const removals = roots.map(async (root) => {
-    const team = root.system.name();
+    const team = teamName(root);
     try {
       teams.push(
         ...(await removeFromTeam(own, root, devices, {
@@ -146,7 +147,7 @@ async function removeFromTeam(
     const outcome = await removeFrom(own, root, { ...step, device });
     const others = outcome.devices.filter((key) => !equalBytes(key, device));
     done.push({
-      team: system.name(),
+      team: teamName(root),
       root,
       device,
       names: [step.nameOf(device), ...others.map((key) => names.get(bytesKey(key)) || step.nameOf(key))],
@@ -234,7 +235,7 @@ function earlierSince({ system }: Store, device: PubKey): number | undefined {
 async function untoldAmong(own: OwnAccount, roots: readonly Store[]): Promise<Reason[]> {
   const told = await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
   return roots.flatMap((root, at) => {
-    const text = `a keeper of "${root.system.name()}" has not heard of the removal yet, and serves the device until this one reaches it`;
+    const text = `a keeper of "${teamName(root)}" has not heard of the removal yet, and serves the device until this one reaches it`;
     return told[at] ? [] : coded("keeper-unreachable", {}, text);
   });
 }

@@ -11,6 +11,7 @@ import {
   type Hash,
   type Reason,
 } from "@lattice/model";
+import { teamName } from "../../../stores/store-name.ts";
 import { RoleChanges } from "../members/role-changes.ts";
 import { presentKeys } from "../people/grants.ts";
 import { isCovered } from "../people/phrases.ts";
@@ -51,7 +52,7 @@ export async function leaveTeam(
 /** A removed device cannot tell whether its person's other keys have gone too. */
 function assertNotOutside({ ports }: OwnAccount, root: Store): void {
   if (!ports.departures.isOutside(root) || root.system.recoveryKeyOf(root.author) === undefined) return;
-  const team = root.system.name();
+  const team = teamName(root);
   const text = reason`this device is out of "${team}": leave it on one that is still in, or ${advice("force", "force it")} off the list`;
   throw new LatticeError("failed-precondition", coded("team-ended", { team }, text));
 }
@@ -90,7 +91,7 @@ export async function deleteAccount(parts: AccountParts, request: PartingRequest
     await assertTold(own, root, request);
   for (const root of ended) await removeCopy(own, root);
   await own.discard();
-  const stays = roots.filter((root) => !ended.includes(root)).map(({ system }) => system.name());
+  const stays = roots.filter((root) => !ended.includes(root)).map(teamName);
   const livesOn =
     "the account itself is not deleted, because it had removed this device: use another one, or recover first";
   return [
@@ -147,7 +148,7 @@ function isShared({ system, author }: Store): boolean {
 
 function assertNotOnlyOwner(root: Store): void {
   if (!root.roster.isLastOwner(root.author, { isPerson: true })) return;
-  const team = root.system.name();
+  const team = teamName(root);
   const text = reason`you are the only owner of "${team}": ${advice("name-owner", "make another member an owner")}, or ${advice("destroy", "destroy it")}`;
   throw new LatticeError("failed-precondition", coded("only-owner", { team }, text));
 }
@@ -165,7 +166,7 @@ async function assertCurrent(
     own.ports.membership.peersOf(root).length === 0 ||
     ((await own.ports.custody.catchUp(root, signal)) &&
       (isShared(root) || (await own.encryption.keepers.tell(root))));
-  if (!isCurrent && force !== true) throw unreachable(root.system.name());
+  if (!isCurrent && force !== true) throw unreachable(teamName(root));
   return isCurrent;
 }
 
@@ -176,7 +177,7 @@ async function assertTold(own: OwnAccount, root: Store, { force, signal }: Parti
   const isTold =
     departures.isOutside(root) ||
     (!departures.stateOf(root) && (membership.peersOf(root).length === 0 || !holdings.hasUnsentWrites(root)));
-  if (!isTold && force !== true) throw unreachable(root.system.name());
+  if (!isTold && force !== true) throw unreachable(teamName(root));
 }
 
 export async function removeCopy(

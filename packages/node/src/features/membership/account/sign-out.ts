@@ -1,6 +1,7 @@
 /** Takes this device out of its account, if nothing is lost by that. */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason } from "@lattice/model";
+import { teamName } from "../../../stores/store-name.ts";
 import { copyOf, PHRASE_UNSAVED, type AccountParts } from "./account-findings.ts";
 import { accountStatus, isAccountKept } from "./account-status.ts";
 import { hasNoData } from "./data-store.ts";
@@ -34,7 +35,7 @@ function assertNoneEnded(own: OwnAccount): void {
   for (const listed of own.notes.teams.values()) {
     const copy = copyOf(own, listed);
     if (listed.isGone || copy === undefined || !own.ports.departures.isOutside(copy)) continue;
-    const team = copy.system.name();
+    const team = teamName(copy);
     const text = reason`this device is out of "${team}", and its copy would be lost: ${advice("leave-team", "leave it", team)} first, or ${advice("force", "force it")}`;
     throw new LatticeError("failed-precondition", coded("team-ended", { team }, text));
   }
@@ -52,7 +53,7 @@ async function assertSaved(parts: AccountParts): Promise<void> {
   const { teams, isSaved, warnings } = await accountStatus(parts);
   const unlisted = own.otherRoots().find((root) => own.listed(root)?.isGone !== false);
   const unsaved =
-    unlisted?.system.name() ?? teams.find((team) => team.state === "member" && !team.isSaved)?.name;
+    (unlisted && teamName(unlisted)) ?? teams.find((team) => team.state === "member" && !team.isSaved)?.name;
   const isOnlyMissing = teams.some(({ state }) => state === "missing") && (await isAccountKept(parts));
   if (own.unsavedPhrase === undefined && unsaved === undefined && (isSaved || isOnlyMissing)) return;
   const why =

@@ -3,6 +3,7 @@ import type { Store } from "@lattice/kernel";
 import { compareBytes, equalBytes, fromHex, toHex, type Hash, type PubKey } from "@lattice/model";
 import { decodeStoreLink, encodeStoreLink } from "@lattice/systemstore";
 import { LISTED_MEMBERS_MAX } from "../../../limits.ts";
+import { teamName } from "../../../stores/store-name.ts";
 import { revocationsIn } from "../members/revocations.ts";
 import { isCovered, isKnownPhrase } from "../people/phrases.ts";
 import type { OwnAccount } from "./own-account.ts";
@@ -21,7 +22,7 @@ export async function listTeam(own: OwnAccount, root: Store, devices: readonly P
   const others = all.filter(({ isKeeper, addresses }) => isKeeper !== true && addresses.length > 0);
   const listing = {
     link: encodeStoreLink({ ...link, members: [...keepers, ...others.slice(0, LISTED_MEMBERS_MAX)] }),
-    name: root.system.name(),
+    name: teamName(root),
     change: changeOf(own, root),
     devices: [...devices],
   };

@@ -12,6 +12,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import type { Connector } from "../../../sessions/connector.ts";
+import { teamName } from "../../../stores/store-name.ts";
 import type { PreviewPorts } from "./preview-cut.ts";
 import type { RevocationPlan } from "./revocation-plan.ts";
 
@@ -59,7 +60,7 @@ export function unseenWarnings(
   return [
     coded(
       "members-offline",
-      { team: root.system.name() },
+      { team: teamName(root) },
       reason`not connected: ${holders}; writes of ${names} that have reached only them are cut, even those from before the removal or its time. If such earlier ones turn up, this node warns, and you can ${keep}`,
     ),
   ];

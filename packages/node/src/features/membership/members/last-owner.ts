@@ -1,16 +1,13 @@
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
+import { teamName } from "../../../stores/store-name.ts";
 
 /** Throws `failed-precondition` if the store would have no owner without this node, or without its person. */
 export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void {
   if (root.roster.isLastOwner(root.author, { isPerson }))
     throw new LatticeError(
       "failed-precondition",
-      coded(
-        "only-owner",
-        { team: root.system.name() },
-        reason`this node is the only owner: ${remedy(root, "")}`,
-      ),
+      coded("only-owner", { team: teamName(root) }, reason`this node is the only owner: ${remedy(root, "")}`),
     );
 }
 
@@ -18,7 +15,7 @@ export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void
 export function stayWarning(root: Store): Reason {
   return coded(
     "only-owner",
-    { team: root.system.name() },
+    { team: teamName(root) },
     reason`this node has not left the store, because it is now the only owner: ${remedy(root, ", then leave again")}`,
   );
 }

@@ -22,6 +22,7 @@ import type { SyncSession } from "@lattice/sync";
 import type { NodeFeature } from "../../../feature.ts";
 import { CUT_WARNING_MS, KEEPER_WAIT_MS, KEEPERS_MAX } from "../../../limits.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
+import { teamName } from "../../../stores/store-name.ts";
 import { Rescue, type RescueOptions } from "../../copies/custody/rescue.ts";
 import { risksText } from "../../copies/custody/risk.ts";
 import { RESTORED_KEEPER_ADVICE } from "../../health/diagnosis/connection-steps.ts";
@@ -211,7 +212,7 @@ export class Keepers implements NodeFeature {
       .map(({ identity }) =>
         coded(
           "team-not-kept",
-          { team: store.system.name() },
+          { team: teamName(store) },
           reason`${membership.labelOf(store, identity)} does not have the store, or does not know this node: ${RESTORED_KEEPER_ADVICE}`,
         ),
       );
