@@ -15,6 +15,7 @@ import { storeHex } from "../session/store-key.ts";
 import { untilAborted } from "../session/subscriptions.ts";
 import { isUnfinished, joinLines, splitWords, tokenize } from "../line/tokenizer.ts";
 import type { World } from "../world.ts";
+import { hasSecret } from "../line/pasted-secrets.ts";
 import type { ReplConsole } from "./repl-console.ts";
 
 const PROMPT_DIGITS = 4;
@@ -153,6 +154,7 @@ class Repl {
 }
 
 function isSecret(line: string): boolean {
+  if (hasSecret(line)) return true;
   const { words } = splitWords(line);
   const command = findCommand(words);
   // A recovery phrase may be pasted too early, or into the wrong place.

@@ -208,6 +208,19 @@ describe("the history", () => {
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
+  test.each([
+    "teem join lattice2",
+    "lattice account join latticeaccount2",
+    "keeper ad latticekeeper1",
+    "lattice1",
+  ])("omits the secret of the mistaken line %s…", async (start) => {
+    const run = await open();
+    await type(run, start + "a7".repeat(16));
+    await type(run, "put lattice2 b");
+    await leave(run);
+    expect(readFileSync(join(run.dataDirectory, "history"), "utf8")).toBe("put lattice2 b\n");
+  });
+
   test("omits a secret on a continuation line", async () => {
     const run = await open();
     run.input.write("join \\\r");
