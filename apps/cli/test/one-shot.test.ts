@@ -224,6 +224,10 @@ describe("a single command", () => {
 
   test.each([
     [["invite"], 'unknown command "invite"; did you mean "peer invite"?'],
+    [["team", "invite"], 'unknown command "team invite"; did you mean "peer invite"?'],
+    [["team", "status"], 'unknown command "team status"; did you mean "store status"?'],
+    [["team", "members"], 'unknown command "team members"; "team --help" lists its commands'],
+    [["lattice", "get", "a"], 'leave out "lattice" here'],
     [["gte", "a"], 'unknown command "gte"; did you mean "get"?'],
     [["help", "peer", "invit"], 'unknown command "peer invit"; did you mean "invite"?'],
     [["--jsn", "list"], 'unknown flag --jsn; did you mean "--json"?'],

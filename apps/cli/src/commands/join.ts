@@ -10,7 +10,14 @@ export const joinCommand: Command = {
   summary: "Join a store with an invite or a link, and select it (prompt and scripts only)",
   positionals: [{ name: "token" }],
   secret: true,
-  run: (context, args) => join(context, { token: args.text("token") }),
+  async run(context, args) {
+    const token = args.text("token");
+    await join(context, { token });
+    if (/lattice2/i.test(token))
+      context.output.note(
+        'unlike "team join", this leaves your account unchanged; "account save" adds the team to it',
+      );
+  },
 };
 
 export async function join(

@@ -4,6 +4,7 @@ import { parseDurationMs } from "../line/duration.ts";
 import { PAGE_FLAG, showInvite } from "../people/show-invite.ts";
 import { storeKey } from "../session/store-key.ts";
 import { explainOldNode } from "../compat/old-node.ts";
+import { rejectStraySecret } from "../line/pasted-secrets.ts";
 import type { Command } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
 
@@ -62,6 +63,7 @@ export const peerCommands: readonly Command[] = [
     summary: "Connect to the node at HOST:PORT, and remember the address",
     positionals: [{ name: "address" }],
     async run({ client, output, signal }, args) {
+      rejectStraySecret("peer connect", args.text("address"));
       const reply = await (
         await client()
       ).node

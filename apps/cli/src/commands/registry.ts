@@ -100,7 +100,14 @@ export function rejectHalfCommand(words: readonly string[]): void {
   if (next === undefined || next.startsWith("-")) {
     throw new UsageError(`"${name}" needs one of: ${[...nexts].join(", ")}`);
   }
-  throw new UsageError(`unknown command "${name} ${next}"${didYouMean(next, nexts)}`);
+  const hint = didYouMean(next, nexts) || suggestForTeam(name, next);
+  throw new UsageError(`unknown command "${name} ${next}"${hint || `; "${name} --help" lists its commands`}`);
+}
+
+/** A team shares most of its commands with other stores. */
+function suggestForTeam(name: string, next: string): string {
+  const meant = name === "team" && (findCommand(["peer", next]) ?? findCommand(["store", next]));
+  return meant ? `; did you mean "${meant.path.join(" ")}"?` : "";
 }
 
 /** Returns the possible first words of a command. */

@@ -264,7 +264,7 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
   };
   if (request.parent === "" && request.windowMs !== undefined)
     throw new UsageError(
-      'a root store keeps its whole history: create one with "store create --root" first, then a store with --window below it',
+      'a root store keeps its whole history: use "team create NAME --window DURATION", or give the window to a child store',
     );
   if (request.parent === "" && args.values("wait").length > 0)
     throw new UsageError("a new root store has no other members to wait for; leave out --wait");

@@ -35,7 +35,7 @@ import { Progress } from "../terminal/progress.ts";
 import { markNotes, renderCommandReply, renderEvent, renderReply } from "../print/reply.ts";
 import { jsonText } from "../print/text.ts";
 import type { Session } from "../session/session.ts";
-import { dataOf } from "../session/store-family.ts";
+import { dataStore } from "../session/data-store.ts";
 import { storeKey } from "../session/store-key.ts";
 import { defaultMethods, type StoreMethod } from "../session/store-methods.ts";
 import { describeEnd, untilAborted, type StreamSource } from "../session/subscriptions.ts";
@@ -170,7 +170,7 @@ function contextOf(
       const store = await (query === undefined
         ? session.requireStore(signal)
         : (await session.client()).store.resolve({ store: query }, { signal }));
-      return isAboutData ? dataOf(store) : store;
+      return isAboutData ? await dataStore(context, store) : store;
     },
     help: async (words, { wantsAll = false } = {}) => output.lines(await helpLines(context, words, wantsAll)),
     input: (given) => readInput(session, given),
@@ -213,13 +213,20 @@ async function findMethod(
   } catch (error) {
     const method = isForHelp ? (await defaultMethods()).get(name) : undefined;
     if (method !== undefined) return method;
+    rejectProgramName(name);
     throw unknownWithoutStore(name, error);
   }
   const methods = await context.session.methodsOf(store, context.signal);
   const method = methods.get(name);
   if (method !== undefined) return method;
+  rejectProgramName(name);
   const hint = suggestCommand(name, methods.keys());
   throw new UsageError(`unknown command "${name}"${hint === "" ? "; help --all lists the commands" : hint}`);
+}
+
+/** People paste lines for the shell at the prompt. */
+function rejectProgramName(name: string): void {
+  if (name === "lattice") throw new UsageError('leave out "lattice" here, and begin with the command');
 }
 
 /** Finds the method for `store call`, which ignores commands of the same name. */

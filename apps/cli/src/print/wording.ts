@@ -5,7 +5,7 @@ import { quoteWord } from "../line/quote.ts";
 export const COMMAND_WORDING: Required<Wording> = {
   "list-stores": '"store list"',
   "show-status": '"store status"',
-  "create-store": 'create one with "store create --root"',
+  "create-store": 'create one with "team create NAME"',
   "rename-store": 'rename one with "store name NAME --store ID"',
   "copy-store": 'make your own with "store copy NAME"',
   "copy-with-right-time": "store copy makes",

@@ -50,6 +50,8 @@ export interface SessionOptions {
 export class Session {
   readonly options: SessionOptions;
   readonly subscriptions = new Subscriptions();
+  /** The ids of the roots that `dataStore` has checked for a page's data, so that its note appears once. */
+  readonly checkedRoots = new Set<string>();
   #client: Promise<LatticeClient> | undefined;
   #current: daemon.Store | undefined;
   #hasLookedUpStore = false;
@@ -164,7 +166,7 @@ export class Session {
   }
 
   #noStoreText(stores: readonly daemon.Store[]): string {
-    if (stores.length === 0) return "there is no store yet; create one with: store create --root";
+    if (stores.length === 0) return 'there is no store yet; run "team create NAME" or "team join INVITE"';
     if (this.options.mode === "one-shot") {
       if (stores.every(({ parentId, dataId }) => parentId.length > 0 || dataId))
         return "there are several teams; choose one with --team (see: team list)";

@@ -10,6 +10,7 @@ import { readPhrase } from "../people/read-phrase.ts";
 import { PAGE_FLAG, pageUrl } from "../people/show-invite.ts";
 import { qrLines } from "../print/qr-code.ts";
 import { oneLine } from "../print/text.ts";
+import { rejectStraySecret } from "../line/pasted-secrets.ts";
 import { accountLines, teamLines } from "./account-lines.ts";
 import { assertConfirmed } from "./team-steps.ts";
 import { withPhrase } from "./with-phrase.ts";
@@ -54,9 +55,10 @@ export async function linkDevice(context: Context, args: CommandArguments): Prom
   await takePhraseOff(context, args);
   const reply = await node.linkDevice({}, { signal });
   context.progress(undefined);
-  output.show("InviteReply", reply, () => [before + reply.token]);
+  // The code is higher than a small terminal, and must not push the link out of view.
   if (args.has("qr") || session.options.console.isTerminal)
     for (const line of qrLines(before + reply.token, session.options.console.paintError)) output.aside(line);
+  output.show("InviteReply", reply, () => [before + reply.token]);
   output.note(
     'run "account join" with it within ten minutes; that device acts as you, so give it to nobody else',
   );
@@ -66,6 +68,7 @@ export async function linkDevice(context: Context, args: CommandArguments): Prom
 }
 
 export async function joinAccount(context: Context, args: CommandArguments): Promise<void> {
+  rejectStraySecret("account join", args.text("link"));
   const [{ node }, { ask, output, signal }] = [await context.client(), context];
   if (args.has("yes") || ask === undefined)
     assertConfirmed(args, "the maker of this link gets all teams that this device creates or joins");

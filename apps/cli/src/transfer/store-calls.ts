@@ -1,6 +1,6 @@
 /** Calls the methods of the selected store for an import or an export. */
 import type { Context } from "../line/context.ts";
-import { dataOf } from "../session/store-family.ts";
+import { dataStore } from "../session/data-store.ts";
 import { storeKey } from "../session/store-key.ts";
 import type { StoreMethod } from "../session/store-methods.ts";
 
@@ -22,7 +22,7 @@ export class StoreCalls {
   }
 
   static async open(context: Context): Promise<StoreCalls> {
-    const store = dataOf(await context.store());
+    const store = await dataStore(context, await context.store());
     const methods = [...(await context.session.methodsOf(store, context.signal)).values()];
     return new StoreCalls(context, { id: storeKey(store), type: store.type, methods });
   }

@@ -59,6 +59,50 @@ it("points to a team's data where a command leaves it out", async () => {
   expect(await warning("team-data,photos-*")).not.toContain("own data");
 });
 
+it("points to the child in which a page's team has its data", async () => {
+  const ann = await started("ann");
+  const id = (await ann.run(["store", "create", "acme", "--root", "--encrypt"])).out.trim();
+  const notes = async (...words: string[]) => (await ann.run(words)).err.match(/\S+\/data$/gm) ?? [];
+  expect(await notes("put", "rent", "1")).toEqual([]);
+  await ann.answer("store", "create", "data", "--window", "30d");
+  const path = `${id.slice(0, 8)}/data`;
+  expect(await notes("put", "rent", "900", "--store", path)).toEqual([]);
+  expect(await notes("put", "rent", "2")).toEqual([path]);
+  expect(await notes("get", "missing", "--team", "acme")).toEqual([path]);
+  expect(await notes("store", "export", "-", "--format", "jsonl")).toEqual([path]);
+  expect(await notes("peer", "list")).toEqual([]);
+  expect(await notes("get", "rent", "--store", id)).toEqual([]);
+  expect(await ann.answer("get", "rent", "--store", "acme")).toBe("2");
+  expect(await ann.answer("get", "rent", "--store", "acme/data")).toBe("900");
+});
+
+it.each([
+  ["put", "rent", "900"],
+  ["get", "rent", "--team", "flat"],
+  ["peer", "invite"],
+  ["store", "create", "flat", "--root", "--window", "30d"],
+])("advises a team when %s %s finds no store", async (...words) => {
+  const ann = await started("ann");
+  expect((await ann.run(words)).err).toContain('"team create NAME');
+});
+
+it("names the right command for a secret that is given to another", async () => {
+  const [ann, ben] = [await started("ann"), await started("ben")];
+  await ann.answer("team", "create", "flat");
+  const [invite, file] = [await ann.answer("peer", "invite"), join(temporaryDirectory(), "phrase")];
+  const link = await ann.answer("account", "link", "--save-phrase", file, "--no-wait");
+  const said = async (...words: string[]) => (await ben.run(words)).err;
+  expect(await said("account", "join", invite)).toBe(
+    'error: this is an invite; use "team join" instead of "account join"\n',
+  );
+  expect(await said("peer", "connect", invite)).toContain('use "team join"');
+  expect(await said("peer", "connect", link)).toContain('use "account join"');
+  expect(await said("peer", "connect", await newToken())).toContain('use "keeper add"');
+  expect(await said("join", invite)).toContain('"account save" adds the team');
+  await ben.answer("account", "save");
+  expect(await ben.answer("team", "list")).toMatch(/flat .* writer/);
+});
+
 it("takes the commands in another order, and confirms what cannot be undone", async () => {
   const [laptop, phone, token, file] = [
     await started("laptop"),
