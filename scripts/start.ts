@@ -10,7 +10,7 @@ import { root } from "./run.ts";
 const TELL_AFTER_MS = 1500;
 
 const telling = setTimeout(
-  () => process.stderr.write("Building Lattice; this happens once…\n"),
+  () => process.stderr.write("Building what has changed; the first time takes longest…\n"),
   TELL_AFTER_MS,
 );
 const { ok, output } = await build();

@@ -136,7 +136,7 @@ function* ofOwners({ isRoot, peers }: StoreFacts): Iterable<Finding> {
   }
 }
 
-/** A second device helps after a loss, but not after a theft. A member cannot get a phrase later, so it takes a new person. */
+/** A second device helps after a loss, but not after a theft. A later phrase ranks below the device, so it takes a new person. */
 function* ofFirstOwner({ isRoot, peers }: StoreFacts): Iterable<Finding> {
   const first = isRoot ? peers.find(({ isFirst }) => isFirst) : undefined;
   if (first?.person?.hasPhrase !== false) return;
@@ -147,7 +147,7 @@ function* ofFirstOwner({ isRoot, peers }: StoreFacts): Iterable<Finding> {
     verdict: "note",
     peer: first.peer,
     text: `${labelOf(first)} is the oldest device of a first owner without a recovery phrase, so nobody can remove it if it is stolen`,
-    remedy: reason`a phrase cannot be added to a member: on a new node, ${advice("create-phrase", "create a phrase")} and join with a new invite; then, on ${labelOf(first)}, ${advice("hand-over", "hand the store over")} to that new person`,
+    remedy: reason`a phrase that is added later cannot either: on a new node, ${advice("create-phrase", "create a phrase")} and join with a new invite; then, on ${labelOf(first)}, ${advice("hand-over", "hand the store over")} to that new person`,
   };
 }
 
