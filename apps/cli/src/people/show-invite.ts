@@ -20,17 +20,13 @@ interface Inviting {
 }
 
 export async function showInvite(context: Context, { args, hasQrCode, create }: Inviting): Promise<void> {
-  const { output, session, signal } = context;
+  const { output, signal } = context;
   const page = args.value(PAGE_FLAG.name);
   const before = page === undefined ? "" : `${pageUrl(page)}#`;
   const store = storeKey(await context.store());
   const reply = await create(store);
   warnIfRemoved(context, await (await context.client()).store.resolve({ store }, { signal }));
-  output.show("InviteReply", reply, () => [before + reply.token]);
-  if (hasQrCode) {
-    const { qrLines } = await import("../print/qr-code.ts");
-    for (const line of qrLines(before + reply.token, session.options.console.paintError)) output.aside(line);
-  }
+  await showToken(context, reply, { before, hasQrCode });
   const invite = Buffer.from(reply.invite).toString("hex").slice(0, 8);
   const limit = reply.local
     ? "; it works only within this network, unless you forward a port and use --announce"
@@ -46,6 +42,20 @@ export async function showInvite(context: Context, { args, hasQrCode, create }: 
     output.warn(
       "only this machine can reach this node; connect it to a network, restart the node with --listen 0.0.0.0, and invite again",
     );
+}
+
+/** The QR code comes first, because it would push the text out of a small terminal. */
+export async function showToken(
+  { output, session }: Context,
+  reply: daemon.InviteReply,
+  { before, hasQrCode }: { readonly before: string; readonly hasQrCode: boolean },
+): Promise<void> {
+  const text = before + reply.token;
+  if (hasQrCode) {
+    const { qrLines } = await import("../print/qr-code.ts");
+    for (const line of qrLines(text, session.options.console.paintError)) output.aside(line);
+  }
+  output.show("InviteReply", reply, () => [text]);
 }
 
 export function pageUrl(text: string): string {

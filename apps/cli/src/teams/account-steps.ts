@@ -7,8 +7,7 @@ import type { Context } from "../line/context.ts";
 import { deliveryOf } from "../people/create-person.ts";
 import { wantsPhrase } from "../people/phrase-flags.ts";
 import { readPhrase } from "../people/read-phrase.ts";
-import { PAGE_FLAG, pageUrl } from "../people/show-invite.ts";
-import { qrLines } from "../print/qr-code.ts";
+import { PAGE_FLAG, pageUrl, showToken } from "../people/show-invite.ts";
 import { oneLine } from "../print/text.ts";
 import { rejectStraySecret } from "../line/pasted-secrets.ts";
 import { accountLines, teamLines } from "./account-lines.ts";
@@ -55,10 +54,10 @@ export async function linkDevice(context: Context, args: CommandArguments): Prom
   await takePhraseOff(context, args);
   const reply = await node.linkDevice({}, { signal });
   context.progress(undefined);
-  // The code is higher than a small terminal, and must not push the link out of view.
-  if (args.has("qr") || session.options.console.isTerminal)
-    for (const line of qrLines(before + reply.token, session.options.console.paintError)) output.aside(line);
-  output.show("InviteReply", reply, () => [before + reply.token]);
+  await showToken(context, reply, {
+    before,
+    hasQrCode: args.has("qr") || session.options.console.isTerminal,
+  });
   output.note(
     'run "account join" with it within ten minutes; that device acts as you, so give it to nobody else',
   );
