@@ -226,6 +226,7 @@ describe("a single command", () => {
     [["invite"], 'unknown command "invite"; did you mean "peer invite"?'],
     [["team", "invite"], 'unknown command "team invite"; did you mean "peer invite"?'],
     [["team", "status"], 'unknown command "team status"; did you mean "store status"?'],
+    [["team", "delete"], 'did you mean "team destroy" or "team leave"?'],
     [["team", "members"], 'unknown command "team members"; "team --help" lists its commands'],
     [["lattice", "get", "a"], 'leave out "lattice" here'],
     [["gte", "a"], 'unknown command "gte"; did you mean "get"?'],

@@ -14,9 +14,7 @@ export const joinCommand: Command = {
     const token = args.text("token");
     await join(context, { token });
     if (/lattice2/i.test(token))
-      context.output.note(
-        'unlike "team join", this leaves your account unchanged; "account save" adds the team to it',
-      );
+      context.output.note('"join" leaves your account unchanged; "account save" adds the team to it');
   },
 };
 

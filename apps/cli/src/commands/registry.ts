@@ -106,7 +106,10 @@ export function rejectHalfCommand(words: readonly string[]): void {
 
 /** A team shares most of its commands with other stores. */
 function suggestForTeam(name: string, next: string): string {
-  const meant = name === "team" && (findCommand(["peer", next]) ?? findCommand(["store", next]));
+  if (name !== "team") return "";
+  // "store delete" would only delete this node's copy.
+  if (next === "delete") return '; did you mean "team destroy" or "team leave"?';
+  const meant = findCommand(["peer", next]) ?? findCommand(["store", next]);
   return meant ? `; did you mean "${meant.path.join(" ")}"?` : "";
 }
 

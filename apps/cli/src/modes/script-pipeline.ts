@@ -15,6 +15,7 @@ import { Progress } from "../terminal/progress.ts";
 import { showAnswer } from "../line/run-line.ts";
 import type { Session } from "../session/session.ts";
 import { storeKey } from "../session/store-key.ts";
+import { needsCheck } from "../session/data-store.ts";
 import { dataOf } from "../session/store-family.ts";
 import { encodeRequest, type StoreMethod } from "../session/store-methods.ts";
 import { tokenize } from "../line/tokenizer.ts";
@@ -75,7 +76,8 @@ export class ScriptPipeline {
 
   /** The events of streams appear between the lines that cause them, so those lines run one by one. */
   get #isUsable(): boolean {
-    const { options, subscriptions } = this.#session;
+    const { current, options, subscriptions } = this.#session;
+    if (current !== undefined && needsCheck(this.#session, dataOf(current))) return false;
     return this.#isSupported && !options.unread.aborted && subscriptions.list().length === 0;
   }
 

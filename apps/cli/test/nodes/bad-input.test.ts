@@ -306,7 +306,7 @@ it("store prune says what to do if a store has no window", async () => {
   const node = await startNode(IN_PROCESS);
   expectRefusal(
     await node.run(["store", "create", "--root", "--window", "30d"]),
-    "then a store with --window below it",
+    "give the window to a child store",
   );
   await node.answer("store", "create", "--root");
   expectRefusal(await node.run(["store", "prune"]), "has no window", "store copy");

@@ -74,6 +74,8 @@ it("points to the child in which a page's team has its data", async () => {
   expect(await notes("get", "rent", "--store", id)).toEqual([]);
   expect(await ann.answer("get", "rent", "--store", "acme")).toBe("2");
   expect(await ann.answer("get", "rent", "--store", "acme/data")).toBe("900");
+  const input = `store use ${path}\ncount\nstore use acme\nput a 1\nput b 2\n`;
+  expect((await ann.run(["-"], input)).err.match(/pass --store/g)).toHaveLength(1);
 });
 
 it.each([
