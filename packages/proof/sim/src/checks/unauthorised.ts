@@ -117,16 +117,20 @@ function checkForbidden(world: World, machine: Machine, { id }: Intention): void
 function naiveRoles(root: Store, systemOps: readonly SystemOpOf[]): Map<string, Role> {
   const roles = new Map([[bytesKey(root.log.at(1).intention.author), Role.OWNER]]);
   const ordered = systemOps.toSorted((a, b) => compareBytes(a.intention.id, b.intention.id));
+  const tickets = new Set<string>();
   for (const { intention, op } of ordered) {
     const own = roles.get(bytesKey(intention.author)) ?? Role.UNSPECIFIED;
     if (op.oneofKind === "redeem" && own >= Role.WRITER && !roles.has(bytesKey(op.redeem.member)))
       roles.set(bytesKey(op.redeem.member), Role.READER);
     if (op.oneofKind !== "admit") continue;
-    const { member, role, consent } = op.admit;
+    const { member, role, consent, uses, useSignature } = op.admit;
     const before = roles.get(bytesKey(member)) ?? Role.UNSPECIFIED;
-    // The key of an invite admits the newcomer to its own person.
+    // The key of an invite admits the newcomer to its own person, and a ticket to a new one.
     const isOwnPerson = consent !== undefined && equalBytes(consent.person, intention.author);
-    if ((own >= Role.ADMIN || isOwnPerson) && role <= own && role > before) roles.set(bytesKey(member), role);
+    const isUse = useSignature !== undefined && tickets.has(bytesKey(intention.author));
+    if (!(own >= Role.ADMIN || isOwnPerson || isUse) || role > own || role <= before) continue;
+    roles.set(bytesKey(member), role);
+    if (uses !== undefined) tickets.add(bytesKey(member));
   }
   return roles;
 }
