@@ -4,6 +4,7 @@ import { Violation } from "../violation.ts";
 import type { Cast, Turn } from "./cast.ts";
 import { checked } from "./checked.ts";
 import { recoveryKeyOf, removeDevice, removePerson } from "./deeds/changes.ts";
+import { CHECKPOINTING } from "./deeds/checkpointing.ts";
 import { closeDue, recoverWith } from "./deeds/joining.ts";
 import { duties } from "./deeds/writing.ts";
 import { isDevice, namesOf, type Key } from "./key.ts";
@@ -23,6 +24,7 @@ export async function purge(turn: Turn): Promise<boolean> {
     await checked(turn, async () => (hasActed = await removeOne(turn, left())));
     if (!hasActed) break;
   }
+  await checked(turn, endDispute);
   await checked(turn, duties);
   const isOut = left().length === 0;
   const roles = cast.rolesAt(site);
@@ -30,6 +32,14 @@ export async function purge(turn: Turn): Promise<boolean> {
     throw new Violation("purge", `the first owner cannot remove ${namesOf(left())}`);
   cast.count(isOut ? "plans that end without attackers" : "plans in which the first owner has given way");
   return isOut;
+}
+
+/** A checkpoint that is cut takes no cuts (pruning.md §8). An admin follows the warning, and builds on it. */
+async function endDispute(turn: Turn): Promise<void> {
+  const { cast, site } = turn;
+  const own = cast.chronicle.checkpointOf(site.child);
+  if (own !== undefined && !cast.rolesAt(site).isByAdmin(own.write.intention))
+    await CHECKPOINTING.prune(turn);
 }
 
 /** Users can name only the keys that are listed. Returns false if they have run out of commands. */

@@ -86,11 +86,11 @@ export async function duties(turn: Turn): Promise<void> {
   if (hasRevocations && (await seatOneOf(turn, admins))) await writeCuts(turn);
 }
 
-/** Resolves with whether each revocation has its cut. */
-export function writeCuts(turn: Turn): Promise<boolean> {
+/** Resolves with whether each revocation has its cut. See `ChildCuts.follow` for `isDue`. */
+export function writeCuts(turn: Turn, { isDue = false } = {}): Promise<boolean> {
   const { child, device: user } = turn.site;
   return withServices(turn, { user }, async ({ childCuts }) => {
-    await childCuts.follow(child);
+    await childCuts.follow(child, { isDue });
     return !childCuts.lacksCut(child);
   });
 }
