@@ -75,7 +75,7 @@ export function disputeText(
   const back = advice("prune", `prune from ${name}`, name);
   const keep = advice("prune", `prune from ${ownName}`, ownName);
   return kind === "cut"
-    ? reason`a revocation has cut the checkpoint by ${label(member)} that this node is on: to undo it, an admin must ${back}; to keep what it has changed or erased, for good, ${keep}`
+    ? reason`a revocation has cut the checkpoint by ${label(member)} that this node is on: to undo it, an admin must ${back}; to keep what it has changed or erased, for good, ${keep}; until then, writes of removed members may count`
     : reason`writes of ${label(member)} that a revocation should cut still count, because a checkpoint covers them: to cut them, an admin must ${back}; to keep them for good, ${keep}`;
 }
 
