@@ -1,6 +1,6 @@
-/** `pnpm mutants`: checks that the simulator finds deliberate bugs. The unchanged product must pass first. */
+/** `pnpm mutants`: checks that the simulator finds deliberate bugs. The unchanged product must pass the seeds that find them. */
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -13,6 +13,7 @@ import { clusterMutants } from "./cluster.ts";
 import type { Mutant } from "./mutant.ts";
 import { keeperMutants } from "./keepers.ts";
 import { kernelMutants } from "./kernel.ts";
+import { knownSeeds, recordSeed } from "./known-seeds.ts";
 import { lifeMutants } from "./life.ts";
 import { mutants } from "./mutants.ts";
 import { raftMutants } from "./raft.ts";
@@ -41,10 +42,11 @@ const KINDS: Readonly<Record<string, Kind>> = {
 const HELP = `Usage: pnpm mutants [${Object.keys(KINDS).join(" | ")}] [NAME ...] [options]
 
 Puts one deliberate bug (a mutant) at a time into the product and checks that the simulator finds it.
-Without arguments it tries all, which takes hours.
+Without arguments it tries all. Among a mutant's seeds, the one in known-seeds.json comes first.
 
   --seeds N   seeds to try for each mutant (the default depends on the world)
   --jobs N    mutants to try at a time (default: 1)
+  --record    write the seeds that find them to known-seeds.json
   --verbose   also print the message of the broken rule`;
 
 const FROM_SOURCES = ["--conditions=@lattice/source", "--experimental-transform-types"];
@@ -53,6 +55,13 @@ const HEAP_MB_MAX = 1500;
 const SEED_MS_MAX = 15 * 60_000;
 /** Such an error shows a broken mutant, not its bug. */
 const MISSING_NAME = /is not (defined|a function)/;
+
+interface Trial {
+  /** Without one, the unchanged product runs. */
+  readonly mutant?: Mutant;
+  readonly seedsMax: number;
+  readonly onlySeed?: string;
+}
 
 interface Search {
   readonly seedCount: number;
@@ -65,16 +74,18 @@ interface Search {
 const scratch = mkdtempSync(join(tmpdir(), "lattice-mutants-"));
 
 /** The arguments for Node. */
-async function programOf(entry: string, mutant: Mutant | undefined, seedsMax: number): Promise<string[]> {
+async function programOf(entry: string, { mutant, seedsMax, onlySeed }: Trial): Promise<string[]> {
   if (entry === "keepers")
     return [...FROM_SOURCES, join(import.meta.dirname, "entries/keepers.ts"), mutant?.name ?? ""];
-  const file = join(scratch, `${mutant?.name ?? "sound"}.mjs`);
-  writeFileSync(file, await bundleSearch(entry === "scenes" ? entry : "seeds", mutant));
-  return [file, entry, String(seedsMax)];
+  const file = join(scratch, `${mutant?.name ?? entry}.mjs`);
+  if (!existsSync(file))
+    writeFileSync(file, await bundleSearch(entry === "scenes" ? entry : "seeds", mutant));
+  const first = onlySeed === undefined ? [knownSeeds()[mutant?.name ?? ""] ?? ""] : [onlySeed, "only"];
+  return [file, entry, String(seedsMax), ...first];
 }
 
-async function search(entry: string, mutant: Mutant | undefined, seedsMax: number): Promise<Search> {
-  const program = await programOf(entry, mutant, seedsMax);
+async function search(entry: string, trial: Trial): Promise<Search> {
+  const program = await programOf(entry, trial);
   const start = performance.now();
   const child = spawn(process.execPath, [`--max-old-space-size=${HEAP_MB_MAX}`, ...program], {
     env: { ...process.env, TMPDIR: scratch },
@@ -114,6 +125,7 @@ async function main(): Promise<boolean> {
     options: {
       seeds: { type: "string" },
       jobs: { type: "string", default: "1" },
+      record: { type: "boolean" },
       verbose: { type: "boolean" },
       help: { type: "boolean" },
     },
@@ -141,10 +153,10 @@ async function main(): Promise<boolean> {
 async function findsAll(
   entry: string,
   { mutants: chosen, ...kind }: Kind,
-  values: { seeds?: string; jobs: string; verbose?: boolean },
+  values: { seeds?: string; jobs: string; record?: boolean; verbose?: boolean },
 ): Promise<boolean> {
   print(`\n## ${entry}\n`);
-  const sound = await search(entry, undefined, kind.soundSeeds);
+  const sound = await search(entry, { seedsMax: kind.soundSeeds });
   if (sound.found !== undefined || sound.trouble !== "") {
     print(
       `unchanged product: ${sound.found ? `${sound.found.seed}: ${sound.found.message}` : sound.trouble}`,
@@ -158,19 +170,37 @@ async function findsAll(
   const work = async () => {
     for (const mutant of queue) {
       const seedsMax = values.seeds === undefined ? (mutant.seedsMax ?? kind.seedsMax) : Number(values.seeds);
-      const { found, trouble, seedCount, seconds } = await search(entry, mutant, seedsMax);
-      const isOutdated = MISSING_NAME.test(found?.message ?? "");
-      if (found === undefined || isOutdated) survivors += 1;
-      const caughtBy = isOutdated
-        ? "OUT OF DATE: it uses a name that is gone"
-        : (found?.check ?? `NOT FOUND${trouble && `: ${trouble.split("\n")[0]}`}`);
-      print(`| ${mutant.name} | ${caughtBy} | ${seedCount} | ${seconds.toFixed(0)} | ${mutant.about} |`);
+      const result = await search(entry, { mutant, seedsMax });
+      const { found, trouble, seedCount, seconds } = result;
+      const hasSeeds = kind.seedsMax > 1;
+      const flaw =
+        flawOf(result) ??
+        (hasSeeds ? await flawOfSeed(entry, { seedsMax, onlySeed: found!.seed }) : undefined);
+      if (flaw !== undefined) survivors += 1;
+      else if (values.record === true && hasSeeds) recordSeed(mutant, found!.seed);
+      print(
+        `| ${mutant.name} | ${flaw ?? found!.check} | ${seedCount} | ${seconds.toFixed(0)} | ${mutant.about} |`,
+      );
       if (values.verbose === true) print(`    ${found?.message ?? trouble}`);
     }
   };
   await Promise.all(Array.from({ length: Number(values.jobs) }, work));
   print(`\n${chosen.length - survivors} of ${chosen.length} mutants were found`);
   return survivors === 0;
+}
+
+/** Undefined if the search has met a broken rule. */
+function flawOf({ found, trouble }: Search): string | undefined {
+  if (found === undefined) return `NOT FOUND${trouble && `: ${trouble.split("\n")[0]}`}`;
+  return MISSING_NAME.test(found.message ?? "") ? "OUT OF DATE: it uses a name that is gone" : undefined;
+}
+
+/** A seed that fails anyway would find every mutant that gets that far. */
+async function flawOfSeed(entry: string, trial: Trial): Promise<string | undefined> {
+  const { found, trouble } = await search(entry, trial);
+  return found === undefined && trouble === ""
+    ? undefined
+    : `NOT PROVEN: seed 0x${trial.onlySeed} also fails without it`;
 }
 
 function print(text: string): void {

@@ -1,6 +1,6 @@
 /**
- * The program in a bundle: `node BUNDLE WORLD COUNT`, with the world's saved plans on its input. It runs until a plan breaks
- * a rule. The saved plans come first, because some rules matter only in rare ones.
+ * The program in a bundle: `node BUNDLE WORLD COUNT [SEED [only]]`, with the world's saved plans on its input. It runs until a plan
+ * breaks a rule. Plans with SEED come first, and then the saved ones, because some rules matter only in rare plans.
  */
 import { json } from "node:stream/consumers";
 import type { Regression } from "../../src/cli/regressions.ts";
@@ -8,15 +8,22 @@ import { SIMULATIONS } from "../../src/cli/simulations.ts";
 import { seedOf, seedsFrom } from "../../src/seed.ts";
 import type { SeedLine } from "./seed-lines.ts";
 
-const [name = "", count] = process.argv.slice(2);
+const [name = "", count, knownSeed, mode] = process.argv.slice(2);
 const simulation = SIMULATIONS[name]!;
 const saved = (await json(process.stdin)) as Regression[];
-const drawn = Array.from(seedsFrom(seedOf(1n), Number(count)), (seed) => simulation.planOf(seed, {}));
+const seeds = [...seedsFrom(seedOf(1n), Number(count))];
+const candidates = [
+  ...saved.map(({ plan }) => ({ seed: plan.seed, plan })),
+  ...seeds.map((seed) => ({ seed, plan: undefined })),
+];
+const { known = [], others = [] } = Object.groupBy(candidates, ({ seed }) =>
+  seed === knownSeed ? "known" : "others",
+);
 
-for (const plan of [...saved.map((each) => each.plan), ...drawn]) {
+for (const { seed, plan = simulation.planOf(seed, {}) } of mode === "only" ? known : [...known, ...others]) {
   const { violation } = await simulation.simulate(plan, { keepsTimeline: false });
   const line: SeedLine = {
-    seed: plan.seed,
+    seed,
     ...(violation && { check: violation.check, message: violation.message }),
   };
   process.stdout.write(`${JSON.stringify(line)}\n`);
