@@ -133,8 +133,14 @@ export function checkErased({ chronicle, type }: Cast, { child, name }: Site): v
     ...type.tables.map((table) => child.replica.projection.app.table(table)),
   ];
   const bytes = Buffer.concat(tables.flatMap((table) => [...table.range()].flat()));
-  const kept = erased.filter(({ change, payload }) =>
-    [change!.value!, payload!].some((each) => bytes.includes(Buffer.from(each))),
+  // An attacker can write an encrypted payload again, and no erasure reaches a write that it does not cover.
+  const copies = chronicle
+    .logOf(child)
+    .flatMap(({ change, payload }) => (!change && payload ? [Buffer.from(payload)] : []));
+  const has = (part: Uint8Array): boolean => bytes.includes(Buffer.from(part));
+  const kept = erased.filter(
+    ({ change, payload }) =>
+      has(change!.value!) || (has(payload!) && !copies.some((copy) => copy.equals(payload!))),
   );
   if (kept.length > 0) throw new Violation("erasure", `${name} still has the value of ${namesOf(kept)}`);
 }
