@@ -130,8 +130,9 @@ async function attackAgain(turn: Turn): Promise<void> {
   const roles = new Map(cast.keys.map((key) => [key, system.roleNow(key.publicKey)]));
   const verdicts = verdictsNow();
   const rounds = [LAST_ATTACKS, LAST_ATTACKS];
+  const hadPeople = system.hasPeople();
   // A raise that is dated back can give an effect to old ops.
-  if (!system.hasPeople()) rounds.push([raiseEarly]);
+  if (!hadPeople) rounds.push([raiseEarly]);
   if (cast.plan.isEncrypted) rounds.push(LAST_KEY_ATTACKS);
   for (const attacks of rounds) {
     await cast.pause(1_000);
@@ -144,15 +145,17 @@ async function attackAgain(turn: Turn): Promise<void> {
     throw new Violation("comeback", `removed keys have changed the role of ${namesOf(changed)}`);
   for (const [each, verdict] of verdictsNow()) {
     if (each.payload === undefined || (verdict === "counts") === (verdicts.get(each) === "counts")) continue;
-    if (verdicts.get(each) === "unread")
-      throw new Violation(
-        "late key",
-        `a removed member has published the key of ${each.name}, which changes a value`,
-      );
-    throw new Violation(
-      "late write",
-      `removed keys have ${verdict === "counts" ? "made a write count" : "cut a write"}`,
-    );
+    const wasLocked = verdicts.get(each) === "unread";
+    const [check, message] = wasLocked
+      ? ["late key", `a removed member has published the key of ${each.name}, which changes a value`]
+      : ["late write", `removed keys have ${verdict === "counts" ? "made a write count" : "cut a write"}`];
+    const { isHostile, publicKey } = cast.key(each.author);
+    const terms = system.standingOf(publicKey)?.terms ?? [];
+    const isNoLongerDevice = !hadPeople && isHostile && terms.some(({ kind }) => kind !== undefined);
+    // The limits of encryption.md and people.md name both.
+    const isKnown = wasLocked ? cast.chronicle.hasBlindCut : verdict === "cut" && isNoLongerDevice;
+    if (!isKnown) throw new Violation(check, message);
+    cast.trace.meetKnownFault(check, message);
   }
 }
 

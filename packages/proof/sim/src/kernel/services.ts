@@ -71,10 +71,12 @@ export async function withServices<T>(
   };
   const childCuts = new ChildCuts(ports as ChildCutsOptions);
   const roles = new RoleChanges({ ...(ports as RoleChangesOptions), childCuts });
+  const isBlind = cast.cipherOf(user)?.hasKeys() === false;
   try {
     return await use({ root, children, childCuts, roles });
   } finally {
     const added = site.noteWrites();
+    cast.chronicle.hasBlindCut ||= isBlind && added.some(({ op }) => op?.oneofKind === "cut");
     if (added.length > 0) cast.tell(user, `writes the fence or cuts: ${namesOf(added)}`);
   }
 }
