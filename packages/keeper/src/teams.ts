@@ -42,6 +42,8 @@ export class Teams {
   readonly #closing = new Set<string>();
   /** When each was last checked. One that has shown damage is not here. */
   readonly #checkedMs = new Map<string, number>();
+  /** Why each has last failed to open. Its members try again for each store, which must not fill the log. */
+  readonly #failures = new Map<string, string>();
   readonly #ending = new AbortController();
 
   /** Since the start. */
@@ -115,12 +117,15 @@ export class Teams {
         onLoss: (text) => this.#noteDamage(id, text),
       });
       this.#open.set(id, team);
+      this.#failures.delete(id);
       this.counts.openedCount += 1;
       return team;
     } catch (error) {
       this.#checkedMs.delete(id);
       this.counts.failedOpeningCount += 1;
-      log?.("warn", "cannot open a team", { team: id, text: LatticeError.from(error).message });
+      const text = LatticeError.from(error).message;
+      if (this.#failures.get(id) !== text) log?.("warn", "cannot open a team", { team: id, text });
+      this.#failures.set(id, text);
       throw error;
     } finally {
       this.#opening.delete(id);
@@ -139,6 +144,7 @@ export class Teams {
     await this.#shut(id);
     this.#registry.remove(id);
     this.#checkedMs.delete(id);
+    this.#failures.delete(id);
     await this.#options.disk.remove(id);
     this.#options.log?.("info", "team dropped", { team: id });
   }
@@ -203,11 +209,11 @@ export class Teams {
       if (ids.length <= openTeamsMax && countOf(ids) + moreCount <= openStoresMax) return true;
       const byAccount = Map.groupBy(ids, accountOf);
       const loadOf = (team: string): number => countOf(byAccount.get(accountOf(team)) ?? []);
-      const others = ids.filter((each) => each !== id && this.#open.has(each) && !this.#turns.isTaken(each));
+      const others = ids.filter((each) => each !== id && this.#open.has(each));
       // A team on trial is dropped when it closes, and waits for its first session.
       const isUnused = ({ sessionCount, isOnTrial }: Team): boolean => sessionCount === 0 && !isOnTrial;
       const victim =
-        others.find((each) => isUnused(this.#open.get(each)!)) ??
+        others.find((each) => !this.#turns.isTaken(each) && isUnused(this.#open.get(each)!)) ??
         others.filter((each) => loadOf(each) > 2 * loadOf(id)).sort((a, b) => loadOf(b) - loadOf(a))[0];
       if (victim === undefined) return false;
       void this.#closeSoon(victim);

@@ -1,6 +1,6 @@
 /** One member, team or account cannot stop the others on a keeper. */
 import { say } from "@lattice/model";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import { createChild, put, putFile, share } from "../../../test/harness/nodes/steps.ts";
 import { KeeperDirectory } from "../src/index.ts";
@@ -64,6 +64,25 @@ it("an account with many open stores makes room for another", async () => {
   const root = await createTeam(ben, mesh.keeper().token({ account: "small" }));
   await put(root, "key", "v");
   await expect(kept(mesh, ben, root)).resolves.toBeUndefined();
+});
+
+it("a large team makes room while its record is being saved, and its returns are logged once", async () => {
+  await using mesh = new Mesh();
+  const disk = new KeeperDirectory({ directory: mesh.keeper().directory, random: mesh.random });
+  const keeper = mesh.keeper().start({ disk, openStoresMax: 6 });
+  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const large = await createTeam(ann, mesh.keeper().token({ account: "large" }));
+  for (const name of "abcd") await createChild(ann, large, name);
+  await kept(mesh, ann, large);
+  const [write, slowWrite] = [disk.write.bind(disk), Promise.withResolvers<void>()];
+  const writes = vi
+    .spyOn(disk, "write")
+    .mockImplementationOnce((record) => slowWrite.promise.then(() => write(record)));
+  await mesh.until(() => expect(writes).toHaveBeenCalled(), TICK_WAIT_MS);
+  const small = await createTeam(ben, mesh.keeper().token({ account: "small" })).finally(slowWrite.resolve);
+  await kept(mesh, ben, small);
+  await mesh.until(() => keeper.figures().failedOpeningCount > 5, TICK_WAIT_MS);
+  expect(mesh.warnings).toEqual([expect.stringContaining("too many teams are active")]);
 });
 
 it("erased files stop counting at once, and leave the disk although no member comes again", async () => {
