@@ -1,6 +1,8 @@
 import { relative } from "node:path";
 
 const ERROR_CHARS_MAX = 300;
+/** A token in a command would leave no room for the reason that follows it. */
+const LONG_WORD = /(\w{20})\w{20,}/g;
 
 export interface TestCounts {
   readonly passed: number;
@@ -49,7 +51,12 @@ export function countTests(text: string | undefined, runPassed: boolean): TestCo
 /** A line for each failed test, and for each file that could not be loaded, with the start of its error. */
 export function failuresIn(text: string, root: string): string[] {
   const brief = (error = ""): string =>
-    error.split("\n", 2).join(" ").replaceAll(/\s+/g, " ").slice(0, ERROR_CHARS_MAX);
+    error
+      .split("\n", 2)
+      .join(" ")
+      .replaceAll(/\s+/g, " ")
+      .replaceAll(LONG_WORD, "$1…")
+      .slice(0, ERROR_CHARS_MAX);
   return (JSON.parse(text) as Report).testResults.flatMap(({ name, status, message, assertionResults }) => {
     const file = relative(root, name);
     const tests = assertionResults.filter((test) => test.status === "failed");

@@ -51,11 +51,16 @@ it("the end of verify names each failed test and file", () => {
   const failed = { status: "failed", fullName: "a sum is right", failureMessages: ["no\n  at x\n  at y"] };
   const testResults = [
     { name: "/repo/a.test.ts", status: "failed", assertionResults: [{ status: "passed" }, failed] },
-    { name: "/repo/b.test.ts", status: "failed", message: "cannot load", assertionResults: [] },
+    {
+      name: "/repo/b.test.ts",
+      status: "failed",
+      message: `join ${"a".repeat(400)}: refused`,
+      assertionResults: [],
+    },
     { name: "/repo/c.test.ts", status: "passed", assertionResults: [{ status: "passed" }] },
   ];
   expect(failuresIn(JSON.stringify({ testResults }), "/repo")).toEqual([
     "a.test.ts > a sum is right: no at x",
-    "b.test.ts: cannot load",
+    `b.test.ts: join ${"a".repeat(20)}…: refused`,
   ]);
 });
