@@ -2,11 +2,12 @@
  * Checks receipts (weaver.md §10).
  *
  *  1. A node's receipt names only intentions that are durable in its log.
- *  2. In the end, every node has a receipt of every other one that agrees with that node's log.
+ *  2. In the end, every node has a receipt of every other one that agrees with that node's log. Among readers alone, one that
+ *     leaves stays withdrawn, because nobody can record that it has left.
  */
 import { bytesKey, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { mayOmitTips, type Receipt } from "@lattice/sync";
+import { isWithdrawal, mayOmitTips, type Receipt } from "@lattice/sync";
 import type { Machine } from "../machine.ts";
 import { Violation } from "../violation.ts";
 
@@ -27,12 +28,14 @@ export function checkOwnReceipt(machine: Machine, store: Store): void {
 
 /** Describes a receipt that disagrees with the logs; empty if there is none. All copies must have the same set. */
 export function wrongReceipt(copies: readonly { machine: Machine; store: Store }[]): string {
+  const hasWriter = copies.some(({ machine, store }) => store.roster.can(machine.key, "write"));
   for (const { machine, store } of copies) {
     const { members } = machine.node!.holdings.of(store);
     for (const { machine: signer, store: theirs } of copies) {
       if (signer === machine) continue;
       const receipt = machine.node!.receiptOf(store, signer.key);
       if (receipt === undefined) return `${machine.name} has no receipt of ${signer.name}`;
+      if (!hasWriter && isWithdrawal(receipt) && signer.node!.departures.isHandedOver(theirs)) continue;
       if (!agrees(receipt, theirs)) return `${machine.name} has an outdated receipt of ${signer.name}`;
       const lackedCount = members.find(({ key }) => bytesKey(key) === bytesKey(signer.key))?.lackedCount;
       if (lackedCount !== 0)
