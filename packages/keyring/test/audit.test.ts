@@ -1,4 +1,4 @@
-import { syncStores, type Store } from "@lattice/kernel";
+import { syncStores, writeStepDown, type Store } from "@lattice/kernel";
 import {
   archivesOf,
   auditSnapshot,
@@ -9,7 +9,7 @@ import {
 } from "@lattice/kernel/internal/pruning";
 import { kvstore } from "@lattice/kvstore";
 import { sha256, utf8 } from "@lattice/model";
-import { Role } from "@lattice/systemstore";
+import { NONCE_BYTES, Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
 import { Device } from "../../../test/harness/stores/device.ts";
 import { logOf } from "../../../test/harness/stores/team.ts";
@@ -53,6 +53,26 @@ it("gives no verdict on a snapshot whose author had not heard that a writer's ad
   await ann.remove(ben);
   await cara.pull(ann);
   expect(await audit(after)).toBe("unknown");
+});
+
+it("gives no verdict on a snapshot whose author lacked the key of a writer that has stepped down", async () => {
+  const ann = await Device.found("ann", { isEncrypted: true });
+  const ben = await ann.admit("ben");
+  const notes = await ann.createChild(kvstore, { windowMs: 1_000 });
+  const genesis = logOf(notes)[0]!;
+  const before = await ben.openChild(kvstore, genesis);
+  await before.methods.put({ key: utf8("k"), value: utf8("v") });
+  await writeStepDown(ben.root, { role: Role.READER, nonce: ben.random.bytes(NONCE_BYTES) });
+  // Ben has made his key before he heard of Cara.
+  const cara = await ann.admit("cara", Role.ADMIN);
+  await cara.pull(ben);
+  const locked = await cara.openChild(kvstore, genesis);
+  await syncStores(locked, before);
+  await cara.put("k", "v");
+  await ben.pull(cara);
+  await switchToSnapshot(ben, { from: locked, store: before });
+
+  expect(await audit(await ben.openChild(kvstore, genesis))).toBe("unknown");
 });
 
 function audit(store: Store): Promise<string> {

@@ -4,9 +4,10 @@
  * It gives a verdict only if the archive has exactly the writes that the snapshot adds, this node can read them, and no revocation
  * can have judged them differently on the snapshot's author. So a difference is a bug or a forgery, never an accident of timing.
  */
-import { equalBytes, type IntentionId } from "@lattice/model";
+import { equalBytes, type Intention, type IntentionId } from "@lattice/model";
 import { MemoryStorage, type Storage } from "@lattice/storage";
 import type { StateReader, StoreType } from "@lattice/store";
+import { cipherOf } from "../base/cipher.ts";
 import type { Pacer } from "../base/pacer.ts";
 import { StepBudget } from "../base/step-budget.ts";
 import { appTable, stateTables } from "../base/tables.ts";
@@ -44,7 +45,9 @@ export async function auditSnapshot(
       return "unknown";
     if (await hasRows(snapshot, { read: projection.app, store, pacer })) return "same";
     const hasDoubts = Iterator.from(log.ids()).some(
-      (id) => isInDoubt(projection.poisonReason(id)) && isCovered(id),
+      (id) =>
+        isCovered(id) &&
+        (isInDoubt(projection.poisonReason(id)) || mayHaveBeenLocked(store, log.get(id)!.intention)),
     );
     return hasDoubts || hasNewCut(store, log.snapshot) ? "unknown" : "different";
   } finally {
@@ -101,6 +104,12 @@ async function hasRows(
 /** The snapshot's author may have had a key that this node lacks, or may not have heard that a role has ended. That needs no cut. */
 function isInDoubt(reason: string | undefined): boolean {
   return reason === PoisonReason.locked || reason === PoisonReason.cut;
+}
+
+/** A checkpoint waits only for the keys of present writers, so its author may have lacked one that this node has. */
+function mayHaveBeenLocked(store: Store, { author }: Intention): boolean {
+  const { revocations = [] } = store.outerRoles?.standingOf?.(author) ?? {};
+  return cipherOf(store) !== undefined && (revocations.length > 0 || !store.roster.can(author, "write"));
 }
 
 /** A snapshot does not say which of the cuts since its basis its author had. */
