@@ -115,9 +115,7 @@ export function needsRefold(read: StateReader, { id, op }: Pick<SystemOpAt, "id"
 export function foldLateSystemOps(tx: StateTx, late: readonly SystemOpAt[], context: FoldContext): void {
   const ops = tx.table("system-ops");
   for (const { id, author, op } of late) ops.put(id, weaver.OpRow.toBinary({ author, op, void: "" }));
-  const table = tx.table("system");
-  const mayHaveLevelOps = table.has(LEVEL_OPS_KEY) || late.some(({ op }) => mustSettle(op));
-  foldAll(tx, { ...context, genesis: readGenesis(table), mayHaveLevelOps });
+  foldAgain(tx, readGenesis(tx.table("system")), context);
 }
 
 /** Folds all ops again, because the members of the root changed. */
@@ -125,31 +123,24 @@ export function refold(tx: StateTx, context: FoldContext): void {
   foldLateSystemOps(tx, [], context);
 }
 
-/**
- * Rebuilds all rows after another version of Lattice wrote them. `system-ops` has every op, even those unknown to that
- * version.
- */
+/** Rebuilds all rows, even if another version of Lattice wrote them: `system-ops` also has the ops that it did not know. */
 export function foldAgain(tx: StateTx, genesis: GenesisAt, context: FoldContext): void {
-  foldAll(tx, { ...context, genesis, mayHaveLevelOps: true });
-}
-
-function foldAll(tx: StateTx, options: FoldContext & { genesis: GenesisAt; mayHaveLevelOps: boolean }): void {
   const ops = tx.table("system-ops");
   const draft = new Draft();
-  putGenesis(draft, options.genesis);
-  const settled = options.mayHaveLevelOps ? settle(ops, draft, options) : undefined;
+  putGenesis(draft, genesis);
+  const settled = settle(ops, draft, { ...context, genesis });
   // Rows are read one at a time, because any writer can store large ops that have no effect.
   const changed: (readonly [key: Uint8Array, reason: string])[] = [];
   for (const [key, value] of ops.range()) {
     const at = toOp(key, value);
-    if (options.ancestry.isCovered?.(at.id) === true) {
+    if (context.ancestry.isCovered?.(at.id) === true) {
       if (at.void === "") applyOp(draft, at, COVERED);
       continue;
     }
     const affiliation = settled?.affiliationOf?.(at.id);
     const reason =
       (draft.standings?.take(at, draft) === true ? "" : settled?.verdicts.get(bytesKey(key))) ??
-      applyOp(draft, at, { ...authorityOf(draft, at, options), affiliation });
+      applyOp(draft, at, { ...authorityOf(draft, at, context), affiliation });
     if (at.op.op.oneofKind === "redeem" && (reason === "" || admitsWitness(draft, at, at.op.op.redeem)))
       applyRedeem(draft, at, { ...at.op.op.redeem, counts: reason === "" });
     if (reason !== at.void) changed.push([key, reason]);

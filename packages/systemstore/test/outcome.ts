@@ -4,8 +4,7 @@ import { expect } from "vitest";
 import { nameOf, type Step, type SystemScript } from "../../../test/harness/system-script.ts";
 import * as systemstore from "../src/index.ts";
 
-const { foldAgain, foldGenesis, foldLateSystemOps, mayWrite, roleName, roleOfWrite, VoidReason } =
-  systemstore;
+const { foldAgain, foldGenesis, foldSystemOp, mayWrite, roleName, roleOfWrite, VoidReason } = systemstore;
 
 /**
  * Checks that each step has the verdict that its script expects, also if the ops arrive in reverse order. Returns the members,
@@ -18,7 +17,7 @@ export function outcomeOf(script: SystemScript): string {
   );
   const other = new MemoryState(systemstore.SYSTEM_TABLES);
   foldGenesis(other, genesis);
-  foldLateSystemOps(other, steps.filter(({ isWrite }) => !isWrite).toReversed(), context);
+  for (const step of steps.toReversed()) if (!step.isWrite) foldSystemOp(other, step, context);
   expect(other.dump()).toBe(tables.dump());
   other.table("system").put(utf8("stale"), utf8("of another version"));
   foldAgain(other, genesis, context);

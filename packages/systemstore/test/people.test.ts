@@ -97,6 +97,12 @@ describe("in a root with people and the writer Ben", () => {
     );
   });
 
+  it("a raise counts once an earlier promotion of its author arrives", () => {
+    const steps = "ann admit ben writer; r: ben raise 3; ann admit ben admin before=r";
+    const script = new SystemScript().play(steps);
+    expect([script.system.hasPeople(), outcomeOf(script)]).toEqual([true, "ann:owner ben:admin"]);
+  });
+
   it("a recovery key that has signed the genesis is no member, and outranks all devices", () => {
     const script = new SystemScript({ kind: "recovery" }).play("ann raise 3");
     expect(outcomeOf(script)).toBe("");

@@ -197,9 +197,9 @@ export const stateMutants: readonly Mutant[] = [
   {
     name: "late-op-not-folded",
     file: FOLD,
-    find: "foldAll(tx, { ...context, genesis: readGenesis(table), mayHaveLevelOps });",
+    find: 'foldAgain(tx, readGenesis(tx.table("system")), context);',
     replace:
-      "if (late.length === 0 || mayHaveLevelOps) foldAll(tx, { ...context, genesis: readGenesis(table), mayHaveLevelOps });",
+      'if (late.length === 0 || tx.table("system").has(LEVEL_OPS_KEY) || late.some(({ op }) => mustSettle(op))) foldAgain(tx, readGenesis(tx.table("system")), context);',
     about: "a system operation that arrives out of order has no effect",
   },
   {
