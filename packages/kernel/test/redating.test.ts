@@ -161,6 +161,61 @@ describe("a log with corrected times", () => {
   });
 });
 
+describe("a restored backup with a write that the lost log had redated", () => {
+  const from = new Desk().replica.log.head.wseq + 1;
+  const recordsOf = ({ replica }: Desk) => [...replica.log.records({ from })];
+
+  function copies() {
+    const [restored, lost] = [new Desk(), new Desk()];
+    for (const each of [restored, lost]) {
+      each.clock.jump(HOUR_MS);
+      each.write("k", "in the backup");
+      each.flush();
+      each.clock.jump(-HOUR_MS);
+    }
+    redate(lost);
+    restored.tick(MINUTE_MS);
+    return { restored, lost };
+  }
+
+  function pull(desk: Desk, other: Desk): void {
+    for (const each of [desk, other]) each.flush();
+    desk.replica.ingest(
+      recordsOf(other).map(({ intention, signature }) => ({ body: intention.body, signature })),
+    );
+  }
+
+  it("does not repeat it if both have written since", () => {
+    const { restored, lost } = copies();
+    lost.write("k", "lost");
+    redate(restored);
+    restored.write("k", "new");
+    pull(restored, lost);
+    expect(recordsOf(restored).map(({ intention }) => intention.seq)).toEqual([1, 2, 2]);
+    restored.connect();
+    expect(picture(twinOf(restored))).toEqual(picture(restored.replica));
+  });
+
+  it("dates its next write after it, although its clock is a little behind", () => {
+    const { restored, lost } = copies();
+    restored.clock.jump(-MINUTE_MS - 500);
+    redate(restored);
+    pull(restored, lost);
+    expect(restored.write().timestamp).toBeGreaterThan(recordsOf(lost)[0]!.intention.timestamp);
+  });
+
+  it("dates no new write before one of another member that it replaces", () => {
+    const [{ restored, lost }, bens] = [copies(), new Desk(ben)];
+    bens.tick(MINUTE_MS);
+    bens.write("k", "of Ben");
+    pull(restored, bens);
+    restored.write("k", "new");
+    pull(restored, lost);
+    restored.connect();
+    expect(picture(twinOf(restored))).toEqual(picture(restored.replica));
+  });
+});
+
 describe("writes that another copy of the log has redated, and whose end arrives first", () => {
   it.each(["adopts", "redates"])("do not float once this copy %s the rest", (how) => {
     const desk = new Desk();

@@ -231,6 +231,7 @@ export class Replica extends ReplicaOf02 {
 
   #afterReplacing(replaced: readonly Replaced[]): Outcome {
     if (replaced.length === 0) return { report: emptyReport(), projected: [] };
+    this.#options.hlc.witness(replaced.at(-1)!.after.timestamp);
     const restarted = this.projection.replace(replaced);
     const released = this.#matchFloating(replaced.map(({ after }) => after));
     if (released.witnessed.length === 0) return { report: released, projected: [restarted] };

@@ -18,6 +18,7 @@ import {
   type Hlc,
   type Intention,
   type IntentionId,
+  type PubKey,
   type Signer,
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
@@ -45,6 +46,10 @@ export class Redater {
   constructor(options: RedaterOptions) {
     this.#options = options;
     this.#newest = options.newest;
+  }
+
+  get author(): PubKey {
+    return this.#options.signer.publicKey;
   }
 
   /** Must be called for each intention that keeps its time, in the order of the log. */

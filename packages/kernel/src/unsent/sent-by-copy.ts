@@ -36,9 +36,9 @@ export function ownAmong(offered: readonly Offered[], self: PubKey): Map<number,
 }
 
 /**
- * Compares `tail`, the end of this node's chain, with what peers sent. Returns a replacement for each
- * intention by its position in the log, and the number of those that were sent. The rest moves by as much as
- * the last of these. Returns undefined if the other copy wrote something else.
+ * Compares `tail`, the log from this node's first unsent write, with what peers sent. Returns a replacement for each
+ * own intention by its position in the log, and the number of those that were sent. The rest moves by as much as
+ * the last of these, also where it forks. Returns undefined if the chains fork before any redated write.
  */
 export function matchSent(
   tail: readonly Witnessed[],
@@ -49,17 +49,19 @@ export function matchSent(
   let sentCount = 0;
   let shift = 0n;
   for (const record of tail) {
-    const { seq, timestamp } = record.intention;
-    const twin = sentCount === replacements.size ? sent.get(seq) : undefined;
-    if (twin === undefined) {
-      replacements.set(record.wseq, redater.redate(record.intention, record, shift));
+    const { author, seq, timestamp } = record.intention;
+    if (!equalBytes(author, redater.author)) {
+      redater.keep(record.intention);
       continue;
     }
-    const replacement = redater.redateTo(record.intention, record, twin.timestamp);
-    if (!equalBytes(replacement.intention.id, twin.id)) return undefined;
-    shift = timestamp - twin.timestamp;
-    replacements.set(record.wseq, replacement);
-    sentCount += 1;
+    const twin = sentCount === replacements.size ? sent.get(seq) : undefined;
+    const match = twin && redater.redateTo(record.intention, record, twin.timestamp);
+    if (match !== undefined && equalBytes(match.intention.id, twin!.id)) {
+      shift = timestamp - twin!.timestamp;
+      replacements.set(record.wseq, match);
+      sentCount += 1;
+    } else if (twin !== undefined && shift === 0n) return undefined;
+    else replacements.set(record.wseq, redater.redate(record.intention, record, shift));
   }
   return sentCount === 0 ? undefined : { replacements, sentCount };
 }

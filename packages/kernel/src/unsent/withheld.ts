@@ -176,12 +176,12 @@ export class Withheld {
     const from = this.offered.unoffered;
     const sent = from === undefined ? undefined : ownAmong(received, this.#options.signer.publicKey);
     if (from === undefined || sent?.has(from.seq) !== true) return [];
-    const tail = [...this.#log.records({ from: from.wseq })].filter((record) => this.#isOwn(record));
+    const tail = [...this.#log.records({ from: from.wseq })];
     const newest = this.#newest(({ wseq }) => wseq < from.wseq);
     const matched = matchSent(tail, sent, new Redater({ ...this.#options, shift: 0n, newest }));
     if (matched === undefined) return [];
     const replaced = this.#replaceFrom(from.wseq, ({ wseq }) => matched.replacements.get(wseq));
-    const next = tail[matched.sentCount];
+    const next = tail.filter((record) => this.#isOwn(record))[matched.sentCount];
     this.#releaseUpTo(next && this.#log.at(next.wseq));
     return replaced;
   }
