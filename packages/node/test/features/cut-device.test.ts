@@ -22,6 +22,21 @@ async function addedAfterRemoval(mesh: Mesh, devices: readonly string[]) {
   return { readmit, removeBen, roleOf: (name: string) => root.system.roleNow(mesh.signer(name).publicKey) };
 }
 
+it("a key that a removed admin has claimed for the owner's person returns as a person of its own", async () => {
+  await using mesh = new Mesh();
+  const ann = await mesh.node("ann");
+  await ann.people.create({ phrase: await ann.people.newPhrase(), name: "Ann" });
+  const root = await createRoot(ann);
+  const [ben, stranger] = [mesh.signer("ben"), mesh.signer("stranger")];
+  const seat = { genesisHash: root.genesisHash, person: ben.publicKey, role: Role.ADMIN };
+  await ownActor(root).write([admission(ben, seat, { name: "ben" })]);
+  await ann.roles.change(root, { member: ben.publicKey, role: Role.UNSPECIFIED });
+  const claimed = { ...seat, person: root.roster.person, role: Role.READER };
+  await keyActor(root, ben, mesh.clock).write([admission(stranger, claimed, { name: "stranger" })]);
+  const { to } = await ann.roles.readmit(root, stranger.publicKey, undefined);
+  expect([to, root.system.personOf(stranger.publicKey)]).toEqual([Role.READER, stranger.publicKey]);
+});
+
 describe("a device that was added after the removal of its person", () => {
   it("returns only by name, with the role of its person, and goes with it", async () => {
     await using mesh = new Mesh();

@@ -97,19 +97,34 @@ interface CutDevice {
 
 /** A device that a person has added, but whose admission does not count (people.md §5). Undefined for any other key. */
 function cutDeviceOf(system: SystemState, key: PubKey): CutDevice | undefined {
-  const id = hasGrant(system, key) ? undefined : system.admissionOf(key);
-  const row = id && system.op(id);
-  const op = row?.op?.op;
-  const consent = op?.oneofKind === "admit" ? op.admit.consent : undefined;
-  if (row === undefined || consent === undefined) return undefined;
-  const [author, person] = [row.author as PubKey, consent.person as PubKey];
+  const claim = hasGrant(system, key) ? undefined : claimOf(system, key);
+  if (claim === undefined) return undefined;
+  const { author, consent } = claim;
+  const person = consent.person as PubKey;
   const isByInvite = system.kindOf(author) === KeyKind.INVITE;
   if (isByInvite && equalBytes(author, person)) return undefined;
   // No key of the person has vouched for it.
   if (system.isTicket(author)) return equalBytes(person, key) ? undefined : { consent: undefined };
   // Anybody who has seen the token could have used a closed invite, or one that another device has used too.
   const isDoubtful = isByInvite && (hasGrant(system, author) || admissionCountOf(system, author) > 1);
-  return { consent: hasGrant(system, person) && !isDoubtful ? consent : undefined };
+  return {
+    consent: hasGrant(system, person) && isKeyOf(system, author, person) && !isDoubtful ? consent : undefined,
+  };
+}
+
+/** The first admission of a key, if it names a person. An admin can name any. */
+function claimOf(system: SystemState, key: PubKey): { author: PubKey; consent: weaver.Consent } | undefined {
+  const id = system.admissionOf(key);
+  const row = id && system.op(id);
+  const consent = row?.op?.op.oneofKind === "admit" ? row.op.op.admit.consent : undefined;
+  return consent && { author: row!.author as PubKey, consent };
+}
+
+/** Includes a key that the person has added beyond a cut. */
+function isKeyOf(system: SystemState, key: PubKey, person: PubKey): boolean {
+  if (hasGrant(system, key)) return equalBytes(system.personOf(key), person);
+  const { consent } = cutDeviceOf(system, key) ?? {};
+  return consent !== undefined && equalBytes(consent.person, person);
 }
 
 function hasGrant(system: SystemState, key: PubKey): boolean {
