@@ -37,9 +37,11 @@ export async function purge(turn: Turn): Promise<boolean> {
 /** A checkpoint that is cut takes no cuts (pruning.md §8). An admin follows the warning, and builds on it. */
 async function endDispute(turn: Turn): Promise<void> {
   const { cast, site } = turn;
-  const own = cast.chronicle.checkpointOf(site.child);
-  if (own !== undefined && !cast.rolesAt(site).isByAdmin(own.write.intention))
-    await CHECKPOINTING.prune(turn);
+  // Only an erasure can win over a rival one.
+  for (const build of [CHECKPOINTING.prune, CHECKPOINTING.erase]) {
+    const own = cast.chronicle.checkpointOf(site.child);
+    if (own !== undefined && !cast.rolesAt(site).isByAdmin(own.write.intention)) await build(turn);
+  }
 }
 
 /** Users can name only the keys that are listed. Returns false if they have run out of commands. */
