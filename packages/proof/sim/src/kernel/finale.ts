@@ -12,7 +12,7 @@ import { checked } from "./checked.ts";
 import { areTogether, checkSame, checkSameRoot } from "./checks/agreement.ts";
 import { checkVerdicts } from "./checks/members.ts";
 import { checkKeysInTheEnd } from "./checks/secrets.ts";
-import { checkAudit } from "./checks/snapshots.ts";
+import { checkAudit, isCutOf } from "./checks/snapshots.ts";
 import type { Write } from "./chronicle.ts";
 import { CHECKPOINTING } from "./deeds/checkpointing.ts";
 import { offer, sync } from "./deeds/exchange.ts";
@@ -186,6 +186,12 @@ async function compareWithNewSite(turn: Turn): Promise<void> {
   const differing = [...verdicts.keys()].filter((each) => full.get(each) !== verdicts.get(each));
   // The verdict on a covered cut is final, and so it can judge later writes differently.
   if (differing.some((each) => covered.has(each) && each.payload === undefined)) return;
+  // It also comes first, so it can cancel a cut by a readmitted admin that outranks its author.
+  const isCancelled = (each: Write): boolean =>
+    each.op?.oneofKind === "cut" &&
+    verdicts.get(each) === "cut" &&
+    covered.keys().some((cut) => isCutOf(cut, each));
+  if (differing.some(isCancelled)) return cast.count("cuts that a covered cut has cancelled");
   const wrong = differing.filter((each) => !covered.has(each));
   if (wrong.length > 0)
     throw new Violation("verdict", `a site that never prunes has another verdict on ${namesOf(wrong)}`);

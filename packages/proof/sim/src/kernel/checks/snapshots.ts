@@ -61,6 +61,6 @@ export async function checkAudit(cast: Cast, site: Site): Promise<void> {
     throw new Violation("audit", `${site.name} takes ${own.label} for a forgery`);
 }
 
-function isCutOf({ op }: Write, { intention }: Write): boolean {
+export function isCutOf({ op }: Write, { intention }: Write): boolean {
   return op?.oneofKind === "cut" && equalBytes(op.cut.member!, intention.author);
 }
