@@ -449,7 +449,7 @@ async function checkMirrors(world: World): Promise<void> {
   let openCount: number;
   do {
     openCount = openStoreCount(world);
-    for (const mirror of world.mirrors) mirror.follow();
+    world.queue.after(0, "follow", () => world.mirrors.forEach((mirror) => mirror.follow()));
     await run(world, LOOK_EVERY_MS);
   } while (openStoreCount(world) > openCount);
   for (const mirror of world.mirrors) {
