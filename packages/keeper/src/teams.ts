@@ -110,7 +110,7 @@ export class Teams {
           log?.("info", "a team keeps the others waiting", { team: id, account, ms: Math.round(tookMs) });
         }),
         diskRoomBytes: () => this.diskRoomBytes,
-        hasRoomForStore: () => this.#makeRoom(id, 1),
+        hasRoomForStore: () => !this.#closing.has(id) && this.#makeRoom(id, 1),
         onIdle: () => void this.#closeSoon(id, { ifIdle: true }),
         onStanding: () => void this.#saveSoon(id),
         onDamage: (text) => this.#closeForRepair(id, text),

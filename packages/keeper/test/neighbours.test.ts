@@ -79,9 +79,16 @@ it("a large team makes room while its record is being saved, and its returns are
     .spyOn(disk, "write")
     .mockImplementationOnce((record) => slowWrite.promise.then(() => write(record)));
   await mesh.until(() => expect(writes).toHaveBeenCalled(), TICK_WAIT_MS);
-  const small = await createTeam(ben, mesh.keeper().token({ account: "small" })).finally(slowWrite.resolve);
-  await kept(mesh, ben, small);
+  try {
+    await kept(mesh, ben, await createTeam(ben, mesh.keeper().token({ account: "small" })));
+    // It still runs, but takes no further store.
+    await createChild(ann, large, "late");
+    await ann.sync(large);
+  } finally {
+    slowWrite.resolve();
+  }
   await mesh.until(() => keeper.figures().failedOpeningCount > 5, TICK_WAIT_MS);
+  expect(new Set(disk.records().map(({ stores }) => stores.length))).toEqual(new Set([1, 5]));
   expect(mesh.warnings).toEqual([expect.stringContaining("too many teams are active")]);
 });
 
