@@ -14,6 +14,7 @@ import { appTable, stateTables } from "../base/tables.ts";
 import type { Store } from "../driver/store.ts";
 import { WitnessLog } from "../log/log.ts";
 import type { Snapshot } from "../log/snapshot.ts";
+import { decodeOps } from "../state/decode-ops.ts";
 import { MissingType } from "../state/missing-type.ts";
 import { PoisonReason } from "../state/poison-reasons.ts";
 import { Projection } from "../state/projection.ts";
@@ -107,9 +108,10 @@ function isInDoubt(reason: string | undefined): boolean {
 }
 
 /** A checkpoint waits only for the keys of present writers, so its author may have lacked one that this node has. */
-function mayHaveBeenLocked(store: Store, { author }: Intention): boolean {
-  const { revocations = [] } = store.outerRoles?.standingOf?.(author) ?? {};
-  return cipherOf(store) !== undefined && (revocations.length > 0 || !store.roster.can(author, "write"));
+function mayHaveBeenLocked(store: Store, write: Intention): boolean {
+  if (cipherOf(store) === undefined || decodeOps(write)?.op.oneofKind !== "app") return false;
+  const { terms = [] } = store.outerRoles?.standingOf?.(write.author) ?? {};
+  return terms.some(({ revocations }) => revocations.some(({ role }) => !store.roster.gives(role, "write")));
 }
 
 /** A snapshot does not say which of the cuts since its basis its author had. */
