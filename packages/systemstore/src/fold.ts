@@ -107,7 +107,8 @@ export function foldSystemOp(tx: StateTx, at: SystemOpAt, context: FoldContext):
 
 /** Whether the op can change the result of ops that are already folded. */
 export function needsRefold(read: StateReader, { id, op }: Pick<SystemOpAt, "id" | "op">): boolean {
-  if (mustSettle(op) || (op.op.oneofKind === "admit" && read.table("system").has(LEVEL_OPS_KEY))) return true;
+  if (mustSettle(op) || (GRANTING_KINDS.has(op.op.oneofKind) && read.table("system").has(LEVEL_OPS_KEY)))
+    return true;
   return [...read.table("system-ops").range({ gt: id, limit: 1 })].length > 0;
 }
 

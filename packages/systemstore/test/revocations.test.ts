@@ -91,6 +91,8 @@ describe("in a root with the admins Bob and, later, Cy", () => {
     ["a redemption needs the proof of its own member, and an earlier invite up to writer that has a key",
       `i: bob invite i writer; bob invite j admin; bob invite k writer key=no; bob redeem eve invite=i signer=fay → unproven; bob redeem eve invite=i before=i → unproven
        bob redeem eve invite=j → unproven; bob redeem eve invite=k → unproven; bob redeem eve invite=none → unproven; bob uninvite i`, "bob:admin cy:admin"],
+    ["of two invites with one secret, that of the senior admin decides on a redemption",
+      "bob invite i reader; bob redeem eve invite=i → unproven; ann invite i reader → inviteExists", "bob:admin cy:admin"],
     ["readers and removed writers redeem nothing",
       "ann admit dan reader; bob invite i reader; dan redeem eve invite=i → unproven; ann revoke cy none; cy redeem eve invite=i → cut", "bob:admin dan:reader"],
     ["a cut invite cannot be redeemed",
