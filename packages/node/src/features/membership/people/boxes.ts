@@ -30,16 +30,24 @@ export function recoveryKeysWith(system: SystemState, tag: Uint8Array): Recovery
 
 /** Undefined unless the key is a recovery key with a box. It need not be present. */
 export function recoveryOf(system: SystemState, key: PubKey): Recovery | undefined {
-  const { box, consent } = admissionOf(system, key) ?? {};
+  const terms = system.standingOf(key)!.terms.filter(({ kind }) => kind === KeyKind.RECOVERY);
+  const counting = terms.flatMap(({ id }) => admitIn(system.op(id as IntentionId)?.op) ?? []);
+  const first = admitIn(system.op(system.admissionOf(key)!)?.op);
+  const own = counting.find(({ box }) => box !== undefined) ?? counting[0];
+  // The admission with the box need not count, if an admin has admitted the key again.
+  const box = own?.box ?? (own && boxByPerson(system, key)) ?? first?.box;
+  const consent = (own ?? first)?.consent;
   return box && consent && { key, consent, ...box };
 }
 
-/** The admission with the box need not count, if an admin has admitted the key again. */
-function admissionOf(system: SystemState, recovery: PubKey): weaver.Admit | undefined {
-  const terms = system.standingOf(recovery)!.terms.filter(({ kind }) => kind === KeyKind.RECOVERY);
-  for (const id of [...terms.map((term) => term.id), system.admissionOf(recovery)]) {
-    const op = system.op(id as IntentionId)?.op?.op;
-    if (op?.oneofKind === "admit" && op.admit.box !== undefined) return op.admit;
-  }
-  return undefined;
+/** Any former admin can date another admission of the key before the true one. */
+function boxByPerson(system: SystemState, key: PubKey): weaver.Admit["box"] {
+  return Iterator.from(system.ops())
+    .filter(({ author }) => equalBytes(system.personOf(author), system.personOf(key)))
+    .map(({ op }) => admitIn(op))
+    .find((admit) => admit?.box && equalBytes(admit.member, key))?.box;
+}
+
+function admitIn(op: weaver.SystemOp | undefined): weaver.Admit | undefined {
+  return op?.op.oneofKind === "admit" ? op.op.admit : undefined;
 }
