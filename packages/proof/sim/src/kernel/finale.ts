@@ -187,12 +187,15 @@ async function compareWithNewSite(turn: Turn): Promise<void> {
   // The verdict on a covered cut is final, and so it can judge later writes differently.
   if (differing.some((each) => covered.has(each) && each.payload === undefined)) return;
   // It also comes first, so it can cancel a cut by a readmitted admin that outranks its author.
-  const isCancelled = (each: Write): boolean =>
-    each.op?.oneofKind === "cut" &&
-    verdicts.get(each) === "cut" &&
-    covered.keys().some((cut) => isCutOf(cut, each));
-  if (differing.some(isCancelled)) return cast.count("cuts that a covered cut has cancelled");
-  const wrong = differing.filter((each) => !covered.has(each));
+  const cancelled = differing.filter(
+    (each) =>
+      each.op?.oneofKind === "cut" &&
+      site.root.system.standingOf(each.intention.author)!.terms.some(({ isReturn }) => isReturn) &&
+      covered.entries().some(([cut, verdict]) => verdict === "counts" && isCutOf(cut, each)),
+  );
+  const wrong = differing.filter(
+    (each) => !covered.has(each) && !cancelled.some((cut) => cut === each || isCutOf(cut, each)),
+  );
   if (wrong.length > 0)
     throw new Violation("verdict", `a site that never prunes has another verdict on ${namesOf(wrong)}`);
   if (differing.length > 0) return cast.count("plans with a cut below the checkpoint");
