@@ -196,6 +196,36 @@ describe("a restored backup with a write that the lost log had redated", () => {
     expect(picture(twinOf(restored))).toEqual(picture(restored.replica));
   });
 
+  it("does not repeat it if both have given their last write the same date", () => {
+    const [restored, lost, bens] = [new Desk(), new Desk(), new Desk(ben)];
+    bens.tick(3 * MINUTE_MS);
+    bens.write();
+    for (const each of [restored, lost]) {
+      each.clock.jump(HOUR_MS);
+      each.write("k", "1");
+      pull(each, bens);
+      each.write("k", "2");
+      each.flush();
+      each.clock.jump(-HOUR_MS);
+      each.tick(each === restored ? MINUTE_MS : 0);
+      redate(each);
+      each.write("k", each === restored ? "new" : "lost");
+    }
+    pull(restored, lost);
+    expect(recordsOf(restored).map(({ intention }) => intention.seq)).toEqual([1, 1, 2, 3, 3]);
+  });
+
+  it("keeps the date of a new write that is right", () => {
+    const { restored, lost } = copies();
+    restored.tick(48 * HOUR_MS);
+    const { timestamp } = restored.write("k", "new");
+    pull(restored, lost);
+    expect(recordsOf(restored).map(({ intention }) => intention.timestamp)).toEqual([
+      recordsOf(lost)[0]!.intention.timestamp,
+      timestamp,
+    ]);
+  });
+
   it("dates its next write after it, although its clock is a little behind", () => {
     const { restored, lost } = copies();
     restored.clock.jump(-MINUTE_MS - 500);
@@ -221,12 +251,13 @@ describe("writes that another copy of the log has redated, and whose end arrives
     const desk = new Desk();
     const copy = new Desk();
     for (const each of [desk, copy]) {
-      each.clock.jump(HOUR_MS);
+      // The first write cannot move back as far as the second.
       for (const value of ["1", "2"]) {
+        each.clock.jump(HOUR_MS);
         each.write("k", value);
         each.flush();
       }
-      each.clock.jump(-HOUR_MS);
+      each.clock.jump(-2 * HOUR_MS);
     }
     redate(copy);
     copy.write("k", "3");

@@ -292,7 +292,7 @@ export class Replica extends ReplicaOf02 {
   /** Takes intentions from outside. Never throws because they are invalid. */
   ingest(offered: readonly Offered[]): Outcome {
     const floatingBefore = this.ownChain.floatingCount;
-    const adopted = this.#afterReplacing(this.withheld.adopt(offered));
+    const adopted = this.#afterReplacing(this.withheld.adopt(offered, this.floating.all()));
     const report = this.#inTransaction((writer, context) => ingest(writer, context, offered));
     const settled = this.#settled(report);
     const outcome =

@@ -37,17 +37,18 @@ export function ownAmong(offered: readonly Offered[], self: PubKey): Map<number,
 
 /**
  * Compares `tail`, the log from this node's first unsent write, with what peers sent. Returns a replacement for each
- * own intention by its position in the log, and the number of those that were sent. The rest moves by as much as
+ * own intention by its position in the log, and the number of those that were sent. Others dated beyond `after` move by as much as
  * the last of these, also where it forks. Returns undefined if the chains fork before any redated write.
  */
 export function matchSent(
   tail: readonly Witnessed[],
   sent: ReadonlyMap<number, Intention>,
-  redater: Redater,
+  { redater, after }: { readonly redater: Redater; readonly after: bigint },
 ): { replacements: Map<number, Replacement>; sentCount: number } | undefined {
   const replacements = new Map<number, Replacement>();
   let sentCount = 0;
   let shift = 0n;
+  let hasMoved = false;
   for (const record of tail) {
     const { author, seq, timestamp } = record.intention;
     if (!equalBytes(author, redater.author)) {
@@ -58,10 +59,12 @@ export function matchSent(
     const match = twin && redater.redateTo(record.intention, record, twin.timestamp);
     if (match !== undefined && equalBytes(match.intention.id, twin!.id)) {
       shift = timestamp - twin!.timestamp;
+      hasMoved ||= shift !== 0n;
       replacements.set(record.wseq, match);
       sentCount += 1;
-    } else if (twin !== undefined && shift === 0n) return undefined;
-    else replacements.set(record.wseq, redater.redate(record.intention, record, shift));
+    } else if (twin !== undefined && !hasMoved) return undefined;
+    else
+      replacements.set(record.wseq, redater.redate(record.intention, record, timestamp > after ? shift : 0n));
   }
   return sentCount === 0 ? undefined : { replacements, sentCount };
 }

@@ -172,13 +172,16 @@ export class Withheld {
    * node that another copy of this log has redated and sent, they replace the local ones and count as
    * offered. Otherwise both would count, as a fork.
    */
-  adopt(received: readonly Offered[]): Replaced[] {
+  adopt(received: readonly Offered[], floating: Iterable<Pick<Witnessed, "intention">> = []): Replaced[] {
     const from = this.offered.unoffered;
     const sent = from === undefined ? undefined : ownAmong(received, this.#options.signer.publicKey);
     if (from === undefined || sent?.has(from.seq) !== true) return [];
+    for (const each of floating)
+      if (this.#isOwn(each) && !sent.has(each.intention.seq)) sent.set(each.intention.seq, each.intention);
     const tail = [...this.#log.records({ from: from.wseq })];
     const newest = this.#newest(({ wseq }) => wseq < from.wseq);
-    const matched = matchSent(tail, sent, new Redater({ ...this.#options, shift: 0n, newest }));
+    const redater = new Redater({ ...this.#options, shift: 0n, newest });
+    const matched = matchSent(tail, sent, { redater, after: this.#latestAccepted });
     if (matched === undefined) return [];
     const replaced = this.#replaceFrom(from.wseq, ({ wseq }) => matched.replacements.get(wseq));
     const next = tail.filter((record) => this.#isOwn(record))[matched.sentCount];
@@ -215,7 +218,7 @@ export class Withheld {
     this.offered.refresh();
   }
 
-  #isOwn({ intention }: Witnessed): boolean {
+  #isOwn({ intention }: Pick<Witnessed, "intention">): boolean {
     return equalBytes(intention.author, this.#options.signer.publicKey);
   }
 
