@@ -134,17 +134,25 @@ export class Opening {
     if (releasing !== undefined) await releasing;
     // If this node forked, the peer holds several tips of it.
     const ownSeq = own.reduce((greatest, { seq }) => Math.max(greatest, seq), 0);
-    if (own.length > 0) store.ownChain.claim(peer, ownSeq);
+    // Its writes may be those that are unsent here, with other dates. So they must arrive first, even if they are fewer.
+    const isKnown =
+      ownSeq === 0 ||
+      store.history.tips().some(({ author, seq }) => seq >= ownSeq && equalBytes(author, store.author));
+    if (own.length > 0)
+      store.ownChain.claim(peer, isKnown ? ownSeq : Math.max(ownSeq, store.ownChain.tip().seq + 1));
     await this.#catchUp(tips);
     if (own.length > 0 && store.gate.find("missing-own-writes")) this.#limitWaitForOwnChain();
   }
 
   /** The peer has sent everything that follows this node's frontier. */
-  receiveDrained(): void {
+  async receiveDrained(): Promise<void> {
     if (this.#phase.kind !== "catching-up" || this.#phase.isPeerDone) {
       throw new LatticeError("invalid-argument", "the peer sent drained out of its turn");
     }
-    this.#options.store.ownChain.dropClaim(this.#options.peer);
+    const { store, peer, outbox } = this.#options;
+    const hasWaited = store.gate.find("missing-own-writes") !== undefined;
+    store.ownChain.dropClaim(peer);
+    if (hasWaited) await outbox.feed.release();
     this.#noteCaughtUp({ ...this.#phase, isPeerDone: true });
   }
 

@@ -241,6 +241,7 @@ describe("syncNow", () => {
     const value = "x".repeat(500_000);
     // A fork, so that only a reconciliation finds it. It takes several batches in both directions.
     for (let write = 0; write < 5; write++) await put(a, `left ${write}`, value);
+    await a.history.unsent.releaseAll();
     for (let write = 0; write < 4; write++) await put(backup, `right ${write}`, value);
     await b.ingest(
       [...backup.log.records({ from: 3 })].map(({ intention, signature }) => ({

@@ -1,4 +1,5 @@
 /** Tests writes that a node made while its clock was ahead. Peers would hold these back. */
+import { hlcFromMs } from "@lattice/model";
 import { FakeClock } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
 import { setOf, stateOf } from "../../../test/harness/stores/picture.ts";
@@ -68,6 +69,22 @@ describe("a write that is too far ahead of the peers' clocks", () => {
 });
 
 describe("an older copy of a log", () => {
+  it("sends its new write, but not the one that the other copy has redated", async () => {
+    const { team, clock, hers, his } = await desk();
+    const lost = await team.member(0, { clock, othersNow: () => team.clock.now() });
+    clock.jump(HOUR_MS);
+    for (const each of [hers, lost]) await put(each, "k", "ahead");
+    await lost.history.unsent.redate({ after: hlcFromMs(team.clock.now() + 1), shift: hlcFromMs(HOUR_MS) });
+    await put(hers, "k", "new");
+    for (const each of [lost, hers]) {
+      const { wire, end } = connect(each, his, team.clock);
+      await atRest(wire);
+      await end();
+      team.clock.jump(HOUR_MS);
+    }
+    expect([setOf(his), his.log.head.wseq]).toEqual([setOf(hers), lost.log.head.wseq + 1]);
+  });
+
   it("does not withhold what the other copy has sent", async () => {
     const { team, clock, hers, his } = await desk();
     clock.jump(HOUR_MS);

@@ -16,7 +16,7 @@ export interface SharedStore extends Pick<
   readonly history: SharedHistory;
   readonly gate: Pick<Gate, "find">;
   /** A peer may have writes of this node that were lost here. */
-  readonly ownChain: Pick<Store["ownChain"], "claim" | "dropClaim">;
+  readonly ownChain: Pick<Store["ownChain"], "tip" | "claim" | "dropClaim">;
   /** Peers compare these, to find damage and old software. */
   readonly state: Pick<State, "digest" | "isComplete"> | undefined;
   readonly type: Pick<StoreType, "schema">;

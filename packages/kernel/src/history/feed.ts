@@ -84,6 +84,11 @@ export class Feed {
     this.#wake();
   }
 
+  /** Sends the writes that had to wait for the rest of this node's chain. */
+  release(): Promise<void> {
+    return this.#unsent.release();
+  }
+
   /** Skips new writes from now on, because the peer gets them from others. */
   pause(): void {
     this.#isPaused = true;
