@@ -1,8 +1,11 @@
-import { inviteSigner, KeyKind, Role } from "@lattice/systemstore";
+import { weaver } from "@lattice/proto";
+import { inviteSigner, KeyKind, Role, signConsent } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createRoot } from "../../../../test/harness/nodes/steps.ts";
+import { keyOf, signerOf, SystemScript } from "../../../../test/harness/system-script.ts";
 import { keyActor, ownActor } from "../../src/features/membership/people/actor.ts";
+import { recoveryOf } from "../../src/features/membership/people/boxes.ts";
 import { admission } from "../../src/features/membership/people/enrolment.ts";
 
 /** Ann has removed Ben. He has not heard of that, and has made an invite with which these devices have joined. */
@@ -59,4 +62,32 @@ describe("a device that was added after the removal of its person", () => {
     await removeBen();
     expect(roleOf("stranger")).toBe(Role.WRITER);
   });
+});
+
+it("a removed admin cannot replace the person or the box of a recovery key that was admitted again", () => {
+  const script = new SystemScript().play(
+    "ann raise 4; ann admit cy admin; ann admit ben writer; ben admit pc writer person=ben",
+  );
+  const key = keyOf("phrase");
+  const consent = signConsent(signerOf("phrase"), script.genesisHash, {
+    person: keyOf("ben"),
+    kind: KeyKind.RECOVERY,
+  });
+  const boxOf = (byte: number) => ({ tag: Uint8Array.of(1), sealed: Uint8Array.of(byte) });
+  const admitTo = (person: string, box: weaver.Admit["box"] & object): weaver.SystemOp => {
+    const admit = weaver.Admit.create({
+      member: key,
+      role: Role.WRITER,
+      consent: { ...consent, person: keyOf(person) },
+      box,
+    });
+    return { schema: 1, op: { oneofKind: "admit", admit } };
+  };
+  script.add("pc", admitTo("ben", boxOf(1)));
+  script.play(
+    "ann revoke cy none; ben revoke pc none keeps=nothing; ben admit phrase writer person=ben kind=recovery",
+  );
+  script.add("cy", admitTo("cy", boxOf(2)), { timeMs: 25 });
+
+  expect(recoveryOf(script.system, key)).toEqual({ key, consent, ...boxOf(1) });
 });
