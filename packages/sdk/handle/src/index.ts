@@ -1,42 +1,7 @@
 /** The caller's side. It is in the first script of an app, so it imports no node, no kernel and no store type. */
-export type {
-  ChildOptions,
-  CreateOptions,
-  Device,
-  ForceOptions,
-  JoinOptions,
-  NewChildOptions,
-  StoreHandle,
-  TeamOptions,
-  TypeOptions,
-} from "./device.ts";
+export type * from "./device.ts";
 export type { CalledType, StoreService } from "./store-service.ts";
-export type {
-  AccountDevice,
-  AccountStatus,
-  Holding,
-  InviteInfo,
-  InviteOptions,
-  LeaveOptions,
-  JoinProgress,
-  KeeperInfo,
-  KeeperOptions,
-  MemberInfo,
-  PersonInfo,
-  PersonWithDevices,
-  PhraseOptions,
-  Problem,
-  PruneOptions,
-  RemoveDeviceOptions,
-  SyncedOptions,
-  RestoreOptions,
-  RestoreResult,
-  Role,
-  SignalOptions,
-  StoreInfo,
-  StoreStatus,
-  TeamInfo,
-} from "./types.ts";
+export type * from "./types.ts";
 
 // The parts that a device is built from.
 export { bytesOf, checkBlob } from "./blob-bytes.ts";
