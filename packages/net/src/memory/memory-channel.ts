@@ -90,13 +90,8 @@ export class MemoryChannel implements Channel {
   }
 
   break(): void {
-    if (this.#ended()) return;
-    this.#broken = true;
-    this.#outbox = [];
-    this.#outboxBytes = 0;
-    this.#inbox.drop();
-    this.#room.changed();
-    this.#onEnded(this);
+    if (!this.#ended()) this.#inbox.drop();
+    this.#lose();
   }
 
   /** Closes both ends after delivering the queued frames. */
@@ -113,7 +108,7 @@ export class MemoryChannel implements Channel {
     return this.close();
   }
 
-  /** The other end shut down. Received frames can still be read. */
+  /** Frames that are in the inbox can still be read. */
   #lose(): void {
     if (this.#ended()) return;
     this.#broken = true;
