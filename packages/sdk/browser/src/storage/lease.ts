@@ -42,8 +42,7 @@ const NOBODY: Holder = { term: 0, tab: "", writeCount: 0, started: new Map() };
 
 export class Lease {
   #database: IDBDatabase;
-  /** Transactions wait for it. */
-  #reopening: Promise<void> | undefined;
+  #lastTurn: Promise<unknown> = Promise.resolve();
   readonly #options: LeaseOptions;
   readonly #before: Holder;
   readonly #started: Map<string, number>;
@@ -112,17 +111,14 @@ export class Lease {
 
   /** Rejects with `in-use` if the lease is known to be lost. */
   async read<T>(body: (stores: Stores) => Promise<T>): Promise<T> {
-    if (this.#reopening !== undefined) await this.#reopening;
     if (this.#isUnavailable) throw lostError();
-    return await transact(this.#database, "read", body);
+    return await this.#inTurn(() => transact(this.#database, "read", body));
   }
 
   /** Rejects with `in-use` if the lease is lost, and with `disk-full`. Nothing is written then. */
   async write<T>(durability: "relaxed" | "strict", body: (stores: Stores) => T | Promise<T>): Promise<T> {
-    if (this.#isReset) throw lostError();
-    if (this.#reopening !== undefined) await this.#reopening;
-    if (this.#isUnavailable) throw lostError();
-    return await transact(this.#database, durability, async (stores) => {
+    if (this.#isReset || this.#isUnavailable) throw lostError();
+    const asHolder = async (stores: Stores): Promise<T> => {
       if (!this.#mayFollow(await holderIn(stores))) {
         this.#lose();
         throw lostError();
@@ -130,7 +126,8 @@ export class Lease {
       const holder = { term: this.term, tab: this.#options.tab, writeCount: ++this.#writeCount };
       stores.meta.put({ ...holder, started: this.#started } satisfies Holder, "holder");
       return await body(stores);
-    });
+    };
+    return await this.#inTurn(() => transact(this.#database, durability, asHolder));
   }
 
   /** Must precede the first run. Until then, tabs of release 0.2 can lead too. */
@@ -138,15 +135,20 @@ export class Lease {
     if (this.#database.version === VERSION) return;
     // A tab that is deposed must not close the database of the next leader.
     await this.write("relaxed", () => undefined);
-    await (this.#reopening ??= this.#reopen());
+    await this.#inTurn(async () => this.#database.version === VERSION || (await this.#reopen()));
     if (this.#database.version !== VERSION)
       throw new LatticeError("unavailable", "the browser cannot upgrade the database of this site");
   }
 
-  /** Transactions that have begun still commit. */
+  /** Writes from before this call still commit. */
   close(): void {
     this.#isUnavailable = true;
-    this.#database.close();
+    void this.#inTurn(async () => this.#database.close());
+  }
+
+  /** In WebKit, a worker that ends with two open transactions can block the database for all later pages. */
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return (this.#lastTurn = this.#lastTurn.then(work, work));
   }
 
   async #reopen(): Promise<void> {
@@ -155,12 +157,10 @@ export class Lease {
     try {
       // An upgrade needs room. Without it, the old version goes on.
       this.#database = this.#watched(await openDatabase(name, VERSION).catch(() => openDatabase(name)));
-      if (this.#isUnavailable) this.close();
     } catch {
       // The next leader opens the database again, and reports the error.
       this.#lose();
     }
-    this.#reopening = undefined;
   }
 
   #watched(database: IDBDatabase): IDBDatabase {
