@@ -157,6 +157,7 @@ export class Lease {
     try {
       // An upgrade needs room. Without it, the old version goes on.
       this.#database = this.#watched(await openDatabase(name, VERSION).catch(() => openDatabase(name)));
+      if (this.#isUnavailable) this.close();
     } catch {
       // The next leader opens the database again, and reports the error.
       this.#lose();
