@@ -67,7 +67,13 @@ describe("a keeper that is restored from a backup", () => {
     for (const _ of [1, 2, 3, 4]) expect((await ben.sync(bens)).map(({ same }) => same)).not.toContain(true);
   });
 
-  async function restore(mesh: Mesh, { hasInvite = true, aheadMs = 0 }) {
+  it("lets nobody in with an invite after its removal, because it hears of no withdrawal", async () => {
+    await using mesh = new Mesh();
+    const { ben, bens } = await restore(mesh, { hasInvite: true, isRemoved: true });
+    for (const _ of [1, 2, 3, 4]) expect((await ben.sync(bens)).map(({ same }) => same)).not.toContain(true);
+  });
+
+  async function restore(mesh: Mesh, { hasInvite = true, aheadMs = 0, isRemoved = false }) {
     const [directory, backup] = [mesh.keeper().directory, mesh.directoryOf("backup")];
     let keeper = mesh.keeper().start();
     const ann = await mesh.node("ann");
@@ -88,6 +94,13 @@ describe("a keeper that is restored from a backup", () => {
     renameSync(backup, directory);
     mesh.skip(aheadMs);
     mesh.keeper().start();
+    if (isRemoved) {
+      mesh.cut(ben, ann, mesh.keeper());
+      const back = await mesh.node("ann");
+      await (await back.keepers()).remove(back.open("team"), mesh.keeper().self, { force: true });
+      await back.close();
+      mesh.heal(ben, mesh.keeper());
+    }
     return { ben, bens };
   }
 

@@ -9,8 +9,8 @@ export interface Keeping {
   typeOf(name: string): StoreType;
   /** Whether the team may have one more store. */
   mayAdopt(): boolean;
-  /** Whether it takes the appeal of an unknown device. A backup may lack an enrolment that only the keeper had. */
-  hearsStrangers(): boolean;
+  /** Whether an open invite can support the appeal of an unknown device. A backup may lack an enrolment that only the keeper had. */
+  takesInvites(): boolean;
   /** Whether it knows of a removal of this key that the log has lost. An op by that key then supports no appeal. */
   bars(key: PubKey): boolean;
   /** What checks the batches of an appeal. */

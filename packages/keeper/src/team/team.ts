@@ -250,7 +250,7 @@ export class Team {
         keeping: {
           typeOf: keptTypeOf,
           mayAdopt: () => this.storeCount < STORES_PER_TEAM_MAX && this.#options.hasRoomForStore(),
-          hearsStrangers: () => !this.isReleased,
+          takesInvites: () => !this.isReleased,
           bars: (key) => this.bars([key]),
           extendAppeal: (session) => [this.#quota.gateOf(session), pacer(session)],
           assertMayEnrol: (root, key) => this.#assertMayEnrol(root, key),

@@ -42,13 +42,10 @@ export class AppealSessions {
     const key = peeringKey(store, channel.peer);
     if (hello.appeal === undefined || this.#open.has(key)) return false;
     const isKnown = store.system.isFormerMember(channel.peer);
-    if (
-      store.parent !== undefined ||
-      !(isKnown || (this.#keeping?.hearsStrangers() ?? store.system.hasPeople()))
-    )
+    if (store.parent !== undefined || !(isKnown || this.#keeping !== undefined || store.system.hasPeople()))
       return false;
     // Only a keeper can have lost the one other copy of an enrolment. The holder of an older invite could plant a key.
-    const takesInvites = isKnown || this.#keeping !== undefined;
+    const takesInvites = isKnown || this.#keeping?.takesInvites() === true;
     const counts = (author: PubKey): boolean =>
       (store.system.kindOf(author) !== KeyKind.INVITE && !store.system.isTicket(author)) ||
       (takesInvites && store.system.isTicket(author) && isOpen(store, author, this.#clock.now()));
