@@ -23,6 +23,10 @@ export class Network extends SimNetwork {
     return this.#trace.counts.get("bytes") ?? 0;
   }
 
+  get dialCount(): number {
+    return this.#trace.counts.get("dials") ?? 0;
+  }
+
   override attach(host: string, self: PubKey): SimTransport {
     const transport = super.attach(host, self);
     const open = transport.open.bind(transport);

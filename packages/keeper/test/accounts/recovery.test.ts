@@ -1,3 +1,4 @@
+import { toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { join } from "../../../../test/harness/nodes/client-steps.ts";
@@ -54,7 +55,7 @@ it("follows a team to its new keeper, and leaves the old one", async () => {
   await laptop.client.store.addKeeper({ store: "flat", token: next.token() });
   await mesh.pass(5_000);
   const { peer } = (await laptop.client.store.listKeepers({ store: "flat" })).keepers[0]!;
-  await laptop.client.store.removeKeeper({ store: "flat", keeper: Buffer.from(peer).toString("hex") });
+  await laptop.client.store.removeKeeper({ store: "flat", keeper: toHex(peer) });
   await mesh.until(
     () => expect(laptop.node.keepersOf(laptop.node.open("my-account"))).toEqual([next.self]),
     60_000,
@@ -116,6 +117,24 @@ it("returns to a keeper whose backup lacks a theft, and the thief does not", asy
     expect(node.livePeers(node.open("flat"))).not.toContainEqual(mesh.keeper().self);
   await Promise.all([laptop.stop(), burner.stop(), tablet.start()]);
   await mesh.until(async () => (await accountOf(tablet)).saved, 180_000);
+});
+
+it("asks ever more rarely if a keeper takes the request for the account, but refuses the device", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const phone = await linked(mesh, laptop, "phone");
+  const restore = await backUpKeeper(mesh, { keepsBars: true });
+  await phone.stop();
+  await laptop.client.store.revokeDevice({ store: "my-account", device: "phone", force: true });
+  await mesh.pass(5_000);
+  await laptop.stop();
+  await restore();
+  await phone.start();
+  const before = mesh.network.dialCount;
+  await mesh.pass(20_000);
+  expect(phone.node.livePeers(phone.node.open("flat"))).toEqual([mesh.keeper().self]);
+  expect(mesh.network.dialCount - before).toBeLessThan(100);
+  expect((await accountOf(phone)).saved).toBe(false);
 });
 
 it("tells a user of the released commands about the link, until the account is saved", async () => {

@@ -24,7 +24,7 @@ interface Host {
 
 export class AccountKeepers {
   readonly #own: OwnAccount;
-  /** By `bytesKey`. They may have been restored from a backup. */
+  /** By `bytesKey`. They may have an old copy or none, and seat the account only for a device that they know. */
   readonly #refusing = new Set<string>();
   /** Why the last request has failed; empty if it has not. */
   refusal: Reason = "";
@@ -45,7 +45,9 @@ export class AccountKeepers {
         await attempt(this.#ask(root, host, signal));
     this.refusal = failures[0] ?? "";
     if (this.#own.writable === root) await attempt(this.#dropUnwanted(root, signal));
-    return failures.length === 0;
+    const isRefused = (host: Host): boolean =>
+      this.#refusing.has(bytesKey(host.keeper.identity)) && this.#isDue(root, host);
+    return failures.length === 0 && !this.#hosts().some(isRefused);
   }
 
   /** Gives the account to a keeper with a token, so that it is no guest there. */
@@ -105,10 +107,11 @@ export class AccountKeepers {
     }
     const choice = { token: addressOf(host.keeper), host: host.team.genesisHash, signal };
     const named = encryption.keepers.listOf(root).present.find((each) => equalBytes(each.identity, identity));
+    const isKnown = ports.connector.session(root, identity)?.isLive === true;
     // Teams may know one keeper by different addresses, which must not make each request a write.
     if (named?.addresses.includes(addresses[0] ?? "") === true) await askKeeper(root, choice, ports);
     else await encryption.keepers.name(root, choice);
-    this.#refusing.delete(bytesKey(identity));
+    if (isKnown) this.#refusing.delete(bytesKey(identity));
     await ports.inventory.putSetting(settingOf(root, host), String(Math.floor(ports.clock.now())));
     await encryption.keepers.tell(root);
   }

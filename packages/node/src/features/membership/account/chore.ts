@@ -32,9 +32,10 @@ export class Chore {
     return this.run();
   }
 
-  /** Like `run`, unless a failed run waits for its retry. */
-  runUnlessPaused(): Promise<void> | undefined {
-    return this.#cancelRetry === undefined ? this.run() : undefined;
+  /** Like `run`, unless the last run has failed. That may be the current one, whose failure must not start the next. */
+  async runUnlessPaused(): Promise<void> {
+    await this.#last;
+    if (this.#cancelRetry === undefined) await this.run();
   }
 
   stop(): void {
