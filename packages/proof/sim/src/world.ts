@@ -5,6 +5,7 @@
 import { bytesKey, equalBytes, LatticeError, storeIdOf, type Hash, type StoreId } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { Authors } from "./checks/authors.ts";
+import { watchDials } from "./checks/dial-watch.ts";
 import { watchLeaks } from "./checks/leak-watch.ts";
 import { LogWatch, type Durable } from "./checks/log-watch.ts";
 import { MirrorWatch } from "./checks/mirror-watch.ts";
@@ -81,7 +82,8 @@ export class World {
     this.trace = new Trace(options);
     this.random = new Prng(BigInt(`0x${options.plan.seed}`));
     const { queue: scheduler, trace } = this;
-    this.network = new SimNetwork({ scheduler, random: this.random.fork("network"), trace });
+    const onDial = watchDials(scheduler, (violation) => this.fail(violation));
+    this.network = new SimNetwork({ scheduler, random: this.random.fork("network"), trace, onDial });
     this.network.setBase(options.plan.weather);
     for (let index = 0; index < options.plan.machineCount; index++) this.#addMachine();
   }

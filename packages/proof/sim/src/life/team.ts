@@ -3,6 +3,7 @@ import type { LatticeClient } from "@lattice/api";
 import { equalBytes, LatticeError, type IntentionId } from "@lattice/model";
 import { PEOPLE_LEVEL } from "@lattice/systemstore";
 import type { Arena, Victim } from "../byzantine/arena.ts";
+import { watchDials } from "../checks/dial-watch.ts";
 import { SimNetwork } from "../network/sim-network.ts";
 import { Prng } from "../prng.ts";
 import { EventQueue, settled } from "../scheduler.ts";
@@ -103,7 +104,8 @@ export class Team implements Arena {
     this.firstSchema = plan.firstSchema;
     this.random = new Prng(BigInt(`0x${plan.seed}`));
     const { queue: scheduler, trace } = this;
-    this.network = new SimNetwork({ scheduler, random: this.random.fork("network"), trace });
+    const onDial = watchDials(scheduler, (violation) => this.fail(violation));
+    this.network = new SimNetwork({ scheduler, random: this.random.fork("network"), trace, onDial });
     this.people = NAMES.slice(0, plan.roles.length + 1).map((name) => this.#newPerson(name));
     this.owner = this.people[0]!;
     this.hasPeople = plan.people !== undefined;

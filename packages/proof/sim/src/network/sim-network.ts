@@ -25,6 +25,7 @@ export interface SimNetworkOptions {
   readonly scheduler: Scheduler;
   readonly random: Prng;
   readonly trace: Trace;
+  readonly onDial?: (host: HostId, peer: PubKey) => void;
 }
 
 interface Ends {
@@ -185,9 +186,10 @@ export class SimNetwork {
     }: { host: HostId; peer: PubKey; protocol: string; addresses: readonly string[] },
     answer: (outcome: SimChannel | LatticeError) => void,
   ): void {
-    const { scheduler, trace } = this.#options;
+    const { scheduler, trace, onDial } = this.#options;
     const ways = this.#routesTo(host, peer, addresses);
     trace.count("dials");
+    onDial?.(host, peer);
     const tryNext = (at: number): void => {
       const fail = (): void => answer(new LatticeError("unavailable", "the peer is unreachable"));
       if (at === ways.length) return fail();
