@@ -3,6 +3,7 @@ import { toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import type { Device } from "../../../test/harness/nodes/device.ts";
+import { keeperOp } from "../../node/src/features/secrecy/keepers/keeper-list.ts";
 import { readRecords } from "../src/index.ts";
 import { accountOf, founder, invited, read, write } from "./accounts/account-scene.ts";
 
@@ -25,14 +26,27 @@ async function move(mesh: Mesh, { client, node }: Device, { from, to }: { from: 
   );
 }
 
-it("takes a team back from an admin that it has never seen, with that admin's token", async () => {
-  await using mesh = new Mesh();
+/** Ben has become an admin since, and is the only one online. */
+async function withNewAdmin(mesh: Mesh) {
   const { keeper, laptop } = await moved(mesh);
   const ben = await invited(mesh, laptop, "flat", "ben", "admin");
   await mesh.pass(5_000);
   await laptop.stop();
-  await ben.client.store.addKeeper({ store: "flat", token: mesh.keeper().token({ account: "b" }) });
-  expect(keeper.operator.accounts()).toContainEqual(expect.objectContaining({ account: "b", teamCount: 1 }));
+  const token = mesh.keeper().token({ account: "b", teamCountMax: 1 });
+  return { keeper, laptop, ben, token, addAgain: () => ben.client.store.addKeeper({ store: "flat", token }) };
+}
+
+function teamsOn(mesh: Mesh): string[] {
+  return readRecords(mesh.keeper().directory, () => undefined)
+    .filter(({ isGuest }) => isGuest !== true)
+    .map(({ grant, releasedMs }) => `${releasedMs === undefined ? "kept" : "released"} for ${grant.account}`);
+}
+
+it("takes a team back from an admin that it has never seen, with that admin's token", async () => {
+  await using mesh = new Mesh();
+  const { laptop, ben, addAgain } = await withNewAdmin(mesh);
+  await addAgain();
+  expect(teamsOn(mesh)).toEqual(["kept for b"]);
   await mesh.pass(5_000);
   await mesh.keeper("next").stop();
   await write(ben, "flat", "later");
@@ -44,13 +58,40 @@ it("takes a team back from an admin that it has never seen, with that admin's to
 
 it("says so if the new token has no room for the team", async () => {
   await using mesh = new Mesh();
-  const { laptop } = await moved(mesh);
-  const ben = await invited(mesh, laptop, "flat", "ben", "admin");
-  const token = mesh.keeper().token({ account: "b", teamCountMax: 1 });
+  const { ben, token, addAgain } = await withNewAdmin(mesh);
   await ben.client.node.createTeam({ name: "diary", keeper: token });
-  await expect(ben.client.store.addKeeper({ store: "flat", token })).rejects.toThrow(
-    "the keeper is added with its old token: the keeper refuses: the account may have 1 team",
-  );
+  await expect(addAgain()).rejects.toThrow("the keeper refuses: the account may have 1 team");
+});
+
+it("takes it back although its old customer is suspended", async () => {
+  await using mesh = new Mesh();
+  const { keeper, addAgain } = await withNewAdmin(mesh);
+  await keeper.operator.setSuspended("a", true);
+  await addAgain();
+  expect(teamsOn(mesh)).toEqual(["kept for b"]);
+});
+
+it.each([0, 300_000])("takes the new token after an outage of %i ms before the first sync", async (ms) => {
+  await using mesh = new Mesh();
+  const { ben, addAgain } = await withNewAdmin(mesh);
+  const failing = expect(addAgain()).rejects.toThrow("it continues automatically");
+  while (ben.node.keepersOf(ben.node.open("flat")).length < 2) await mesh.pass(1);
+  mesh.cut(ben, mesh.keeper());
+  await failing;
+  await mesh.pass(ms);
+  mesh.heal(ben, mesh.keeper());
+  await mesh.until(() => expect(teamsOn(mesh)).toEqual(["kept for b"]), 180_000);
+});
+
+it("hears no later member that has shown no token, because it would not know of a revocation", async () => {
+  await using mesh = new Mesh();
+  const { ben } = await withNewAdmin(mesh);
+  const root = ben.node.open("flat");
+  const addresses = [mesh.network.places.addressOf("keeper")];
+  await root.submitNote(keeperOp({ identity: mesh.keeper().self, addresses, isPresent: true }));
+  await mesh.pass(120_000);
+  expect(ben.node.livePeers(root)).toEqual([mesh.keeper("next").self]);
+  expect(teamsOn(mesh)).toEqual(["released for a"]);
 });
 
 it("takes an account back from a device that it has never seen, and keeps it as a guest", async () => {

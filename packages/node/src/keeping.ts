@@ -9,7 +9,9 @@ export interface Keeping {
   typeOf(name: string): StoreType;
   /** Whether the team may have one more store. */
   mayAdopt(): boolean;
-  /** Whether an open invite can support the appeal of an unknown device. A backup may lack an enrolment that only the keeper had. */
+  /** Whether it takes the appeal of this unknown device. A backup may lack an enrolment that only the keeper had. */
+  hearsStranger(peer: PubKey): boolean;
+  /** Whether an open invite can support such an appeal. */
   takesInvites(): boolean;
   /** Whether it knows of a removal of this key that the log has lost. An op by that key then supports no appeal. */
   bars(key: PubKey): boolean;

@@ -6,7 +6,7 @@
  * full disk, each kind of allowance has a limit for the whole team too.
  */
 import type { Store, StorePlace } from "@lattice/kernel";
-import { bytesKey, type Clock, type Intention, type StoreId } from "@lattice/model";
+import { bytesKey, type Clock, type Intention, type PubKey, type StoreId } from "@lattice/model";
 import type { NodeFeature } from "@lattice/node/internal/keeper";
 import { sync } from "@lattice/proto";
 import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
@@ -40,6 +40,8 @@ interface QuotaPorts {
   readonly clock: Clock;
   /** What the disk has above its reserve. Default: no limit. */
   readonly diskRoomBytes?: () => number;
+  /** Whether the peer has a new token for a released team, which counts only once the root shows the peer's role. */
+  readonly isBringingBack?: (peer: PubKey) => boolean;
 }
 
 export class Quota implements NodeFeature {
@@ -181,7 +183,7 @@ export class Quota implements NodeFeature {
     const person = store.roster.wasAdmitted(peer)
       ? `person ${passOf(store.system.personOf(peer))}`
       : "strangers";
-    if (this.#overdraft <= 0.5 && !this.isSuspended)
+    if ((this.#overdraft <= 0.5 && !this.isSuspended) || this.#ports.isBringingBack?.(peer) === true)
       yield { name: person, kind: "writes", bytesMax: ROOT_ALLOWANCE_BYTES };
     if (!this.#withRemoval.has(session)) return undefined;
     if (!store.roster.can(peer, "admin")) {

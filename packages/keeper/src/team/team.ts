@@ -2,6 +2,7 @@
 import { NodeFiles } from "@lattice/files";
 import type { Offered, Store } from "@lattice/kernel";
 import {
+  equalBytes,
   fromHex,
   isHash,
   LatticeError,
@@ -74,6 +75,7 @@ export class Team {
   #deposits!: Deposits;
   #node!: Node;
   #parts!: NodeParts;
+  #applicant: { readonly peer: PubKey; readonly onAdmin: () => void } | undefined;
   #cancelTimer: (() => void) | undefined;
   #savedBytes: number;
   #isClosed = false;
@@ -82,7 +84,7 @@ export class Team {
     this.#id = id;
     this.#options = options;
     this.#transport = new TeamTransport(options.transport);
-    this.#quota = new Quota(id, options);
+    this.#quota = new Quota(id, { ...options, isBringingBack: (peer) => this.#isBringingBack(peer) });
     this.#bouncer = new Bouncer(options.disk.barsOf(id), options.clock);
     this.#savedBytes = this.#record.bytes;
   }
@@ -122,6 +124,11 @@ export class Team {
 
   isAdmin(peer: PubKey): boolean {
     return this.#root?.roster.can(peer, "admin") === true;
+  }
+
+  /** The sender of a request may be an admin that this copy is too old to show. Only the latest one is remembered. */
+  whenAdmin(peer: PubKey, onAdmin: () => void): void {
+    this.#applicant = { peer, onAdmin };
   }
 
   /** Whether the account of this device's person may be a guest. */
@@ -250,6 +257,7 @@ export class Team {
         keeping: {
           typeOf: keptTypeOf,
           mayAdopt: () => this.storeCount < STORES_PER_TEAM_MAX && this.#options.hasRoomForStore(),
+          hearsStranger: (peer) => !this.isReleased || this.#isBringingBack(peer),
           takesInvites: () => !this.isReleased,
           bars: (key) => this.bars([key]),
           extendAppeal: (session) => [this.#quota.gateOf(session), pacer(session)],
@@ -310,7 +318,13 @@ export class Team {
         if (!this.#record.stores.includes(hash)) this.#change({ stores: [...this.#record.stores, hash] });
         this.#noteStanding(store);
       },
-      onMembersChanged: (store) => this.#noteStanding(store),
+      onMembersChanged: (store) => {
+        this.#noteStanding(store);
+        const applicant = this.#applicant;
+        if (applicant === undefined || !this.isAdmin(applicant.peer)) return;
+        this.#applicant = undefined;
+        applicant.onAdmin();
+      },
       onSessionEnded: () => void this.touched(),
       onTick: () => {
         // Writes that have floated arrive without a batch, and other teams of the account may have grown or shrunk.
@@ -320,6 +334,10 @@ export class Team {
         return this.#dropDestroyed();
       },
     };
+  }
+
+  #isBringingBack(peer: PubKey): boolean {
+    return this.isReleased && this.#applicant !== undefined && equalBytes(this.#applicant.peer, peer);
   }
 
   #attachRoot(root: Store): void {

@@ -42,8 +42,8 @@ export class AppealSessions {
     const key = peeringKey(store, channel.peer);
     if (hello.appeal === undefined || this.#open.has(key)) return false;
     const isKnown = store.system.isFormerMember(channel.peer);
-    if (store.parent !== undefined || !(isKnown || this.#keeping !== undefined || store.system.hasPeople()))
-      return false;
+    const isHeard = isKnown || (this.#keeping?.hearsStranger(channel.peer) ?? store.system.hasPeople());
+    if (store.parent !== undefined || !isHeard) return false;
     // Only a keeper can have lost the one other copy of an enrolment. The holder of an older invite could plant a key.
     const takesInvites = isKnown || this.#keeping?.takesInvites() === true;
     const counts = (author: PubKey): boolean =>

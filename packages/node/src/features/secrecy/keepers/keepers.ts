@@ -12,7 +12,6 @@ import {
   equalBytes,
   LatticeError,
   reason,
-  reasonOf,
   withOutcome,
   withTimeout,
   type IntentionId,
@@ -112,14 +111,15 @@ export class Keepers implements NodeFeature {
 
   /** Resolves when the keeper has the root. The children and the files follow. For a present keeper, this renews its token and addresses. */
   async add(store: Store, choice: KeeperChoice): Promise<PubKey> {
-    const { identity, isBack } = await this.name(store, choice);
-    const { catalog, files } = this.#options;
+    const identity = await this.name(store, choice);
+    const { catalog, connector, files } = this.#options;
     const root = catalog.openRootOf(store);
     // With a larger token, files may fit that did not before.
     for (const each of [root, ...catalog.below(root)]) files?.wake(each, identity);
-    const error = await (isBack
-      ? this.#syncOldCopy(root, identity, choice)
-      : this.#sync(root, identity, choice.signal));
+    let error = await this.#sync(root, identity, choice.signal);
+    // A keeper with an old copy may not know this node. A refusal adds an appeal to the next attempt.
+    if (error !== "" && connector.peeringWith(root, identity).failure?.kind === "refused")
+      error = await this.#sync(root, identity, choice.signal);
     if (this.#options.upgrades.levelOf(identity, root.system.levelNow()) === "waiting") {
       const text =
         "the keeper is added, but it runs an older Lattice, and lets no newcomer in: its operator must update it";
@@ -130,8 +130,8 @@ export class Keepers implements NodeFeature {
     throw withOutcome(new LatticeError("unavailable", error), "written", text);
   }
 
-  /** The first half of `add`: asks the keeper, and writes it to the root. `isBack` says that it had been removed. */
-  async name(store: Store, choice: KeeperChoice): Promise<{ identity: PubKey; isBack: boolean }> {
+  /** The first half of `add`: asks the keeper, and writes it to the root. */
+  async name(store: Store, choice: KeeperChoice): Promise<PubKey> {
     const root = this.#rootToChange(store, "add a keeper");
     root.gate.assert("use");
     const present = this.#of(root)!.list.present();
@@ -148,11 +148,10 @@ export class Keepers implements NodeFeature {
         "failed-precondition",
         `a store can have ${KEEPERS_MAX} keepers: remove one first`,
       );
-    const isBack = this.isFormer(root, identity);
     if (choice.host === undefined) await this.renewals.remember(root, identity, keeper.token);
     if (known?.addresses.join() !== addresses.join())
       await root.submitNote(keeperOp({ ...keeper, isPresent: true }));
-    return { identity, isBack };
+    return identity;
   }
 
   /** First fetches what only the keeper holds. Resolves with whether the keeper has heard of its removal. */
@@ -281,17 +280,6 @@ export class Keepers implements NodeFeature {
     assertAdmin(root, action);
     root.gate.assert("system-write");
     return root;
-  }
-
-  /** Like `#sync`, for a keeper that may not know this node. It then ignores the token, and refuses all sessions before an appeal. */
-  async #syncOldCopy(root: Store, keeper: PubKey, choice: KeeperChoice): Promise<Reason> {
-    const sync = (): Promise<Reason> => this.#sync(root, keeper, choice.signal);
-    const error = (await sync()) && (await sync());
-    if (error !== "") return error;
-    await askKeeper(root, choice, this.#options).catch((cause: unknown) => {
-      throw withOutcome(cause, "written", reason`the keeper is added with its old token: ${reasonOf(cause)}`);
-    });
-    return "";
   }
 
   async #syncBriefly(root: Store, keeper: PubKey): Promise<boolean> {
