@@ -82,6 +82,19 @@ describeOnScreens("the activity of a store", (screen) => {
     await expectShown(detail.getByRole("heading", { name: "Followed by" }));
     expect(await detail.innerText()).not.toMatch(/[{}]|[\da-f]{8}/);
     await screen.check("history");
+    // Chromium complains if one canvas is read several times.
+    const corner = `{
+      const copy = new OffscreenCanvas(1, 1).getContext("2d");
+      copy.drawImage(document.querySelector("canvas"), 0, 0);
+      copy.getImageData(0, 0, 1, 1).data.join();
+    }`;
+    for (const [colorScheme, surface] of [
+      ["dark", "23,27,25,255"],
+      ["light", "255,255,255,255"],
+    ] as const) {
+      await page.emulateMedia({ colorScheme });
+      await until(async () => expect(await page.evaluate(corner)).toBe(surface));
+    }
     await screen.use(detail.getByText("Advanced"));
     await expectShown(detail.getByText('"writes"'));
     await screen.check("history-advanced");

@@ -71,6 +71,7 @@ describeOnScreens("the frame of the page", (screen) => {
       await page.keyboard.type("]t");
       await until(() => expect(page.url()).toMatch(/activity$/));
       expect(await page.locator("html").getAttribute("data-theme")).toBe("dark");
+      expect(await page.evaluate("getComputedStyle(document.body).backgroundColor")).toBe("rgb(16, 19, 18)");
       await page.keyboard.type("tgh");
       await until(() => expect(new URL(page.url()).pathname).toBe("/"));
     });

@@ -129,9 +129,12 @@ function tellIntention({ intentions }: HistoryLayout, index: number): string {
   return `${writeSentence(intention)}, ${timeText(hlcToMs(intention.timestamp))}`;
 }
 
-function readPalette(element: Element): Palette {
-  const style = getComputedStyle(element);
-  const colour = (name: string): string => style.getPropertyValue(name).trim();
+function readPalette(element: HTMLElement): Palette {
+  // A variable has the colors of both themes. Only a property that uses it chooses one.
+  const colour = (name: string): string => {
+    element.style.color = `var(${name})`;
+    return getComputedStyle(element).color;
+  };
   return {
     surface: colour("--surface"),
     line: colour("--line"),
