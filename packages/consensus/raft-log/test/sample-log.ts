@@ -1,13 +1,14 @@
 /** A small log in memory that contains every kind of write. */
 import {
-  encodeEntry,
-  encodeHardState,
-  encodeSnapshotMeta,
   EntryKind,
   logIndex,
   memberId,
   membershipOf,
+  PackWriter,
   term,
+  writeEntry,
+  writeHardState,
+  writeSnapshotMeta,
   type Entry,
   type Persisted,
   type RaftWrite,
@@ -122,8 +123,11 @@ export function segmentsOf(files: Files): SegmentBytes[] {
 
 /** Returns a string that is equal only for equal states. */
 export function picture({ hardState: hard, snapshot: meta, base, entries: all }: Persisted): string {
-  const parts = [encodeHardState(hard), ...(meta ? [encodeSnapshotMeta(meta)] : []), ...all.map(encodeEntry)];
-  return `${base.index} ${base.term} ${parts.map((part) => Buffer.from(part).toString("latin1")).join("|")}`;
+  const to = new PackWriter();
+  writeHardState(to, hard);
+  if (meta) writeSnapshotMeta(to, meta);
+  for (const each of all) writeEntry(to, each);
+  return `${base.index} ${base.term} ${Buffer.from(to.written).toString("latin1")}`;
 }
 
 /** Recovers a log and returns its `picture`, or the code of the error. */

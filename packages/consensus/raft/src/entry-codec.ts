@@ -21,37 +21,18 @@ import type { HardState, SnapshotMeta } from "./storage.ts";
 
 const NO_DATA = new Uint8Array(0);
 
-export function encodeEntry(entry: Entry): Uint8Array {
-  return encoded(writeEntry, entry);
-}
-
-/** Throws `corrupt`, like all decoders in this file. */
-export function decodeEntry(bytes: Uint8Array): Entry {
-  return decoded(readEntry, bytes);
-}
-
 export function encodeMembership(membership: Membership): Uint8Array {
-  return encoded(writeMembership, membership);
+  const to = new PackWriter();
+  writeMembership(to, membership);
+  return new Uint8Array(to.written);
 }
 
+/** Throws `corrupt`, like all readers in this file. */
 export function decodeMembership(bytes: Uint8Array): Membership {
-  return decoded(readMembership, bytes);
-}
-
-export function encodeSnapshotMeta(meta: SnapshotMeta): Uint8Array {
-  return encoded(writeSnapshotMeta, meta);
-}
-
-export function decodeSnapshotMeta(bytes: Uint8Array): SnapshotMeta {
-  return decoded(readSnapshotMeta, bytes);
-}
-
-export function encodeHardState(state: HardState): Uint8Array {
-  return encoded(writeHardState, state);
-}
-
-export function decodeHardState(bytes: Uint8Array): HardState {
-  return decoded(readHardState, bytes);
+  const from = new PackReader(bytes);
+  const membership = readMembership(from);
+  from.end();
+  return membership;
 }
 
 /** Throws `invalid-argument` for values that could not be read back, like all writers in this file. */
@@ -173,20 +154,4 @@ function readMembers(from: PackReader): MemberId[] {
     before = id;
   }
   return ids;
-}
-
-/** Reused, because allocating a buffer costs more than writing to it. */
-const scratch = new PackWriter();
-
-function encoded<T>(write: (to: PackWriter, value: T) => void, value: T): Uint8Array {
-  scratch.clear();
-  write(scratch, value);
-  return new Uint8Array(scratch.written);
-}
-
-function decoded<T>(read: (from: PackReader) => T, bytes: Uint8Array): T {
-  const from = new PackReader(bytes);
-  const value = read(from);
-  from.end();
-  return value;
 }

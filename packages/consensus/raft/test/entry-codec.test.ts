@@ -4,20 +4,20 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { effort } from "../../../../test/harness/effort.ts";
 import {
-  decodeEntry,
-  decodeHardState,
   decodeMembership,
-  decodeSnapshotMeta,
-  encodeEntry,
-  encodeHardState,
   encodeMembership,
-  encodeSnapshotMeta,
   EntryKind,
   logIndex,
   memberId,
   PackReader,
   PackWriter,
+  readEntry,
+  readHardState,
+  readSnapshotMeta,
   term,
+  writeEntry,
+  writeHardState,
+  writeSnapshotMeta,
   type Entry,
   type HardState,
   type Membership,
@@ -199,6 +199,25 @@ interface Codec<T> {
   readonly decode: (bytes: Uint8Array) => T;
 }
 
+function encoder<T>(write: (to: PackWriter, value: T) => void) {
+  return (value: T) => {
+    const to = new PackWriter();
+    write(to, value);
+    return new Uint8Array(to.written);
+  };
+}
+
+function decoder<T>(read: (from: PackReader) => T) {
+  return (bytes: Uint8Array) => {
+    const from = new PackReader(bytes);
+    const value = read(from);
+    from.end();
+    return value;
+  };
+}
+
+const [encodeEntry, decodeEntry] = [encoder(writeEntry), decoder(readEntry)];
+
 const codecs: Readonly<Record<string, Codec<never>>> = {
   "an entry": { any: anyEntry, encode: encodeEntry, decode: decodeEntry } as Codec<Entry> as never,
   "a membership": {
@@ -208,13 +227,13 @@ const codecs: Readonly<Record<string, Codec<never>>> = {
   } as Codec<Membership> as never,
   "a snapshot": {
     any: anySnapshot,
-    encode: encodeSnapshotMeta,
-    decode: decodeSnapshotMeta,
+    encode: encoder(writeSnapshotMeta),
+    decode: decoder(readSnapshotMeta),
   } as Codec<SnapshotMeta> as never,
   "a hard state": {
     any: anyHardState,
-    encode: encodeHardState,
-    decode: decodeHardState,
+    encode: encoder(writeHardState),
+    decode: decoder(readHardState),
   } as Codec<HardState> as never,
 };
 
