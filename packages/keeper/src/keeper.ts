@@ -1,7 +1,7 @@
 /** Stores and syncs the encrypted stores of many teams (keepers.md). It never dials, and never writes to a store. Service. */
 import { LatticeError, toHex, type PubKey } from "@lattice/model";
 import type { Channel } from "@lattice/net";
-import { accept, errorLog, hangUp, KEEP_PROTOCOL, readFirst, refuse } from "@lattice/node/internal/keeper";
+import { accept, hangUp, KEEP_PROTOCOL, readFirst, refuse } from "@lattice/node/internal/keeper";
 import { keepers } from "@lattice/proto";
 import { Customers, type Limits } from "./accounts/customers.ts";
 import type { Grant } from "./accounts/grant.ts";
@@ -44,10 +44,7 @@ export interface KeeperFigures {
   readonly backupMs: number;
 }
 
-type Judged = ReturnType<typeof judgeRequest> & {
-  readonly isGuest: boolean;
-  readonly hostId: string | undefined;
-};
+type Judged = ReturnType<typeof judgeRequest> & { readonly isGuest: boolean };
 
 export class Keeper implements AsyncDisposable {
   readonly #options: KeeperOptions;
@@ -188,9 +185,10 @@ export class Keeper implements AsyncDisposable {
         nowMs: clock.now(),
         allowed: host?.grant ?? this.#allowed.get(peer),
       };
-      const judged = { ...judgeRequest(request, judge), isGuest: host !== undefined, hostId: host?.id };
+      const judged = { ...judgeRequest(request, judge), isGuest: host !== undefined };
       ({ account } = judged.grant);
-      await this.#grant(judged, channel.peer);
+      const isOwn = await this.#teams.inTurn(judged.id, () => this.#take(judged, channel.peer));
+      if (isOwn) (await (host && this.#teams.reach(host.id)))?.seat(channel.peer, judged.id);
       await accept(channel, transport.addresses().join(" "));
       await hangUp(channel, clock);
     } catch (error) {
@@ -204,12 +202,6 @@ export class Keeper implements AsyncDisposable {
         });
       await refuse(channel, refusal, clock);
     }
-  }
-
-  async #grant(judged: Judged, peer: PubKey): Promise<void> {
-    const { id, hostId } = judged;
-    const isOwn = await this.#teams.inTurn(id, () => this.#take(judged, peer));
-    if (isOwn && hostId !== undefined) (await this.#teams.reach(hostId))?.seat(peer, id);
   }
 
   /**
@@ -226,11 +218,8 @@ export class Keeper implements AsyncDisposable {
     if (known.bars([peer])) return false;
     if (!isGuest && (record.grant.account !== grant.account || record.isGuest === true))
       assertRoomForTeam(this.#registry.accountOf(grant));
-    if (!known.isAdmin(peer)) {
-      const logged = errorLog(this.#options.log)("take the token of a new admin");
-      known.whenAdmin(peer, () => void this.#grant(judged, peer).catch(logged));
-      return false;
-    }
+    if (!isGuest || record.isGuest === true) known.noteApplicant(peer);
+    if (!known.isAdmin(peer)) return false;
     if (isGuest) return true;
     await this.#teams.save({ ...this.#registry.get(id)!, grant, isGuest: undefined, hostlessMs: undefined });
     known.noteLimits();

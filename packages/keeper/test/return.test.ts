@@ -1,11 +1,13 @@
 /** A keeper that is added again still has its old copy, which lacks those who have joined since. */
 import { toHex } from "@lattice/model";
+import { keeperOp } from "@lattice/node/internal/keeper";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import type { Device } from "../../../test/harness/nodes/device.ts";
-import { keeperOp } from "../../node/src/features/secrecy/keepers/keeper-list.ts";
+import { allOf } from "../../../test/harness/nodes/steps.ts";
 import { readRecords } from "../src/index.ts";
 import { accountOf, founder, invited, read, write } from "./accounts/account-scene.ts";
+import { started } from "./scene.ts";
 
 /** The team `flat` and its founder's account move from the first keeper to `next`. */
 async function moved(mesh: Mesh) {
@@ -34,6 +36,17 @@ async function withNewAdmin(mesh: Mesh) {
   await laptop.stop();
   const token = mesh.keeper().token({ account: "b", teamCountMax: 1 });
   return { keeper, laptop, ben, token, addAgain: () => ben.client.store.addKeeper({ store: "flat", token }) };
+}
+
+/** Ben's connection ends between his request and the first sync. */
+async function cutWhileAdding(mesh: Mesh) {
+  const scene = await withNewAdmin(mesh);
+  const { ben, addAgain } = scene;
+  const failure = addAgain().catch(String);
+  while (ben.node.keepersOf(ben.node.open("flat")).length < 2) await mesh.pass(1);
+  mesh.cut(ben, mesh.keeper());
+  expect(await failure).toMatch(/the first sync has failed: .*; it continues automatically$/);
+  return scene;
 }
 
 function teamsOn(mesh: Mesh): string[] {
@@ -73,14 +86,51 @@ it("takes it back although its old customer is suspended", async () => {
 
 it.each([0, 300_000])("takes the new token after an outage of %i ms before the first sync", async (ms) => {
   await using mesh = new Mesh();
-  const { ben, addAgain } = await withNewAdmin(mesh);
-  const failing = expect(addAgain()).rejects.toThrow("it continues automatically");
-  while (ben.node.keepersOf(ben.node.open("flat")).length < 2) await mesh.pass(1);
-  mesh.cut(ben, mesh.keeper());
-  await failing;
+  const { ben } = await cutWhileAdding(mesh);
   await mesh.pass(ms);
   mesh.heal(ben, mesh.keeper());
   await mesh.until(() => expect(teamsOn(mesh)).toEqual(["kept for b"]), 180_000);
+});
+
+it("takes the new token also if another member has synced first, and the admin has restarted", async () => {
+  await using mesh = new Mesh();
+  const { laptop, ben } = await cutWhileAdding(mesh);
+  await mesh.pass(5_000);
+  await ben.stop();
+  await laptop.start();
+  await mesh.until(() => expect(teamsOn(mesh)).toEqual(["kept for a"]), 60_000);
+  mesh.heal(ben, mesh.keeper());
+  await ben.start();
+  await mesh.until(() => expect(teamsOn(mesh)).toEqual(["kept for b"]), 180_000);
+});
+
+it("says that an older member must come online if only an invite has admitted the admin", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  mesh.keeper("next").start();
+  await laptop.client.store.addKeeper({ store: "flat", token: mesh.keeper("next").token() });
+  const invite = await laptop.client.store.invite({ store: "flat", role: "admin" });
+  await move(mesh, laptop, { from: "keeper", to: "next" });
+  await laptop.stop();
+  const ben = await started(mesh, "ben");
+  await allOf(ben.client.node.joinTeam({ token: invite.token }));
+  const token = mesh.keeper().token({ account: "b" });
+  await expect(ben.client.store.addKeeper({ store: "flat", token })).rejects.toThrow(
+    "it continues automatically when an older member is online",
+  );
+  await laptop.start();
+  await mesh.until(() => expect(teamsOn(mesh)).toEqual(["kept for b"]), 180_000);
+});
+
+it("does not take a team back as the guest of another, at its old customer's cost", async () => {
+  await using mesh = new Mesh();
+  const { ben } = await withNewAdmin(mesh);
+  await ben.client.node.createTeam({ name: "club", keeper: mesh.keeper().token({ account: "c" }) });
+  const choice = { token: mesh.keeper().address(), host: ben.node.open("club").genesisHash };
+  await expect((await ben.node.keepers()).add(ben.node.open("flat"), choice)).rejects.toThrow(
+    "does not know this device",
+  );
+  expect(teamsOn(mesh).sort()).toEqual(["kept for c", "released for a"]);
 });
 
 it("hears no later member that has shown no token, because it would not know of a revocation", async () => {

@@ -75,7 +75,7 @@ export class Team {
   #deposits!: Deposits;
   #node!: Node;
   #parts!: NodeParts;
-  #applicant: { readonly peer: PubKey; readonly onAdmin: () => void } | undefined;
+  #applicant: PubKey | undefined;
   #cancelTimer: (() => void) | undefined;
   #savedBytes: number;
   #isClosed = false;
@@ -126,9 +126,9 @@ export class Team {
     return this.#root?.roster.can(peer, "admin") === true;
   }
 
-  /** The sender of a request may be an admin that this copy is too old to show. Only the latest one is remembered. */
-  whenAdmin(peer: PubKey, onAdmin: () => void): void {
-    this.#applicant = { peer, onAdmin };
+  /** The sender of the latest request may be an admin that a released copy is too old to show. */
+  noteApplicant(peer: PubKey): void {
+    this.#applicant = peer;
   }
 
   /** Whether the account of this device's person may be a guest. */
@@ -318,13 +318,7 @@ export class Team {
         if (!this.#record.stores.includes(hash)) this.#change({ stores: [...this.#record.stores, hash] });
         this.#noteStanding(store);
       },
-      onMembersChanged: (store) => {
-        this.#noteStanding(store);
-        const applicant = this.#applicant;
-        if (applicant === undefined || !this.isAdmin(applicant.peer)) return;
-        this.#applicant = undefined;
-        applicant.onAdmin();
-      },
+      onMembersChanged: (store) => this.#noteStanding(store),
       onSessionEnded: () => void this.touched(),
       onTick: () => {
         // Writes that have floated arrive without a batch, and other teams of the account may have grown or shrunk.
@@ -337,7 +331,7 @@ export class Team {
   }
 
   #isBringingBack(peer: PubKey): boolean {
-    return this.isReleased && this.#applicant !== undefined && equalBytes(this.#applicant.peer, peer);
+    return this.isReleased && this.#applicant !== undefined && equalBytes(this.#applicant, peer);
   }
 
   #attachRoot(root: Store): void {

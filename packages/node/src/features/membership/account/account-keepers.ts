@@ -24,7 +24,7 @@ interface Host {
 
 export class AccountKeepers {
   readonly #own: OwnAccount;
-  /** By `bytesKey`. They may have an old copy, or none. */
+  /** By `bytesKey`. They may have an old copy or none, and seat the account only for a device that they know. */
   readonly #refusing = new Set<string>();
   /** Why the last request has failed; empty if it has not. */
   refusal: Reason = "";
@@ -107,10 +107,11 @@ export class AccountKeepers {
     }
     const choice = { token: addressOf(host.keeper), host: host.team.genesisHash, signal };
     const named = encryption.keepers.listOf(root).present.find((each) => equalBytes(each.identity, identity));
+    const isKnown = ports.connector.session(root, identity)?.isLive === true;
     // Teams may know one keeper by different addresses, which must not make each request a write.
     if (named?.addresses.includes(addresses[0] ?? "") === true) await askKeeper(root, choice, ports);
     else await encryption.keepers.name(root, choice);
-    this.#refusing.delete(bytesKey(identity));
+    if (isKnown) this.#refusing.delete(bytesKey(identity));
     await ports.inventory.putSetting(settingOf(root, host), String(Math.floor(ports.clock.now())));
     await encryption.keepers.tell(root);
   }

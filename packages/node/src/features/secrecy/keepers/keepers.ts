@@ -116,17 +116,20 @@ export class Keepers implements NodeFeature {
     const root = catalog.openRootOf(store);
     // With a larger token, files may fit that did not before.
     for (const each of [root, ...catalog.below(root)]) files?.wake(each, identity);
+    const isRefused = (): boolean => connector.peeringWith(root, identity).failure?.kind === "refused";
     let error = await this.#sync(root, identity, choice.signal);
     // A keeper with an old copy may not know this node. A refusal adds an appeal to the next attempt.
-    if (error !== "" && connector.peeringWith(root, identity).failure?.kind === "refused")
-      error = await this.#sync(root, identity, choice.signal);
+    if (error !== "" && isRefused()) error = await this.#sync(root, identity, choice.signal);
+    await (error === "" ? this.renewals.repeat(root, choice) : this.renewals.repeatAfterSync(root, identity));
     if (this.#options.upgrades.levelOf(identity, root.system.levelNow()) === "waiting") {
       const text =
         "the keeper is added, but it runs an older Lattice, and lets no newcomer in: its operator must update it";
       throw withOutcome(new LatticeError("failed-precondition", text), "written", text);
     }
     if (error === "") return identity;
-    const text = reason`the keeper is added, but the first sync has failed: ${error}; it continues automatically`;
+    const text = isRefused()
+      ? "the keeper is added, but its old copy does not know this device; it continues automatically when an older member is online"
+      : reason`the keeper is added, but the first sync has failed: ${error}; it continues automatically`;
     throw withOutcome(new LatticeError("unavailable", error), "written", text);
   }
 
