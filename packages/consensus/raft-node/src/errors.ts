@@ -1,6 +1,6 @@
 /** Errors of requests to a member. The detail `reason` is for programs. */
 import { LatticeError, type ErrorCode } from "@lattice/model";
-import { NOBODY, type MemberId, type Refusal } from "@lattice/raft";
+import { NOBODY, type Refusal } from "@lattice/raft";
 import { idText } from "@lattice/raft-net";
 
 export type Reason =
@@ -77,10 +77,4 @@ export function refused(refusal: Refusal): LatticeError {
     default:
       return failure(refusal.reason);
   }
-}
-
-/** Returns the leader from a `not-leader` error. */
-export function leaderIn(error: LatticeError): MemberId | undefined {
-  const leader = error.details["leader"];
-  return leader === undefined ? undefined : (Number.parseInt(leader, 16) as MemberId);
 }

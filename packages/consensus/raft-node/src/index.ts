@@ -1,7 +1,7 @@
 export type { Bootstrap } from "./members/bootstrap.ts";
 export { tooOld, type MemberVersion } from "./members/cluster-version.ts";
 export { hasRoomOn } from "./disk/disk-room.ts";
-export { leaderIn, reasonOf, type Reason } from "./errors.ts";
+export { reasonOf, type Reason } from "./errors.ts";
 export { historyFaultOf } from "./history/history-guard.ts";
 export type { TimelineFile } from "./history/timeline-file.ts";
 export { forceSoleVoter } from "./members/force-sole-voter.ts";

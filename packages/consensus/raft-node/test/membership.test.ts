@@ -2,7 +2,7 @@ import { isJoint, memberId } from "@lattice/raft";
 import { describe, expect, it } from "vitest";
 import { CLUSTER, RaftCluster } from "../../../../test/harness/clusters/raft-cluster.ts";
 import { until } from "../../../../test/harness/until.ts";
-import { askToReplace, leaderIn, reasonOf, type Replacement } from "../src/index.ts";
+import { askToReplace, reasonOf, type Replacement } from "../src/index.ts";
 import { rejection } from "./rejection.ts";
 
 const FOUR = memberId(4);
@@ -28,7 +28,7 @@ describe("leadership", () => {
     const follower = await cluster.follower();
     expect(reasonOf(await rejection(leader.node.transfer(memberId(9))))).toBe("invalid");
     const error = await rejection(follower.node.transfer(follower.node.id));
-    expect([reasonOf(error), leaderIn(error)]).toEqual(["not-leader", leader.node.id]);
+    expect([reasonOf(error), error.details["leader"]]).toEqual(["not-leader", leader.node.id.toString(16)]);
   });
 
   it("stays with the leader if the other member does not respond", async () => {
