@@ -59,7 +59,7 @@ export const lifecycleCommands: readonly Command[] = [
     path: ["store", "destroy"],
     json: "ArchiveReply",
     group: "store",
-    summary: "Close the store and those below it for good; each member then deletes its copy",
+    summary: "Close the store and those below it for good; each member keeps its copy",
     positionals: STORE,
     flags: [YES, ...WAIT_FLAGS],
     run: (context, args) => setStatus(context, args, "destroy"),
