@@ -184,7 +184,7 @@ export class Importer implements NodeFeature {
     const { catalog, reach, restores, repairs } = this.#options;
     const top = await this.#open(topOf(header));
     if (top === undefined) throw destroyed(topOf(header));
-    const refusals: LatticeError[] = [];
+    const refusals: (() => LatticeError)[] = [];
     const notes: Reason[] = header.missing.map((text) => `the export lacks ${text}`);
     const isMember = top.roster.can(top.author, "read");
     // With this node as their reporter, addresses from the file never replace known ones.
@@ -201,11 +201,12 @@ export class Importer implements NodeFeature {
         now.ownChain.dropClaim("import");
         const refusal = this.#refusalOf(now, target);
         if (refusal === undefined) notes.push(...(await this.#finishStore(now, target)));
-        else refusals.push(refusal);
+        // A sync can make this node a member before the import ends, which changes the advice.
+        else refusals.push(() => (now.isOpen && this.#refusalOf(now, target)) || refusal);
       });
     }
     await restores.noteImported(top);
-    if (refusals.length > 0) throw refusals[0]!;
+    if (refusals.length > 0) throw refusals[0]!();
     const warnings = await repairs.acrossSwitches(top, async (now) => this.#warningsAfter(header, now));
     return { entry: catalog.entryOf(top)!, warnings: [...notes, ...warnings] };
   }
