@@ -103,6 +103,10 @@ it("an owner without an account loses both devices, one to a thief, and returns 
       latticelink1…
       tablet$ lattice person recover latticelink1… --phrase-file words.txt
       …
+      tablet$ lattice --store photos list
+      KEY    VALUE
+      cover  harbor
+      tablet$ lattice --store photos put back sunset --wait server
       tablet$ lattice device remove phone --force --yes --phrase-file words.txt
       ann (phone): owner -> not a member
       writes  notes: … kept
