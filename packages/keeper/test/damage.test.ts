@@ -283,7 +283,9 @@ it(
     cpSync(directory, saved, { recursive: true });
     const random = mesh.random.fork("flips");
     let foundCount = 0;
-    for (let round = 0; round < effort(25, 1_000); round++) {
+    // About three bits in ten matter, so few rounds can miss them by chance.
+    const roundCount = () => effort(foundCount > 5 ? 25 : 75, 1_000);
+    for (let round = 0; round < roundCount(); round++) {
       rmSync(directory, { recursive: true });
       cpSync(saved, directory, { recursive: true });
       // Most bytes of a small database are unused zeros, so half of the bits are chosen near one that is not.
