@@ -175,6 +175,7 @@ it("the contracts of the system and of storage hold", async () => {
   const flags = [
     "--dir=suites",
     "--testTimeout=600000",
+    "--hookTimeout=600000",
     "--no-isolate",
     "--experimental.viteModuleRunner=false",
   ];
