@@ -45,12 +45,14 @@ async function cutWhileAdding(mesh: Mesh) {
   const failure = addAgain().catch(String);
   while (ben.node.keepersOf(ben.node.open("flat")).length < 2) await mesh.pass(1);
   mesh.cut(ben, mesh.keeper());
-  expect(await failure).toMatch(/the first sync has failed: .*; it continues automatically$/);
+  expect(await failure).toMatch(
+    /the first sync has failed: .*; it may still use an older token: add it again$/,
+  );
   return scene;
 }
 
-function teamsOn(mesh: Mesh): string[] {
-  return readRecords(mesh.keeper().directory, () => undefined)
+function teamsOn(mesh: Mesh, name = "keeper"): string[] {
+  return readRecords(mesh.keeper(name).directory, () => undefined)
     .filter(({ isGuest }) => isGuest !== true)
     .map(({ grant, releasedMs }) => `${releasedMs === undefined ? "kept" : "released"} for ${grant.account}`);
 }
@@ -84,24 +86,57 @@ it("takes it back although its old customer is suspended", async () => {
   expect(teamsOn(mesh)).toEqual(["kept for b"]);
 });
 
-it.each([0, 300_000])("takes the new token after an outage of %i ms before the first sync", async (ms) => {
+it("takes it back at the second attempt if its old customer is suspended and the root has grown much", async () => {
   await using mesh = new Mesh();
-  const { ben } = await cutWhileAdding(mesh);
-  await mesh.pass(ms);
+  const { keeper, ben, addAgain } = await cutWhileAdding(mesh);
+  await keeper.operator.setSuspended("a", true);
+  const store = toHex(ben.node.open("flat").id);
+  for (let left = 600; left >= 0; left -= 1)
+    await ben.client.store.setName({ store, name: `flat${left || ""}` });
   mesh.heal(ben, mesh.keeper());
-  await mesh.until(() => expect(teamsOn(mesh)).toEqual(["kept for b"]), 180_000);
+  await mesh.pass(60_000);
+  await addAgain();
+  expect(teamsOn(mesh)).toEqual(["kept for b"]);
 });
 
-it("takes the new token also if another member has synced first, and the admin has restarted", async () => {
+it.each([0, 300_000])("takes the new token as advised, after an outage of %i ms", async (ms) => {
+  await using mesh = new Mesh();
+  const { ben, addAgain } = await cutWhileAdding(mesh);
+  await mesh.pass(ms);
+  mesh.heal(ben, mesh.keeper());
+  await addAgain();
+  expect(teamsOn(mesh)).toEqual(["kept for b"]);
+});
+
+it("keeps a later token when the admin whose first sync has failed comes back", async () => {
   await using mesh = new Mesh();
   const { laptop, ben } = await cutWhileAdding(mesh);
   await mesh.pass(5_000);
   await ben.stop();
   await laptop.start();
-  await mesh.until(() => expect(teamsOn(mesh)).toEqual(["kept for a"]), 60_000);
+  await laptop.client.store.addKeeper({ store: "flat", token: mesh.keeper().token({ account: "c" }) });
   mesh.heal(ben, mesh.keeper());
   await ben.start();
-  await mesh.until(() => expect(teamsOn(mesh)).toEqual(["kept for b"]), 180_000);
+  await mesh.pass(180_000);
+  expect(ben.node.livePeers(ben.node.open("flat"))).toContainEqual(mesh.keeper().self);
+  expect(teamsOn(mesh)).toEqual(["kept for c"]);
+});
+
+it("needs no second attempt after an outage if it has never had the team", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const next = mesh.keeper("next");
+  next.start();
+  const failure = laptop.client.store
+    .addKeeper({ store: "flat", token: next.token({ account: "b" }) })
+    .catch(String);
+  while (laptop.node.keepersOf(laptop.node.open("flat")).length < 2) await mesh.pass(1);
+  mesh.cut(laptop, next);
+  expect(await failure).toMatch(/the first sync has failed: .*; it continues automatically$/);
+  mesh.heal(laptop, next);
+  await mesh.pass(180_000);
+  expect(laptop.node.livePeers(laptop.node.open("flat"))).toContainEqual(next.self);
+  expect(teamsOn(mesh, "next")).toEqual(["kept for b"]);
 });
 
 it("says that an older member must come online if only an invite has admitted the admin", async () => {
@@ -115,11 +150,12 @@ it("says that an older member must come online if only an invite has admitted th
   const ben = await started(mesh, "ben");
   await allOf(ben.client.node.joinTeam({ token: invite.token }));
   const token = mesh.keeper().token({ account: "b" });
-  await expect(ben.client.store.addKeeper({ store: "flat", token })).rejects.toThrow(
-    "it continues automatically when an older member is online",
-  );
+  const addAgain = () => ben.client.store.addKeeper({ store: "flat", token });
+  await expect(addAgain()).rejects.toThrow("when an older member is online, add it again");
   await laptop.start();
-  await mesh.until(() => expect(teamsOn(mesh)).toEqual(["kept for b"]), 180_000);
+  await mesh.pass(5_000);
+  await addAgain();
+  expect(teamsOn(mesh)).toEqual(["kept for b"]);
 });
 
 it("does not take a team back as the guest of another, at its old customer's cost", async () => {

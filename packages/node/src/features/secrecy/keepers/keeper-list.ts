@@ -51,6 +51,11 @@ export class KeeperList {
     return this.#catchUp().named.has(bytesKey(key));
   }
 
+  /** The present and the former ones. */
+  everNamed(): PubKey[] {
+    return Array.from(this.#catchUp().ever.keys(), (name) => bytesFromKey(name) as PubKey);
+  }
+
   /** Whether an op has named this identity, but it is no keeper now. */
   isFormer(key: PubKey): boolean {
     return (

@@ -12,6 +12,7 @@ import {
   equalBytes,
   LatticeError,
   reason,
+  reasonOf,
   withOutcome,
   withTimeout,
   type IntentionId,
@@ -45,6 +46,8 @@ interface Kept {
   /** Those that `partings` and the address book have got. */
   seen: readonly NamedKeeper[];
 }
+
+const ADD_AGAIN = advice("add-keeper", "add it again");
 
 export class Keepers implements NodeFeature {
   readonly #options: KeepersOptions;
@@ -111,6 +114,7 @@ export class Keepers implements NodeFeature {
 
   /** Resolves when the keeper has the root. The children and the files follow. For a present keeper, this renews its token and addresses. */
   async add(store: Store, choice: KeeperChoice): Promise<PubKey> {
+    const earlier = this.#of(store)?.list.everNamed() ?? [];
     const identity = await this.name(store, choice);
     const { catalog, connector, files } = this.#options;
     const root = catalog.openRootOf(store);
@@ -120,16 +124,20 @@ export class Keepers implements NodeFeature {
     let error = await this.#sync(root, identity, choice.signal);
     // A keeper with an old copy may not know this node. A refusal adds an appeal to the next attempt.
     if (error !== "" && isRefused()) error = await this.#sync(root, identity, choice.signal);
-    await (error === "" ? this.renewals.repeat(root, choice) : this.renewals.repeatAfterSync(root, identity));
+    // It has then ignored the token too. Showing that later, unasked, could override another admin's.
+    if (error === "") await askKeeper(root, choice, this.#options).catch(tokenInDoubt);
     if (this.#options.upgrades.levelOf(identity, root.system.levelNow()) === "waiting") {
       const text =
         "the keeper is added, but it runs an older Lattice, and lets no newcomer in: its operator must update it";
       throw withOutcome(new LatticeError("failed-precondition", text), "written", text);
     }
     if (error === "") return identity;
+    const next = earlier.some((each) => equalBytes(each, identity))
+      ? reason`it may still use an older token: ${ADD_AGAIN}`
+      : "it continues automatically";
     const text = isRefused()
-      ? "the keeper is added, but its old copy does not know this device; it continues automatically when an older member is online"
-      : reason`the keeper is added, but the first sync has failed: ${error}; it continues automatically`;
+      ? reason`the keeper is added, but its old copy does not know this device: when an older member is online, ${ADD_AGAIN}`
+      : reason`the keeper is added, but the first sync has failed: ${error}; ${next}`;
     throw withOutcome(new LatticeError("unavailable", error), "written", text);
   }
 
@@ -227,7 +235,7 @@ export class Keepers implements NodeFeature {
       .filter(({ arrivedMs }) => clock.now() - arrivedMs < CUT_WARNING_MS)
       .map(
         ({ identity }) =>
-          reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${advice("add-keeper", "add it again")}`,
+          reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${ADD_AGAIN}`,
       );
     const level = store.parent === undefined ? store.system.levelNow() : 0;
     const outdated = (list?.present() ?? [])
@@ -252,7 +260,7 @@ export class Keepers implements NodeFeature {
     const [former] = this.#of(store)?.partings.recent() ?? [];
     if (former === undefined || connector.sessions(store).length > 0 || holdings.isFetched(store)) return [];
     return [
-      reason`this node has not fetched its writes, and the removed keeper ${membership.labelOf(store, former.identity)} holds them for 30 days: if a thief has removed it, remove the thief as of before that, or ${advice("add-keeper", "add it again")}`,
+      reason`this node has not fetched its writes, and the removed keeper ${membership.labelOf(store, former.identity)} holds them for 30 days: if a thief has removed it, remove the thief as of before that, or ${ADD_AGAIN}`,
     ];
   }
 
@@ -297,4 +305,9 @@ export class Keepers implements NodeFeature {
     const { error, same } = await syncWithPeer(root, keeper, { clock, connector, signal });
     return error !== "" || same ? error : (this.quotas.warnings(root)[0] ?? "it has not taken all writes");
   }
+}
+
+function tokenInDoubt(cause: unknown): never {
+  const text = reason`the keeper is added, but may still use an older token (${reasonOf(cause)}): ${ADD_AGAIN}`;
+  throw withOutcome(cause, "written", text);
 }
