@@ -139,6 +139,55 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
     await expectWhole(ben);
   });
 
+  it("at level 4 tells newcomers that a member and a keeper of 0.3 must update, and not that they are removed", async () => {
+    const keeper = newKeeper({ release: "0.3" });
+    const [admin, writer, old] = await Promise.all([
+      startNode(IN_PROCESS),
+      startNode(IN_PROCESS),
+      startNode(NODES["0.3"]),
+      keeper.start(),
+    ]);
+    const ann = await founder("today", await keeper.token());
+    await teamAt(ann).admit(teamAt(old));
+    await teamAt(ann).answer("store upgrade --yes");
+    // Release 0.3 takes the first for removed, and the second for a stranger.
+    await teamAt(ann).admit(teamAt(admin), "admin");
+    await teamAt(ann).admit(teamAt(writer));
+    await teamAt(ann).answer("store sync");
+
+    for (const newcomer of [admin, writer]) {
+      await teamAt(newcomer).shows("store sync", /(runs an older Lattice[^]*){2}/);
+      expect(await teamAt(newcomer).run("put from newcomer")).toMatchObject({ code: 0, err: "" });
+      const { out } = await newcomer.run(["node", "doctor"]);
+      expect(out).toMatch(/keeper \w+ runs an older Lattice.*must update it/);
+      expect(out).not.toMatch(/do not count|does not know this node/);
+    }
+    expectRefusal(await teamAt(admin).run(`keeper add ${await keeper.token()}`), "operator must update it");
+
+    await keeper.stop();
+    await newKeeper({ directory: keeper.dataDirectory, port: keeper.port }).start();
+    await teamAt(admin).answer("put later 1 --wait keeper");
+    expect((await admin.run(["node", "doctor"])).out).not.toMatch(/keeper \w+ runs an older/);
+  });
+
+  it("at level 4 lets a keeper of 0.3 tell an earlier member of its removal", async () => {
+    const keeper = newKeeper({ release: "0.3" });
+    const [ben] = await Promise.all([startNode(IN_PROCESS), keeper.start()]);
+    const ann = await founder("today", await keeper.token());
+    await ben.answer("node", "set-name", "ben");
+    await teamAt(ann).admit(teamAt(ben));
+    await teamAt(ann).answer("store upgrade --yes");
+    await teamAt(ben).shows("store status", /level +4/);
+    await ben.stop();
+    await teamAt(ann).answer("peer revoke ben --yes --force");
+    await teamAt(ann).answer("store wait keeper");
+    await ann.stop();
+    await ben.start();
+    await until(async () =>
+      expect((await ben.run(["node", "doctor"])).out).toContain("has removed this node"),
+    );
+  });
+
   it("undoes a thief's erasure, and a member and a keeper of 0.3 follow", async () => {
     const keeper = newKeeper({ release: "0.3" });
     const [ben, cara] = await Promise.all([startNode(IN_PROCESS), startNode(NODES["0.3"]), keeper.start()]);

@@ -1,12 +1,11 @@
 /** The accepting end of a session. The peer's hello names the store. */
+import { STORE_LEVEL } from "@lattice/kernel";
 import { LatticeError, type Clock } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import type { SyncChannel } from "./channel.ts";
 import { decodeFrame, encodeFrame, type Frame } from "./frames.ts";
 import { HELLO_WAIT_MS } from "./limits.ts";
-
-/** The code of the refusal that a former member gets. */
-export const REMOVED = "removed";
+import { REMOVED } from "./refusal.ts";
 
 export interface AcceptOptions {
   readonly clock: Clock;
@@ -50,6 +49,6 @@ async function refuse(channel: SyncChannel, whyRemoved: string): Promise<void> {
     whyRemoved === ""
       ? { code: "permission-denied", message: "no such store, or you are not a member of it" }
       : { code: REMOVED, message: whyRemoved };
-  await channel.send(encodeFrame({ oneofKind: "refused", refused }));
+  await channel.send(encodeFrame({ oneofKind: "refused", refused: { ...refused, level: STORE_LEVEL } }));
   await channel.close();
 }

@@ -14,7 +14,8 @@ export {
   toBatchFrame,
   type Frame,
 } from "./frames.ts";
-export { acceptSession, REMOVED, type AcceptOptions } from "./accept.ts";
+export { acceptSession, type AcceptOptions } from "./accept.ts";
+export { OUTDATED, REMOVED } from "./refusal.ts";
 export { INVITE_WITHDRAWN } from "./compat/withdrawn-invite.ts";
 export { requestJoin, serveJoin, type JoinGrant, type JoinRequestOptions } from "./join.ts";
 export { ADDRESS_CHARS_MAX, REACH_MEMBERS_MAX, REACH_RECORDS_MAX } from "./limits.ts";

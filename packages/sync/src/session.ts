@@ -28,10 +28,10 @@ import { Comparison } from "./comparison.ts";
 import type { PeerSoftware, SessionExtension, SessionPort } from "./extension.ts";
 import { decodeFrame, encodeFrame, type Frame } from "./frames.ts";
 import { Intake } from "./intake.ts";
-import { REASON_CHARS_MAX } from "./limits.ts";
 import { Opening } from "./opening.ts";
 import { Outbox, type Outgoing } from "./outbox.ts";
 import { PeerClock } from "./peer-clock.ts";
+import { readRefusal } from "./refusal.ts";
 
 const VERSION = /^\d[\w.+-]{0,31}$/;
 const OPENING: ReadonlySet<Frame["oneofKind"]> = new Set(["hello", "frontier", "batch", "drained"]);
@@ -44,6 +44,8 @@ export interface SessionOptions<Given extends SharedStore = Store> {
   extend?(session: SessionPort<Given>): readonly SessionExtension[];
   /** The version of this software, which the peer shows to people. */
   readonly version?: string | undefined;
+  /** The level of the store; see `OUTDATED`. */
+  readonly level?: number;
   readonly onHello?: (software: PeerSoftware) => void;
   /** Both sides hold the same set. */
   readonly onSame?: () => void;
@@ -353,7 +355,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
       case "fetch":
         return this.#outbox.serve(frame.fetch.ids as IntentionId[]);
       case "refused":
-        return this.#onRefused(frame.refused);
+        return void this.#finish({ kind: "refused", ...readRefusal(frame.refused, this.#options.level) });
       default:
         return this.#pass(frame);
     }
@@ -402,10 +404,6 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     this.#options.store.history.indexInBackground();
     const result = { same: isSame, received: this.received, sent: this.sent };
     for (const waiter of this.#syncWaiters.splice(0)) waiter.resolve(result);
-  }
-
-  #onRefused({ code, message }: sync.Refused): void {
-    this.#finish({ kind: "refused", code, message: message.slice(0, REASON_CHARS_MAX) });
   }
 
   #hearTime(peerMs: number | undefined): void {

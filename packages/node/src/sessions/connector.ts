@@ -295,6 +295,7 @@ export class Connector {
       channel,
       clock,
       version: this.#options.version,
+      level: peering.store.system.levelNow(),
       mayRead: () => this.#options.mayRead?.(peering.store, peering.peer) ?? true,
       appeal: this.#appeals(peering) ? sessionCode().makeAppeal(peering.store) : undefined,
       extend: (port) => features.extend(port, channel.route),

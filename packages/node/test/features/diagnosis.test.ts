@@ -24,6 +24,7 @@ it.each<[string, Partial<ConnectionFacts>]>([
   ["dial: this machine has no route to its addresses", dial([PUBLIC, "no-route"])],
   ["identity: a node with another identity has its address", dial([PUBLIC, "other-identity"])],
   ["membership: it does not have this store open", { failure: { kind: "refused", code: "", message: "" } }],
+  ["membership: too old", { failure: { kind: "refused", code: "outdated", message: "too old" } }],
   ["frontier: bad frame", { addresses: [], failure: { kind: "fault", message: "bad frame" } }],
   ["frontier: no space", { failure: { kind: "closed", message: "no space", isDiskFull: true } }],
 ])("%s", (text, facts) => {

@@ -1,5 +1,5 @@
 /** Explains how a member is connected, or why it is not. Pure. */
-import { REMOVED } from "@lattice/sync";
+import { OUTDATED, REMOVED } from "@lattice/sync";
 import { advice, counted, durationText, reason, type PubKey, type Reason } from "@lattice/model";
 import { type DialAttempt, type DialFailure, parseEndpoint, scopeOf } from "@lattice/net";
 import type { PeeringFailure, PeeringStatus } from "../../../sessions/peering.ts";
@@ -136,6 +136,8 @@ function failed(facts: ConnectionFacts, failure: PeeringFailure | undefined): Wh
         },
       ];
     case "refused":
+      if (failure.code === OUTDATED)
+        return [...reached, problem("membership", failure.message, `update Lattice on ${name}`)];
       if (failure.code === REMOVED)
         return [
           ...reached,

@@ -19,7 +19,7 @@ import {
   type PubKey,
   type Reason,
 } from "@lattice/model";
-import type { SyncSession } from "@lattice/sync";
+import { OUTDATED, type SyncSession } from "@lattice/sync";
 import type { NodeFeature } from "../../../feature.ts";
 import { CUT_WARNING_MS, KEEPER_WAIT_MS, KEEPERS_MAX } from "../../../limits.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
@@ -116,17 +116,17 @@ export class Keepers implements NodeFeature {
   async add(store: Store, choice: KeeperChoice): Promise<PubKey> {
     const earlier = this.#of(store)?.list.everNamed() ?? [];
     const identity = await this.name(store, choice);
-    const { catalog, connector, files } = this.#options;
+    const { catalog, files } = this.#options;
     const root = catalog.openRootOf(store);
     // With a larger token, files may fit that did not before.
     for (const each of [root, ...catalog.below(root)]) files?.wake(each, identity);
-    const isRefused = (): boolean => connector.peeringWith(root, identity).failure?.kind === "refused";
+    const isRefused = (): boolean => this.#refusal(root, identity) !== undefined;
     let error = await this.#sync(root, identity, choice.signal);
     // A keeper with an old copy may not know this node. A refusal adds an appeal to the next attempt.
     if (error !== "" && isRefused()) error = await this.#sync(root, identity, choice.signal);
     // It has then ignored the token too. Showing that later, unasked, could override another admin's.
     if (error === "") await askKeeper(root, choice, this.#options).catch(tokenInDoubt);
-    if (this.#options.upgrades.levelOf(identity, root.system.levelNow()) === "waiting") {
+    if (this.#isOutdated(root, identity)) {
       const text =
         "the keeper is added, but it runs an older Lattice, and lets no newcomer in: its operator must update it";
       throw withOutcome(new LatticeError("failed-precondition", text), "written", text);
@@ -219,10 +219,12 @@ export class Keepers implements NodeFeature {
   }
 
   findings(store: Store): Reason[] {
-    const { clock, receipts, membership, upgrades } = this.#options;
+    const { clock, receipts, membership } = this.#options;
     const list = this.#kept.get(store)?.list;
     const lost = (list?.present() ?? [])
-      .filter(({ identity }) => receipts.isAbsent(store, identity))
+      .filter(
+        ({ identity }) => receipts.isAbsent(store, identity) && this.#refusal(store, identity) !== OUTDATED,
+      )
       .map(({ identity }) =>
         coded(
           "team-not-kept",
@@ -237,9 +239,8 @@ export class Keepers implements NodeFeature {
         ({ identity }) =>
           reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${ADD_AGAIN}`,
       );
-    const level = store.parent === undefined ? store.system.levelNow() : 0;
     const outdated = (list?.present() ?? [])
-      .filter(({ identity }) => upgrades.levelOf(identity, level) === "waiting")
+      .filter(({ identity }) => this.#isOutdated(store, identity))
       .map(({ identity }) =>
         coded(
           "keeper-outdated",
@@ -252,6 +253,16 @@ export class Keepers implements NodeFeature {
 
   warnings(store: Store): Reason[] {
     return this.#leftBehind(store);
+  }
+
+  #isOutdated(root: Store, keeper: PubKey): boolean {
+    const known = this.#options.upgrades.levelOf(keeper, root.system.levelNow());
+    return known === "waiting" || this.#refusal(root, keeper) === OUTDATED;
+  }
+
+  #refusal(root: Store, keeper: PubKey): string | undefined {
+    const { session, failure } = this.#options.connector.peeringWith(root, keeper);
+    return session?.isLive !== true && failure?.kind === "refused" ? failure.code : undefined;
   }
 
   /** A thief may have replaced the keeper, which then gives a recovered device only the root. */

@@ -882,6 +882,12 @@ export interface Refused {
      * @generated from protobuf field: string message = 2
      */
     message: string;
+    /**
+     * In a session: as in Hello. Software below level 4 does not send it.
+     *
+     * @generated from protobuf field: optional uint32 level = 3
+     */
+    level?: number;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.JoinRequest
@@ -3568,7 +3574,8 @@ class Refused$Type extends MessageType<Refused> {
     constructor() {
         super("lattice.sync.v1.Refused", [
             { no: 1, name: "code", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "message", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "message", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "level", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
     create(value?: PartialMessage<Refused>): Refused {
@@ -3590,6 +3597,9 @@ class Refused$Type extends MessageType<Refused> {
                 case /* string message */ 2:
                     message.message = reader.string();
                     break;
+                case /* optional uint32 level */ 3:
+                    message.level = reader.uint32();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3608,6 +3618,9 @@ class Refused$Type extends MessageType<Refused> {
         /* string message = 2; */
         if (message.message !== "")
             writer.tag(2, WireType.LengthDelimited).string(message.message);
+        /* optional uint32 level = 3; */
+        if (message.level !== undefined)
+            writer.tag(3, WireType.Varint).uint32(message.level);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
