@@ -130,11 +130,8 @@ export const peerCommands: readonly Command[] = [
     summary: "Print a link with which members return after a lost disk or device; it admits nobody",
     async run(context) {
       const request = { store: storeKey(await context.store()) };
-      const reply = await (
-        await context.client()
-      ).store
-        .link(request, { signal: context.signal })
-        .catch(explainOldNode);
+      const client = await context.client();
+      const reply = await client.store.link(request, { signal: context.signal }).catch(explainOldNode);
       context.output.show("LinkReply", reply, () => [reply.link]);
     },
   },

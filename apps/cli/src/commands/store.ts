@@ -181,11 +181,8 @@ export const storeCommands: readonly Command[] = [
     async run(context) {
       const { output, signal } = context;
       const request = { store: storeKey(await context.store()) };
-      const reply = await (
-        await context.client()
-      ).store
-        .resumeWrites(request, { signal })
-        .catch(explainOldNode);
+      const client = await context.client();
+      const reply = await client.store.resumeWrites(request, { signal }).catch(explainOldNode);
       output.show("ResumeWritesReply", reply, () => []);
       output.note(
         reply.storeCount === 0
@@ -317,9 +314,8 @@ async function verifyStore(context: Context): Promise<void> {
 async function adviseMove(context: Context, copy: daemon.Store): Promise<void> {
   const original = await context.store();
   if (original.parentId.length > 0) return;
-  const { peers } = await (
-    await context.client()
-  ).store.listPeers({ store: storeKey(original) }, { signal: context.signal });
+  const client = await context.client();
+  const { peers } = await client.store.listPeers({ store: storeKey(original) }, { signal: context.signal });
   const [from, to] = [original, copy].map((each) => storeKey(each).slice(0, 8));
   if (peers.length > 1)
     context.output.note(

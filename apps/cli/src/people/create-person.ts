@@ -18,15 +18,12 @@ export async function createPerson(context: Context, args: CommandArguments): Pr
     ? readPhrase(context, args)
     : newPhrase(context, args, { replaces: args.has("force") }));
   const request = { phrase, name: args.maybeText("name") ?? "", force: args.has("force") };
-  const person = await (
-    await context.client()
-  ).node
-    .createPerson(request, { signal })
-    .catch((error: unknown) => {
-      if (!wantsPhrase(args))
-        output.note("the new phrase is not in use yet; to use it, try again with --phrase");
-      return explainOldNode(error);
-    });
+  const client = await context.client();
+  const person = await client.node.createPerson(request, { signal }).catch((error: unknown) => {
+    if (!wantsPhrase(args))
+      output.note("the new phrase is not in use yet; to use it, try again with --phrase");
+    return explainOldNode(error);
+  });
   output.show("Person", person, () => []);
   output.note(
     "the recovery phrase covers the stores that this node creates or joins from now on, and those here without one",
@@ -43,14 +40,11 @@ export async function replacePhrase(context: Context, args: CommandArguments): P
   const { output, signal } = context;
   const old = wantsPhrase(args) && { oldPhrase: await readPhrase(context, args) };
   const phrase = await newPhrase(context, args, { replaces: true });
-  const reply = await (
-    await context.client()
-  ).node
-    .replacePhrase({ phrase, ...old }, { signal })
-    .catch((error: unknown) => {
-      output.note("the new phrase may not be in use: keep the old one");
-      return explainOldNode(error);
-    });
+  const client = await context.client();
+  const reply = await client.node.replacePhrase({ phrase, ...old }, { signal }).catch((error: unknown) => {
+    output.note("the new phrase may not be in use: keep the old one");
+    return explainOldNode(error);
+  });
   output.show("ReplacePhraseReply", reply, () => []);
   for (const text of reply.warnings) output.warn(text);
   output.note(

@@ -24,11 +24,8 @@ export const keeperCommands: readonly Command[] = [
     async run(context) {
       const { output, signal } = context;
       const request = { store: storeKey(await context.store()) };
-      const reply = await (
-        await context.client()
-      ).store
-        .listKeepers(request, { signal })
-        .catch(explainOldNode);
+      const client = await context.client();
+      const reply = await client.store.listKeepers(request, { signal }).catch(explainOldNode);
       const { keeperLines } = await import("../../keepers/keeper-lines.ts");
       output.show("ListKeepersReply", reply, () => keeperLines(reply.keepers, output));
       if (reply.keepers.length === 0) output.note("the store has no keepers");
@@ -48,11 +45,8 @@ export const keeperCommands: readonly Command[] = [
         keeper: args.text("key"),
         force: args.has("force"),
       };
-      const reply = await (
-        await context.client()
-      ).store
-        .removeKeeper(request, { signal })
-        .catch(explainOldNode);
+      const client = await context.client();
+      const reply = await client.store.removeKeeper(request, { signal }).catch(explainOldNode);
       output.show("RemoveKeeperReply", reply, () => [`removed ${reply.name}`]);
       if (reply.reminder !== undefined) output.warn(reply.reminder);
       if (reply.told) output.note("it deletes its copy in 30 days");
