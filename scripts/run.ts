@@ -22,13 +22,13 @@ export interface Outcome {
 }
 
 /** Runs a command at the root of the workspace. */
-export async function run(command: readonly string[]): Promise<Outcome> {
+export async function run(command: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<Outcome> {
   // On Windows, the programs of packages are scripts for the shell.
   const shell = process.platform === "win32";
   const [program = "", ...args] = shell ? [command.map(quoted).join(" ")] : command;
   const child = spawn(program, args, {
     cwd: root,
-    env: environment(),
+    env: { ...environment(), ...variables },
     stdio: ["ignore", "pipe", "pipe"],
     shell,
   });

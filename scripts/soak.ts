@@ -20,9 +20,15 @@ const script =
   () =>
     run(["pnpm", "--silent", "run", name, ...args]);
 
+/** Only these get more effort and the seed. Mutants face the usual tests, or their results would depend on the seed. */
+const tests =
+  (...groups: readonly string[]): Step["run"] =>
+  () =>
+    runTests(groups, TEST_FLAGS, { LATTICE_LONG_TESTS: "1", LATTICE_TEST_SEED: String(seed) });
+
 const PARTS: Readonly<Record<string, Step["run"]>> = {
-  tests: () => runTests([...groupsOf("verify"), ...groupsOf("ci")], TEST_FLAGS),
-  ...Object.fromEntries(groupsOf("soak").map((group) => [group, () => runTests([group], TEST_FLAGS)])),
+  tests: tests(...groupsOf("verify"), ...groupsOf("ci")),
+  ...Object.fromEntries(groupsOf("soak").map((group) => [group, tests(group)])),
   ...Object.fromEntries(
     Object.entries(SEED_COUNTS).map(([world, { soak: seeds }]) => [
       world,
@@ -39,7 +45,6 @@ const unknown = positionals.find((name) => !(name in PARTS));
 if (unknown !== undefined) fail(`no part named "${unknown}"; the parts are ${Object.keys(PARTS).join(", ")}`);
 if (!Number.isSafeInteger(seed) || seed < 0) fail(`invalid --seed "${values.seed}": use a whole number`);
 
-Object.assign(process.env, { LATTICE_LONG_TESTS: "1", LATTICE_TEST_SEED: String(seed) });
 console.log(`To repeat this run: ${["pnpm soak", ...positionals, `--seed ${seed}`].join(" ")}\n`);
 const steps = (positionals.length > 0 ? positionals : Object.keys(PARTS)).map((name) => ({
   name,

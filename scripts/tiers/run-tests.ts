@@ -21,17 +21,13 @@ interface Report {
 export async function runTests(
   groups: readonly string[],
   flags: readonly string[] = [],
+  variables: NodeJS.ProcessEnv = {},
 ): Promise<StepOutcome> {
   using scratch = mkdtempDisposableSync(join(tmpdir(), "lattice-tests-"));
   const file = join(scratch.path, "report.json");
   const reporters = ["--reporter=dot", "--reporter=json", `--outputFile.json=${file}`];
-  const outcome = await run([
-    "vitest",
-    "run",
-    ...groups.map((name) => `--project=${name}`),
-    ...reporters,
-    ...flags,
-  ]);
+  const projects = groups.map((name) => `--project=${name}`);
+  const outcome = await run(["vitest", "run", ...projects, ...reporters, ...flags], variables);
   const report = existsSync(file) ? readFileSync(file, "utf8") : undefined;
   const counts = countTests(report, outcome.ok);
   if (report === undefined) return { ...outcome, counts };
