@@ -156,14 +156,19 @@ describe("an operation", () => {
     expect(await read(store, "k")).toBe("2");
   });
 
-  it("of a node that is leaving is refused for that reason, and raises no schema", async () => {
+  it.each([
+    { kind: "leaving" },
+    { kind: "returning", waitsFor: "whole-copy", holders: [] },
+    { kind: "not-writer", cause: "removed" },
+    { kind: "missing-own-writes", cause: "backup" },
+  ])("is refused because of the block $kind, not its schema, and raises none", async (block) => {
     const { store } = await open({ type: newer });
     await store.catchUp();
-    store.gate.set("leaving", () => ({ kind: "leaving" }));
-    await expect(write(store, "k", "2")).rejects.toMatchObject({ details: { block: "leaving" } });
+    store.gate.set(block.kind, () => block);
+    await expect(write(store, "k", "2")).rejects.toMatchObject({ details: { block: block.kind } });
     expect(store.system.schemaNow()).toBe(1);
     await store.ingest([admitAlice]);
-    await expect(write(store, "k", "2")).rejects.toMatchObject({ details: { block: "leaving" } });
+    await expect(write(store, "k", "2")).rejects.toMatchObject({ details: { block: block.kind } });
   });
 
   it("raises the schema by itself in a store without other members", async () => {

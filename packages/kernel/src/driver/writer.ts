@@ -41,8 +41,8 @@ export class Writer {
     const app = sealPayload(type, encodePayload(type, payload, schema), replica.origin);
     let raising: Promise<void> | undefined;
     if (schema > replica.system.schemaNow()) {
-      // Leaving stops this write but not the raise, which must not be written alone.
-      if (replica.gate.find("leaving")) replica.gate.assert("write");
+      // An upgrade would not lift a block. And leaving does not stop the raise, which must not be written alone.
+      replica.gate.assert("write");
       assertMayUseSchema(replica, type.type, schema);
       raising = this.raise({ schema });
     }
