@@ -77,7 +77,7 @@ describe("files between members", () => {
     );
     expect(await read(ben, file)).toBe(hashOf(CONTENT));
     await until(async () => expect((await ann.client.store.receipts({ store })).onlyHereFileCount).toBe(0));
-    await expect(put(ben, "b")).rejects.toThrow("may only read");
+    await expect(put(ben, "b")).rejects.toThrow("not a writer");
 
     await ben.client.store.setFileFetching({ store, fetch: "always" });
     await put(ann, "b", utf8("second"));
@@ -89,6 +89,19 @@ describe("files between members", () => {
 
     await ann.client.store.revoke({ store, member: toHex(ben.node.self) });
     await expect(read(ben, await put(ann, "c", utf8("third")))).rejects.toThrow("no member that is online");
+  });
+
+  it.each([
+    { kind: "leaving" },
+    { kind: "returning", waitsFor: "whole-copy", holders: [] },
+    { kind: "not-writer", cause: "removed" },
+    { kind: "missing-own-writes", cause: "backup" },
+  ])("are refused before the upload if the block $kind would stop their write", async (block) => {
+    const ann = await founder();
+    ann.node.open(store).gate.set(block.kind, () => block);
+    await expect(ann.client.store.putChunk({ store, data: utf8("chunk") })).rejects.toMatchObject({
+      details: { block: block.kind },
+    });
   });
 
   it("are waited for, and handed over before a member leaves", async () => {

@@ -44,11 +44,7 @@ export async function filesToWrite(
   const ofStore = await files.of(store);
   store.gate.assert("use");
   await store.state?.rebuilt();
-  if (!store.roster.can(store.author, "write"))
-    throw new LatticeError(
-      "permission-denied",
-      "this member may only read the store: ask an admin for the role writer",
-    );
+  store.gate.assert("write");
   await upgrades.assertMayUseFiles(store, { isFirst: () => ofStore.referenced().length === 0 });
   return ofStore;
 }
