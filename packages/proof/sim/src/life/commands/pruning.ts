@@ -33,8 +33,8 @@ export async function erase(step: Step): Promise<void> {
   const reply = await team.ask(owner, `erase ${cellText(item)}`, async (client) => {
     if (team.hasRows) await deleteCell(owner, item);
     await client.store.erase({ ...about(store), force, ...(!team.hasRows && { key: utf8(item.key) }) });
-    // The ledger lacks the edits of a liar, and those of a device that was out when it wrote.
-    const mayLack = team.liar !== undefined || team.suspects.size > 0;
+    // The ledger lacks the edits of a liar, and those of a device that was out or a guest when it wrote.
+    const mayLack = team.liar !== undefined || team.suspects.size > 0 || team.outsiders.size > 0;
     return { isBack: team.hasRows && mayLack && (await versionsOf(owner, item)).length > 0 };
   });
   // A restored version has the same value as the write that it repeats.
