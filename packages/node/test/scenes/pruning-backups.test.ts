@@ -186,6 +186,34 @@ windowScene(
   },
 );
 
+windowScene(
+  "the children that only a refused snapshot lists are left out with it, and later stores are imported",
+  ["admin"],
+  async (mesh, ann, ben) => {
+    await ann.stop();
+    await put(ben, "ben", "1");
+    await pruneAll(mesh, ben);
+    await ben.client.store.keepArchives({ ...NOTES, keepMs: 0n });
+    await ben.stop();
+    await ann.start();
+    await ann.client.store.create({ name: "below", parent: "notes" });
+    await ann.client.store.create({ name: "deeper", parent: "below" });
+    await pruneAll(mesh, ann);
+    // A file orders siblings by their hashes.
+    let last = "deeper";
+    for (let at = 0; last === "deeper"; at++) {
+      await ann.client.store.create({ name: `other${at}`, parent: "team" });
+      last = (await headerOf(await exported(ann))).stores.at(-1)!.name;
+    }
+    await put(ann, "k", "v", last);
+    const file = await exported(ann);
+    await ann.stop();
+    await ben.start();
+    await expect(importInto(ben, file)).rejects.toThrow('"notes" was not imported, because its snapshot');
+    expect([await contentOf(ben), await contentOf(ben, last)]).toEqual([{ ben: "1" }, { k: "v" }]);
+  },
+);
+
 windowScene("a better rival is imported with the help of the archives", ["admin"], async (mesh, ann, ben) => {
   const [, his] = await makeRivals(mesh, ann, ben);
   await ann.start();

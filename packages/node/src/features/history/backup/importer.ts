@@ -7,7 +7,8 @@
  * It restores all children of the file, wanted here or not, except those that are destroyed. A store that damage
  * keeps closed counts as one that this node lacks.
  *
- * If a store cannot get what the file's snapshot covers, the import leaves that store out, restores the others, and then fails.
+ * If a store cannot get what the file's snapshot covers, the import leaves out that store and the children that it does not
+ * list, restores the others, and then fails.
  */
 import {
   advice,
@@ -65,8 +66,6 @@ export class Importer implements NodeFeature {
   readonly #options: ImporterOptions;
   /** The children that were left out. Their own children can be recognized only by this. */
   readonly #destroyed = new Set<string>();
-  /** The stores whose last import was refused, by genesis hash. They may not list their children for that reason. */
-  readonly #refused = new Map<string, LatticeError>();
   /** For each store with an unfinished import, by id: how far the file has this node's own chain. */
   readonly #ownSeqs = new Map<string, number>();
   readonly #snapshots: SnapshotImports;
@@ -169,21 +168,18 @@ export class Importer implements NodeFeature {
 
   #refusalOf(store: Store, target: daemon.ExportedStore): LatticeError | undefined {
     const why = this.#snapshots.refusal(store, target.window);
-    const key = bytesKey(store.genesisHash);
-    if (why === undefined) this.#refused.delete(key);
-    else
-      this.#refused.set(
-        key,
-        new LatticeError("failed-precondition", reason`${labelOf(target)} was not imported, because ${why}`),
-      );
-    return this.#refused.get(key);
+    if (why === undefined) return undefined;
+    return new LatticeError(
+      "failed-precondition",
+      reason`${labelOf(target)} was not imported, because ${why}`,
+    );
   }
 
   /** Throws unless this node has everything that the exporter had. */
   async finish(header: daemon.ExportHeader): Promise<{ entry: Entry; warnings: Reason[] }> {
     const { catalog, reach, restores, repairs } = this.#options;
     const top = await this.#open(topOf(header));
-    if (top === undefined) throw destroyed(topOf(header));
+    if (top === undefined) throw (this.#isDestroyed(topOf(header)) ? destroyed : unlisted)(topOf(header));
     const refusals: (() => LatticeError)[] = [];
     const notes: Reason[] = header.missing.map((text) => `the export lacks ${text}`);
     const isMember = top.roster.can(top.author, "read");
@@ -193,7 +189,8 @@ export class Importer implements NodeFeature {
     for (const target of header.stores) {
       const store = await this.#open(target);
       if (store === undefined) {
-        notes.push(`${labelOf(target)} is destroyed, so it is left out`);
+        if (this.#isDestroyed(target)) notes.push(`${labelOf(target)} is destroyed, so it is left out`);
+        else refusals.push(() => unlisted(target));
         continue;
       }
       await repairs.acrossSwitches(store, async (now) => {
@@ -255,7 +252,7 @@ export class Importer implements NodeFeature {
     ];
   }
 
-  /** Adds the store if this node lacks it. Returns undefined if it is a destroyed child. */
+  /** Adds the store if this node lacks it. Returns undefined for a child that is destroyed, or that no store here lists. */
   async #open(target: daemon.ExportedStore): Promise<Store | undefined> {
     const { stores, adoption, repairs } = this.#options;
     await repairs.whenAllSwitched();
@@ -263,15 +260,15 @@ export class Importer implements NodeFeature {
     if (this.#find(hash) !== undefined) return this.#find(hash);
     if (this.#isDestroyed(target)) return undefined;
     stores.type(splitTypeName(genesisOf(target).storeType).type);
+    const parentHash = genesisOf(target).parent as Hash;
+    if (parentHash.length > 0 && this.#find(parentHash) === undefined) return undefined;
     const parent = this.#parentOf(target);
     await parent?.state?.rebuilt();
     if (this.#isDestroyed(target)) return undefined;
     await this.#options.rebuilds.restore(hash, offeredGenesis(target));
     if (parent === undefined) await stores.begin(offeredGenesis(target), { inviter: undefined });
     else if (lists(parent, hash)) await adoption.adopt(parent, offeredGenesis(target));
-    const store = this.#find(hash);
-    if (store !== undefined) return store;
-    throw (parent && this.#refused.get(bytesKey(parent.genesisHash))) ?? unlisted(target);
+    return this.#find(hash);
   }
 
   /** Whether the target is a child that this node lacks, and that is destroyed or lies below such a one. */
