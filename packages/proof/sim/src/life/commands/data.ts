@@ -15,7 +15,7 @@ import {
 } from "../cells.ts";
 import { isWithin, labelOf, type Item } from "../ledger.ts";
 import type { Person } from "../person.ts";
-import { about, picked, type Step } from "../step.ts";
+import { about, picked, storeOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
 
 /** One in this many writes replaces a value, inserts a row or adds to a set, and one in this many files has two chunks. */
@@ -139,6 +139,9 @@ async function restoreRow({ team, person, pick }: Step): Promise<void> {
  * what an admin has written into the rows of others.
  */
 export function isCounted({ outsiders, destroyed, liar }: Team, author: Person, cell: Cell): boolean {
+  const store = storeOn(author, cell.store);
+  // The ledger knows a write by its id, which changes when the write is redated.
+  if (store?.isOpen === true && store.history.unsent.waitMs() > 0) return false;
   return (
     !outsiders.has(author) &&
     author.user !== liar?.user &&
