@@ -161,7 +161,7 @@ describe("an operation", () => {
     { kind: "returning", waitsFor: "whole-copy", holders: [] },
     { kind: "not-writer", cause: "removed" },
     { kind: "missing-own-writes", cause: "backup" },
-  ])("is refused because of the block $kind, not its schema, and raises none", async (block) => {
+  ] as const)("is refused because of the block $kind, not its schema, and raises none", async (block) => {
     const { store } = await open({ type: newer });
     await store.catchUp();
     store.gate.set(block.kind, () => block);

@@ -96,7 +96,7 @@ describe("files between members", () => {
     { kind: "returning", waitsFor: "whole-copy", holders: [] },
     { kind: "not-writer", cause: "removed" },
     { kind: "missing-own-writes", cause: "backup" },
-  ])("are refused before the upload if the block $kind would stop their write", async (block) => {
+  ] as const)("are refused before the upload if the block $kind would stop their write", async (block) => {
     const ann = await founder();
     ann.node.open(store).gate.set(block.kind, () => block);
     await expect(ann.client.store.putChunk({ store, data: utf8("chunk") })).rejects.toMatchObject({
