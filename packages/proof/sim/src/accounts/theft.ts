@@ -36,6 +36,7 @@ const ATTACKS: readonly ((turn: Turn) => Promise<Person[] | void>)[] = [
       const { node } = device.machine;
       const parting = node!.open(store).genesisHash;
       await new Ledger((await node!.account()).open()).write({ oneofKind: "parting", parting });
+      return true;
     });
   },
 ];
