@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from "node:child_process";
+import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
 import { delimiter, join, sep } from "node:path";
 
 export const root = join(import.meta.dirname, "..");
@@ -23,21 +23,28 @@ export interface Outcome {
 
 /** Runs a command at the root of the workspace. */
 export async function run(command: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<Outcome> {
-  // On Windows, the programs of packages are scripts for the shell.
-  const shell = process.platform === "win32";
-  const [program = "", ...args] = shell ? [command.map(quoted).join(" ")] : command;
-  const child = spawn(program, args, {
-    cwd: root,
+  const child = start(command, {
     env: { ...environment(), ...variables },
     stdio: ["ignore", "pipe", "pipe"],
-    shell,
   });
   let output = "";
   for (const stream of [child.stdout, child.stderr]) {
-    stream.setEncoding("utf8").on("data", (text: string) => (output += text));
+    stream!.setEncoding("utf8").on("data", (text: string) => (output += text));
   }
   const failure = await ended(child);
   return { ok: failure === undefined, output: failure === undefined ? output : `${output}${failure}\n` };
+}
+
+/** For a command that may ask questions. Returns whether it has succeeded. */
+export async function runInTerminal(command: readonly string[]): Promise<boolean> {
+  return (await ended(start(command, { env: environment(), stdio: "inherit" }))) === undefined;
+}
+
+function start(command: readonly string[], options: SpawnOptions): ChildProcess {
+  // On Windows, npm and the programs of packages are scripts for the shell.
+  const shell = process.platform === "win32";
+  const [program = "", ...args] = shell ? [command.map(quoted).join(" ")] : command;
+  return spawn(program, args, { ...options, cwd: root, shell });
 }
 
 function quoted(word: string): string {

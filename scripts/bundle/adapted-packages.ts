@@ -2,7 +2,7 @@
 import { join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "esbuild";
-import { root } from "../run.ts";
+import { root, toSlashes } from "../run.ts";
 
 /**
  * Importing `node:http` reads all its exports, which loads the whole HTTP client of Node: about 50 ms for each
@@ -54,7 +54,7 @@ export const lazyCommonJs: Plugin = {
       });
       if (!(await isCommonJs(found.path))) return undefined;
       // The bundle shows this path, so it must not be absolute.
-      return { path: relative(root, found.path), namespace: "lazy-commonjs" };
+      return { path: toSlashes(relative(root, found.path)), namespace: "lazy-commonjs" };
     });
     bundler.onLoad({ filter: /./, namespace: "lazy-commonjs" }, async ({ path }) => ({
       contents: `

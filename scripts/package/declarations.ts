@@ -4,7 +4,7 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { root } from "../run.ts";
+import { root, toSlashes } from "../run.ts";
 import { packageFolder } from "../workspace.ts";
 
 /** A comment of protobuf-ts that only repeats the declaration. They are half of the generated types. */
@@ -66,7 +66,8 @@ export function copyDeclarations({ entries, into, external }: CopyOptions): Read
   };
   for (const entry of entries) visit(entry);
 
-  const placeOf = (file: string): string => relative(dirname(packageOf(file)), file).replace("/dist/", "/");
+  const placeOf = (file: string): string =>
+    toSlashes(relative(dirname(packageOf(file)), file)).replace("/dist/", "/");
   for (const [file, text] of texts) {
     const target = join(into, placeOf(file));
     const own = text
@@ -74,7 +75,10 @@ export function copyDeclarations({ entries, into, external }: CopyOptions): Read
       .replaceAll(SPECIFIER, (line, before: string, name: string, after: string) => {
         const found = declarationOf(name, file);
         if (found === undefined) return line;
-        const path = relative(dirname(target), join(into, placeOf(found))).replace(/\.d\.ts$/, ".js");
+        const path = toSlashes(relative(dirname(target), join(into, placeOf(found)))).replace(
+          /\.d\.ts$/,
+          ".js",
+        );
         return `${before}${path.startsWith(".") ? path : `./${path}`}${after}`;
       });
     mkdirSync(dirname(target), { recursive: true });
@@ -102,7 +106,7 @@ function findDeclaration(name: string, from: string): string | undefined {
 }
 
 function packageOf(declaration: string): string {
-  return declaration.slice(0, declaration.lastIndexOf("/dist/"));
+  return declaration.slice(0, toSlashes(declaration).lastIndexOf("/dist/"));
 }
 
 /** Before 5.7, `Uint8Array` had no type argument. */

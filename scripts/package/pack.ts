@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import {
   chmodSync,
   cpSync,
@@ -11,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { root } from "../run.ts";
+import { root, run } from "../run.ts";
 import { publishedRepository } from "./repository.ts";
 
 export interface Manifest {
@@ -35,12 +34,11 @@ export async function pack(into: string, stage: (folder: string) => Promise<obje
     cpSync(join(root, "LICENSE"), join(folder, "LICENSE"));
     resetModes(folder);
     mkdirSync(into, { recursive: true });
-    const args = ["pack", "--json", "--ignore-scripts", "--pack-destination", into];
-    const packed = spawnSync("npm", args, { cwd: folder, encoding: "utf8" });
-    if (packed.status !== 0) throw new Error(`npm pack failed: ${packed.error?.message ?? packed.stderr}`);
-    const answer = JSON.parse(packed.stdout) as Record<string, { filename: string }> | { filename: string }[];
-    const { filename } = Object.values(answer)[0] as { filename: string };
-    return join(into, filename.replace("@", "").replace("/", "-"));
+    const { ok, output } = await run(["npm", "pack", folder, "--ignore-scripts", "--pack-destination", into]);
+    if (!ok) throw new Error(`npm pack failed: ${output}`);
+    // What npm prints differs between its versions, but the name of the file does not.
+    const { name, version } = readManifest(folder);
+    return join(into, `${name.slice(1).replace("/", "-")}-${version}.tgz`);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -1,6 +1,6 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { root } from "../run.ts";
+import { root, toSlashes } from "../run.ts";
 import { lineMappings } from "./line-mappings.ts";
 import { findLocalPath } from "./local-paths.ts";
 
@@ -26,7 +26,9 @@ export function publishSourceMaps(dist: string): void {
     );
     if (local !== undefined) throw new Error(`${file} contains the path ${local}: make it relative`);
     const map = JSON.parse(raw) as SourceMap;
-    const names = map.sources.map((source) => nameOf(resolve(dist, dirname(file), source)));
+    const names = map.sources.map((source) =>
+      nameOf(toSlashes(relative(root, resolve(dist, dirname(file), source)))),
+    );
     const isOther = names.map((name) => /^node_modules\/|\/src\/gen\//.test(name));
     map.mappings = lineMappings(map.mappings);
     map.names = [];
@@ -49,5 +51,5 @@ export function removeMapReferences(dist: string): void {
 function nameOf(path: string): string {
   const [, inPackage] = /.*(node_modules\/.+)$/.exec(path) ?? [];
   const [, ofPlugin] = /\/([a-z-]+:[^/]+)$/.exec(path) ?? [];
-  return inPackage ?? ofPlugin ?? relative(root, path);
+  return inPackage ?? ofPlugin ?? path;
 }

@@ -12,3 +12,7 @@ it.each([
 ])("in %s, the path of this machine is %s", (text, expected) => {
   expect(findLocalPath(text, ["/src", "/home/a+b (c)", "/"])).toBe(expected);
 });
+
+it.each(["C:\\my code", "C:\\\\my code", "C:/my code"])("finds a folder of Windows as %s", (path) => {
+  expect(findLocalPath(`"${path}"`, ["C:\\my code"])).toBe(path);
+});

@@ -34,7 +34,7 @@ try {
       template: join(home, "template"),
       tarballs: values.packages ?? ownTarballFolder(home),
     });
-    const steps = [`cd ${/^[\w./-]+$/.test(folder) ? folder : JSON.stringify(folder)}`, "npm run dev"];
+    const steps = [`cd ${/^[\w./-]+$/.test(folder) ? folder : `"${folder}"`}`, "npm run dev"];
     if (values["no-install"]) steps.splice(1, 0, "npm install");
     else install(folder);
     process.stdout.write(
