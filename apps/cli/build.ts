@@ -32,8 +32,10 @@ const { files, bytes, packages } = await bundle({
 chmodSync(join(outdir, "lattice.js"), 0o755);
 removeStale(new Set(files.map((path) => basename(path))));
 
+const ofPage = copyPage(join(here, "../web/dist"), join(outdir, "web"));
+
 /** Lists the directories of the bundled packages, because the published package includes their licences. */
-writeFileSync(join(outdir, "bundled.json"), JSON.stringify(packages));
+writeFileSync(join(outdir, "bundled.json"), JSON.stringify([...packages, ...ofPage]));
 
 /** Removes the files of earlier builds. This comes last, so that a complete command exists at any time. */
 function removeStale(current: ReadonlySet<string>): void {
@@ -42,13 +44,12 @@ function removeStale(current: ReadonlySet<string>): void {
   }
 }
 
-copyPage(join(here, "../web/dist"), join(outdir, "web"));
-
-/** Copies the web page and compresses it in advance, because the node serves the files as they are. */
-function copyPage(from: string, to: string): void {
+/** Copies the web page and compresses it in advance, because the node serves the files as they are. Returns its packages. */
+function copyPage(from: string, to: string): string[] {
   rmSync(to, { recursive: true, force: true });
-  if (!existsSync(join(from, "index.html"))) return;
+  if (!existsSync(join(from, "index.html"))) return [];
   cpSync(from, to, { recursive: true });
+  rmSync(join(to, "bundled.json"));
   for (const name of globSync("**/*.{html,js,css,svg,json,webmanifest}", { cwd: to })) {
     const bytes = readFileSync(join(to, name));
     const smaller = { br: brotliCompressSync(bytes), gz: gzipSync(bytes, { level: 9 }) };
@@ -56,6 +57,7 @@ function copyPage(from: string, to: string): void {
       if (compressed.length < bytes.length) writeFileSync(join(to, `${name}.${extension}`), compressed);
     }
   }
+  return JSON.parse(readFileSync(join(from, "bundled.json"), "utf8")) as string[];
 }
 
 console.log(`apps/cli/dist: ${files.length} files, ${(bytes / 1e6).toFixed(1)} MB`);

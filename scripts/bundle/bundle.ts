@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { build, type BuildOptions, type Plugin } from "esbuild";
 import { root } from "../run.ts";
 import { lazyCommonJs, parserOnly, requiredHttp } from "./adapted-packages.ts";
+import { bundledPackages } from "./bundled-packages.ts";
 import { nativeCode } from "./native-code.ts";
 
 export interface BundleOptions {
@@ -55,7 +56,7 @@ export async function bundle(options: BundleOptions): Promise<Bundled> {
   return {
     files: outputs.map(([path]) => resolve(root, path)),
     bytes: outputs.reduce((sum, [path, { bytes }]) => sum + (path.endsWith(".js") ? bytes : 0), 0),
-    packages: packagesOf(Object.keys(metafile.inputs)),
+    packages: bundledPackages(Object.keys(metafile.inputs)),
   };
 }
 
@@ -99,10 +100,3 @@ export const FOR_BROWSERS: BuildOptions = {
   mainFields: ["module", "main"],
   plugins: [conditionalImports, sharedProtobuf],
 };
-
-function packagesOf(inputs: readonly string[]): string[] {
-  // Inputs from a plugin have its name before the path.
-  const paths = inputs.map((input) => input.replace(/^[a-z-]+:/, ""));
-  const folders = paths.map((path) => /^((?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(path)?.[1]);
-  return [...new Set(folders.filter((folder) => folder !== undefined))].toSorted();
-}

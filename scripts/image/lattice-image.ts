@@ -1,8 +1,9 @@
 /** What the container image holds. The layers that change least come first. */
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { stageCommand } from "../package/command.ts";
+import { thirdPartyNotices } from "../package/notices.ts";
 import { readManifest } from "../package/pack.ts";
 import { root } from "../run.ts";
 import type { Image } from "./oci-archive.ts";
@@ -32,6 +33,9 @@ export async function latticeImage(): Promise<Image> {
   const { version, license } = readManifest(join(root, "apps/cli"));
   const natives = nativeFiles();
   const programs = natives.filter((file) => file.endsWith(".node")).map((file) => join(MODULES, file));
+  const folders = natives
+    .filter((file) => basename(file) === "package.json")
+    .map((file) => join(MODULES, dirname(file)));
   return {
     // No runtime looks for this name in a public registry.
     name: `localhost/lattice:${version}`,
@@ -49,7 +53,10 @@ export async function latticeImage(): Promise<Image> {
         { path: `${BIN}/node`, content: readFileSync(join(NODE, "bin/node")), mode: 0o755 },
         { path: "usr/share/doc/node/LICENSE", content: readFileSync(join(NODE, "LICENSE")) },
       ],
-      copies(natives, { from: MODULES, to: `${COMMAND}/node_modules` }),
+      [
+        ...copies(natives, { from: MODULES, to: `${COMMAND}/node_modules` }),
+        { path: `${COMMAND}/node_modules/THIRD-PARTY-NOTICES.txt`, content: thirdPartyNotices(folders) },
+      ],
       await command(),
     ],
   };

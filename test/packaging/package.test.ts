@@ -51,8 +51,14 @@ describe.skipIf(!hasNpm)("the package of the command (skipped if npm is not inst
     const { bin, man } = manifest() as { bin: { lattice: string }; man: string[] };
     for (const file of [bin.lattice, ...man]) expect(existsSync(join(unpacked, file))).toBe(true);
     const notices = readFileSync(join(unpacked, "THIRD-PARTY-NOTICES.txt"), "utf8");
-    expect(notices).toMatch(/^libp2p 3/m);
-    expect(notices).toMatch(/^yargs-parser /m);
+    for (const start of [
+      "libp2p 3",
+      "yargs-parser ",
+      "preact ",
+      "@codemirror/view ",
+      "Copyright 2008 Google",
+    ])
+      expect(notices).toContain(`\n${start}`);
   });
 
   it("names the public origin of the clone as its repository", () => {

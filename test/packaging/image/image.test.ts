@@ -56,6 +56,7 @@ describe.skipIf(!hasContainers || whyNoLibraries() !== undefined)("the image", (
       ...["libc6", "libgcc-s1", "libstdc++6"].map((name) => `usr/share/doc/${name}/copyright`),
       ...["usr/share/common-licenses/LGPL-2.1", "usr/share/doc/node/LICENSE"],
       ...["usr/local/lib/lattice/LICENSE", "usr/local/lib/lattice/THIRD-PARTY-NOTICES.txt"],
+      "usr/local/lib/lattice/node_modules/THIRD-PARTY-NOTICES.txt",
     ];
     expect(globSync(licences, { cwd: image.root }).toSorted()).toEqual(licences.toSorted());
   });
