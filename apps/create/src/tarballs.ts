@@ -17,6 +17,7 @@ export function ownTarballFolder(home: string): string | undefined {
 
 export function findTarball(folder: string, name: string, version: string): string {
   const path = join(folder, `${name.slice(1).replace("/", "-")}-${version}.tgz`);
-  if (!existsSync(path)) throw new Error(`${path} is missing: run "pnpm package" in a checkout of Lattice`);
+  if (!existsSync(path))
+    throw new Error(`${path} is missing: pack all packages, as docs/start/app.md of Lattice shows`);
   return path;
 }
