@@ -31,6 +31,7 @@ export interface Library {
   readonly peers?: readonly string[];
 }
 
+/** In the order of publication: each comes after its peers. */
 export const LIBRARIES: readonly Library[] = [
   { folder: "store", isForBrowsers: true },
   { folder: "kvstore", isForBrowsers: true },
@@ -40,6 +41,7 @@ export const LIBRARIES: readonly Library[] = [
   { folder: "list", isForBrowsers: true },
   { folder: "yjs", isForBrowsers: true },
   { folder: "rows", isForBrowsers: true },
+  { folder: "runtime" },
   { folder: "app", isForBrowsers: true },
   { folder: "react", isForBrowsers: true, peers: ["@lattice/app"] },
   { folder: "bindings", isForBrowsers: true, withSources: false },
@@ -49,7 +51,6 @@ export const LIBRARIES: readonly Library[] = [
   // Its installation has a size limit.
   { folder: "kernel", withSources: false },
   { folder: "api" },
-  { folder: "runtime" },
   { folder: "testkit", also: ["proto/lattice/options"] },
 ];
 

@@ -11,7 +11,10 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { root, run } from "../run.ts";
-import { publishedRepository } from "./repository.ts";
+import { manifestLinks, publishedRepository, withAbsoluteLinks } from "./repository.ts";
+
+/** A package's own manifest can add more. */
+const KEYWORDS: readonly string[] = ["lattice", "local-first", "peer-to-peer", "offline", "sync", "database"];
 
 export interface Manifest {
   readonly name: string;
@@ -23,14 +26,16 @@ export function readManifest(folder: string): Manifest {
   return JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
 }
 
-/** Packs what `stage` puts into an empty folder, with our licence. Returns the path of the tarball. */
-export async function pack(into: string, stage: (folder: string) => Promise<object>): Promise<string> {
+/** Packs what `stage` puts into an empty folder, with our licence. `source` is the folder in this repository. Returns the path of the tarball. */
+export async function pack(
+  stage: (folder: string) => Promise<object>,
+  { source, into }: { readonly source: string; readonly into: string },
+): Promise<string> {
   // The names of chunks are hashes that include the way from this folder to the sources, so it must always be the same.
   mkdirSync(join(root, "dist"), { recursive: true });
   const folder = mkdtempSync(join(root, "dist/stage-"));
   try {
-    const manifest = { ...(await stage(folder)), repository: publishedRepository() };
-    writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
+    describe(folder, await stage(folder), source);
     cpSync(join(root, "LICENSE"), join(folder, "LICENSE"));
     resetModes(folder);
     mkdirSync(into, { recursive: true });
@@ -42,6 +47,21 @@ export async function pack(into: string, stage: (folder: string) => Promise<obje
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Writes the manifest and the README as a registry needs them. */
+function describe(folder: string, own: { readonly keywords?: readonly string[] }, source: string): void {
+  const repository = publishedRepository();
+  const manifest = {
+    ...own,
+    keywords: [...KEYWORDS, ...(own.keywords ?? [])],
+    ...(repository && manifestLinks(repository, source)),
+    // A package with a scope is private by default.
+    publishConfig: { access: "public" },
+  };
+  writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
+  const readme = join(folder, "README.md");
+  if (repository) writeFileSync(readme, withAbsoluteLinks(readFileSync(readme, "utf8"), repository, source));
 }
 
 /** npm resets times and owners, but keeps the modes that the umask gave. */

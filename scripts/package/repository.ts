@@ -1,17 +1,53 @@
+/** The links of a package. All follow from this checkout's origin, so a fork links to itself. */
 import { spawnSync } from "node:child_process";
+import { posix } from "node:path";
 import { root } from "../run.ts";
 
-/** The address of this checkout's origin, if others can open it. */
-export function publishedRepository(): { readonly type: "git"; readonly url: string } | undefined {
-  const { stdout } = spawnSync("git", ["remote", "get-url", "origin"], { cwd: root, encoding: "utf8" });
-  return repositoryAt(stdout?.trim() ?? "");
+export interface Repository {
+  /** An https address for git. */
+  readonly url: string;
+  readonly commit: string;
 }
 
-export function repositoryAt(address: string): { readonly type: "git"; readonly url: string } | undefined {
-  const url = URL.parse(address.replace(/^(?:ssh:\/\/)?git@([^:/]+)[:/]/, "https://$1/"));
+/** Undefined if others cannot open the origin. */
+export function publishedRepository(): Repository | undefined {
+  const url = publicAddress(askGit("remote", "get-url", "origin"));
+  return url === undefined ? undefined : { url, commit: askGit("rev-parse", "HEAD") };
+}
+
+/** The answer is empty without git or a repository. */
+export function askGit(...words: readonly string[]): string {
+  return spawnSync("git", words, { cwd: root, encoding: "utf8" }).stdout?.trim() ?? "";
+}
+
+export function publicAddress(origin: string): string | undefined {
+  const url = URL.parse(origin.replace(/^(?:ssh:\/\/)?git@([^:/]+)[:/]/, "https://$1/"));
   if (url?.protocol !== "https:") return undefined;
   // Servers that build a project often put a token there.
   url.username = "";
   url.password = "";
-  return { type: "git", url: `git+${url.href}` };
+  return url.href;
+}
+
+/** The fields for the manifest of the package in `directory`. */
+export function manifestLinks(repository: Repository, directory: string): object {
+  return {
+    repository: { type: "git", url: `git+${repository.url}`, directory },
+    homepage: siteOf(repository),
+    bugs: { url: `${siteOf(repository)}/issues` },
+  };
+}
+
+/** A registry shows a README without the files around it. The addresses have the form of GitHub and GitLab. */
+export function withAbsoluteLinks(readme: string, repository: Repository, directory: string): string {
+  const codeOrLink = /^```[^]*?^```|`[^`\n]*`|\]\((?!#|[a-z]+:)([^)\s]+)\)/gm;
+  return readme.replace(codeOrLink, (code, target: string | undefined) => {
+    if (target === undefined) return code;
+    const view = /\.(png|svg|gif|jpg)$/.test(target) ? "raw" : "blob";
+    return `](${siteOf(repository)}/${view}/${repository.commit}/${posix.join(directory, target)})`;
+  });
+}
+
+function siteOf({ url }: Repository): string {
+  return url.replace(/(\.git)?\/?$/, "");
 }

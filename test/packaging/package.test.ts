@@ -61,11 +61,14 @@ describe.skipIf(!hasNpm)("the package of the command (skipped if npm is not inst
       expect(notices).toContain(`\n${start}`);
   });
 
-  it("names the public origin of the clone as its repository", () => {
-    expect(manifest()["repository"]).toEqual({
-      type: "git",
-      url: "git+https://example.org/team/lattice.git",
+  it("is public, and links to the origin of the clone", () => {
+    expect(manifest()).toMatchObject({
+      repository: { url: "git+https://example.org/team/lattice.git", directory: "apps/cli" },
+      homepage: "https://example.org/team/lattice",
+      keywords: expect.arrayContaining(["local-first", "etcd"]),
+      publishConfig: { access: "public" },
     });
+    expect(readFileSync(join(unpacked, "README.md"), "utf8")).not.toMatch(/\]\((?!https:|#)/);
   });
 
   it("has the same native code as an install from git", () => {
