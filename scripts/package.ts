@@ -1,38 +1,43 @@
 /**
- * `pnpm package`: builds the npm packages in `dist/`: the command (`cli`) and the libraries.
+ * `pnpm package`: builds the npm packages in `dist/`: the command (`cli`), the starter (`create`) and the libraries.
  *
- *     pnpm package [NAME …]          builds and packs all packages, or some
- *     pnpm package --try [NAME …]    also installs them with npm into empty folders, and uses them
- *     pnpm package --try --all       adds the slow trials: each package alone, pnpm, the git URL, bundlers, linters, two clones
- *     pnpm package --only TEXT       runs the trials whose names contain TEXT
+ *     pnpm package [NAME …]         packs all packages, or some
+ *     pnpm package --try [JOB …]    packs what the jobs need, installs it into empty folders, and uses it. Default: starter
  */
-import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { buildAfresh } from "./build.ts";
-import { PACKAGES, packOne } from "./package/packages.ts";
-import { tryPackages } from "./package/try-packages.ts";
-import { root } from "./run.ts";
+import { packAll, PACKAGES } from "./package/packages.ts";
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: {
-    try: { type: "boolean", default: false },
-    all: { type: "boolean", default: false },
-    only: { type: "string" },
-  },
-});
-const unknown = positionals.find((name) => !PACKAGES.includes(name));
-if (unknown !== undefined) {
-  console.error(`there is no package ${unknown}; available: ${PACKAGES.join(", ")}`);
-  process.exit(2);
+try {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { try: { type: "boolean" } },
+  });
+  if (values.try) await tryJobs(positionals.length === 0 ? ["starter"] : positionals);
+  else {
+    assertKnown("package", positionals, PACKAGES);
+    await buildAfresh();
+    await packAll(positionals.length === 0 ? PACKAGES : positionals);
+  }
+} catch (error) {
+  console.error(`error: ${(error as Error).message}`);
+  process.exitCode = 1;
 }
-await buildAfresh();
-const tarballs = new Map<string, string>();
-for (const name of positionals.length === 0 ? PACKAGES : positionals) {
-  const tarball = await packOne(name, join(root, "dist"));
-  tarballs.set(name, tarball);
-  console.log(tarball);
+
+async function tryJobs(names: readonly string[]): Promise<void> {
+  if (process.platform === "win32") throw new Error("--try needs a POSIX shell: use WSL, Linux or macOS");
+  // The trials read the docs, which packing must not depend on.
+  const { JOBS } = await import("./package/trials/trials.ts");
+  const { tryPackages } = await import("./package/trials/try-packages.ts");
+  assertKnown("job", names, Object.keys(JOBS));
+  const trials = Object.entries(JOBS).flatMap(([name, some]) => (names.includes(name) ? some : []));
+  const needed = trials.flatMap(({ packages }) => packages);
+  if (needed.length > 0) await buildAfresh();
+  if (!(await tryPackages(trials, await packAll(needed)))) process.exitCode = 1;
 }
-const { all: isAll, only } = values;
-const isTried = values.try || isAll || only !== undefined;
-if (isTried && !(await tryPackages(tarballs, { isAll, only }))) process.exitCode = 1;
+
+function assertKnown(kind: string, names: readonly string[], known: readonly string[]): void {
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new Error(`there is no ${kind} ${unknown}; available: ${known.join(", ")}`);
+}

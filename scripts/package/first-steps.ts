@@ -15,6 +15,13 @@ export function commandsOfStep(page: string, step: number): string[] {
   return block.split("\n").filter((command) => !/ pnpm@\S+ run package\b/.test(command));
 }
 
+/** Returns the command in a row of the table of other ways to install. */
+export function commandTo(purpose: string): string {
+  const [, command] = new RegExp(`^\\| ${purpose} \\| \`(.+)\``, "m").exec(read("machines.md")) ?? [];
+  if (command === undefined) throw new Error(`machines.md has no command to ${purpose}`);
+  return command;
+}
+
 /** Returns the files of the app in `folder` that the diffs of app.md change. A diff belongs to the last file named before it. */
 export function editedApp(folder: string): Record<string, string> {
   const files: Record<string, string> = {};

@@ -1,4 +1,4 @@
-/** `pnpm package --only starter` runs the commands of the tutorial, and tests and builds the edited app. */
+/** `pnpm package --try` runs the commands of the tutorial, and tests and builds the edited app. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";

@@ -1,41 +1,32 @@
 /** Installs packages into empty folders, as users would, without access to this repository, and uses them. */
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
-import { delimiter, dirname, join } from "node:path";
-import { root } from "../run.ts";
+import { basename, delimiter, dirname, join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { root, run as runHere } from "../../run.ts";
+import { findLocalPath } from "../local-paths.ts";
+import type { Tarballs } from "../packages.ts";
 import { assertMapsResolve, assertWithin, installedIn } from "./installed.ts";
-import { readManifest } from "./pack.ts";
-import { comparisons, type Comparison } from "./sameness.ts";
-import { trials, type Trial } from "./trials.ts";
+import type { Trial } from "./trials.ts";
 
-export interface TryOptions {
-  /** Includes the slow trials. */
-  readonly isAll: boolean;
-  /** Selects the trials whose names contain it. */
-  readonly only: string | undefined;
-}
+const CURRENT_NPM = 12;
 
 /** Prints a line for each trial. Returns whether all worked. Two run at a time, with one cache that starts empty. */
-export async function tryPackages(
-  tarballs: ReadonlyMap<string, string>,
-  { isAll, only }: TryOptions,
-): Promise<boolean> {
-  const all = [...trials(tarballs), ...comparisons(tarballs)];
-  const waiting = all.filter(({ name, isSlow = false }) =>
-    only === undefined ? isAll || !isSlow : name.includes(only),
-  );
-  if (waiting.length === 0) {
-    console.error(`no trial matches; available:\n${all.map(({ name }) => `  ${name}`).join("\n")}`);
-    return false;
-  }
-  const home = mkdtempSync(join(tmpdir(), "lattice-try-"));
+export async function tryPackages(trials: readonly Trial[], tarballs: Tarballs): Promise<boolean> {
+  for (const tarball of tarballs.values()) assertNoLocalPath(tarball);
+  const scratch = mkdtempSync(join(tmpdir(), "lattice-try-"));
+  const home = homeIn(scratch);
+  const waiting = [...trials];
   let isOk = true;
   const work = async (): Promise<void> => {
     for (let trial = waiting.shift(); trial !== undefined; trial = waiting.shift()) {
-      const folder = mkdtempSync(join(home, "trial-"));
-      const result = await ("compare" in trial ? compare(trial, folder) : tryOne(trial, folder, home)).catch(
+      const folder = folderWith(
+        trial.packages.map((name) => tarballs.get(name)!),
+        home,
+      );
+      const result = await tryOne(trial, { folder, home, npm: trial.npm ?? CURRENT_NPM }).catch(
         (error: unknown) => {
           isOk = false;
           return `FAILED: ${(error as Error).message}`;
@@ -47,31 +38,55 @@ export async function tryPackages(
     }
   };
   try {
-    if (waiting.some((trial) => "install" in trial && trial.install[0] === "pnpm")) {
-      const { pnpm } = readManifest(root)["config"] as { pnpm: string };
-      await run(["npm", "install", "--global", "--prefix", home, pnpm], { folder: home, home });
+    for (const npm of new Set(trials.map((trial) => `npm@${trial.npm ?? CURRENT_NPM}`))) {
+      const { ok, output } = await runHere([
+        "npm",
+        "install",
+        "--no-audit",
+        "--prefix",
+        join(home, npm),
+        npm,
+      ]);
+      if (!ok) throw new Error(`cannot install ${npm}: ${output}`);
     }
     await Promise.all([work(), work()]);
     return isOk;
   } finally {
-    rmSync(home, { recursive: true, force: true });
+    rmSync(scratch, { recursive: true, force: true });
   }
 }
 
-async function compare(comparison: Comparison, folder: string): Promise<string> {
-  return `holds; ${await comparison.compare(folder)}`;
+function assertNoLocalPath(tarball: string): void {
+  const found = findLocalPath(gunzipSync(readFileSync(tarball)).toString(), [root, homedir()]);
+  if (found !== undefined)
+    throw new Error(`${basename(tarball)} contains the path ${found}: make it relative`);
 }
 
-async function tryOne({ install, limits, uses }: Trial, folder: string, home: string): Promise<string> {
+/** Its path has a space, as often on Windows, and leads through a link, as temporary folders do on macOS. */
+function homeIn(scratch: string): string {
+  mkdirSync(join(scratch, "deep/a b"), { recursive: true });
+  symlinkSync("deep/a b", join(scratch, "a b"));
+  return join(scratch, "a b");
+}
+
+function folderWith(tarballs: readonly string[], home: string): string {
+  const folder = mkdtempSync(join(home, "t"));
   writeFileSync(
     join(folder, "package.json"),
     JSON.stringify({ name: "trial", private: true, type: "module" }),
   );
+  for (const tarball of tarballs) cpSync(tarball, join(folder, "lattice/dist", basename(tarball)));
+  cpSync(join(folder, "package.json"), join(folder, "lattice/package.json"));
+  mkdirSync(join(folder, "global/lib"), { recursive: true });
+  return folder;
+}
+
+async function tryOne({ install, limits, uses }: Trial, where: Where): Promise<string> {
+  const { folder } = where;
   const fromMs = performance.now();
-  await run(install, { folder, home });
+  await run(["sh", "-c", install.join(" && ")], where);
   const notes = [`installed in ${((performance.now() - fromMs) / 1000).toFixed(0)} s`];
-  // pnpm links packages, so only those of npm can be counted.
-  if (limits !== undefined && install[0] === "npm") {
+  if (limits !== undefined) {
     const found = installedIn(folder);
     assertWithin(limits, found);
     notes.push(`${found.packages} packages`, `${found.mebibytes.toFixed(1)} MiB`);
@@ -82,7 +97,7 @@ async function tryOne({ install, limits, uses }: Trial, folder: string, home: st
       mkdirSync(dirname(join(folder, file)), { recursive: true });
       writeFileSync(join(folder, file), text);
     }
-    const output = await run(command, { folder, home, input });
+    const output = await run(command, { ...where, input });
     if (expected?.test(output) === false)
       throw new Error(`${command.join(" ")}: unexpected output: ${output}`);
     if (inspect !== undefined) notes.push(inspect(folder));
@@ -94,6 +109,7 @@ interface Where {
   readonly folder: string;
   /** Contains the caches. */
   readonly home: string;
+  readonly npm: number;
   readonly input?: string | undefined;
 }
 
@@ -111,11 +127,11 @@ function run(command: readonly string[], where: Where): Promise<string> {
 }
 
 /** Without this repository's settings, but with those that npm may need to reach its registry. */
-function environmentIn({ folder, home }: Where): NodeJS.ProcessEnv {
+function environmentIn({ folder, home, npm }: Where): NodeJS.ProcessEnv {
   const kept = Object.keys(process.env).filter((name) =>
     /^npm_config_registry$|_proxy$|^node_extra_ca_certs$/i.test(name),
   );
-  const installed = [join(folder, "node_modules/.bin"), join(home, "bin")];
+  const installed = [folder, join(home, `npm@${npm}`)].map((each) => join(each, "node_modules/.bin"));
   return {
     ...Object.fromEntries(kept.map((name) => [name, process.env[name]])),
     LATTICE_DISCOVERY: "off",
@@ -124,6 +140,8 @@ function environmentIn({ folder, home }: Where): NodeJS.ProcessEnv {
     npm_config_prefer_offline: "true",
     npm_config_audit: "false",
     npm_config_update_notifier: "false",
+    npm_config_prefix: join(folder, "global"),
+    CHECKOUT: root,
     HOME: home,
     PATH: [...installed, dirname(process.execPath), "/usr/local/bin", "/usr/bin", "/bin"].join(delimiter),
     LATTICE_LISTEN: "127.0.0.1",

@@ -31,7 +31,7 @@ export function assertWithin({ packages, mebibytes, isNative }: Installed, found
 
 /** Throws if a file of ours refers to a source map that is missing. */
 export function assertMapsResolve(folder: string): void {
-  const pattern = "node_modules/{@lattice/*,lattice/apps/cli}/{dist,types}/**/*.{js,ts}";
+  const pattern = "{.,my-app}/node_modules/{@lattice/*,lattice/apps/cli}/{dist,types}/**/*.{js,ts}";
   for (const file of globSync(pattern, { cwd: folder })) {
     const [, map] = /^\/\/# sourceMappingURL=(.+)$/m.exec(readFileSync(join(folder, file), "utf8")) ?? [];
     if (map !== undefined && !existsSync(join(folder, dirname(file), map)))

@@ -2,9 +2,9 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { root } from "../run.ts";
-import { commandsOfStep, editedApp } from "./first-steps.ts";
-import { tutorialFiles } from "./tutorial.ts";
+import { root } from "../../run.ts";
+import { commandsOfStep, editedApp } from "../first-steps.ts";
+import { tutorialFiles } from "../tutorial.ts";
 
 export interface Use {
   readonly files?: (folder: string) => Readonly<Record<string, string>>;
@@ -33,9 +33,9 @@ export const LIBRARIES: readonly string[] = [
 export const APP_LIBRARIES: readonly string[] = ["rows", "app", "react", "bindings"];
 
 /** Runs a node, which must have both transports. */
-export function runNode(...lattice: readonly string[]): Use {
+export function runNode(lattice: string): Use {
   return {
-    command: [...lattice, "--embedded", "--data", "of-command"],
+    command: [lattice, "--embedded", "--data", "of-command"],
     input: "store create --root\nput hello world\nget hello\nnode status\n",
     expected: /^world\n[^]*udp.*quic-v1.*tcp/m,
   };
@@ -81,23 +81,24 @@ export const STACK_TRACES: Use = {
 };
 
 export const TUTORIAL: Use = {
-  files: tutorialFiles,
+  files: () => inFolder("counter", tutorialFiles()),
   command: [
     "sh",
     "-c",
-    "npm run generate && npm test -- --test-timeout 300000 && npm run build && lattice --embedded --data data --types . -",
+    "cd counter && npm install && npm run generate && npm test -- --test-timeout 300000 && npm run build && npm start",
   ],
   input: "store create score --root --type example:counter\nincrement 5\nincrement -2\nget\n",
   expected: /^3$/m,
 };
 
+function inFolder(folder: string, files: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(files).map(([file, text]) => [`${folder}/${file}`, text]));
+}
+
 /** Edits, tests, builds and starts the app that the starter has created, as docs/start/app.md says. */
 export const STARTER: readonly Use[] = [
   {
-    files: (folder) =>
-      Object.fromEntries(
-        Object.entries(editedApp(join(folder, "my-app"))).map(([file, text]) => [`my-app/${file}`, text]),
-      ),
+    files: (folder) => inFolder("my-app", editedApp(join(folder, "my-app"))),
     // A busy machine exceeds the default timeout of five seconds.
     command: [
       "sh",
@@ -108,6 +109,7 @@ export const STARTER: readonly Use[] = [
     ],
     expected: /1 passed[^]*built in/,
   },
+  { command: ["sh", "-c", "cd my-app && npm run --silent keeper -- --help"], expected: /lattice keeper/ },
   {
     files: () => ({
       "my-app/until-keeper.js": `
