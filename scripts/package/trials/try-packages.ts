@@ -10,6 +10,7 @@ import { findLocalPath } from "../local-paths.ts";
 import type { Tarballs } from "../packages.ts";
 import { assertMapsResolve, assertWithin, installedIn } from "./installed.ts";
 import type { Trial } from "./trials.ts";
+import type { Use } from "./uses.ts";
 
 const CURRENT_NPM = 12;
 
@@ -92,6 +93,13 @@ async function tryOne({ install, limits, uses }: Trial, where: Where): Promise<s
     notes.push(`${found.packages} packages`, `${found.mebibytes.toFixed(1)} MiB`);
   }
   assertMapsResolve(folder);
+  return `works; ${[...notes, ...(await runUses(uses, where))].join(", ")}`;
+}
+
+/** Returns their figures, or throws. */
+export async function runUses(uses: readonly Use[], where: Where): Promise<string[]> {
+  const { folder } = where;
+  const notes: string[] = [];
   for (const { files, command, input, expected, inspect } of uses) {
     for (const [file, text] of Object.entries(files?.(folder) ?? {})) {
       mkdirSync(dirname(join(folder, file)), { recursive: true });
@@ -102,12 +110,12 @@ async function tryOne({ install, limits, uses }: Trial, where: Where): Promise<s
       throw new Error(`${command.join(" ")}: unexpected output: ${output}`);
     if (inspect !== undefined) notes.push(inspect(folder));
   }
-  return `works; ${notes.join(", ")}`;
+  return notes;
 }
 
 interface Where {
   readonly folder: string;
-  /** Contains the caches. */
+  /** Contains the caches, and each version of npm in a folder such as `npm@12`. */
   readonly home: string;
   readonly npm: number;
   readonly input?: string | undefined;

@@ -10,7 +10,7 @@ import { InProcessNode } from "./in-process-node.ts";
 import { KeeperDaemon, type KeeperOptions } from "./keeper-daemon.ts";
 import { releasedCommand, type Release } from "./releases.ts";
 
-interface Options extends Partial<Omit<DaemonOptions, "program">> {
+interface Options extends Partial<DaemonOptions> {
   /** Default: today's build. */
   readonly release?: Release | undefined;
   /** Such a node takes only a directory and an environment. */
@@ -76,7 +76,7 @@ function nodeWith({ isInProcess = false, ...options }: Options): Daemon {
 }
 
 function completed({ release, directory = temporaryDirectory(), ...rest }: Options): DaemonOptions {
-  return { ...rest, directory, program: release && releasedCommand(release) };
+  return { ...rest, directory, program: release ? releasedCommand(release) : rest.program };
 }
 
 function killedAfterTest<Kind extends Daemon>(daemon: Kind): Kind {
