@@ -1,4 +1,5 @@
-# The README's two commands on each system. docs/run/systems.md says what is known without this.
+# The README's two commands and the first step of each path, on each system.
+# docs/run/systems.md says what is known without this.
 name: verify
 
 on:
@@ -26,6 +27,8 @@ jobs:
         with:
           node-version: 24
           package-manager-cache: false
+      - name: Use the current npm
+        run: npm install --global npm@latest
       - name: Start a node
         run: printf 'store create --root\nput hello world\nget hello\n' | npx -y pnpm@12.21.0 start | grep -x world
       - name: Verify
@@ -34,3 +37,18 @@ jobs:
       - name: Check the contracts of storage on this system's disk
         if: ${{ !cancelled() }}
         run: npx -y pnpm@12.21.0 exec vitest run packages/proof/testkit/test/lmdb-storage.test.ts packages/consensus/raft-log/test/describe-raft-log.test.ts
+      - name: Pack
+        if: ${{ !cancelled() }}
+        run: npx -y pnpm@12.21.0 run package
+      - name: Install the command, as the paths for machines and for etcd do
+        if: ${{ !cancelled() }}
+        run: |
+          npm install --global ./dist/lattice-cli-*.tgz
+          printf 'store create --root\nput hello world\nget hello\n' | lattice --embedded --data ../data | grep -x world
+      - name: Create, test and build an app
+        if: ${{ !cancelled() }}
+        run: |
+          npx --yes "file:$(echo ./dist/lattice-create-*.tgz)" ../my-app
+          cd ../my-app
+          npm test
+          npm run build
