@@ -24,8 +24,6 @@ const shared = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: [
     "--conditions=@lattice/source",
-    // The generated code contains enums.
-    "--experimental-transform-types",
     "--disable-warning=ExperimentalWarning",
     // A worker keeps all packages loaded, which each full collection walks through. So it collects less often.
     "--min-semi-space-size=32",

@@ -51,9 +51,7 @@ function generateAll(base: string): void {
 /** In its own process, which loads the current sources. */
 function writeReferences(base: string): void {
   const script = join(root, "scripts/reference/write.ts");
-  // The generated code contains enums.
-  const flags = ["--experimental-transform-types", "--disable-warning=ExperimentalWarning"];
-  const args = ["--conditions=@lattice/source", ...flags, script, base];
+  const args = ["--conditions=@lattice/source", script, base];
   const { status } = spawnSync(process.execPath, args, { stdio: "inherit" });
   if (status !== 0) fail("cannot write the references");
 }

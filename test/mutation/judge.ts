@@ -63,7 +63,6 @@ function startVitest(testNamePattern: string) {
     experimental: { viteModuleRunner: false, nodeLoader: false },
     execArgv: [
       "--conditions=@lattice/source",
-      "--experimental-transform-types",
       "--disable-warning=ExperimentalWarning",
       "--min-semi-space-size=32",
       "--max-old-space-size=1500",

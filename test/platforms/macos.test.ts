@@ -13,7 +13,7 @@ import { outputOf, runToEnd } from "./run-to-end.ts";
 const root = join(import.meta.dirname, "../..");
 const folder = suiteDirectory();
 const lmdb = realpathSync(join(root, "packages/storage/node_modules/lmdb"));
-const SOURCES = ["--conditions=@lattice/source", "--experimental-transform-types", "--no-warnings"];
+const SOURCES = ["--conditions=@lattice/source", "--no-warnings"];
 
 beforeAll(async () => {
   const core = join(lmdb, "dependencies/lmdb/libraries/liblmdb");

@@ -26,7 +26,7 @@ test.each([
     "data:text/javascript,Object.defineProperty(process, 'versions', { value: { node: '22.1.9' } })";
   const { status, stderr } = spawnSync(
     process.execPath,
-    ["--conditions=@lattice/source", "--experimental-transform-types", "--import", older, join(root, path)],
+    ["--conditions=@lattice/source", "--import", older, join(root, path)],
     { encoding: "utf8" },
   );
   expect(status).toBe(1);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 
 const MAIN = join(import.meta.dirname, "../src/main.ts");
-const OPTIONS = ["--experimental-transform-types", "--no-warnings", "--conditions=@lattice/source"];
+const OPTIONS = ["--no-warnings", "--conditions=@lattice/source"];
 
 function sign(folder: string, name: string): string {
   const { stdout, stderr } = spawnSync(process.execPath, [...OPTIONS, MAIN, folder, name], {

@@ -9,7 +9,7 @@ import { openRuntime, socketPath } from "@lattice/runtime";
 import { expect, onTestFinished, test } from "vitest";
 
 const MAIN = join(import.meta.dirname, "../src/main.ts");
-const OPTIONS = ["--experimental-transform-types", "--no-warnings", "--conditions=@lattice/source"];
+const OPTIONS = ["--no-warnings", "--conditions=@lattice/source"];
 const bytes = (text: string) => new TextEncoder().encode(text);
 
 function temporaryDirectory(): string {

@@ -22,7 +22,7 @@ it("the README's program runs as shown", () => {
   const file = join(folder, "test", `readme-${process.pid}.ts`);
   try {
     writeFileSync(file, program());
-    const options = ["--experimental-transform-types", "--no-warnings", "--conditions=@lattice/source"];
+    const options = ["--no-warnings", "--conditions=@lattice/source"];
     const { stdout, stderr } = spawnSync(process.execPath, [...options, file, join(scratch, "store")], {
       encoding: "utf8",
     });

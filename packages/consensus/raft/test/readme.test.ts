@@ -10,7 +10,7 @@ it("the program in the README works", () => {
   const file = join(import.meta.dirname, `readme-${process.pid}.ts`);
   try {
     writeFileSync(file, program!);
-    const options = ["--experimental-transform-types", "--no-warnings", "--conditions=@lattice/source"];
+    const options = ["--no-warnings", "--conditions=@lattice/source"];
     const { stdout, stderr } = spawnSync(process.execPath, [...options, file], { encoding: "utf8" });
     expect(stderr).toBe("");
     expect(stdout).toBe("1 applies 7\n2 applies 7\n3 applies 7\nleader at 3\n");

@@ -49,7 +49,7 @@ Without arguments it tries all. Among a mutant's seeds, the one in known-seeds.j
   --record    write the seeds that find them to known-seeds.json
   --verbose   also print the message of the broken rule`;
 
-const FROM_SOURCES = ["--conditions=@lattice/source", "--experimental-transform-types"];
+const FROM_SOURCES = ["--conditions=@lattice/source"];
 const HEAP_MB_MAX = 1500;
 /** The time limit for one seed. A simulation in an endless loop cannot stop itself. */
 const SEED_MS_MAX = 15 * 60_000;

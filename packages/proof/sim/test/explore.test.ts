@@ -59,7 +59,7 @@ it.each([
   { option: "--members=1", status: 0, says: "every state was checked" },
   { option: "--states=1", status: 1, says: "stopped by --states" },
 ])("the command with $option exits with $status", ({ option, status, says }) => {
-  const fromSources = ["--conditions=@lattice/source", "--experimental-transform-types"];
+  const fromSources = ["--conditions=@lattice/source"];
   const program = join(import.meta.dirname, "../src/cli/explore.ts");
   const ended = spawnSync(process.execPath, [...fromSources, program, "raft", option], { encoding: "utf8" });
   expect(ended).toMatchObject({ status, stdout: expect.stringContaining(says) });

@@ -58,7 +58,6 @@ describe("the mutants", () => {
     const { name, test } = keeperMutants[0]!;
     const { stdout } = await promisify(execFile)(process.execPath, [
       "--conditions=@lattice/source",
-      "--experimental-transform-types",
       join(ROOT, "packages/proof/sim/mutants/entries/keepers.ts"),
       name,
     ]);

@@ -11,7 +11,7 @@ it("the program in the README runs unchanged", () => {
   const file = join(folder, "test", `readme-${process.pid}.ts`);
   try {
     writeFileSync(file, program!);
-    const options = ["--experimental-transform-types", "--no-warnings", "--conditions=@lattice/source"];
+    const options = ["--no-warnings", "--conditions=@lattice/source"];
     const { stdout, stderr } = spawnSync(process.execPath, [...options, file], { encoding: "utf8" });
     expect(stderr).toBe("");
     expect(stdout).toBe("no rule was broken\n");

@@ -51,7 +51,7 @@ async function outcomesOf(
 }
 
 function figuresOf(...args: readonly string[]): string {
-  const options = ["--experimental-transform-types", "--no-warnings", "--conditions=@lattice/source"];
+  const options = ["--no-warnings", "--conditions=@lattice/source"];
   const { stdout, stderr } = spawnSync(process.execPath, [...options, main, "mesh", "--no-record", ...args], {
     encoding: "utf8",
   });

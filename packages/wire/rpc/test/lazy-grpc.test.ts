@@ -6,7 +6,7 @@ const index = new URL("../src/index.ts", import.meta.url).href;
 
 /** Runs a program in a new process, directly from source, and returns its output. */
 async function run(program: string): Promise<string> {
-  const flags = ["--no-warnings", "--experimental-transform-types", "--conditions=@lattice/source"];
+  const flags = ["--no-warnings", "--conditions=@lattice/source"];
   const { stdout } = await promisify(execFile)(process.execPath, [
     ...flags,
     "--input-type=module",

@@ -9,7 +9,7 @@ test.skipIf(!mayMount)(
   "a repair without room for a second state says what to delete, and then succeeds",
   () => {
     const program = fileURLToPath(new URL("full-disk.program.ts", import.meta.url));
-    const node = [process.execPath, "--conditions=@lattice/source", "--experimental-transform-types"];
+    const node = [process.execPath, "--conditions=@lattice/source"];
     const { status, stderr } = spawnSync("unshare", [...NAME_SPACE, ...node, program], { encoding: "utf8" });
     expect(status, stderr).toBe(0);
   },

@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { erasableCode } from "./erasable-code.ts";
 
 export interface GenerateOptions {
   /** Contains `buf.yaml`. */
@@ -86,5 +87,5 @@ function mendFile(file: string): void {
   const text = readFileSync(file, "utf8")
     .replace(/(from "\.[^"]*?)(\.ts)?";/g, '$1.ts";')
     .replace(/^(export const \w+ = )(new )/gm, "$1/* @__PURE__ */ $2");
-  writeFileSync(file, text);
+  writeFileSync(file, erasableCode(text));
 }

@@ -65,7 +65,10 @@ export interface Permission {
 /**
  * @generated from protobuf enum authpb.Permission.Type
  */
-export enum Permission_Type {
+export const Permission_Type: typeof Permission_Type$Enum = { READ: 0, WRITE: 1, READWRITE: 2, "0": "READ", "1": "WRITE", "2": "READWRITE" };
+export type Permission_Type = Permission_Type$Enum;
+export declare namespace Permission_Type { type READ = Permission_Type$Enum.READ; type WRITE = Permission_Type$Enum.WRITE; type READWRITE = Permission_Type$Enum.READWRITE; }
+export declare enum Permission_Type$Enum {
     /**
      * @generated from protobuf enum value: READ = 0;
      */

@@ -140,7 +140,9 @@ export class KVClient implements IKVClient, ServiceInfo {
     typeName = KV.typeName;
     methods = KV.methods;
     options = KV.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Range
@@ -207,7 +209,9 @@ export class WatchClient implements IWatchClient, ServiceInfo {
     typeName = Watch.typeName;
     methods = Watch.methods;
     options = Watch.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Watch
@@ -251,7 +255,9 @@ export class LeaseClient implements ILeaseClient, ServiceInfo {
     typeName = Lease.typeName;
     methods = Lease.methods;
     options = Lease.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: LeaseGrant
@@ -325,7 +331,9 @@ export class ClusterClient implements IClusterClient, ServiceInfo {
     typeName = Cluster.typeName;
     methods = Cluster.methods;
     options = Cluster.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: MemberAdd
@@ -413,7 +421,9 @@ export class MaintenanceClient implements IMaintenanceClient, ServiceInfo {
     typeName = Maintenance.typeName;
     methods = Maintenance.methods;
     options = Maintenance.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Alarm
@@ -556,7 +566,9 @@ export class AuthClient implements IAuthClient, ServiceInfo {
     typeName = Auth.typeName;
     methods = Auth.methods;
     options = Auth.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: AuthEnable

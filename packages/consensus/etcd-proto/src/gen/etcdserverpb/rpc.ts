@@ -113,7 +113,10 @@ export interface RangeRequest {
 /**
  * @generated from protobuf enum etcdserverpb.RangeRequest.SortOrder
  */
-export enum RangeRequest_SortOrder {
+export const RangeRequest_SortOrder: typeof RangeRequest_SortOrder$Enum = { NONE: 0, ASCEND: 1, DESCEND: 2, "0": "NONE", "1": "ASCEND", "2": "DESCEND" };
+export type RangeRequest_SortOrder = RangeRequest_SortOrder$Enum;
+export declare namespace RangeRequest_SortOrder { type NONE = RangeRequest_SortOrder$Enum.NONE; type ASCEND = RangeRequest_SortOrder$Enum.ASCEND; type DESCEND = RangeRequest_SortOrder$Enum.DESCEND; }
+export declare enum RangeRequest_SortOrder$Enum {
     /**
      * @generated from protobuf enum value: NONE = 0;
      */
@@ -130,7 +133,10 @@ export enum RangeRequest_SortOrder {
 /**
  * @generated from protobuf enum etcdserverpb.RangeRequest.SortTarget
  */
-export enum RangeRequest_SortTarget {
+export const RangeRequest_SortTarget: typeof RangeRequest_SortTarget$Enum = { KEY: 0, VERSION: 1, CREATE: 2, MOD: 3, VALUE: 4, "0": "KEY", "1": "VERSION", "2": "CREATE", "3": "MOD", "4": "VALUE" };
+export type RangeRequest_SortTarget = RangeRequest_SortTarget$Enum;
+export declare namespace RangeRequest_SortTarget { type KEY = RangeRequest_SortTarget$Enum.KEY; type VERSION = RangeRequest_SortTarget$Enum.VERSION; type CREATE = RangeRequest_SortTarget$Enum.CREATE; type MOD = RangeRequest_SortTarget$Enum.MOD; type VALUE = RangeRequest_SortTarget$Enum.VALUE; }
+export declare enum RangeRequest_SortTarget$Enum {
     /**
      * @generated from protobuf enum value: KEY = 0;
      */
@@ -402,7 +408,10 @@ export interface Compare {
 /**
  * @generated from protobuf enum etcdserverpb.Compare.CompareResult
  */
-export enum Compare_CompareResult {
+export const Compare_CompareResult: typeof Compare_CompareResult$Enum = { EQUAL: 0, GREATER: 1, LESS: 2, NOT_EQUAL: 3, "0": "EQUAL", "1": "GREATER", "2": "LESS", "3": "NOT_EQUAL" };
+export type Compare_CompareResult = Compare_CompareResult$Enum;
+export declare namespace Compare_CompareResult { type EQUAL = Compare_CompareResult$Enum.EQUAL; type GREATER = Compare_CompareResult$Enum.GREATER; type LESS = Compare_CompareResult$Enum.LESS; type NOT_EQUAL = Compare_CompareResult$Enum.NOT_EQUAL; }
+export declare enum Compare_CompareResult$Enum {
     /**
      * @generated from protobuf enum value: EQUAL = 0;
      */
@@ -423,7 +432,10 @@ export enum Compare_CompareResult {
 /**
  * @generated from protobuf enum etcdserverpb.Compare.CompareTarget
  */
-export enum Compare_CompareTarget {
+export const Compare_CompareTarget: typeof Compare_CompareTarget$Enum = { VERSION: 0, CREATE: 1, MOD: 2, VALUE: 3, LEASE: 4, "0": "VERSION", "1": "CREATE", "2": "MOD", "3": "VALUE", "4": "LEASE" };
+export type Compare_CompareTarget = Compare_CompareTarget$Enum;
+export declare namespace Compare_CompareTarget { type VERSION = Compare_CompareTarget$Enum.VERSION; type CREATE = Compare_CompareTarget$Enum.CREATE; type MOD = Compare_CompareTarget$Enum.MOD; type VALUE = Compare_CompareTarget$Enum.VALUE; type LEASE = Compare_CompareTarget$Enum.LEASE; }
+export declare enum Compare_CompareTarget$Enum {
     /**
      * @generated from protobuf enum value: VERSION = 0;
      */
@@ -584,7 +596,10 @@ export interface WatchCreateRequest {
 /**
  * @generated from protobuf enum etcdserverpb.WatchCreateRequest.FilterType
  */
-export enum WatchCreateRequest_FilterType {
+export const WatchCreateRequest_FilterType: typeof WatchCreateRequest_FilterType$Enum = { NOPUT: 0, NODELETE: 1, "0": "NOPUT", "1": "NODELETE" };
+export type WatchCreateRequest_FilterType = WatchCreateRequest_FilterType$Enum;
+export declare namespace WatchCreateRequest_FilterType { type NOPUT = WatchCreateRequest_FilterType$Enum.NOPUT; type NODELETE = WatchCreateRequest_FilterType$Enum.NODELETE; }
+export declare enum WatchCreateRequest_FilterType$Enum {
     /**
      * @generated from protobuf enum value: NOPUT = 0;
      */
@@ -981,7 +996,10 @@ export interface AlarmRequest {
 /**
  * @generated from protobuf enum etcdserverpb.AlarmRequest.AlarmAction
  */
-export enum AlarmRequest_AlarmAction {
+export const AlarmRequest_AlarmAction: typeof AlarmRequest_AlarmAction$Enum = { GET: 0, ACTIVATE: 1, DEACTIVATE: 2, "0": "GET", "1": "ACTIVATE", "2": "DEACTIVATE" };
+export type AlarmRequest_AlarmAction = AlarmRequest_AlarmAction$Enum;
+export declare namespace AlarmRequest_AlarmAction { type GET = AlarmRequest_AlarmAction$Enum.GET; type ACTIVATE = AlarmRequest_AlarmAction$Enum.ACTIVATE; type DEACTIVATE = AlarmRequest_AlarmAction$Enum.DEACTIVATE; }
+export declare enum AlarmRequest_AlarmAction$Enum {
     /**
      * @generated from protobuf enum value: GET = 0;
      */
@@ -1255,7 +1273,10 @@ export interface DowngradeRequest {
 /**
  * @generated from protobuf enum etcdserverpb.DowngradeRequest.DowngradeAction
  */
-export enum DowngradeRequest_DowngradeAction {
+export const DowngradeRequest_DowngradeAction: typeof DowngradeRequest_DowngradeAction$Enum = { VALIDATE: 0, ENABLE: 1, CANCEL: 2, "0": "VALIDATE", "1": "ENABLE", "2": "CANCEL" };
+export type DowngradeRequest_DowngradeAction = DowngradeRequest_DowngradeAction$Enum;
+export declare namespace DowngradeRequest_DowngradeAction { type VALIDATE = DowngradeRequest_DowngradeAction$Enum.VALIDATE; type ENABLE = DowngradeRequest_DowngradeAction$Enum.ENABLE; type CANCEL = DowngradeRequest_DowngradeAction$Enum.CANCEL; }
+export declare enum DowngradeRequest_DowngradeAction$Enum {
     /**
      * @generated from protobuf enum value: VALIDATE = 0;
      */
@@ -1649,7 +1670,10 @@ export interface AuthRoleRevokePermissionResponse {
 /**
  * @generated from protobuf enum etcdserverpb.AlarmType
  */
-export enum AlarmType {
+export const AlarmType: typeof AlarmType$Enum = { NONE: 0, NOSPACE: 1, CORRUPT: 2, "0": "NONE", "1": "NOSPACE", "2": "CORRUPT" };
+export type AlarmType = AlarmType$Enum;
+export declare namespace AlarmType { type NONE = AlarmType$Enum.NONE; type NOSPACE = AlarmType$Enum.NOSPACE; type CORRUPT = AlarmType$Enum.CORRUPT; }
+export declare enum AlarmType$Enum {
     /**
      * @generated from protobuf enum value: NONE = 0;
      */

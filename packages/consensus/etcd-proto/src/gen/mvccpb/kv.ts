@@ -72,7 +72,10 @@ export interface Event {
 /**
  * @generated from protobuf enum mvccpb.Event.EventType
  */
-export enum Event_EventType {
+export const Event_EventType: typeof Event_EventType$Enum = { PUT: 0, DELETE: 1, "0": "PUT", "1": "DELETE" };
+export type Event_EventType = Event_EventType$Enum;
+export declare namespace Event_EventType { type PUT = Event_EventType$Enum.PUT; type DELETE = Event_EventType$Enum.DELETE; }
+export declare enum Event_EventType$Enum {
     /**
      * @generated from protobuf enum value: PUT = 0;
      */

@@ -55,7 +55,9 @@ export class ElectionClient implements IElectionClient, ServiceInfo {
     typeName = Election.typeName;
     methods = Election.methods;
     options = Election.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * Answers once the caller leads.

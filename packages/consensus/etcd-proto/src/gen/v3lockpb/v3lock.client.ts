@@ -34,7 +34,9 @@ export class LockClient implements ILockClient, ServiceInfo {
     typeName = Lock.typeName;
     methods = Lock.methods;
     options = Lock.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * Answers once the lock is held.

@@ -302,7 +302,10 @@ export interface ExtensionRangeOptions_Declaration {
  *
  * @generated from protobuf enum google.protobuf.ExtensionRangeOptions.VerificationState
  */
-export enum ExtensionRangeOptions_VerificationState {
+export const ExtensionRangeOptions_VerificationState: typeof ExtensionRangeOptions_VerificationState$Enum = { DECLARATION: 0, UNVERIFIED: 1, "0": "DECLARATION", "1": "UNVERIFIED" };
+export type ExtensionRangeOptions_VerificationState = ExtensionRangeOptions_VerificationState$Enum;
+export declare namespace ExtensionRangeOptions_VerificationState { type DECLARATION = ExtensionRangeOptions_VerificationState$Enum.DECLARATION; type UNVERIFIED = ExtensionRangeOptions_VerificationState$Enum.UNVERIFIED; }
+export declare enum ExtensionRangeOptions_VerificationState$Enum {
     /**
      * All the extensions of the range must be declared.
      *
@@ -415,7 +418,10 @@ export interface FieldDescriptorProto {
 /**
  * @generated from protobuf enum google.protobuf.FieldDescriptorProto.Type
  */
-export enum FieldDescriptorProto_Type {
+export const FieldDescriptorProto_Type: typeof FieldDescriptorProto_Type$Enum = { DOUBLE: 1, FLOAT: 2, INT64: 3, UINT64: 4, INT32: 5, FIXED64: 6, FIXED32: 7, BOOL: 8, STRING: 9, GROUP: 10, MESSAGE: 11, BYTES: 12, UINT32: 13, ENUM: 14, SFIXED32: 15, SFIXED64: 16, SINT32: 17, SINT64: 18, "1": "DOUBLE", "2": "FLOAT", "3": "INT64", "4": "UINT64", "5": "INT32", "6": "FIXED64", "7": "FIXED32", "8": "BOOL", "9": "STRING", "10": "GROUP", "11": "MESSAGE", "12": "BYTES", "13": "UINT32", "14": "ENUM", "15": "SFIXED32", "16": "SFIXED64", "17": "SINT32", "18": "SINT64" };
+export type FieldDescriptorProto_Type = FieldDescriptorProto_Type$Enum;
+export declare namespace FieldDescriptorProto_Type { type DOUBLE = FieldDescriptorProto_Type$Enum.DOUBLE; type FLOAT = FieldDescriptorProto_Type$Enum.FLOAT; type INT64 = FieldDescriptorProto_Type$Enum.INT64; type UINT64 = FieldDescriptorProto_Type$Enum.UINT64; type INT32 = FieldDescriptorProto_Type$Enum.INT32; type FIXED64 = FieldDescriptorProto_Type$Enum.FIXED64; type FIXED32 = FieldDescriptorProto_Type$Enum.FIXED32; type BOOL = FieldDescriptorProto_Type$Enum.BOOL; type STRING = FieldDescriptorProto_Type$Enum.STRING; type GROUP = FieldDescriptorProto_Type$Enum.GROUP; type MESSAGE = FieldDescriptorProto_Type$Enum.MESSAGE; type BYTES = FieldDescriptorProto_Type$Enum.BYTES; type UINT32 = FieldDescriptorProto_Type$Enum.UINT32; type ENUM = FieldDescriptorProto_Type$Enum.ENUM; type SFIXED32 = FieldDescriptorProto_Type$Enum.SFIXED32; type SFIXED64 = FieldDescriptorProto_Type$Enum.SFIXED64; type SINT32 = FieldDescriptorProto_Type$Enum.SINT32; type SINT64 = FieldDescriptorProto_Type$Enum.SINT64; }
+export declare enum FieldDescriptorProto_Type$Enum {
     /**
      * @generated synthetic value - protobuf-ts requires all enums to have a 0 value
      */
@@ -519,7 +525,10 @@ export enum FieldDescriptorProto_Type {
 /**
  * @generated from protobuf enum google.protobuf.FieldDescriptorProto.Label
  */
-export enum FieldDescriptorProto_Label {
+export const FieldDescriptorProto_Label: typeof FieldDescriptorProto_Label$Enum = { OPTIONAL: 1, REPEATED: 3, REQUIRED: 2, "1": "OPTIONAL", "3": "REPEATED", "2": "REQUIRED" };
+export type FieldDescriptorProto_Label = FieldDescriptorProto_Label$Enum;
+export declare namespace FieldDescriptorProto_Label { type OPTIONAL = FieldDescriptorProto_Label$Enum.OPTIONAL; type REPEATED = FieldDescriptorProto_Label$Enum.REPEATED; type REQUIRED = FieldDescriptorProto_Label$Enum.REQUIRED; }
+export declare enum FieldDescriptorProto_Label$Enum {
     /**
      * @generated synthetic value - protobuf-ts requires all enums to have a 0 value
      */
@@ -910,7 +919,10 @@ export interface FileOptions {
  *
  * @generated from protobuf enum google.protobuf.FileOptions.OptimizeMode
  */
-export enum FileOptions_OptimizeMode {
+export const FileOptions_OptimizeMode: typeof FileOptions_OptimizeMode$Enum = { SPEED: 1, CODE_SIZE: 2, LITE_RUNTIME: 3, "1": "SPEED", "2": "CODE_SIZE", "3": "LITE_RUNTIME" };
+export type FileOptions_OptimizeMode = FileOptions_OptimizeMode$Enum;
+export declare namespace FileOptions_OptimizeMode { type SPEED = FileOptions_OptimizeMode$Enum.SPEED; type CODE_SIZE = FileOptions_OptimizeMode$Enum.CODE_SIZE; type LITE_RUNTIME = FileOptions_OptimizeMode$Enum.LITE_RUNTIME; }
+export declare enum FileOptions_OptimizeMode$Enum {
     /**
      * @generated synthetic value - protobuf-ts requires all enums to have a 0 value
      */
@@ -1233,7 +1245,10 @@ export interface FieldOptions_FeatureSupport {
 /**
  * @generated from protobuf enum google.protobuf.FieldOptions.CType
  */
-export enum FieldOptions_CType {
+export const FieldOptions_CType: typeof FieldOptions_CType$Enum = { STRING: 0, CORD: 1, STRING_PIECE: 2, "0": "STRING", "1": "CORD", "2": "STRING_PIECE" };
+export type FieldOptions_CType = FieldOptions_CType$Enum;
+export declare namespace FieldOptions_CType { type STRING = FieldOptions_CType$Enum.STRING; type CORD = FieldOptions_CType$Enum.CORD; type STRING_PIECE = FieldOptions_CType$Enum.STRING_PIECE; }
+export declare enum FieldOptions_CType$Enum {
     /**
      * Default mode.
      *
@@ -1259,7 +1274,10 @@ export enum FieldOptions_CType {
 /**
  * @generated from protobuf enum google.protobuf.FieldOptions.JSType
  */
-export enum FieldOptions_JSType {
+export const FieldOptions_JSType: typeof FieldOptions_JSType$Enum = { JS_NORMAL: 0, JS_STRING: 1, JS_NUMBER: 2, "0": "JS_NORMAL", "1": "JS_STRING", "2": "JS_NUMBER" };
+export type FieldOptions_JSType = FieldOptions_JSType$Enum;
+export declare namespace FieldOptions_JSType { type JS_NORMAL = FieldOptions_JSType$Enum.JS_NORMAL; type JS_STRING = FieldOptions_JSType$Enum.JS_STRING; type JS_NUMBER = FieldOptions_JSType$Enum.JS_NUMBER; }
+export declare enum FieldOptions_JSType$Enum {
     /**
      * Use the default type.
      *
@@ -1284,7 +1302,10 @@ export enum FieldOptions_JSType {
  *
  * @generated from protobuf enum google.protobuf.FieldOptions.OptionRetention
  */
-export enum FieldOptions_OptionRetention {
+export const FieldOptions_OptionRetention: typeof FieldOptions_OptionRetention$Enum = { RETENTION_UNKNOWN: 0, RETENTION_RUNTIME: 1, RETENTION_SOURCE: 2, "0": "RETENTION_UNKNOWN", "1": "RETENTION_RUNTIME", "2": "RETENTION_SOURCE" };
+export type FieldOptions_OptionRetention = FieldOptions_OptionRetention$Enum;
+export declare namespace FieldOptions_OptionRetention { type RETENTION_UNKNOWN = FieldOptions_OptionRetention$Enum.RETENTION_UNKNOWN; type RETENTION_RUNTIME = FieldOptions_OptionRetention$Enum.RETENTION_RUNTIME; type RETENTION_SOURCE = FieldOptions_OptionRetention$Enum.RETENTION_SOURCE; }
+export declare enum FieldOptions_OptionRetention$Enum {
     /**
      * @generated from protobuf enum value: RETENTION_UNKNOWN = 0;
      */
@@ -1305,7 +1326,10 @@ export enum FieldOptions_OptionRetention {
  *
  * @generated from protobuf enum google.protobuf.FieldOptions.OptionTargetType
  */
-export enum FieldOptions_OptionTargetType {
+export const FieldOptions_OptionTargetType: typeof FieldOptions_OptionTargetType$Enum = { TARGET_TYPE_UNKNOWN: 0, TARGET_TYPE_FILE: 1, TARGET_TYPE_EXTENSION_RANGE: 2, TARGET_TYPE_MESSAGE: 3, TARGET_TYPE_FIELD: 4, TARGET_TYPE_ONEOF: 5, TARGET_TYPE_ENUM: 6, TARGET_TYPE_ENUM_ENTRY: 7, TARGET_TYPE_SERVICE: 8, TARGET_TYPE_METHOD: 9, "0": "TARGET_TYPE_UNKNOWN", "1": "TARGET_TYPE_FILE", "2": "TARGET_TYPE_EXTENSION_RANGE", "3": "TARGET_TYPE_MESSAGE", "4": "TARGET_TYPE_FIELD", "5": "TARGET_TYPE_ONEOF", "6": "TARGET_TYPE_ENUM", "7": "TARGET_TYPE_ENUM_ENTRY", "8": "TARGET_TYPE_SERVICE", "9": "TARGET_TYPE_METHOD" };
+export type FieldOptions_OptionTargetType = FieldOptions_OptionTargetType$Enum;
+export declare namespace FieldOptions_OptionTargetType { type TARGET_TYPE_UNKNOWN = FieldOptions_OptionTargetType$Enum.TARGET_TYPE_UNKNOWN; type TARGET_TYPE_FILE = FieldOptions_OptionTargetType$Enum.TARGET_TYPE_FILE; type TARGET_TYPE_EXTENSION_RANGE = FieldOptions_OptionTargetType$Enum.TARGET_TYPE_EXTENSION_RANGE; type TARGET_TYPE_MESSAGE = FieldOptions_OptionTargetType$Enum.TARGET_TYPE_MESSAGE; type TARGET_TYPE_FIELD = FieldOptions_OptionTargetType$Enum.TARGET_TYPE_FIELD; type TARGET_TYPE_ONEOF = FieldOptions_OptionTargetType$Enum.TARGET_TYPE_ONEOF; type TARGET_TYPE_ENUM = FieldOptions_OptionTargetType$Enum.TARGET_TYPE_ENUM; type TARGET_TYPE_ENUM_ENTRY = FieldOptions_OptionTargetType$Enum.TARGET_TYPE_ENUM_ENTRY; type TARGET_TYPE_SERVICE = FieldOptions_OptionTargetType$Enum.TARGET_TYPE_SERVICE; type TARGET_TYPE_METHOD = FieldOptions_OptionTargetType$Enum.TARGET_TYPE_METHOD; }
+export declare enum FieldOptions_OptionTargetType$Enum {
     /**
      * @generated from protobuf enum value: TARGET_TYPE_UNKNOWN = 0;
      */
@@ -1537,7 +1561,10 @@ export interface MethodOptions {
  *
  * @generated from protobuf enum google.protobuf.MethodOptions.IdempotencyLevel
  */
-export enum MethodOptions_IdempotencyLevel {
+export const MethodOptions_IdempotencyLevel: typeof MethodOptions_IdempotencyLevel$Enum = { IDEMPOTENCY_UNKNOWN: 0, NO_SIDE_EFFECTS: 1, IDEMPOTENT: 2, "0": "IDEMPOTENCY_UNKNOWN", "1": "NO_SIDE_EFFECTS", "2": "IDEMPOTENT" };
+export type MethodOptions_IdempotencyLevel = MethodOptions_IdempotencyLevel$Enum;
+export declare namespace MethodOptions_IdempotencyLevel { type IDEMPOTENCY_UNKNOWN = MethodOptions_IdempotencyLevel$Enum.IDEMPOTENCY_UNKNOWN; type NO_SIDE_EFFECTS = MethodOptions_IdempotencyLevel$Enum.NO_SIDE_EFFECTS; type IDEMPOTENT = MethodOptions_IdempotencyLevel$Enum.IDEMPOTENT; }
+export declare enum MethodOptions_IdempotencyLevel$Enum {
     /**
      * @generated from protobuf enum value: IDEMPOTENCY_UNKNOWN = 0;
      */
@@ -1676,7 +1703,10 @@ export interface FeatureSet_VisibilityFeature {
 /**
  * @generated from protobuf enum google.protobuf.FeatureSet.VisibilityFeature.DefaultSymbolVisibility
  */
-export enum FeatureSet_VisibilityFeature_DefaultSymbolVisibility {
+export const FeatureSet_VisibilityFeature_DefaultSymbolVisibility: typeof FeatureSet_VisibilityFeature_DefaultSymbolVisibility$Enum = { DEFAULT_SYMBOL_VISIBILITY_UNKNOWN: 0, EXPORT_ALL: 1, EXPORT_TOP_LEVEL: 2, LOCAL_ALL: 3, STRICT: 4, "0": "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "1": "EXPORT_ALL", "2": "EXPORT_TOP_LEVEL", "3": "LOCAL_ALL", "4": "STRICT" };
+export type FeatureSet_VisibilityFeature_DefaultSymbolVisibility = FeatureSet_VisibilityFeature_DefaultSymbolVisibility$Enum;
+export declare namespace FeatureSet_VisibilityFeature_DefaultSymbolVisibility { type DEFAULT_SYMBOL_VISIBILITY_UNKNOWN = FeatureSet_VisibilityFeature_DefaultSymbolVisibility$Enum.DEFAULT_SYMBOL_VISIBILITY_UNKNOWN; type EXPORT_ALL = FeatureSet_VisibilityFeature_DefaultSymbolVisibility$Enum.EXPORT_ALL; type EXPORT_TOP_LEVEL = FeatureSet_VisibilityFeature_DefaultSymbolVisibility$Enum.EXPORT_TOP_LEVEL; type LOCAL_ALL = FeatureSet_VisibilityFeature_DefaultSymbolVisibility$Enum.LOCAL_ALL; type STRICT = FeatureSet_VisibilityFeature_DefaultSymbolVisibility$Enum.STRICT; }
+export declare enum FeatureSet_VisibilityFeature_DefaultSymbolVisibility$Enum {
     /**
      * @generated from protobuf enum value: DEFAULT_SYMBOL_VISIBILITY_UNKNOWN = 0;
      */
@@ -1716,7 +1746,10 @@ export interface FeatureSet_ProtoLimitsFeature {
 /**
  * @generated from protobuf enum google.protobuf.FeatureSet.ProtoLimitsFeature.EnforceProtoLimits
  */
-export enum FeatureSet_ProtoLimitsFeature_EnforceProtoLimits {
+export const FeatureSet_ProtoLimitsFeature_EnforceProtoLimits: typeof FeatureSet_ProtoLimitsFeature_EnforceProtoLimits$Enum = { PROTO_LIMITS_UNKNOWN: 0, LEGACY_NO_EXPLICIT_LIMITS: 1, PROTO_LIMITS2026: 2, "0": "PROTO_LIMITS_UNKNOWN", "1": "LEGACY_NO_EXPLICIT_LIMITS", "2": "PROTO_LIMITS2026" };
+export type FeatureSet_ProtoLimitsFeature_EnforceProtoLimits = FeatureSet_ProtoLimitsFeature_EnforceProtoLimits$Enum;
+export declare namespace FeatureSet_ProtoLimitsFeature_EnforceProtoLimits { type PROTO_LIMITS_UNKNOWN = FeatureSet_ProtoLimitsFeature_EnforceProtoLimits$Enum.PROTO_LIMITS_UNKNOWN; type LEGACY_NO_EXPLICIT_LIMITS = FeatureSet_ProtoLimitsFeature_EnforceProtoLimits$Enum.LEGACY_NO_EXPLICIT_LIMITS; type PROTO_LIMITS2026 = FeatureSet_ProtoLimitsFeature_EnforceProtoLimits$Enum.PROTO_LIMITS2026; }
+export declare enum FeatureSet_ProtoLimitsFeature_EnforceProtoLimits$Enum {
     /**
      * @generated from protobuf enum value: PROTO_LIMITS_UNKNOWN = 0;
      */
@@ -1741,7 +1774,10 @@ export enum FeatureSet_ProtoLimitsFeature_EnforceProtoLimits {
 /**
  * @generated from protobuf enum google.protobuf.FeatureSet.FieldPresence
  */
-export enum FeatureSet_FieldPresence {
+export const FeatureSet_FieldPresence: typeof FeatureSet_FieldPresence$Enum = { FIELD_PRESENCE_UNKNOWN: 0, EXPLICIT: 1, IMPLICIT: 2, LEGACY_REQUIRED: 3, "0": "FIELD_PRESENCE_UNKNOWN", "1": "EXPLICIT", "2": "IMPLICIT", "3": "LEGACY_REQUIRED" };
+export type FeatureSet_FieldPresence = FeatureSet_FieldPresence$Enum;
+export declare namespace FeatureSet_FieldPresence { type FIELD_PRESENCE_UNKNOWN = FeatureSet_FieldPresence$Enum.FIELD_PRESENCE_UNKNOWN; type EXPLICIT = FeatureSet_FieldPresence$Enum.EXPLICIT; type IMPLICIT = FeatureSet_FieldPresence$Enum.IMPLICIT; type LEGACY_REQUIRED = FeatureSet_FieldPresence$Enum.LEGACY_REQUIRED; }
+export declare enum FeatureSet_FieldPresence$Enum {
     /**
      * @generated from protobuf enum value: FIELD_PRESENCE_UNKNOWN = 0;
      */
@@ -1762,7 +1798,10 @@ export enum FeatureSet_FieldPresence {
 /**
  * @generated from protobuf enum google.protobuf.FeatureSet.EnumType
  */
-export enum FeatureSet_EnumType {
+export const FeatureSet_EnumType: typeof FeatureSet_EnumType$Enum = { ENUM_TYPE_UNKNOWN: 0, OPEN: 1, CLOSED: 2, "0": "ENUM_TYPE_UNKNOWN", "1": "OPEN", "2": "CLOSED" };
+export type FeatureSet_EnumType = FeatureSet_EnumType$Enum;
+export declare namespace FeatureSet_EnumType { type ENUM_TYPE_UNKNOWN = FeatureSet_EnumType$Enum.ENUM_TYPE_UNKNOWN; type OPEN = FeatureSet_EnumType$Enum.OPEN; type CLOSED = FeatureSet_EnumType$Enum.CLOSED; }
+export declare enum FeatureSet_EnumType$Enum {
     /**
      * @generated from protobuf enum value: ENUM_TYPE_UNKNOWN = 0;
      */
@@ -1779,7 +1818,10 @@ export enum FeatureSet_EnumType {
 /**
  * @generated from protobuf enum google.protobuf.FeatureSet.RepeatedFieldEncoding
  */
-export enum FeatureSet_RepeatedFieldEncoding {
+export const FeatureSet_RepeatedFieldEncoding: typeof FeatureSet_RepeatedFieldEncoding$Enum = { REPEATED_FIELD_ENCODING_UNKNOWN: 0, PACKED: 1, EXPANDED: 2, "0": "REPEATED_FIELD_ENCODING_UNKNOWN", "1": "PACKED", "2": "EXPANDED" };
+export type FeatureSet_RepeatedFieldEncoding = FeatureSet_RepeatedFieldEncoding$Enum;
+export declare namespace FeatureSet_RepeatedFieldEncoding { type REPEATED_FIELD_ENCODING_UNKNOWN = FeatureSet_RepeatedFieldEncoding$Enum.REPEATED_FIELD_ENCODING_UNKNOWN; type PACKED = FeatureSet_RepeatedFieldEncoding$Enum.PACKED; type EXPANDED = FeatureSet_RepeatedFieldEncoding$Enum.EXPANDED; }
+export declare enum FeatureSet_RepeatedFieldEncoding$Enum {
     /**
      * @generated from protobuf enum value: REPEATED_FIELD_ENCODING_UNKNOWN = 0;
      */
@@ -1796,7 +1838,10 @@ export enum FeatureSet_RepeatedFieldEncoding {
 /**
  * @generated from protobuf enum google.protobuf.FeatureSet.Utf8Validation
  */
-export enum FeatureSet_Utf8Validation {
+export const FeatureSet_Utf8Validation: typeof FeatureSet_Utf8Validation$Enum = { UTF8_VALIDATION_UNKNOWN: 0, VERIFY: 2, NONE: 3, "0": "UTF8_VALIDATION_UNKNOWN", "2": "VERIFY", "3": "NONE" };
+export type FeatureSet_Utf8Validation = FeatureSet_Utf8Validation$Enum;
+export declare namespace FeatureSet_Utf8Validation { type UTF8_VALIDATION_UNKNOWN = FeatureSet_Utf8Validation$Enum.UTF8_VALIDATION_UNKNOWN; type VERIFY = FeatureSet_Utf8Validation$Enum.VERIFY; type NONE = FeatureSet_Utf8Validation$Enum.NONE; }
+export declare enum FeatureSet_Utf8Validation$Enum {
     /**
      * @generated from protobuf enum value: UTF8_VALIDATION_UNKNOWN = 0;
      */
@@ -1813,7 +1858,10 @@ export enum FeatureSet_Utf8Validation {
 /**
  * @generated from protobuf enum google.protobuf.FeatureSet.MessageEncoding
  */
-export enum FeatureSet_MessageEncoding {
+export const FeatureSet_MessageEncoding: typeof FeatureSet_MessageEncoding$Enum = { MESSAGE_ENCODING_UNKNOWN: 0, LENGTH_PREFIXED: 1, DELIMITED: 2, "0": "MESSAGE_ENCODING_UNKNOWN", "1": "LENGTH_PREFIXED", "2": "DELIMITED" };
+export type FeatureSet_MessageEncoding = FeatureSet_MessageEncoding$Enum;
+export declare namespace FeatureSet_MessageEncoding { type MESSAGE_ENCODING_UNKNOWN = FeatureSet_MessageEncoding$Enum.MESSAGE_ENCODING_UNKNOWN; type LENGTH_PREFIXED = FeatureSet_MessageEncoding$Enum.LENGTH_PREFIXED; type DELIMITED = FeatureSet_MessageEncoding$Enum.DELIMITED; }
+export declare enum FeatureSet_MessageEncoding$Enum {
     /**
      * @generated from protobuf enum value: MESSAGE_ENCODING_UNKNOWN = 0;
      */
@@ -1830,7 +1878,10 @@ export enum FeatureSet_MessageEncoding {
 /**
  * @generated from protobuf enum google.protobuf.FeatureSet.JsonFormat
  */
-export enum FeatureSet_JsonFormat {
+export const FeatureSet_JsonFormat: typeof FeatureSet_JsonFormat$Enum = { JSON_FORMAT_UNKNOWN: 0, ALLOW: 1, LEGACY_BEST_EFFORT: 2, "0": "JSON_FORMAT_UNKNOWN", "1": "ALLOW", "2": "LEGACY_BEST_EFFORT" };
+export type FeatureSet_JsonFormat = FeatureSet_JsonFormat$Enum;
+export declare namespace FeatureSet_JsonFormat { type JSON_FORMAT_UNKNOWN = FeatureSet_JsonFormat$Enum.JSON_FORMAT_UNKNOWN; type ALLOW = FeatureSet_JsonFormat$Enum.ALLOW; type LEGACY_BEST_EFFORT = FeatureSet_JsonFormat$Enum.LEGACY_BEST_EFFORT; }
+export declare enum FeatureSet_JsonFormat$Enum {
     /**
      * @generated from protobuf enum value: JSON_FORMAT_UNKNOWN = 0;
      */
@@ -1847,7 +1898,10 @@ export enum FeatureSet_JsonFormat {
 /**
  * @generated from protobuf enum google.protobuf.FeatureSet.EnforceNamingStyle
  */
-export enum FeatureSet_EnforceNamingStyle {
+export const FeatureSet_EnforceNamingStyle: typeof FeatureSet_EnforceNamingStyle$Enum = { ENFORCE_NAMING_STYLE_UNKNOWN: 0, STYLE2024: 1, STYLE_LEGACY: 2, STYLE2026: 3, "0": "ENFORCE_NAMING_STYLE_UNKNOWN", "1": "STYLE2024", "2": "STYLE_LEGACY", "3": "STYLE2026" };
+export type FeatureSet_EnforceNamingStyle = FeatureSet_EnforceNamingStyle$Enum;
+export declare namespace FeatureSet_EnforceNamingStyle { type ENFORCE_NAMING_STYLE_UNKNOWN = FeatureSet_EnforceNamingStyle$Enum.ENFORCE_NAMING_STYLE_UNKNOWN; type STYLE2024 = FeatureSet_EnforceNamingStyle$Enum.STYLE2024; type STYLE_LEGACY = FeatureSet_EnforceNamingStyle$Enum.STYLE_LEGACY; type STYLE2026 = FeatureSet_EnforceNamingStyle$Enum.STYLE2026; }
+export declare enum FeatureSet_EnforceNamingStyle$Enum {
     /**
      * @generated from protobuf enum value: ENFORCE_NAMING_STYLE_UNKNOWN = 0;
      */
@@ -2157,7 +2211,10 @@ export interface GeneratedCodeInfo_Annotation {
  *
  * @generated from protobuf enum google.protobuf.GeneratedCodeInfo.Annotation.Semantic
  */
-export enum GeneratedCodeInfo_Annotation_Semantic {
+export const GeneratedCodeInfo_Annotation_Semantic: typeof GeneratedCodeInfo_Annotation_Semantic$Enum = { NONE: 0, SET: 1, ALIAS: 2, "0": "NONE", "1": "SET", "2": "ALIAS" };
+export type GeneratedCodeInfo_Annotation_Semantic = GeneratedCodeInfo_Annotation_Semantic$Enum;
+export declare namespace GeneratedCodeInfo_Annotation_Semantic { type NONE = GeneratedCodeInfo_Annotation_Semantic$Enum.NONE; type SET = GeneratedCodeInfo_Annotation_Semantic$Enum.SET; type ALIAS = GeneratedCodeInfo_Annotation_Semantic$Enum.ALIAS; }
+export declare enum GeneratedCodeInfo_Annotation_Semantic$Enum {
     /**
      * There is no effect or the effect is indescribable.
      *
@@ -2182,7 +2239,10 @@ export enum GeneratedCodeInfo_Annotation_Semantic {
  *
  * @generated from protobuf enum google.protobuf.Edition
  */
-export enum Edition {
+export const Edition: typeof Edition$Enum = { EDITION_UNKNOWN: 0, EDITION_LEGACY: 900, EDITION_PROTO2: 998, EDITION_PROTO3: 999, EDITION_2023: 1000, EDITION_2024: 1001, EDITION_2026: 1002, EDITION_UNSTABLE: 9999, EDITION_1_TEST_ONLY: 1, EDITION_2_TEST_ONLY: 2, EDITION_99997_TEST_ONLY: 99997, EDITION_99998_TEST_ONLY: 99998, EDITION_99999_TEST_ONLY: 99999, EDITION_MAX: 2147483647, "0": "EDITION_UNKNOWN", "900": "EDITION_LEGACY", "998": "EDITION_PROTO2", "999": "EDITION_PROTO3", "1000": "EDITION_2023", "1001": "EDITION_2024", "1002": "EDITION_2026", "9999": "EDITION_UNSTABLE", "1": "EDITION_1_TEST_ONLY", "2": "EDITION_2_TEST_ONLY", "99997": "EDITION_99997_TEST_ONLY", "99998": "EDITION_99998_TEST_ONLY", "99999": "EDITION_99999_TEST_ONLY", "2147483647": "EDITION_MAX" };
+export type Edition = Edition$Enum;
+export declare namespace Edition { type EDITION_UNKNOWN = Edition$Enum.EDITION_UNKNOWN; type EDITION_LEGACY = Edition$Enum.EDITION_LEGACY; type EDITION_PROTO2 = Edition$Enum.EDITION_PROTO2; type EDITION_PROTO3 = Edition$Enum.EDITION_PROTO3; type EDITION_2023 = Edition$Enum.EDITION_2023; type EDITION_2024 = Edition$Enum.EDITION_2024; type EDITION_2026 = Edition$Enum.EDITION_2026; type EDITION_UNSTABLE = Edition$Enum.EDITION_UNSTABLE; type EDITION_1_TEST_ONLY = Edition$Enum.EDITION_1_TEST_ONLY; type EDITION_2_TEST_ONLY = Edition$Enum.EDITION_2_TEST_ONLY; type EDITION_99997_TEST_ONLY = Edition$Enum.EDITION_99997_TEST_ONLY; type EDITION_99998_TEST_ONLY = Edition$Enum.EDITION_99998_TEST_ONLY; type EDITION_99999_TEST_ONLY = Edition$Enum.EDITION_99999_TEST_ONLY; type EDITION_MAX = Edition$Enum.EDITION_MAX; }
+export declare enum Edition$Enum {
     /**
      * A placeholder for an unknown edition value.
      *
@@ -2272,7 +2332,10 @@ export enum Edition {
  *
  * @generated from protobuf enum google.protobuf.SymbolVisibility
  */
-export enum SymbolVisibility {
+export const SymbolVisibility: typeof SymbolVisibility$Enum = { VISIBILITY_UNSET: 0, VISIBILITY_LOCAL: 1, VISIBILITY_EXPORT: 2, "0": "VISIBILITY_UNSET", "1": "VISIBILITY_LOCAL", "2": "VISIBILITY_EXPORT" };
+export type SymbolVisibility = SymbolVisibility$Enum;
+export declare namespace SymbolVisibility { type VISIBILITY_UNSET = SymbolVisibility$Enum.VISIBILITY_UNSET; type VISIBILITY_LOCAL = SymbolVisibility$Enum.VISIBILITY_LOCAL; type VISIBILITY_EXPORT = SymbolVisibility$Enum.VISIBILITY_EXPORT; }
+export declare enum SymbolVisibility$Enum {
     /**
      * @generated from protobuf enum value: VISIBILITY_UNSET = 0;
      */

@@ -51,7 +51,9 @@ export class CountersClient implements ICountersClient, ServiceInfo {
     typeName = Counters.typeName;
     methods = Counters.methods;
     options = Counters.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Increment

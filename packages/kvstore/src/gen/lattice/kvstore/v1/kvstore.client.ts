@@ -122,7 +122,9 @@ export class KvStoreClient implements IKvStoreClient, ServiceInfo {
     typeName = KvStore.typeName;
     methods = KvStore.methods;
     options = KvStore.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Put

@@ -730,7 +730,10 @@ export interface WatchEvent {
 /**
  * @generated from protobuf enum lattice.kvstore.v1.WatchEvent.Kind
  */
-export enum WatchEvent_Kind {
+export const WatchEvent_Kind: typeof WatchEvent_Kind$Enum = { UNSPECIFIED: 0, PUT: 1, DELETE: 2, READY: 3, GAP: 4, BATCH: 5, "0": "UNSPECIFIED", "1": "PUT", "2": "DELETE", "3": "READY", "4": "GAP", "5": "BATCH" };
+export type WatchEvent_Kind = WatchEvent_Kind$Enum;
+export declare namespace WatchEvent_Kind { type UNSPECIFIED = WatchEvent_Kind$Enum.UNSPECIFIED; type PUT = WatchEvent_Kind$Enum.PUT; type DELETE = WatchEvent_Kind$Enum.DELETE; type READY = WatchEvent_Kind$Enum.READY; type GAP = WatchEvent_Kind$Enum.GAP; type BATCH = WatchEvent_Kind$Enum.BATCH; }
+export declare enum WatchEvent_Kind$Enum {
     /**
      * @generated from protobuf enum value: KIND_UNSPECIFIED = 0;
      */

@@ -59,7 +59,9 @@ export class LogStoreClient implements ILogStoreClient, ServiceInfo {
     typeName = LogStore.typeName;
     methods = LogStore.methods;
     options = LogStore.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Append

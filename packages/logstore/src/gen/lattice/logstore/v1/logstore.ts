@@ -168,7 +168,10 @@ export interface FollowEvent {
 /**
  * @generated from protobuf enum lattice.logstore.v1.FollowEvent.Kind
  */
-export enum FollowEvent_Kind {
+export const FollowEvent_Kind: typeof FollowEvent_Kind$Enum = { UNSPECIFIED: 0, ENTRY: 1, READY: 2, GAP: 3, "0": "UNSPECIFIED", "1": "ENTRY", "2": "READY", "3": "GAP" };
+export type FollowEvent_Kind = FollowEvent_Kind$Enum;
+export declare namespace FollowEvent_Kind { type UNSPECIFIED = FollowEvent_Kind$Enum.UNSPECIFIED; type ENTRY = FollowEvent_Kind$Enum.ENTRY; type READY = FollowEvent_Kind$Enum.READY; type GAP = FollowEvent_Kind$Enum.GAP; }
+export declare enum FollowEvent_Kind$Enum {
     /**
      * @generated from protobuf enum value: KIND_UNSPECIFIED = 0;
      */

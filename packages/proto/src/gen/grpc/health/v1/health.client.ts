@@ -31,7 +31,9 @@ export class HealthClient implements IHealthClient, ServiceInfo {
     typeName = Health.typeName;
     methods = Health.methods;
     options = Health.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Check

@@ -33,7 +33,10 @@ export interface HealthCheckResponse {
 /**
  * @generated from protobuf enum grpc.health.v1.HealthCheckResponse.ServingStatus
  */
-export enum HealthCheckResponse_ServingStatus {
+export const HealthCheckResponse_ServingStatus: typeof HealthCheckResponse_ServingStatus$Enum = { UNKNOWN: 0, SERVING: 1, NOT_SERVING: 2, SERVICE_UNKNOWN: 3, "0": "UNKNOWN", "1": "SERVING", "2": "NOT_SERVING", "3": "SERVICE_UNKNOWN" };
+export type HealthCheckResponse_ServingStatus = HealthCheckResponse_ServingStatus$Enum;
+export declare namespace HealthCheckResponse_ServingStatus { type UNKNOWN = HealthCheckResponse_ServingStatus$Enum.UNKNOWN; type SERVING = HealthCheckResponse_ServingStatus$Enum.SERVING; type NOT_SERVING = HealthCheckResponse_ServingStatus$Enum.NOT_SERVING; type SERVICE_UNKNOWN = HealthCheckResponse_ServingStatus$Enum.SERVICE_UNKNOWN; }
+export declare enum HealthCheckResponse_ServingStatus$Enum {
     /**
      * @generated from protobuf enum value: UNKNOWN = 0;
      */

@@ -26,7 +26,9 @@ export class ServerReflectionClient implements IServerReflectionClient, ServiceI
     typeName = ServerReflection.typeName;
     methods = ServerReflection.methods;
     options = ServerReflection.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: ServerReflectionInfo

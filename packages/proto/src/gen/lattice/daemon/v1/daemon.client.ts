@@ -303,7 +303,9 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
     typeName = NodeService.typeName;
     methods = NodeService.methods;
     options = NodeService.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: GetStatus
@@ -820,7 +822,9 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
     typeName = StoreService.typeName;
     methods = StoreService.methods;
     options = StoreService.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Create
@@ -1321,7 +1325,9 @@ export class DynamicStoreServiceClient implements IDynamicStoreServiceClient, Se
     typeName = DynamicStoreService.typeName;
     methods = DynamicStoreService.methods;
     options = DynamicStoreService.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Describe

@@ -685,7 +685,10 @@ export interface NodeEvent {
 /**
  * @generated from protobuf enum lattice.daemon.v1.NodeEvent.Kind
  */
-export enum NodeEvent_Kind {
+export const NodeEvent_Kind: typeof NodeEvent_Kind$Enum = { UNSPECIFIED: 0, STORE_OPENED: 1, STORE_FAILED: 2, PEER_CONNECTED: 3, PEER_DISCONNECTED: 4, SYNCED: 5, FORK: 6, MEMBER_JOINED: 7, DISK_FULL: 8, DISK_RECOVERED: 9, PROJECTION_PAUSED: 10, GAP: 11, "0": "UNSPECIFIED", "1": "STORE_OPENED", "2": "STORE_FAILED", "3": "PEER_CONNECTED", "4": "PEER_DISCONNECTED", "5": "SYNCED", "6": "FORK", "7": "MEMBER_JOINED", "8": "DISK_FULL", "9": "DISK_RECOVERED", "10": "PROJECTION_PAUSED", "11": "GAP" };
+export type NodeEvent_Kind = NodeEvent_Kind$Enum;
+export declare namespace NodeEvent_Kind { type UNSPECIFIED = NodeEvent_Kind$Enum.UNSPECIFIED; type STORE_OPENED = NodeEvent_Kind$Enum.STORE_OPENED; type STORE_FAILED = NodeEvent_Kind$Enum.STORE_FAILED; type PEER_CONNECTED = NodeEvent_Kind$Enum.PEER_CONNECTED; type PEER_DISCONNECTED = NodeEvent_Kind$Enum.PEER_DISCONNECTED; type SYNCED = NodeEvent_Kind$Enum.SYNCED; type FORK = NodeEvent_Kind$Enum.FORK; type MEMBER_JOINED = NodeEvent_Kind$Enum.MEMBER_JOINED; type DISK_FULL = NodeEvent_Kind$Enum.DISK_FULL; type DISK_RECOVERED = NodeEvent_Kind$Enum.DISK_RECOVERED; type PROJECTION_PAUSED = NodeEvent_Kind$Enum.PROJECTION_PAUSED; type GAP = NodeEvent_Kind$Enum.GAP; }
+export declare enum NodeEvent_Kind$Enum {
     /**
      * @generated from protobuf enum value: KIND_UNSPECIFIED = 0;
      */
@@ -792,7 +795,10 @@ export interface JoinProgress {
 /**
  * @generated from protobuf enum lattice.daemon.v1.JoinProgress.Stage
  */
-export enum JoinProgress_Stage {
+export const JoinProgress_Stage: typeof JoinProgress_Stage$Enum = { UNSPECIFIED: 0, CONNECTING: 1, ADMITTED: 2, SYNCING: 3, DONE: 4, "0": "UNSPECIFIED", "1": "CONNECTING", "2": "ADMITTED", "3": "SYNCING", "4": "DONE" };
+export type JoinProgress_Stage = JoinProgress_Stage$Enum;
+export declare namespace JoinProgress_Stage { type UNSPECIFIED = JoinProgress_Stage$Enum.UNSPECIFIED; type CONNECTING = JoinProgress_Stage$Enum.CONNECTING; type ADMITTED = JoinProgress_Stage$Enum.ADMITTED; type SYNCING = JoinProgress_Stage$Enum.SYNCING; type DONE = JoinProgress_Stage$Enum.DONE; }
+export declare enum JoinProgress_Stage$Enum {
     /**
      * @generated from protobuf enum value: STAGE_UNSPECIFIED = 0;
      */
@@ -1171,7 +1177,10 @@ export interface ClusterMember {
 /**
  * @generated from protobuf enum lattice.daemon.v1.ClusterMember.Role
  */
-export enum ClusterMember_Role {
+export const ClusterMember_Role: typeof ClusterMember_Role$Enum = { UNSPECIFIED: 0, LEADER: 1, FOLLOWER: 2, LEARNER: 3, LEADERLESS: 4, "0": "UNSPECIFIED", "1": "LEADER", "2": "FOLLOWER", "3": "LEARNER", "4": "LEADERLESS" };
+export type ClusterMember_Role = ClusterMember_Role$Enum;
+export declare namespace ClusterMember_Role { type UNSPECIFIED = ClusterMember_Role$Enum.UNSPECIFIED; type LEADER = ClusterMember_Role$Enum.LEADER; type FOLLOWER = ClusterMember_Role$Enum.FOLLOWER; type LEARNER = ClusterMember_Role$Enum.LEARNER; type LEADERLESS = ClusterMember_Role$Enum.LEADERLESS; }
+export declare enum ClusterMember_Role$Enum {
     /**
      * It does not answer.
      *
@@ -2451,7 +2460,10 @@ export interface PeerDigest {
 /**
  * @generated from protobuf enum lattice.daemon.v1.PeerDigest.Verdict
  */
-export enum PeerDigest_Verdict {
+export const PeerDigest_Verdict: typeof PeerDigest_Verdict$Enum = { UNSPECIFIED: 0, SAME: 1, OTHER_SET: 2, DIFFERENT: 3, UNREACHABLE: 4, PARTIAL: 5, "0": "UNSPECIFIED", "1": "SAME", "2": "OTHER_SET", "3": "DIFFERENT", "4": "UNREACHABLE", "5": "PARTIAL" };
+export type PeerDigest_Verdict = PeerDigest_Verdict$Enum;
+export declare namespace PeerDigest_Verdict { type UNSPECIFIED = PeerDigest_Verdict$Enum.UNSPECIFIED; type SAME = PeerDigest_Verdict$Enum.SAME; type OTHER_SET = PeerDigest_Verdict$Enum.OTHER_SET; type DIFFERENT = PeerDigest_Verdict$Enum.DIFFERENT; type UNREACHABLE = PeerDigest_Verdict$Enum.UNREACHABLE; type PARTIAL = PeerDigest_Verdict$Enum.PARTIAL; }
+export declare enum PeerDigest_Verdict$Enum {
     /**
      * @generated from protobuf enum value: VERDICT_UNSPECIFIED = 0;
      */
@@ -2580,7 +2592,10 @@ export interface MemberReadiness {
 /**
  * @generated from protobuf enum lattice.daemon.v1.MemberReadiness.Readiness
  */
-export enum MemberReadiness_Readiness {
+export const MemberReadiness_Readiness: typeof MemberReadiness_Readiness$Enum = { UNSPECIFIED: 0, READY: 1, WAITING: 2, "0": "UNSPECIFIED", "1": "READY", "2": "WAITING" };
+export type MemberReadiness_Readiness = MemberReadiness_Readiness$Enum;
+export declare namespace MemberReadiness_Readiness { type UNSPECIFIED = MemberReadiness_Readiness$Enum.UNSPECIFIED; type READY = MemberReadiness_Readiness$Enum.READY; type WAITING = MemberReadiness_Readiness$Enum.WAITING; }
+export declare enum MemberReadiness_Readiness$Enum {
     /**
      * It is not known what its software supports.
      *
@@ -4719,7 +4734,10 @@ export interface Method {
 /**
  * @generated from protobuf enum lattice.daemon.v1.Method.Kind
  */
-export enum Method_Kind {
+export const Method_Kind: typeof Method_Kind$Enum = { UNSPECIFIED: 0, COMMAND: 1, QUERY: 2, STREAM: 3, "0": "UNSPECIFIED", "1": "COMMAND", "2": "QUERY", "3": "STREAM" };
+export type Method_Kind = Method_Kind$Enum;
+export declare namespace Method_Kind { type UNSPECIFIED = Method_Kind$Enum.UNSPECIFIED; type COMMAND = Method_Kind$Enum.COMMAND; type QUERY = Method_Kind$Enum.QUERY; type STREAM = Method_Kind$Enum.STREAM; }
+export declare enum Method_Kind$Enum {
     /**
      * @generated from protobuf enum value: KIND_UNSPECIFIED = 0;
      */

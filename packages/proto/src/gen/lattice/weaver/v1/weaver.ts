@@ -717,7 +717,10 @@ export interface Revocation {
 /**
  * @generated from protobuf enum lattice.weaver.v1.Revocation.Kind
  */
-export enum Revocation_Kind {
+export const Revocation_Kind: typeof Revocation_Kind$Enum = { UNSPECIFIED: 0, STEP_DOWN: 1, NOTICE: 2, "0": "UNSPECIFIED", "1": "STEP_DOWN", "2": "NOTICE" };
+export type Revocation_Kind = Revocation_Kind$Enum;
+export declare namespace Revocation_Kind { type UNSPECIFIED = Revocation_Kind$Enum.UNSPECIFIED; type STEP_DOWN = Revocation_Kind$Enum.STEP_DOWN; type NOTICE = Revocation_Kind$Enum.NOTICE; }
+export declare enum Revocation_Kind$Enum {
     /**
      * By another member. It applies beyond its cut.
      *
@@ -889,7 +892,10 @@ export interface OpRow {
 /**
  * @generated from protobuf enum lattice.weaver.v1.Role
  */
-export enum Role {
+export const Role: typeof Role$Enum = { UNSPECIFIED: 0, READER: 1, WRITER: 2, ADMIN: 3, OWNER: 4, "0": "UNSPECIFIED", "1": "READER", "2": "WRITER", "3": "ADMIN", "4": "OWNER" };
+export type Role = Role$Enum;
+export declare namespace Role { type UNSPECIFIED = Role$Enum.UNSPECIFIED; type READER = Role$Enum.READER; type WRITER = Role$Enum.WRITER; type ADMIN = Role$Enum.ADMIN; type OWNER = Role$Enum.OWNER; }
+export declare enum Role$Enum {
     /**
      * @generated from protobuf enum value: ROLE_UNSPECIFIED = 0;
      */
@@ -914,7 +920,10 @@ export enum Role {
 /**
  * @generated from protobuf enum lattice.weaver.v1.KeyKind
  */
-export enum KeyKind {
+export const KeyKind: typeof KeyKind$Enum = { UNSPECIFIED: 0, RECOVERY: 1, INVITE: 2, "0": "UNSPECIFIED", "1": "RECOVERY", "2": "INVITE" };
+export type KeyKind = KeyKind$Enum;
+export declare namespace KeyKind { type UNSPECIFIED = KeyKind$Enum.UNSPECIFIED; type RECOVERY = KeyKind$Enum.RECOVERY; type INVITE = KeyKind$Enum.INVITE; }
+export declare enum KeyKind$Enum {
     /**
      * A device.
      *
@@ -933,7 +942,10 @@ export enum KeyKind {
 /**
  * @generated from protobuf enum lattice.weaver.v1.Status
  */
-export enum Status {
+export const Status: typeof Status$Enum = { UNSPECIFIED: 0, ARCHIVED: 1, DESTROYED: 2, "0": "UNSPECIFIED", "1": "ARCHIVED", "2": "DESTROYED" };
+export type Status = Status$Enum;
+export declare namespace Status { type UNSPECIFIED = Status$Enum.UNSPECIFIED; type ARCHIVED = Status$Enum.ARCHIVED; type DESTROYED = Status$Enum.DESTROYED; }
+export declare enum Status$Enum {
     /**
      * In use.
      *

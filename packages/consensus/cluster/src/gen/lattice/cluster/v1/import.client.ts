@@ -35,7 +35,9 @@ export class ImportClient implements IImportClient, ServiceInfo {
     typeName = Import.typeName;
     methods = Import.methods;
     options = Import.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * Needs no user: the last step replaces the users, and the importer must learn whether it was applied.

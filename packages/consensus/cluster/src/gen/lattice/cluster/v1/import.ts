@@ -233,7 +233,10 @@ export interface StagedRow {
 /**
  * @generated from protobuf enum lattice.cluster.v1.StagedRow.Kind
  */
-export enum StagedRow_Kind {
+export const StagedRow_Kind: typeof StagedRow_Kind$Enum = { NONE: 0, LEASE: 1, USER: 2, ROLE: 3, "0": "NONE", "1": "LEASE", "2": "USER", "3": "ROLE" };
+export type StagedRow_Kind = StagedRow_Kind$Enum;
+export declare namespace StagedRow_Kind { type NONE = StagedRow_Kind$Enum.NONE; type LEASE = StagedRow_Kind$Enum.LEASE; type USER = StagedRow_Kind$Enum.USER; type ROLE = StagedRow_Kind$Enum.ROLE; }
+export declare enum StagedRow_Kind$Enum {
     /**
      * @generated from protobuf enum value: KIND_NONE = 0;
      */
@@ -284,7 +287,10 @@ export interface Auth {
 /**
  * @generated from protobuf enum lattice.cluster.v1.Phase
  */
-export enum Phase {
+export const Phase: typeof Phase$Enum = { NONE: 0, COPYING: 1, FOLLOWING: 2, DONE: 3, "0": "NONE", "1": "COPYING", "2": "FOLLOWING", "3": "DONE" };
+export type Phase = Phase$Enum;
+export declare namespace Phase { type NONE = Phase$Enum.NONE; type COPYING = Phase$Enum.COPYING; type FOLLOWING = Phase$Enum.FOLLOWING; type DONE = Phase$Enum.DONE; }
+export declare enum Phase$Enum {
     /**
      * @generated from protobuf enum value: PHASE_NONE = 0;
      */

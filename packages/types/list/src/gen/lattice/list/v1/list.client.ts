@@ -70,7 +70,9 @@ export class ListsClient implements IListsClient, ServiceInfo {
     typeName = Lists.typeName;
     methods = Lists.methods;
     options = Lists.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Append

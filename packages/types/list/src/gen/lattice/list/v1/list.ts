@@ -211,7 +211,10 @@ export interface WatchEvent {
 /**
  * @generated from protobuf enum lattice.list.v1.WatchEvent.Kind
  */
-export enum WatchEvent_Kind {
+export const WatchEvent_Kind: typeof WatchEvent_Kind$Enum = { UNSPECIFIED: 0, PUT: 1, REMOVED: 2, READY: 3, GAP: 4, "0": "UNSPECIFIED", "1": "PUT", "2": "REMOVED", "3": "READY", "4": "GAP" };
+export type WatchEvent_Kind = WatchEvent_Kind$Enum;
+export declare namespace WatchEvent_Kind { type UNSPECIFIED = WatchEvent_Kind$Enum.UNSPECIFIED; type PUT = WatchEvent_Kind$Enum.PUT; type REMOVED = WatchEvent_Kind$Enum.REMOVED; type READY = WatchEvent_Kind$Enum.READY; type GAP = WatchEvent_Kind$Enum.GAP; }
+export declare enum WatchEvent_Kind$Enum {
     /**
      * @generated from protobuf enum value: KIND_UNSPECIFIED = 0;
      */

@@ -155,7 +155,9 @@ export class RowsClient implements IRowsClient, ServiceInfo {
     typeName = Rows.typeName;
     methods = Rows.methods;
     options = Rows.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Tables

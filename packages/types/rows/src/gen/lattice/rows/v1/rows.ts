@@ -572,7 +572,10 @@ export interface WatchEvent {
 /**
  * @generated from protobuf enum lattice.rows.v1.WatchEvent.Kind
  */
-export enum WatchEvent_Kind {
+export const WatchEvent_Kind: typeof WatchEvent_Kind$Enum = { UNSPECIFIED: 0, PUT: 1, DELETE: 2, READY: 3, GAP: 4, "0": "UNSPECIFIED", "1": "PUT", "2": "DELETE", "3": "READY", "4": "GAP" };
+export type WatchEvent_Kind = WatchEvent_Kind$Enum;
+export declare namespace WatchEvent_Kind { type UNSPECIFIED = WatchEvent_Kind$Enum.UNSPECIFIED; type PUT = WatchEvent_Kind$Enum.PUT; type DELETE = WatchEvent_Kind$Enum.DELETE; type READY = WatchEvent_Kind$Enum.READY; type GAP = WatchEvent_Kind$Enum.GAP; }
+export declare enum WatchEvent_Kind$Enum {
     /**
      * @generated from protobuf enum value: KIND_UNSPECIFIED = 0;
      */
@@ -878,7 +881,10 @@ export interface Change {
 /**
  * @generated from protobuf enum lattice.rows.v1.Change.Kind
  */
-export enum Change_Kind {
+export const Change_Kind: typeof Change_Kind$Enum = { UPDATE: 0, INSERT: 1, UPSERT: 2, DELETE: 3, RESTORE: 4, "0": "UPDATE", "1": "INSERT", "2": "UPSERT", "3": "DELETE", "4": "RESTORE" };
+export type Change_Kind = Change_Kind$Enum;
+export declare namespace Change_Kind { type UPDATE = Change_Kind$Enum.UPDATE; type INSERT = Change_Kind$Enum.INSERT; type UPSERT = Change_Kind$Enum.UPSERT; type DELETE = Change_Kind$Enum.DELETE; type RESTORE = Change_Kind$Enum.RESTORE; }
+export declare enum Change_Kind$Enum {
     /**
      * Fails with not-found if the row does not exist.
      *

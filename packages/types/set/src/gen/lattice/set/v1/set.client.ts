@@ -60,7 +60,9 @@ export class SetsClient implements ISetsClient, ServiceInfo {
     typeName = Sets.typeName;
     methods = Sets.methods;
     options = Sets.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: Add

@@ -136,7 +136,10 @@ export interface WatchEvent {
 /**
  * @generated from protobuf enum lattice.set.v1.WatchEvent.Kind
  */
-export enum WatchEvent_Kind {
+export const WatchEvent_Kind: typeof WatchEvent_Kind$Enum = { UNSPECIFIED: 0, ADDED: 1, REMOVED: 2, READY: 3, GAP: 4, "0": "UNSPECIFIED", "1": "ADDED", "2": "REMOVED", "3": "READY", "4": "GAP" };
+export type WatchEvent_Kind = WatchEvent_Kind$Enum;
+export declare namespace WatchEvent_Kind { type UNSPECIFIED = WatchEvent_Kind$Enum.UNSPECIFIED; type ADDED = WatchEvent_Kind$Enum.ADDED; type REMOVED = WatchEvent_Kind$Enum.REMOVED; type READY = WatchEvent_Kind$Enum.READY; type GAP = WatchEvent_Kind$Enum.GAP; }
+export declare enum WatchEvent_Kind$Enum {
     /**
      * @generated from protobuf enum value: KIND_UNSPECIFIED = 0;
      */
@@ -184,7 +187,10 @@ export interface SetOp {
 /**
  * @generated from protobuf enum lattice.set.v1.SetOp.Kind
  */
-export enum SetOp_Kind {
+export const SetOp_Kind: typeof SetOp_Kind$Enum = { UNSPECIFIED: 0, ADD: 1, REMOVE: 2, CLEAR: 3, "0": "UNSPECIFIED", "1": "ADD", "2": "REMOVE", "3": "CLEAR" };
+export type SetOp_Kind = SetOp_Kind$Enum;
+export declare namespace SetOp_Kind { type UNSPECIFIED = SetOp_Kind$Enum.UNSPECIFIED; type ADD = SetOp_Kind$Enum.ADD; type REMOVE = SetOp_Kind$Enum.REMOVE; type CLEAR = SetOp_Kind$Enum.CLEAR; }
+export declare enum SetOp_Kind$Enum {
     /**
      * @generated from protobuf enum value: KIND_UNSPECIFIED = 0;
      */

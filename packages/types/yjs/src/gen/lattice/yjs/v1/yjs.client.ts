@@ -69,7 +69,9 @@ export class DocumentsClient implements IDocumentsClient, ServiceInfo {
     typeName = Documents.typeName;
     methods = Documents.methods;
     options = Documents.options;
-    constructor(private readonly _transport: RpcTransport) {
+    private readonly _transport: RpcTransport;
+    constructor(transport: RpcTransport) {
+        this._transport = transport;
     }
     /**
      * @generated from protobuf rpc: List
