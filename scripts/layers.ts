@@ -381,8 +381,6 @@ function checkRelative({ root, place }: Context, path: string, specifier: string
   if (path === "build.ts" && /^(\.\.\/)+scripts\//.test(target)) return undefined;
   const isHarness = toSlashes(relative(root, resolve(folder, target))).startsWith("test/harness/");
   if (isHarness && (place.isFree || !path.startsWith("src/"))) return undefined;
-  // Mutants are tried against the tests of other packages.
-  if (path.startsWith("mutants/") && specifier.endsWith(".test.ts")) return undefined;
   if (target.startsWith(".."))
     return `"${specifier}" is outside the package; import the other package by its name`;
   if (path.startsWith("src/") && !toSlashes(target).startsWith("src/") && target !== "package.json") {

@@ -1,6 +1,5 @@
 /** `pnpm soak [PART …] [--seed N]`: the long searches and the heavy outside programs. Each run draws new seeds. */
 import { randomInt } from "node:crypto";
-import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { build } from "./build.ts";
 import { run } from "./run.ts";
@@ -36,7 +35,6 @@ const PARTS: Readonly<Record<string, Step["run"]>> = {
     ]),
   ),
   explore: script("explore", "raft"),
-  mutants: script("mutants", `--jobs=${availableParallelism()}`),
   mutate: script("mutate"),
   packages: script("package", "--all"),
 };

@@ -1,0 +1,23 @@
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, it } from "vitest";
+import { SIMULATIONS } from "../../src/cli/simulations.ts";
+import { MUTANTS } from "./mutants.ts";
+
+const SEARCH = ["--conditions=@lattice/source", join(import.meta.dirname, "search.program.ts")];
+
+it("each world has two mutants, except the large form of the mesh", () => {
+  const worlds = Object.keys(SIMULATIONS).filter((world) => world !== "large");
+  expect(MUTANTS.map(({ world }) => world)).toEqual(worlds.flatMap((world) => [world, world]));
+});
+
+it.each(MUTANTS)("$world notices if $about", async (mutant) => {
+  const { stdout } = await promisify(execFile)(process.execPath, [...SEARCH, JSON.stringify(mutant)]);
+  const { seed, message } = JSON.parse(stdout);
+  expect(message, "the mutant uses a name that is gone").not.toMatch(/is not (defined|a function)/);
+
+  const simulation = SIMULATIONS[mutant.world]!;
+  const { violation } = await simulation.simulate(simulation.planOf(seed, {}), { keepsTimeline: false });
+  expect(violation, "the seed also fails without the mutant").toBeUndefined();
+});

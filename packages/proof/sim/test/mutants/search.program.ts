@@ -1,0 +1,28 @@
+/** Loads the product with the mutant in its argument, and prints the first seed that breaks a rule. */
+import { readFileSync } from "node:fs";
+import { registerHooks } from "node:module";
+import type { Mutant } from "./mutants.ts";
+
+const SEEDS_MAX = 200;
+
+const { world, file, find, replace } = JSON.parse(process.argv[2]!) as Mutant;
+const target = new URL(`../../../../../${file}`, import.meta.url);
+const parts = readFileSync(target, "utf8").split(find);
+if (parts.length !== 2) throw new Error(`update the mutant: ${file} has its text ${parts.length - 1} times`);
+registerHooks({
+  load: (url, context, next) => ({
+    ...next(url, context),
+    ...(url === target.href && { source: parts.join(replace) }),
+  }),
+});
+
+const simulation = (await import("../../src/cli/simulations.ts")).SIMULATIONS[world]!;
+const { seedsFrom } = await import("../../src/seed.ts");
+for (const seed of seedsFrom("1", SEEDS_MAX)) {
+  const { violation } = await simulation.simulate(simulation.planOf(seed, {}), { keepsTimeline: false });
+  if (violation === undefined) continue;
+  console.log(JSON.stringify({ seed, message: violation.message.slice(0, 500) }));
+  // Pending work of a simulation must not keep the process alive.
+  process.exit();
+}
+throw new Error(`${SEEDS_MAX} seeds have not found the mutant`);
