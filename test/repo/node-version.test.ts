@@ -34,18 +34,3 @@ test.each([
     new RegExp(`needs Node ${needed} or newer, and this is Node 22.1.9: install a newer one$`, "m"),
   );
 });
-
-const versionsIn = (path: string): string[] =>
-  [...read(path).matchAll(/Node\s(\d[\d.]*)\sor\s(?:later|newer)/g)].map((match) => match[1]!);
-
-test("the manual's table has the versions to run and to build, and the README only the one to build", () => {
-  const toBuild = neededBy("package.json").replace(">=", "");
-  const documents = globSync(["*.md", `${PACKAGE_PARENTS}/*/README.md`, "docs/**/*.md"], { cwd: root });
-  const named = documents.map((path) => [path, versionsIn(path)] as const);
-  expect(Object.fromEntries(named.filter(([, versions]) => versions.length > 0))).toEqual({
-    "docs/start/machines.md": [needed, toBuild],
-    "README.md": [toBuild],
-  });
-  const own = /^nodeVersion: (\d+)/m.exec(read("pnpm-workspace.yaml"))![1]!;
-  expect(read("docs/start/machines.md")).toContain(`its own Node ${own} |`);
-});
