@@ -11,7 +11,7 @@ const HELP = /^--?(h|help)$/;
 
 export async function start(): Promise<void> {
   const argv = argumentsOf(process.argv[1] ?? "", process.argv.slice(2));
-  settleServerMemory(argv);
+  await settleServerMemory(argv);
   endOnUnhandledSignals();
   const unread = new AbortController();
   let cutOff: Promise<void> | undefined;

@@ -1,5 +1,6 @@
 import process from "node:process";
 import { setFlagsFromString } from "node:v8";
+import { knownV8Flags } from "./known-v8-flags.ts";
 
 /**
  * For servers, which create much garbage and keep little. After many writes, V8 enlarges its space for young objects to over
@@ -7,23 +8,27 @@ import { setFlagsFromString } from "node:v8";
  * total cost. Call this after loading, because cached code does not fit other flags.
  */
 export function keepHeapSmall(): void {
-  setFlagsFromString("--heap-growing-percent=50");
+  setFlag("--heap-growing-percent=50");
   // Objects of a batch would be taken for long-lived ones.
-  setFlagsFromString("--no-allocation-site-pretenuring");
+  setFlag("--no-allocation-site-pretenuring");
   // V8 collects young objects when their buffers reach a multiple of this size. Otherwise frames would cause full collections.
-  setFlagsFromString("--scavenger-max-new-space-capacity-mb=2");
+  setFlag("--scavenger-max-new-space-capacity-mb=2");
   // On a busy machine, a collection would wait for helper threads that are not running.
-  setFlagsFromString("--no-parallel-scavenge");
+  setFlag("--no-parallel-scavenge");
   stopYoungGrowth();
   // V8 resets this flag whenever it sets up a thread.
   process.on("worker", (worker) => worker.once("online", stopYoungGrowth));
 }
 
 export function stopYoungGrowth(): void {
-  setFlagsFromString("--semi-space-growth-factor=1");
+  setFlag("--semi-space-growth-factor=1");
 }
 
 /** The space for young objects that the process was started with is meant for its main thread only. */
 export function keepThreadsSmall(): void {
-  setFlagsFromString("--min-semi-space-size=0");
+  setFlag("--min-semi-space-size=0");
+}
+
+function setFlag(flag: string): void {
+  for (const known of knownV8Flags([flag])) setFlagsFromString(known);
 }

@@ -34,11 +34,12 @@ const V8_FLAGS = [
 ];
 
 /** Does not return if the process re-executes itself. Existing glibc settings of the user take precedence. */
-export function settleServerMemory(argv: readonly string[]): void {
+export async function settleServerMemory(argv: readonly string[]): Promise<void> {
   const isServer = argv[0] === "cluster" && argv[1] === "start";
   if (!isServer || process.platform !== "linux" || typeof process.execve !== "function") return;
   if (Object.keys(SETTINGS).some((name) => process.env[name] !== undefined)) return;
-  const words = [process.execPath, ...V8_FLAGS, ...process.execArgv, ...process.argv.slice(1)];
+  const { knownV8Flags } = await import("./known-v8-flags.ts");
+  const words = [process.execPath, ...knownV8Flags(V8_FLAGS), ...process.execArgv, ...process.argv.slice(1)];
   try {
     process.execve(process.execPath, words, { ...process.env, ...SETTINGS, ...ownCompileCache() });
   } catch {
