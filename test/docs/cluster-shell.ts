@@ -1,15 +1,16 @@
 /**
  * Runs the ```shell-session blocks of documents that show a cluster, in a new directory and on free ports. A command
- * that ends in `&` keeps running, and its answer is its first line.
+ * that ends in `&` keeps running, and its answer is its first line. It starts them without a shell, which Windows lacks.
  */
-import { spawn, type ChildProcess } from "node:child_process";
+import { spawn, type ChildProcess, type StdioOptions } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { text } from "node:stream/consumers";
 import { expect, onTestFinished } from "vitest";
+import { tokenize } from "../../apps/cli/src/line/tokenizer.ts";
 import { freePorts } from "../../packages/proof/testkit/src/clusters/free-ports.ts";
 import { consoleBlocks, patternOf, screenOf, SHELL, type ConsoleBlock, type Step } from "./console-blocks.ts";
 
@@ -52,9 +53,11 @@ class Shell {
     const [, job] = /^kill %(\d)$/.exec(command) ?? [];
     if (job !== undefined) return await stop(this.#running[Number(job) - 1]!).then(() => []);
     if (command.endsWith(" &")) return [await this.#launch(command.slice(0, -2))];
-    // Shows both outputs in the order of arrival, as a terminal does.
-    const child = this.#spawn(`${command} 2>&1`);
-    const [shown] = await Promise.all([text(child.stdout!), once(child, "close")]);
+    // One file for both outputs keeps their order, as a terminal does.
+    const screen = join(this.#directory, "screen.txt");
+    await using file = await open(screen, "w");
+    await once(this.#spawn(command, ["ignore", file.fd, file.fd]), "close");
+    const shown = readFileSync(screen, "utf8");
     // The examples leave out the log of etcdctl.
     return shown.split("\n").filter((line) => line !== "" && !line.startsWith('{"level":"info"'));
   }
@@ -65,7 +68,7 @@ class Shell {
   }
 
   async #launch(command: string): Promise<string> {
-    const child = this.#spawn(`exec ${command}`);
+    const child = this.#spawn(command, ["ignore", "pipe", "inherit"]);
     this.#running.push(child);
     const lines = createInterface({ input: child.stdout! });
     const ended = once(child, "exit").then(() => {
@@ -76,10 +79,12 @@ class Shell {
     return line;
   }
 
-  #spawn(command: string): ChildProcess {
-    const words = command.replace(/^(exec )?lattice /, '$1"$README_NODE" "$README_PROGRAM" ');
-    const env = { ...this.#env, README_NODE: process.execPath, README_PROGRAM: program };
-    return spawn("sh", ["-c", words], { cwd: this.#directory, env, stdio: ["ignore", "pipe", "inherit"] });
+  #spawn(command: string, stdio: StdioOptions): ChildProcess {
+    const [name, ...words] = tokenize(command.replaceAll(/\$(\w+)/g, (_, key: string) => this.#env[key]!));
+    const options = { cwd: this.#directory, env: this.#env, stdio };
+    return name === "lattice"
+      ? spawn(process.execPath, [program, ...words], options)
+      : spawn(name!, words, options);
   }
 }
 

@@ -109,16 +109,17 @@ describe("vectors/signatures.json", () => {
 });
 
 describe("vectors/signatures-native.json", () => {
-  // Skipped for Node versions without recorded results, which are only informative.
-  it.skipIf(!(major in acceptedByMajor))(`agrees with the library of Node ${major}`, async () => {
-    const accepted = vectors.cases.filter((each) => judge(native, each)).map(({ name }) => name);
-    const all = { ...acceptedByMajor, [major]: accepted };
-    await expect(`${JSON.stringify(all, null, 2)}\n`).toMatchFileSnapshot(nativeFile);
-  });
+  const accepted = vectors.cases.filter((each) => judge(native, each)).map(({ name }) => name);
+
+  if (major in acceptedByMajor)
+    it(`agrees with the library of Node ${major}`, async () => {
+      const all = { ...acceptedByMajor, [major]: accepted };
+      await expect(`${JSON.stringify(all, null, 2)}\n`).toMatchFileSnapshot(nativeFile);
+    });
 
   it("accepts no signature that ZIP 215 rejects, so acceptance is final", () => {
     const refused = new Set(vectors.cases.filter(({ zip215 }) => !zip215).map(({ name }) => name));
-    for (const names of Object.values(acceptedByMajor))
+    for (const names of [accepted, ...Object.values(acceptedByMajor)])
       expect(names.filter((name) => refused.has(name))).toEqual([]);
   });
 });

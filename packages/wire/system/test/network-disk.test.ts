@@ -15,10 +15,11 @@ it("the type of a mount is found by its device number", () => {
   expect(mountType(MOUNTS, 53)).toBeUndefined();
 });
 
-it.runIf(process.platform === "linux")("device numbers are decoded as Linux encodes them", () => {
-  const mounts = readFileSync("/proc/self/mountinfo", "utf8");
-  expect(mountType(mounts, statSync("/proc").dev)).toBe("proc");
-});
+if (process.platform === "linux")
+  it("device numbers are decoded as Linux encodes them", () => {
+    const mounts = readFileSync("/proc/self/mountinfo", "utf8");
+    expect(mountType(mounts, statSync("/proc").dev)).toBe("proc");
+  });
 
 const MACOS = `/dev/disk3s1s1 on / (apfs, sealed, local, read-only, journaled)
 /dev/disk3s5 on /System/Volumes/Data (apfs, local, journaled, nobrowse, protect)
