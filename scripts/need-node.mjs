@@ -2,8 +2,7 @@
 const [major = 0] = process.versions.node.split(".").map(Number);
 if (major < 24) {
   console.error(
-    `This checkout needs Node 24, and this is Node ${process.versions.node}. Run it through pnpm, which brings Node 24 ` +
-      "along on Linux (npx -y pnpm@12.21.0 start), or install Node 24.",
+    `error: on this system, a checkout needs Node 24 or newer, and this is Node ${process.versions.node}: install a newer one`,
   );
   process.exit(1);
 }

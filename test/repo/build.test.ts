@@ -5,5 +5,5 @@ import { run } from "../../scripts/run.ts";
 it("the build runs the scripts of the packages, and never itself", async () => {
   const { output } = await run([...TURBO_BUILD, "--dry=json"]);
   expect(output).toContain('"taskId": "@lattice/cli#build"');
-  expect(output).not.toContain('"command": "node --import ./scripts/need-node.mjs scripts/build.ts"');
+  expect(output).not.toContain('launch.mjs scripts/build.ts"');
 });

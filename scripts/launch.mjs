@@ -1,0 +1,17 @@
+// `node scripts/launch.mjs SCRIPT …` runs a script of this checkout, even in a fresh clone. pnpm first installs what is
+// missing, which on Linux includes Node 24. Plain JavaScript, for every version of Node.
+import { spawn } from "node:child_process";
+import { constants } from "node:os";
+import { delimiter, dirname } from "node:path";
+import { fetchPnpm } from "./fetch-pnpm.mjs";
+
+const pnpm = await fetchPnpm();
+// Turbo and our scripts look for it there.
+process.env.PATH = `${dirname(pnpm)}${delimiter}${process.env.PATH}`;
+
+const node = ["node", "--import", new URL("need-node.mjs", import.meta.url).href];
+const child = spawn(pnpm, ["exec", ...node, ...process.argv.slice(2)], { stdio: "inherit" });
+// The terminal sends Ctrl-C to the script too, which decides whether to end.
+process.on("SIGINT", () => {});
+process.on("SIGTERM", () => child.kill());
+child.on("exit", (code, signal) => process.exit(code ?? 128 + constants.signals[signal]));
