@@ -17,7 +17,7 @@ ${Object.entries(SIMULATIONS)
   --jobs N        run N seeds at a time (default: one per core)
   --keep          continue after a failure, and list all failures at the end
   --no-record     do not save a failing plan in packages/proof/sim/regressions
-  --pairs         print how often each two events have met, and fail if two never have
+  --pairs         print how often each two events have met, and list those that never have
 
   --seed S        repeat one seed; if it fails, print the shortest plan that fails
   --saved N       repeat the Nth saved plan

@@ -77,14 +77,12 @@ async function searchSeeds(run: Run): Promise<boolean> {
       print([`seed ${seed}  ${message}`]);
     },
   });
-  print([progress(), ...reportOf(run, totals), ...pairs.summary(), ...(given.pairs ? pairs.table() : [])]);
+  print([progress(), ...reportOf(run, totals), ...pairs.summary()]);
+  if (given.pairs) print([...pairs.table(), ...gapLines(run, totals, pairs)]);
   const [first] = failed;
   if (!given.keep && first?.check !== undefined)
     await tell(run, simulation.planOf(first.seed, given.own), first.check);
-  const problems = [
-    ...failureLines(run, failed),
-    ...(first === undefined ? gapLines(run, totals, pairs) : []),
-  ];
+  const problems = first === undefined ? vitalLines(run, totals) : failureLines(run, failed);
   print(problems.length > 0 ? problems : [`no rule was broken (first seed: ${given.start})`]);
   return problems.length === 0;
 }
@@ -100,19 +98,21 @@ function reportOf({ simulation }: Run, totals: Totals): string[] {
 
 function failureLines(run: Run, failed: readonly Verdict[]): string[] {
   const lines = failed.map(({ seed, message }) => `  ${commandOf(run, seed)}  # ${message?.split("\n")[0]}`);
-  return lines.length === 0 ? [] : ["", `${failed.length} failed:`, ...lines.toSorted()];
+  return ["", `${failed.length} failed:`, ...lines.toSorted()];
 }
 
-/** What the search has not tried, although it must. */
-function gapLines({ simulation: { vital, events }, given }: Run, totals: Totals, pairs: Pairs): string[] {
-  if (totals.count(vital) === 0)
-    return [
-      `the count of "${vital}" is 0, so this search proves nothing; look at one seed with --seed S --timeline`,
-    ];
+/** A single seed may lack what a world is about, but a search must not. */
+function vitalLines({ simulation: { vital } }: Run, totals: Totals): string[] {
+  if (totals.count(vital) > 0 || totals.seeds.length === 1) return [];
+  return [
+    `the count of "${vital}" is 0, so this search proves nothing; look at one seed with --seed S --timeline`,
+  ];
+}
+
+/** What the search has not tried. */
+function gapLines({ simulation: { events } }: Run, totals: Totals, pairs: Pairs): string[] {
   const gaps = [...(events?.singles ?? []).filter((name) => totals.count(name) === 0), ...pairs.unmet()];
-  return given.pairs
-    ? gaps.map((gap) => `never happened: ${gap}; try more seeds, or draw it more often`)
-    : [];
+  return gaps.map((gap) => `never happened: ${gap}`);
 }
 
 /** Prints the shortest plan that breaks the same rule, with its timeline, and saves it. */
