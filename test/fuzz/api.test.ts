@@ -1,6 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { describeService, messageTypesOf, nodeHandlers, callUnary } from "../../packages/api/src/index.ts";
+import {
+  describeService,
+  messageTypesOf,
+  nodeHandlers,
+  callStream,
+  callUnary,
+} from "../../packages/api/src/index.ts";
 import { decodeMessage } from "../../packages/wire/rpc/src/wire/messages.ts";
 import { Reflection } from "../../packages/wire/rpc/src/server/reflection.ts";
 import { decodeError, encodeError } from "../../packages/wire/rpc/src/wire/wire-error.ts";
@@ -90,89 +96,86 @@ function again(error: LatticeError): Parameters<typeof decodeError> {
   return [wire.text, (key) => wire.metadata[key]];
 }
 
-it("a node answers arbitrary requests or rejects them with a declared error", async () => {
-  await using mesh = new Mesh();
-  const node = await mesh.node("a");
-  const store = await createRoot(node);
-  await put(store, "k", "v");
-  // Methods that close a store get stores of their own, so that the others still find an open one.
-  const team = await createRoot(node, "team");
-  await createChild(node, team, "old");
-  const ben = await mesh.node("b");
-  await ben.setName("ben");
-  await share(node, team, ben);
-  await ben.close();
-  const handlers = nodeHandlers(node, { dataDirectory: "", version: "", pid: 1, warnings: [] });
-  const { id } = store.log.at(1).intention;
-  const cursor = new Uint8Array(8).fill(0, 0, 7).with(7, 1);
-  const message = kvstoreV1.GetRequest.toBinary({ key: utf8("k") });
-  const asked: Readonly<Record<string, object>> = {
-    Resolve: { store: "notes" },
-    Status: { store: "notes" },
-    SetName: { store: "notes", name: "notes" },
-    History: { store: "notes", limit: 2, cursor },
-    Log: { store: "notes", limit: 2, cursor },
-    Floating: { store: "notes", limit: 2, cursor: id },
-    Tips: { store: "notes" },
-    Intention: { store: "notes", prefix: Buffer.from(id.subarray(8, 14)).toString("hex") },
-    Activity: {
-      store: "notes",
-      member: "a",
-      prefix: utf8("k"),
-      sinceMs: 5n,
-      since: Uint8Array.of(2),
-      limit: 2,
-    },
-    Holders: { store: "notes", hash: id.subarray(8), file: { size: 5n, hash: id.subarray(8) } },
-    Forks: { store: "notes" },
-    Digest: { store: "notes" },
-    ListPeers: { store: "notes" },
-    Invite: { store: "notes", role: "writer", expiresInMs: 5n },
-    Link: { store: "notes" },
-    ResumeWrites: { store: "notes" },
-    Why: { store: "notes" },
-    ListInvites: { store: "notes" },
-    Uninvite: { store: "notes", invite: "00" },
-    SetRole: { store: "team", member: "ben", role: "reader", sinceMs: 5n, keepAdmitted: true },
-    Revoke: { store: "team", member: "ben", sinceMs: 5n },
-    Readmit: { store: "team", member: "ben", role: "writer" },
-    Leave: { store: "team" },
-    Archive: { store: "team" },
-    Unarchive: { store: "team" },
-    Destroy: { store: "old" },
-    Delete: { store: "old", force: true },
-    SyncChildren: { store: "team", pattern: "a*,b" },
-    RemoveKeeper: { store: "team", keeper: "0000", force: true },
-    ListKeepers: { store: "team" },
-    Describe: { store: "notes" },
-    Call: { store: "notes", method: "Get", message },
-  };
-  const methods = [handlers.store, handlers.dynamic].flatMap((service) =>
-    service.service.methods
-      .filter(({ name }) => name in asked)
-      .map((method) => ({
-        service,
-        method,
-        request: method.I.toBinary(method.I.create(asked[method.name]!)),
-      })),
-  );
+const SERVICES = {
+  node: daemon.NodeService,
+  store: daemon.StoreService,
+  dynamic: daemon.DynamicStoreService,
+};
+const METHODS = Object.entries(SERVICES).flatMap(([key, { methods }]) =>
+  methods.map((method) => ({ key: key as keyof typeof SERVICES, name: method.name, method })),
+);
 
-  expect(methods).toHaveLength(Object.keys(asked).length);
-  const anyCall = fc.oneof(
-    ...methods.map(({ request }, at) => fc.record({ at: fc.constant(at), bytes: mutateBytes([request]) })),
-  );
-  await fc.assert(
-    fc.asyncProperty(anyCall, async ({ at, bytes }) => {
-      // Many calls together may wait longer than a test that is stuck.
-      await mesh.pass(0);
-      const { service, method } = methods[at]!;
-      const decoded = outcomeOf(["invalid-argument"], () =>
-        decodeMessage(method.I, bytes, "invalid-argument"),
-      );
-      if (decoded === undefined) return;
-      const reply = await outcomeLater(expected, () => callUnary(service, method, decoded));
-      if (reply !== undefined) method.O.toBinary(reply);
-    }),
-    fuzzRuns(800),
-  );
-});
+it.each(METHODS)(
+  "$key: $name answers arbitrary requests or rejects them with a declared error",
+  async ({ key, method }) => {
+    await using mesh = new Mesh();
+    const node = await mesh.node("a");
+    const store = await createRoot(node);
+    await put(store, "k", "v");
+    const team = await createRoot(node, "team");
+    await createChild(node, team, "old");
+    const ben = await mesh.node("b");
+    await ben.setName("ben");
+    await share(node, team, ben);
+    await ben.close();
+    const handlers = nodeHandlers(node, { dataDirectory: "", version: "", pid: 1, warnings: [] });
+    const { id } = store.log.at(1).intention;
+    const cursor = new Uint8Array(8).fill(0, 0, 7).with(7, 1);
+    const message = kvstoreV1.GetRequest.toBinary({ key: utf8("k") });
+    const samples: Readonly<Record<string, object>> = {
+      SetName: { store: "notes", name: "notes" },
+      History: { store: "notes", limit: 2, cursor },
+      Log: { store: "notes", limit: 2, cursor },
+      Floating: { store: "notes", limit: 2, cursor: id },
+      Intention: { store: "notes", prefix: Buffer.from(id.subarray(8, 14)).toString("hex") },
+      Activity: {
+        store: "notes",
+        member: "a",
+        prefix: utf8("k"),
+        sinceMs: 5n,
+        since: Uint8Array.of(2),
+        limit: 2,
+      },
+      Holders: { store: "notes", hash: id.subarray(8), file: { size: 5n, hash: id.subarray(8) } },
+      Invite: { store: "notes", role: "writer", expiresInMs: 5n },
+      Uninvite: { store: "notes", invite: "00" },
+      SetRole: { store: "team", member: "ben", role: "reader", sinceMs: 5n, keepAdmitted: true },
+      Revoke: { store: "team", member: "ben", sinceMs: 5n },
+      Readmit: { store: "team", member: "ben", role: "writer" },
+      Leave: { store: "team" },
+      Archive: { store: "team" },
+      Unarchive: { store: "team" },
+      Destroy: { store: "old" },
+      Delete: { store: "old", force: true },
+      SyncChildren: { store: "team", pattern: "a*,b" },
+      RemoveKeeper: { store: "team", keeper: "0000", force: true },
+      ListKeepers: { store: "team" },
+      Call: { store: "notes", method: "Get", message },
+    };
+    // A message leaves out the fields that it does not have.
+    const sample = samples[method.name] ?? { store: "team", team: "team", member: "ben", name: "new" };
+    const answer = async (request: object): Promise<void> => {
+      // Some calls wait for other nodes, and some streams never end.
+      const stop = new AbortController();
+      const cancel = mesh.clock.after(1000, () => stop.abort());
+      const call = [handlers[key], method, request, { signal: stop.signal }] as const;
+      try {
+        for await (const reply of method.serverStreaming ? callStream(...call) : [callUnary(...call)])
+          method.O.toBinary(reply);
+      } finally {
+        cancel();
+      }
+    };
+    await fc.assert(
+      fc.asyncProperty(mutateBytes([method.I.toBinary(method.I.create(sample))]), async (bytes) => {
+        // Many calls together may wait longer than a test that is stuck.
+        await mesh.pass(0);
+        const request = outcomeOf(["invalid-argument"], () =>
+          decodeMessage(method.I, bytes, "invalid-argument"),
+        );
+        if (request !== undefined) await outcomeLater(expected, () => answer(request));
+      }),
+      fuzzRuns(100),
+    );
+  },
+);
