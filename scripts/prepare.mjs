@@ -3,6 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, rmSync, unlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { fetchPnpm } from "./fetch-pnpm.mjs";
 
 const { env } = process;
 const isWindows = process.platform === "win32";
@@ -12,13 +13,13 @@ const manifest = JSON.parse(readFileSync("package.json", "utf8"));
 if (env.npm_lifecycle_event === "prepack") {
   build();
 } else if (env._PACOTE_NO_PREPARE_) {
-  install();
+  await install();
   build();
 } else if (/[/\\]git-clone[^/\\]+$/.test(process.cwd())) {
   replaceGlobalLink();
 }
 
-function install() {
+async function install() {
   rmSync("node_modules", { recursive: true, force: true });
   // The lock file comes from the same commit as this script. The hashes of the packages are still checked.
   const flags = ["--frozen-lockfile", "--trust-lockfile", "--ignore-scripts"];
@@ -27,8 +28,7 @@ function install() {
     "--filter-prod=@lattice/cli...",
     "--filter-prod=@lattice/web...",
   ];
-  // The version is not in `packageManager`, which would make a user's pnpm download a second one for this build.
-  run("npx", ["--global=false", "--yes", manifest.config.pnpm, "install", ...flags, ...filters]);
+  run(await fetchPnpm(), ["install", ...flags, ...filters]);
 }
 
 /** On Linux, `node` is now the one in node_modules. */
@@ -57,9 +57,7 @@ function replaceGlobalLink() {
 }
 
 function run(program, args) {
-  // On Windows, these programs are scripts for the shell. No word needs quotes.
-  const { status, error } = spawnSync([program, ...args].join(" "), {
-    shell: true,
+  const { status, error } = spawnSync(program, args, {
     stdio: "inherit",
     env: { ...env, CI: "true" },
   });

@@ -30,16 +30,16 @@ jobs:
       - name: Use the current npm
         run: npm install --global npm@latest
       - name: Start a node
-        run: printf 'store create --root\nput hello world\nget hello\n' | npx -y pnpm@12.21.0 start | grep -x world
+        run: printf 'store create --root\nput hello world\nget hello\n' | npm start | grep -x world
       - name: Verify
         if: ${{ !cancelled() }}
-        run: npx -y pnpm@12.21.0 verify
+        run: npm test
       - name: Check the contracts of storage on this system's disk
         if: ${{ !cancelled() }}
-        run: npx -y pnpm@12.21.0 exec vitest run packages/proof/testkit/test/lmdb-storage.test.ts packages/consensus/raft-log/test/describe-raft-log.test.ts
+        run: node node_modules/vitest/vitest.mjs run packages/proof/testkit/test/lmdb-storage.test.ts packages/consensus/raft-log/test/describe-raft-log.test.ts
       - name: Pack
         if: ${{ !cancelled() }}
-        run: npx -y pnpm@12.21.0 run package
+        run: npm run package
       - name: Install the command, as the paths for machines and for etcd do
         if: ${{ !cancelled() }}
         run: |

@@ -12,7 +12,7 @@ export function commandsOfStep(page: string, step: number): string[] {
     .find((each) => each.startsWith(`${step}. `));
   const [, block] = /^```sh\n([^]*?)\n```$/m.exec(section ?? "") ?? [];
   if (block === undefined) throw new Error(`step ${step} of ${page} has no commands`);
-  return block.split("\n").filter((command) => !/ pnpm@\S+ run package\b/.test(command));
+  return block.split("\n").filter((command) => !command.startsWith("npm run package"));
 }
 
 /** Returns the command in a row of the table of other ways to install. */

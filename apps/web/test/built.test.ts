@@ -1,5 +1,5 @@
-/** Checks the files of the built page. Skipped without `pnpm build`. */
-import { existsSync, globSync, readFileSync } from "node:fs";
+/** Checks the files of the built page. It needs `pnpm build`. */
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
@@ -8,7 +8,7 @@ const dist = join(import.meta.dirname, "../dist");
 /** Maximum size of the files that a browser loads before the page is usable. */
 const MAIN_BYTES_MAX = 250_000;
 
-describe.skipIf(!existsSync(join(dist, "index.html")))("the built page", () => {
+describe("the built page", () => {
   const document = (): string => readFileSync(join(dist, "index.html"), "utf8");
   const referenced = (): string[] =>
     [...document().matchAll(/(?:src|href)="([^"]+)"/g)].map(([, path]) => path!);
