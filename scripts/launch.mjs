@@ -1,9 +1,14 @@
 // `node scripts/launch.mjs SCRIPT …` runs a script of this checkout, even in a fresh clone. pnpm first installs what is
 // missing, which on Linux includes Node 24. Plain JavaScript, for every version of Node.
 import { spawn } from "node:child_process";
+import { existsSync, rmSync } from "node:fs";
 import { constants } from "node:os";
 import { delimiter, dirname } from "node:path";
 import { fetchPnpm } from "./fetch-pnpm.mjs";
+
+// `npm install` leaves this file, and removes packages of pnpm, which would not notice that.
+const modules = new URL("../node_modules/", import.meta.url);
+if (existsSync(new URL(".package-lock.json", modules))) rmSync(modules, { recursive: true });
 
 const pnpm = await fetchPnpm();
 // Turbo and our scripts look for it there.
