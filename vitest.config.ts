@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+import { SlowestFirst } from "./scripts/tiers/slowest-first.ts";
 import { TEST_GROUPS } from "./scripts/tiers/test-groups.ts";
 
 // Tests run against the sources of every package; only what starts the built binary needs a build first.
@@ -39,6 +40,7 @@ export default defineConfig({
     // A guard against tests that hang, not a limit of speed: machines are shared and sometimes slow.
     testTimeout: 300_000,
     hookTimeout: 300_000,
+    sequence: { sequencer: SlowestFirst },
     setupFiles: ["test/set-up-worker.ts"],
     // Many tests wait for processes and elections, so a core has time for more than one file.
     maxWorkers: Math.max(4, availableParallelism()),

@@ -1,5 +1,8 @@
 import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
+import { addAbortListener } from "node:events";
 import { delimiter, join, sep } from "node:path";
+import { createInterface } from "node:readline";
+import { killTree } from "./kill-tree.ts";
 
 export const root = join(import.meta.dirname, "..");
 
@@ -21,18 +24,38 @@ export interface Outcome {
   readonly output: string;
 }
 
+export interface RunOptions {
+  readonly variables?: NodeJS.ProcessEnv;
+  /** Kills the command and its children. They then no longer get the terminal's Ctrl-C. */
+  readonly signal?: AbortSignal;
+  /** Gets each line of the standard output at once. */
+  readonly onLine?: (line: string) => void;
+}
+
 /** Runs a command at the root of the workspace. */
-export async function run(command: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<Outcome> {
+export async function run(
+  command: readonly string[],
+  { variables, signal, onLine }: RunOptions = {},
+): Promise<Outcome> {
   const child = start(command, {
     env: { ...environment(), ...variables },
     stdio: ["ignore", "pipe", "pipe"],
+    detached: signal !== undefined && process.platform !== "win32",
   });
+  using _killing = signal && addAbortListener(signal, () => kill(child));
   let output = "";
   for (const stream of [child.stdout, child.stderr]) {
     stream!.setEncoding("utf8").on("data", (text: string) => (output += text));
   }
+  if (onLine !== undefined) createInterface(child.stdout!).on("line", onLine);
   const failure = await ended(child);
   return { ok: failure === undefined, output: failure === undefined ? output : `${output}${failure}\n` };
+}
+
+function kill({ pid, stdout, stderr }: ChildProcess): void {
+  if (pid !== undefined) killTree(pid);
+  // An orphan may keep them open.
+  for (const stream of [stdout, stderr]) stream!.destroy();
 }
 
 /** For a command that may ask questions. Returns whether it has succeeded. */

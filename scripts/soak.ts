@@ -1,56 +1,113 @@
-/** `pnpm soak [PART …] [--seed N]`: the long searches and the heavy outside programs. Each run draws new seeds. */
+/** `pnpm soak`: the searches and the slow tests, for a given time. Each run goes on from the journal of the earlier ones. */
 import { randomInt } from "node:crypto";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { build } from "./build.ts";
-import { run } from "./run.ts";
-import { runStages, type Step } from "./tiers/run-steps.ts";
-import { runTests } from "./tiers/run-tests.ts";
-import { searchOf, SEED_COUNTS } from "./tiers/searches.ts";
-import { groupsOf } from "./tiers/test-groups.ts";
+import { root, run } from "./run.ts";
+import type { Job } from "./soak/job.ts";
+import { Journal } from "./soak/journal.ts";
+import { runJob } from "./soak/run-job.ts";
+import { scheduleJobs } from "./soak/schedule.ts";
+import { workOf, type Work } from "./soak/work.ts";
+import { printOutcome } from "./tiers/run-steps.ts";
 
-/** More effort takes more time, so only the longest tests would hit the usual guard against hangs. */
-const TEST_FLAGS = ["--testTimeout=1800000"];
+const HELP = `Usage: pnpm soak [PART ...] [options]
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { seed: { type: "string" } } });
-const seed = Number(values.seed ?? randomInt(2 ** 31));
+Repeats what has failed, then runs the tests that have waited longest, and searches simulated worlds.
+A PART limits it to a world (life), a folder or file of tests (bindings, test/web/page), or "package".
 
-const script =
-  (name: string, ...args: readonly string[]): Step["run"] =>
-  () =>
-    run(["pnpm", "--silent", "run", name, ...args]);
+  --minutes N   end after N minutes (default: 60)
+  --seed N      give this seed to the tests, and begin the searches with it (default: new seeds)
+  --failed      only repeat what has failed`;
 
-/** Only these get more effort and the seed. Mutants face the usual tests, or their results would depend on the seed. */
-const tests =
-  (...groups: readonly string[]): Step["run"] =>
-  () =>
-    runTests(groups, TEST_FLAGS, { LATTICE_LONG_TESTS: "1", LATTICE_TEST_SEED: String(seed) });
+/** After the last minute, the running job may still take this long. */
+const GRACE_MS = 60_000;
 
-const PARTS: Readonly<Record<string, Step["run"]>> = {
-  tests: tests(...groupsOf("verify"), ...groupsOf("ci")),
-  ...Object.fromEntries(groupsOf("soak").map((group) => [group, tests(group)])),
-  ...Object.fromEntries(
-    Object.entries(SEED_COUNTS).map(([world, { soak: seeds }]) => [
-      world,
-      () => searchOf(world, { seeds, start: seed, needsAllPairs: true }).run(),
-    ]),
-  ),
-  explore: script("explore", "raft"),
-  mutate: script("mutate"),
-  packages: script("package", "--all"),
-};
+interface Options {
+  readonly work: Work;
+  readonly minutes: number;
+  readonly seed: number | undefined;
+}
 
-const unknown = positionals.find((name) => !(name in PARTS));
-if (unknown !== undefined) fail(`no part named "${unknown}"; the parts are ${Object.keys(PARTS).join(", ")}`);
-if (!Number.isSafeInteger(seed) || seed < 0) fail(`invalid --seed "${values.seed}": use a whole number`);
+try {
+  if (process.argv.includes("--help")) console.log(HELP);
+  else process.exitCode = (await soak(readOptions())) ? 0 : 1;
+} catch (error) {
+  console.error(`error: ${(error as Error).message}`);
+  process.exitCode = 2;
+}
 
-console.log(`To repeat this run: ${["pnpm soak", ...positionals, `--seed ${seed}`].join(" ")}\n`);
-const steps = (positionals.length > 0 ? positionals : Object.keys(PARTS)).map((name) => ({
-  name,
-  run: PARTS[name]!,
-}));
-if (!(await runStages([{ name: "build", run: build }, ...steps].map((step) => [step])))) process.exitCode = 1;
+function readOptions(): Options {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: {
+      minutes: { type: "string", default: "60" },
+      seed: { type: "string" },
+      failed: { type: "boolean" },
+    },
+  });
+  return {
+    work: { ...workOf(positionals), ...(values.failed && { tests: [], worlds: [] }) },
+    minutes: wholeNumber(values.minutes, { flag: "--minutes", max: 30_000 }),
+    seed: values.seed === undefined ? undefined : wholeNumber(values.seed, { flag: "--seed", max: 2 ** 31 }),
+  };
+}
 
-function fail(message: string): never {
-  console.error(`error: ${message}`);
-  process.exit(2);
+function wholeNumber(text: string, { flag, max }: { readonly flag: string; readonly max: number }): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= max) return Number(text);
+  throw new Error(`invalid ${flag} "${text}": use a whole number from 1 to ${max}`);
+}
+
+async function soak({ work, minutes, seed }: Options): Promise<boolean> {
+  const built = await build();
+  if (!built.ok) throw new Error(`the build has failed:\n${built.output}`);
+  const described = await run(["git", "describe", "--always", "--dirty"]);
+  const commit = described.ok ? described.output.trim() : "unknown";
+  const journal = new Journal(join(root, "soak.jsonl"));
+  const [startMs, totalMs] = [performance.now(), minutes * 60_000];
+  const signal = stopSignal(totalMs + GRACE_MS);
+  const progress = (): number => (signal.aborted ? 1 : (performance.now() - startMs) / totalMs);
+  let searchedCount = 0;
+  const nextSeed = (): number => (seed === undefined ? randomInt(1, 2 ** 31) : seed + searchedCount);
+  const untried = new Set(work.tests);
+  for (const job of scheduleJobs({ work, journal, progress, nextSeed })) {
+    const jobStartMs = performance.now();
+    const outcome = await runJob(job, { secondsLeft: (1 - progress()) * minutes * 60, signal });
+    const { result, failed, seedCount, gaps } = outcome;
+    const seconds = Math.round((performance.now() - jobStartMs) / 1000);
+    journal.add({ ...job, commit, seconds, result, failed, seedCount, gaps });
+    if (job.cases.length === 0) searchedCount += seedCount ?? 0;
+    if (result === "stopped") console.log(`${job.name} was stopped after ${seconds} s`);
+    else {
+      printOutcome(job.name, outcome, seconds);
+      for (const test of job.cases) untried.delete(test);
+    }
+  }
+  if (untried.size > 0)
+    console.log(`\n${untried.size} of ${work.tests.length} test files and trials wait for a later run.`);
+  return report(journal, work);
+}
+
+function stopSignal(afterMs: number): AbortSignal {
+  const stop = new AbortController();
+  setTimeout(() => stop.abort(), afterMs).unref();
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => stop.abort());
+  return stop.signal;
+}
+
+/** Returns whether no failure is left. */
+function report(journal: Journal, work: Work): boolean {
+  for (const world of work.worlds) {
+    const gaps = journal.gapsOf(world);
+    if (gaps.length > 0) console.log(`note: no search of ${world} has met ${gaps.join(", ")}`);
+  }
+  const failures = journal.failures().filter(work.includes);
+  if (failures.length === 0) console.log("\nNothing has failed.");
+  else
+    console.log(["\nFAILED; `pnpm soak --failed` repeats these:", ...failures.map(commandOf)].join("\n  "));
+  return failures.length === 0;
+}
+
+function commandOf({ kind, name, seed, cases: [first] }: Job): string {
+  return kind === "world" ? `pnpm sim ${name} --seed ${first}` : `pnpm soak ${first} --seed ${seed}`;
 }

@@ -52,11 +52,12 @@ async function runStep(step: Step): Promise<StepOutcome> {
   const outcome = await step
     .run()
     .catch((error: Error): StepOutcome => ({ ok: false, output: String(error.stack) }));
-  const { ok, output, summary = [] } = outcome;
-  console.log(
-    `${step.name.padEnd(24)}${ok ? "ok" : "FAILED"}  ${((performance.now() - startMs) / 1000).toFixed(1)} s`,
-  );
+  printOutcome(step.name, outcome, (performance.now() - startMs) / 1000);
+  return outcome;
+}
+
+export function printOutcome(name: string, { ok, output, summary = [] }: StepOutcome, seconds: number): void {
+  console.log(`${name.padEnd(23)} ${ok ? "ok" : "FAILED"}  ${seconds.toFixed(0)} s`);
   for (const line of summary) console.log(`    ${line}`);
   if (!ok) console.log(`\n${output}\n`);
-  return outcome;
 }

@@ -1,54 +1,64 @@
-/** Runs groups of test files with vitest. */
+/** Runs test files with vitest. */
 import { existsSync, mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
-import { root, run } from "../run.ts";
+import { join } from "node:path";
+import { root, run, type RunOptions } from "../run.ts";
 import { wronglySkipped } from "./may-skip.ts";
 import type { StepOutcome } from "./run-steps.ts";
 import { countTests, failuresIn } from "./test-counts.ts";
 
 const SLOWEST_COUNT = 10;
+const REPORTERS = ["dot", "json", "./scripts/tiers/file-reporter.ts"].map((name) => `--reporter=${name}`);
+const FILE_LINE = /^file (\w+) in ([\d.]+) s: (.*)/;
 
-interface Report {
-  readonly testResults: readonly {
-    readonly name: string;
-    readonly startTime: number;
-    readonly endTime: number;
-  }[];
+export interface TestsOutcome extends StepOutcome {
+  /** The files with a test that has failed, or that must not be skipped. */
+  readonly failed: readonly string[];
+  readonly secondsByFile: ReadonlyMap<string, number>;
 }
 
-/** `groups` are those of test-groups.ts. */
-export async function runTests(
-  groups: readonly string[],
-  flags: readonly string[] = [],
-  variables: NodeJS.ProcessEnv = {},
-): Promise<StepOutcome> {
+/** `args` are those of `vitest run`. Names each failing file at once. */
+export async function runTests(args: readonly string[], options: RunOptions = {}): Promise<TestsOutcome> {
   using scratch = mkdtempDisposableSync(join(tmpdir(), "lattice-tests-"));
-  const file = join(scratch.path, "report.json");
-  const reporters = ["--reporter=dot", "--reporter=json", `--outputFile.json=${file}`];
-  const projects = groups.map((name) => `--project=${name}`);
-  const outcome = await run(["vitest", "run", ...projects, ...reporters, ...flags], variables);
-  const report = existsSync(file) ? readFileSync(file, "utf8") : undefined;
-  const counts = countTests(report, outcome.ok);
-  if (report === undefined) return { ...outcome, counts };
-  const summary = slowestFiles(JSON.parse(report) as Report);
-  const skipped = outcome.ok ? wronglySkipped(report, root) : [];
-  if (skipped.length === 0) return { ...outcome, counts, summary, failures: failuresIn(report, root) };
+  const reportFile = join(scratch.path, "report.json");
+  const failed: string[] = [];
+  const secondsByFile = new Map<string, number>();
+  const onLine = (line: string): void => {
+    const [, state, seconds, file = ""] = FILE_LINE.exec(line) ?? [];
+    if (state === "passed") secondsByFile.set(file, Number(seconds));
+    if (state !== "failed") return;
+    failed.push(file);
+    console.log(`FAILED ${file}`);
+  };
+  const vitest = ["vitest", "run", ...REPORTERS, `--outputFile.json=${reportFile}`, ...args];
+  const { ok, output } = await run(vitest, { ...options, onLine });
+  const report = existsSync(reportFile) ? readFileSync(reportFile, "utf8") : undefined;
+  const outcome = {
+    ok,
+    output: output.replaceAll(/\nfile \w+ in .*\n/g, ""),
+    counts: countTests(report, ok),
+    summary: slowestFiles(secondsByFile),
+    failures: report === undefined ? [] : failuresIn(report, root),
+    failed,
+    secondsByFile,
+  };
+  const skipped = ok && report !== undefined ? wronglySkipped(report, root) : [];
+  if (skipped.length === 0) return outcome;
   return {
+    ...outcome,
     ok: false,
     output: [
       "These tests were skipped. Install the programs that they need; .ci/install lists all:",
       ...skipped,
     ].join("\n"),
-    counts: { ...counts, failed: skipped.length, skipped: counts.skipped - skipped.length },
-    summary,
+    counts: { ...outcome.counts, failed: skipped.length, skipped: outcome.counts.skipped - skipped.length },
+    failed: [...new Set(skipped.map((test) => test.split(": ")[0]!))],
   };
 }
 
-function slowestFiles({ testResults }: Report): string[] {
-  return testResults
-    .map(({ name, startTime, endTime }) => ({ name, seconds: (endTime - startTime) / 1000 }))
-    .sort((a, b) => b.seconds - a.seconds)
+function slowestFiles(secondsByFile: ReadonlyMap<string, number>): string[] {
+  return [...secondsByFile]
+    .sort(([, a], [, b]) => b - a)
     .slice(0, SLOWEST_COUNT)
-    .map(({ name, seconds }) => `${seconds.toFixed(0).padStart(4)} s  ${relative(root, name)}`);
+    .map(([file, seconds]) => `${seconds.toFixed(0).padStart(4)} s  ${file}`);
 }

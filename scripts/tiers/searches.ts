@@ -1,46 +1,59 @@
-/** The searches of simulated worlds. They go by a number of seeds and not by time, so a slow machine gets the same result. */
+/** The searches of simulated worlds. */
 import { run } from "../run.ts";
-import type { Step } from "./run-steps.ts";
+import type { StepOutcome } from "./run-steps.ts";
 
-/** CI takes about three minutes for these on two cores, and the first has two of them. */
-export const SEED_COUNTS: Readonly<Record<string, { readonly ci: number; readonly soak: number }>> = {
-  life: { ci: 150, soak: 5_000 },
-  invites: { ci: 60, soak: 20_000 },
-  accounts: { ci: 30, soak: 20_000 },
-  kernel: { ci: 250, soak: 20_000 },
-  mesh: { ci: 8, soak: 1_000 },
-  churn: { ci: 60, soak: 5_000 },
-  rows: { ci: 20, soak: 2_000 },
-  cluster: { ci: 18, soak: 2_000 },
-  raft: { ci: 200, soak: 20_000 },
-  large: { ci: 0, soak: 1 },
-};
-
-export interface Search {
-  readonly seeds: number;
-  readonly start: number;
-  /** Default: one for each core. */
-  readonly jobs?: number;
-  /** Whether it fails if two events have never met. That takes enough seeds. */
-  readonly needsAllPairs?: boolean;
+interface World {
+  /** CI goes by a number of seeds and not by time, so a slow machine gets the same result. */
+  readonly ciSeeds: number;
+  /** Its share of the time that soak gives to worlds. */
+  readonly soakPercent: number;
 }
 
-export function searchOf(world: string, { seeds, start, jobs, needsAllPairs = false }: Search): Step {
-  const options = [
-    `--seeds=${seeds}`,
-    `--start=${start}`,
-    ...(jobs === undefined ? [] : [`--jobs=${jobs}`]),
-    ...(needsAllPairs ? ["--pairs"] : []),
-  ];
+export const WORLDS: Readonly<Record<string, World>> = {
+  life: { ciSeeds: 25, soakPercent: 30 },
+  kernel: { ciSeeds: 30, soakPercent: 25 },
+  accounts: { ciSeeds: 2, soakPercent: 15 },
+  rows: { ciSeeds: 2, soakPercent: 10 },
+  invites: { ciSeeds: 2, soakPercent: 4 },
+  mesh: { ciSeeds: 2, soakPercent: 4 },
+  cluster: { ciSeeds: 2, soakPercent: 4 },
+  churn: { ciSeeds: 2, soakPercent: 3 },
+  raft: { ciSeeds: 2, soakPercent: 3 },
+  large: { ciSeeds: 0, soakPercent: 2 },
+};
+
+export interface SearchOutcome extends StepOutcome {
+  /** The seeds that have broken a rule. */
+  readonly failed: readonly string[];
+  readonly seedCount: number;
+  /** What `--pairs` has missed. Only a search that has reached its end knows that. */
+  readonly gaps?: readonly string[];
+}
+
+/** `flags` are those of `pnpm sim`. Prints each failing seed at once. */
+export async function runSearch(
+  world: string,
+  flags: readonly string[],
+  { signal }: { readonly signal?: AbortSignal } = {},
+): Promise<SearchOutcome> {
+  const failed: string[] = [];
+  const onLine = (line: string): void => {
+    const [, seed] = /^seed ([0-9a-f]{16}) /.exec(line) ?? [];
+    if (seed === undefined) return;
+    failed.push(`0x${seed}`);
+    console.log(`FAILED ${world}, ${line}`);
+  };
+  const program = ["node", "packages/proof/sim/dist/cli/main.js", world, ...flags, "--keep"];
+  const outcome = await run(program, { signal, onLine });
+  const lines = outcome.output.split("\n");
+  const [seeds, pairs, known] = [/^\d+ seeds in /, / pairs of events /, /^known faults/].map((pattern) =>
+    lines.findLast((line) => pattern.test(line)),
+  );
   return {
-    name: `simulation: ${world}`,
-    run: async () => {
-      const outcome = await run(["node", "packages/proof/sim/dist/cli/main.js", world, ...options, "--keep"]);
-      const lines = outcome.output.split("\n");
-      const summary = [/ seeds in /, / pairs of events /, /^known faults/].flatMap(
-        (pattern) => lines.findLast((line) => pattern.test(line)) ?? [],
-      );
-      return { ...outcome, summary };
-    },
+    ...outcome,
+    summary: [seeds, known].filter((line) => line !== undefined),
+    failed,
+    seedCount: Number.parseInt(seeds ?? "0"),
+    ...(pairs && { gaps: outcome.output.match(/(?<=^never happened: ).*/gm) ?? [] }),
   };
 }

@@ -1,4 +1,6 @@
 /** Which tier runs which test files. Each group is a project of vitest, and a file belongs to the first group that names it. */
+import { globSync } from "node:fs";
+import { root, toSlashes } from "../run.ts";
 
 export type Tier = "verify" | "ci" | "soak";
 
@@ -13,26 +15,20 @@ export interface TestGroup {
 const testsIn = (...folders: readonly string[]): string[] =>
   folders.map((folder) => `${folder}/**/*.test.ts`);
 
+const named = (folder: string, names: string): string[] =>
+  names.split(" ").map((name) => `${folder}/${name}.test.ts`);
+
 export const TEST_GROUPS: readonly TestGroup[] = [
-  { name: "kubernetes", tier: "soak", files: testsIn("test/cluster/kubernetes") },
-  { name: "patroni", tier: "soak", files: ["test/cluster/http/{patroni,tooz}.test.ts"] },
-  { name: "chaos", tier: "soak", files: testsIn("test/cluster/chaos") },
-  { name: "image", tier: "soak", files: testsIn("test/packaging/image") },
-  { name: "platforms", tier: "soak", files: testsIn("test/platforms") },
-  { name: "bindings", tier: "soak", files: testsIn("test/bindings") },
-  { name: "reach", tier: "soak", files: ["test/reach/!(second-machine).test.ts"] },
   {
-    // CI has one journey for each browser, screen size, release and feature. These are the others.
-    name: "journeys",
-    tier: "soak",
+    name: "docs-and-plans",
+    tier: "verify",
     files: [
-      "test/web/{served-page,every-browser}.test.ts",
-      "test/web/page/{account,activity,backup,cluster,conflict,devices,drafts,keepers,members,past,roles,settings,shell,types,value,value-safety}.test.ts",
-      "test/web/member/!(vectors|keeper).test.ts",
-      "test/released/{custody,fingerprint-tree,force-new-cluster,one-directory,people,pruning}.test.ts",
-      "test/e2e/{cluster-example,completion,large-files,three-nodes,types/{store-types,types},faults/{kill,many-starts,wrong-clock}}.test.ts",
-      "test/cluster/{etcd-flags,slow-disk}.test.ts",
-      "packages/proof/sim/test/{explore,seen}.test.ts",
+      ...named(
+        "test/docs",
+        "readme first-program cluster-readme apps console-blocks documents paths tutorial",
+      ),
+      ...testsIn("test/repo", "test/vectors"),
+      "packages/proof/sim/test/regressions.test.ts",
     ],
   },
   {
@@ -49,43 +45,67 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     ],
   },
   {
-    name: "transcripts",
-    tier: "verify",
+    // CI's list. budget.ts limits it, so adding a file may mean removing another.
+    name: "listed",
+    tier: "ci",
     files: [
-      "test/docs/{readme,first-program,cluster-readme}.test.ts",
-      "packages/proof/sim/test/regressions.test.ts",
+      // Real sockets and disks.
+      ...testsIn("packages/{net,storage,files,keeper,runtime,bindings}/test"),
+      ...testsIn("packages/wire/{http,grpc-front}/test", "packages/consensus/{raft-log,raft-net}/test"),
+      ...named("packages/proof/testkit/test", "libp2p lmdb-storage grpc-channel"),
+      ...named("packages/wire", "rpc/test/grpc-server rpc/test/client system/test/semaphores"),
+      ...named("packages/sdk/app/test", "account keeper team"),
+      ...named("packages/proof/sim/test", "pairs parts life transport"),
+      ...testsIn("apps/{cli,create}/test"),
+      // Clusters.
+      "packages/consensus/raft-node/test/tcp.test.ts",
+      ...named(
+        "packages/consensus/cluster/test",
+        "client/failover http/gateway import/import restore/snapshots",
+      ),
+      ...named("packages/consensus/cluster/test/member", "keys membership repair versions"),
+      ...named("packages/consensus/cluster/test", "server/auth-bypass server/transcripts watch/*"),
+      // Processes and browsers.
+      ...named("test", "crash/crash cluster/compat/compat keeper/server reach/second-machine"),
+      ...named("test/docs", "readme-terminal machines-document etcd-document keepers-document site"),
+      ...named("test/e2e", "bare-engine files"),
+      ...named("test/packaging", "browser-bundle git-dependency package-*"),
+      ...named("test/web", "tracker/starter member/vectors page/home"),
     ],
   },
   {
-    // Their subject is a real socket, disk, process or browser, or they take long.
+    // A file that starts a process, a browser or a cluster belongs here, unless CI's list names it.
     name: "system",
-    tier: "ci",
+    tier: "soak",
     files: [
-      ...testsIn("packages/{net,storage,files,keeper,runtime,bindings}/test"),
-      ...testsIn("packages/{wire/http,wire/grpc-front,sdk/vite,proof/sim}/test"),
-      ...testsIn("packages/consensus/{raft-log,raft-net}/test"),
+      ...testsIn("test", "examples/*/test", "packages/{sdk/vite,proof/sim}/test"),
       ...testsIn(
-        "packages/consensus/cluster/test/{client,etcd,http,import,member,repair,restore,server,warnings,watch}",
+        "packages/consensus/cluster/test/{client,etcd,http,import,member,repair,restore,server,warnings}",
       ),
       "packages/consensus/cluster/test/readme.test.ts",
-      "packages/proof/testkit/test/{libp2p,lmdb-storage,grpc-channel}.test.ts",
-      "packages/wire/rpc/test/{grpc-server,client}.test.ts",
-      "packages/sdk/app/test/{account,keeper,team}.test.ts",
-      "packages/consensus/raft-node/test/tcp.test.ts",
-      "packages/wire/system/test/semaphores.test.ts",
-      "test/repo/node-version.test.ts",
-      ...testsIn("apps/{cli,create}/test", "examples/*/test"),
-      ...testsIn("test/{cluster,crash,e2e,fuzz,keeper,packaging,reach,released,web}"),
-      "test/docs/{clients,http,man-page,readme-terminal,site,tables,*-document}.test.ts",
     ],
   },
   {
     name: "in-process",
     tier: "verify",
-    files: testsIn("packages/{*,{consensus,proof,sdk,types,wire}/*}/test", "apps/*/test", "test"),
+    files: testsIn("packages/{*,{consensus,proof,sdk,types,wire}/*}/test", "apps/*/test"),
   },
 ];
 
-export function groupsOf(tier: Tier): string[] {
-  return TEST_GROUPS.filter((group) => group.tier === tier).map(({ name }) => name);
+/** The flags that make vitest run a tier. */
+export function projectsOf(tier: Tier): string[] {
+  return TEST_GROUPS.filter((group) => group.tier === tier).map(({ name }) => `--project=${name}`);
+}
+
+export function filesOf(tier: Tier): string[] {
+  return [...testFiles()].flatMap(([file, own]) => (own === tier ? file : []));
+}
+
+/** All test files, with their tiers. */
+export function testFiles(): Map<string, Tier> {
+  return new Map(
+    TEST_GROUPS.toReversed().flatMap(({ files, tier }) =>
+      globSync(files, { cwd: root, exclude: ["**/node_modules"] }).map((file) => [toSlashes(file), tier]),
+    ),
+  );
 }

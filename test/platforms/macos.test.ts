@@ -5,7 +5,7 @@
 import { globSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
-import { groupsOf } from "../../scripts/tiers/test-groups.ts";
+import { projectsOf } from "../../scripts/tiers/test-groups.ts";
 import type { Command } from "../docs/running-program.ts";
 import { suiteDirectory, temporaryDirectory } from "../harness/temporary-directory.ts";
 import { outputOf, runToEnd } from "./run-to-end.ts";
@@ -91,7 +91,7 @@ const STORAGE_TESTS = globSync("packages/storage/test/**/!(lock-map).test.ts", {
 
 it.each([
   ["of storage", [...STORAGE_TESTS, "packages/proof/testkit/test/lmdb-storage.test.ts"]],
-  ["of `pnpm verify`", groupsOf("verify").map((name) => `--project=${name}`)],
+  ["of `pnpm verify`", projectsOf("verify")],
 ])("the tests %s pass", async (_, choice) => {
   const vitest = [
     "node_modules/vitest/vitest.mjs",

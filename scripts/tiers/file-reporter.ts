@@ -1,0 +1,11 @@
+/** A reporter of vitest that prints a line as each file ends, for run-tests.ts. The time includes imports and hooks. */
+import type { Reporter, TestModule } from "vitest/node";
+
+// oxlint-disable-next-line import/no-default-export -- Vitest loads a reporter's default export.
+export default class FileReporter implements Reporter {
+  onTestModuleEnd(file: TestModule): void {
+    const { collectDuration, duration } = file.diagnostic();
+    const seconds = ((collectDuration + duration) / 1000).toFixed(1);
+    console.log(`\nfile ${file.state()} in ${seconds} s: ${file.relativeModuleId}`);
+  }
+}
