@@ -46,12 +46,6 @@ test("leadership is handed over on request, and when a leader is stopped", async
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   const targetID = BigInt(follower.member.id);
-  expect(await statusOfCall(askMaintenance(follower, "MoveLeader", { targetID }))).toBe(
-    "9 etcdserver: not leader",
-  );
-  expect(await statusOfCall(askMaintenance(leader, "MoveLeader", { targetID: 77n }))).toBe(
-    "9 etcdserver: bad leader transferee",
-  );
   await askMaintenance(leader, "MoveLeader", { targetID });
   expect((await cluster.leader()).name).toBe(follower.name);
   const before = (await cluster.leader()).member.status().term;

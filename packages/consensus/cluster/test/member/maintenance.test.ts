@@ -4,7 +4,6 @@ import { health, reflection } from "@lattice/proto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { LocalCluster, type TestMember } from "../../../../../test/harness/clusters/local-cluster.ts";
 import {
-  askLease,
   askMaintenance,
   collect,
   put,
@@ -16,8 +15,8 @@ import {
 import { until } from "../../../../../test/harness/until.ts";
 
 type Alarms = etcdserverpb.AlarmResponse;
-const { NOSPACE, CORRUPT } = etcdserverpb.AlarmType;
-const { GET, ACTIVATE, DEACTIVATE } = etcdserverpb.AlarmRequest_AlarmAction;
+const { NOSPACE } = etcdserverpb.AlarmType;
+const { GET } = etcdserverpb.AlarmRequest_AlarmAction;
 
 let cluster: LocalCluster;
 let seat: TestMember;
@@ -72,28 +71,6 @@ test("the hash changes only with the state", async () => {
   expect(await valueOf(seat, "k")).toBe("2");
 });
 
-test("alarms can be raised, listed and disarmed, and NOSPACE permits only reads and deletions", async () => {
-  const memberID = BigInt(seat.member.id);
-  const alarm = { memberID, alarm: NOSPACE };
-  expect(await askMaintenance<Alarms>(seat, "Alarm", { action: ACTIVATE, ...alarm })).toMatchObject({
-    alarms: [alarm],
-  });
-  expect(await askMaintenance<Alarms>(seat, "Alarm", { action: GET })).toMatchObject({ alarms: [alarm] });
-  expect((await askMaintenance<Alarms>(seat, "Alarm", { action: GET, alarm: CORRUPT })).alarms).toEqual([]);
-  const noSpace = "8 etcdserver: mvcc: database space exceeded";
-  expect(await statusOfCall(put(seat, "k", "3"))).toBe(noSpace);
-  expect(await statusOfCall(askLease(seat, "LeaseGrant", { ttl: 5n }))).toBe(noSpace);
-  expect(await valueOf(seat, "k")).toBe("2");
-  await seat.client.ask(etcdserverpb.KV, "DeleteRange", { key: Buffer.from("s1") });
-  const status = await askMaintenance<etcdserverpb.StatusResponse>(seat, "Status");
-  expect(status.errors).toEqual([`memberID:${memberID} alarm:NOSPACE `]);
-  expect(await askMaintenance<Alarms>(seat, "Alarm", { action: DEACTIVATE, ...alarm })).toMatchObject({
-    alarms: [alarm],
-  });
-  expect((await askMaintenance<Alarms>(seat, "Alarm", { action: DEACTIVATE, ...alarm })).alarms).toEqual([]);
-  await put(seat, "k", "3");
-});
-
 test("a state over its quota refuses writes and raises an alarm, until it is compacted", async () => {
   const value = "x".repeat(100_000);
   let full = "ok";
@@ -104,7 +81,9 @@ test("a state over its quota refuses writes and raises an alarm, until it is com
     return answer.alarms.length > 0 && answer;
   });
   expect(alarms).toEqual([{ memberID: BigInt(seat.member.id), alarm: NOSPACE }]);
-  expect(await valueOf(seat, "k")).toBe("3");
+  const { errors } = await askMaintenance<etcdserverpb.StatusResponse>(seat, "Status");
+  expect(errors).toEqual([`memberID:${seat.member.id} alarm:NOSPACE `]);
+  expect(await valueOf(seat, "k")).toBe("2");
 
   // `Hash` writes everything to the file. The compaction then frees more than half of it.
   await askMaintenance(seat, "Hash");

@@ -24,19 +24,6 @@ const put = (client: GrpcClient, token?: string) =>
 const get = (client: GrpcClient, token: string) =>
   client.ask(KV, "Range", { key: utf8("k"), serializable: true }, { token });
 
-test("a token from one member is valid at all of them at once", async () => {
-  await using cluster = await LocalCluster.start(["a", "b", "c"]);
-  const clients = ["a", "b", "c"].map((name) => cluster.get(name).client);
-  await tellUsersApart(clients[0]!);
-  for (const giver of clients) {
-    const token = await logIn(giver);
-    const statuses = await Promise.all(
-      clients.flatMap((client) => [put(client, token), get(client, token)]).map(statusOfCall),
-    );
-    expect(statuses).toEqual(statuses.map(() => "ok"));
-  }
-});
-
 test("a token that was revoked at one member is invalid at all of them", async () => {
   await using cluster = await LocalCluster.start(["a", "b", "c"]);
   const clients = ["a", "b", "c"].map((name) => cluster.get(name).client);

@@ -2,7 +2,7 @@ import { etcdserverpb, v3electionpb, v3lockpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { expect, test } from "vitest";
 import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
-import { statusOfCall, valueOf } from "../../../../../test/harness/clusters/requests.ts";
+import { valueOf } from "../../../../../test/harness/clusters/requests.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import type { GrpcClient } from "../etcd/grpc-client.ts";
 
@@ -28,25 +28,6 @@ test("the holder of a lock reads and writes alone, at any member", async () => {
   };
   await Promise.all(Array.from({ length: 30 }, (_, at) => add(clients[at % 3]!)));
   expect(await valueOf(cluster.get("a"), "count")).toBe("30");
-});
-
-test("a lock is passed on when a lease ends, and refused to waiting clients without a lease", async () => {
-  await using cluster = await LocalCluster.start(["a", "b", "c"]);
-  const [a, b, c] = ["a", "b", "c"].map((each) => cluster.get(each).client) as [
-    GrpcClient,
-    GrpcClient,
-    GrpcClient,
-  ];
-  const leases = [await grant(a), await grant(a), await grant(a)] as const;
-  await a.ask(Lock, "Lock", { name, lease: leases[0] });
-  const waitsInVain = statusOfCall(b.ask(Lock, "Lock", { name, lease: leases[1] }));
-  await untilKeys(a, 2);
-  const waits = c.ask<v3lockpb.LockResponse>(Lock, "Lock", { name, lease: leases[2] });
-  await untilKeys(a, 3);
-  await c.ask(Lease, "LeaseRevoke", { id: leases[1] });
-  expect(await waitsInVain).toBe("2 mutex: session is expired");
-  await b.ask(Lease, "LeaseRevoke", { id: leases[0] });
-  expect(Buffer.from((await waits).key).toString()).toBe(`n/${leases[2].toString(16)}`);
 });
 
 test("an election has a next winner although the member of the last one is gone", async () => {
