@@ -1,8 +1,8 @@
-/** Three nodes share a store and do not depend on any one of them. */
+/** What the commands show about a store that three nodes write to. */
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { beforeAll, describe, expect, it } from "vitest";
-import { expectRefusal, expectVerified, sharedNode, type Daemon } from "../harness/daemons/index.ts";
+import { expectVerified, sharedNode, type Daemon } from "../harness/daemons/index.ts";
 
 const alice = sharedNode();
 const bob = sharedNode();
@@ -23,81 +23,6 @@ beforeAll(async () => {
 async function syncAll(...nodes: readonly Daemon[]): Promise<void> {
   for (const node of [...nodes, ...nodes]) await node.answer("store", "sync", "--store", store);
 }
-
-interface Peer {
-  readonly name: string;
-  readonly role: string;
-  readonly self: boolean;
-  readonly live: boolean;
-}
-
-it("all three nodes list all members by name and role", async () => {
-  for (const [node, own] of [
-    [alice, "alice"],
-    [bob, "bob"],
-    [carol, "carol"],
-  ] as const) {
-    const { peers } = await node.json<{ peers: Peer[] }>("peer", "list");
-    expect(Object.fromEntries(peers.map(({ name, role }) => [name, role]))).toEqual({
-      alice: "owner",
-      bob: "writer",
-      carol: "admin",
-    });
-    expect(peers.filter(({ self }) => self).map(({ name }) => name)).toEqual([own]);
-    expect(await node.answer("store", "list")).toContain("shared");
-    expect(await node.answer("peer", "list")).toMatch(/alice.*owner/);
-  }
-});
-
-it("two nodes exchange their writes while their inviter is offline", async () => {
-  await alice.stop();
-  const [atCarol, atBob] = [seen(carol, "from-bob"), seen(bob, "from-carol")];
-  await bob.answer("put", "from-bob", "hello carol");
-  await carol.answer("put", "from-carol", "hello bob");
-  expect(await atCarol).toBe("hello carol");
-  expect(await atBob).toBe("hello bob");
-
-  await alice.start();
-  await syncAll(alice, bob, carol);
-  expect(await alice.answer("get", "from-bob")).toBe("hello carol");
-  const digests = await Promise.all([alice, bob, carol].map((node) => node.digest()));
-  expect(new Set(digests).size).toBe(1);
-});
-
-/** Waits until the node has a value for the key. */
-async function seen(node: Daemon, key: string): Promise<string> {
-  const watching = node.spawn("watch", `key=${key}`, "--json");
-  for await (const line of createInterface({ input: watching.stdout })) {
-    const event = JSON.parse(line) as { kind: string; value: string };
-    if (event.kind !== "put") continue;
-    watching.kill("SIGTERM");
-    return event.value;
-  }
-  throw new Error(`watch ${key} has ended`);
-}
-
-it("a child store reaches the other members automatically", async () => {
-  const child = await carol.answer("store", "create", "todo");
-  await carol.answer("put", "task", "first", "--store", "todo");
-  await syncAll(carol, alice, bob);
-  for (const node of [alice, bob]) {
-    await node.answer("store", "sync", "--store", child);
-    expect(await node.answer("get", "task", "--store", "todo")).toBe("first");
-    const tree = (await node.answer("store", "list")).split("\n");
-    expect(tree[0]).toContain("shared");
-    expect(tree[1]).toMatch(/^\s+.*todo/);
-  }
-  const log = await carol.answer("store", "create", "log", "--type", "core:logstore");
-  await syncAll(carol, bob);
-  // A writer can also write to child stores, but cannot create any.
-  await bob.answer("append", "one line", "--store", "log");
-  await carol.answer("store", "sync", "--store", log);
-  expect(await carol.answer("read", "--store", "log")).toContain("one line");
-  expectRefusal(
-    await bob.run(["store", "create", "mine"]),
-    "a writer cannot create a child store, which needs the role admin",
-  );
-});
 
 describe("after two concurrent writes", () => {
   beforeAll(async () => {

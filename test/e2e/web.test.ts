@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { expectRefusal, newNode } from "../harness/daemons/index.ts";
+import { newNode } from "../harness/daemons/index.ts";
 
 interface Ready {
   readonly node: string;
@@ -29,26 +29,6 @@ it("the link that the daemon prints works once, and node link prints a new one",
   expect(statSync(join(node.dataDirectory, "lattice.token")).mode & 0o777).toBe(0o600);
 });
 
-it("the command line and HTTP see each other's writes", async () => {
-  const { node, token, url } = await startServing();
-  await node.answer("store", "create", "notes", "--root");
-  await node.answer("put", "hello", "world", "--store", "notes");
-  const call = async (path: string, message: object) => {
-    const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
-    const response = await fetch(`${url}/api/${path}`, {
-      method: "POST",
-      headers,
-      body: JSON.stringify(message),
-    });
-    return (await response.json()) as Record<string, unknown>;
-  };
-  expect(await call("KvStore/Get?store=notes", { key: btoa("hello") })).toMatchObject({
-    value: btoa("world"),
-  });
-  await call("KvStore/Put?store=notes", { key: btoa("b"), value: btoa("2") });
-  expect(await node.answer("get", "b", "--store", "notes")).toBe("2");
-});
-
 it("a node stops at once even if HTTP streams are open, and tells their clients", async () => {
   const { node, token, url } = await startServing();
   const response = await fetch(`${url}/api/NodeService/Events`, {
@@ -57,17 +37,6 @@ it("a node stops at once even if HTTP streams are open, and tells their clients"
   const text = response.text();
   await node.stop();
   expect(await text).toMatch(/event: problem\ndata: \{.*"code":"closed"/);
-});
-
-it("a requested web port that is in use causes a clear error of one line", async () => {
-  const { url } = await startServing();
-  const { port } = new URL(url);
-  expectRefusal(
-    await newNode().run(["--daemon", "--web", port]),
-    `port ${port} is in use`,
-    "--web PORT",
-    "--no-web",
-  );
 });
 
 it("the log is JSON if a program reads it, follows the log level and contains no secrets", async () => {

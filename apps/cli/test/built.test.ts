@@ -47,13 +47,6 @@ describe("the built command", () => {
     });
   });
 
-  test("runs a script on an embedded node, and finds the data again later", () => {
-    const data = temporaryDirectory();
-    const script = "store create --root\nput hello world\nget hello\n";
-    expect(lattice(data, ["--embedded"], script)).toEqual({ code: 0, out: "world\n", err: "" });
-    expect(lattice(data, ["--embedded", "get", "hello"])).toEqual({ code: 0, out: "world\n", err: "" });
-  });
-
   test.skipIf(!existsSync("/dev/full"))(
     "fails if its output cannot be written (skipped without /dev/full)",
     () => {

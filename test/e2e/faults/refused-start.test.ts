@@ -47,7 +47,12 @@ it("a node that cannot listen or load a store type leaves no files behind", asyn
   await expectNothingLeft(["--daemon", "--listen", "127.0.0.1:99999"], "is not an address");
   await expectNothingLeft(["--daemon", "--types", "./nothing"], "cannot find the store types");
   const port = await takenPort();
-  await expectNothingLeft(["--daemon", "--web", `${port}`], `port ${port} is in use`);
+  await expectNothingLeft(
+    ["--daemon", "--web", `${port}`],
+    `port ${port} is in use`,
+    "--web PORT",
+    "--no-web",
+  );
 });
 
 it("a node that has lost its identity does not create a new one", async () => {

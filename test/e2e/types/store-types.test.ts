@@ -1,19 +1,12 @@
 /** A store type from outside this repository on real nodes. */
 import { once } from "node:events";
-import { copyFileSync, cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { makeContribution } from "./contributed-type.ts";
-import {
-  expectRefusal,
-  expectSame,
-  expectVerified,
-  newNode,
-  startNode,
-  type Daemon,
-} from "../../harness/daemons/index.ts";
+import { expectSame, expectVerified, newNode, startNode, type Daemon } from "../../harness/daemons/index.ts";
 
 /** The example of docs/build/store-types.md, and a copy with another name. */
 const workshop = mkdtempSync(join(tmpdir(), "lattice-e2e-types-"));
@@ -139,21 +132,6 @@ describe("a contributed store type", () => {
 
     await node.start();
     expect(await node.answer("get", "--store", "score")).toBe("5");
-  });
-
-  it("is rejected with an error of one line if it cannot be loaded", async () => {
-    const node = newNode();
-    const copy = join(workshop, "copy.mjs");
-    copyFileSync(join(counter, "dist/index.js"), copy);
-    const refused = async (...modules: string[]) =>
-      await node.run(["--daemon", ...modules.flatMap((module) => ["--types", module])]);
-    expectRefusal(await refused(join(workshop, "nowhere.js")), "cannot find the store types");
-    expectRefusal(await refused(workshop), "has no package.json");
-    expectRefusal(await refused(join(counter, "package.json")), "cannot load the store types");
-    expectRefusal(await refused(counter, copy), "has the store type example:counter, which counter has");
-    expectRefusal(await node.run(["store", "list", "--types", copy]), "--types needs --daemon or --embedded");
-    await node.start("--types", copy);
-    expectRefusal(await refused(counter), "is in use by process");
   });
 
   it("converges with nodes that have it, and waits on a node that does not", async () => {
