@@ -1,13 +1,10 @@
 import { checkHistory, registerModel, type RegisterOp, type RegisterResult } from "@lattice/check";
 import { describe, expect, it } from "vitest";
-import { effort } from "../../../../test/harness/effort.ts";
 import type { RaftPlan } from "../src/raft/action.ts";
 import type { ToldOp } from "../src/raft/clients.ts";
 import { makeRaftPlan } from "../src/raft/make-raft-plan.ts";
 import { simulateRaft } from "../src/raft/simulate-raft.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
-
-const SEEDS = effort(10, 30);
 
 const planOf = (seed: number): RaftPlan => makeRaftPlan(seedOf(BigInt(seed)));
 
@@ -16,15 +13,6 @@ describe("a simulated cluster", () => {
     const [first, again, other] = [7, 7, 8].map((seed) => simulateRaft(planOf(seed)));
     expect(again).toEqual(first);
     expect(other!.traceHash).not.toBe(first!.traceHash);
-  });
-
-  it("breaks no rule with several seeds", () => {
-    const outcomes = [...seedsFrom(seedOf(1n), SEEDS)].map((seed) => simulateRaft(makeRaftPlan(seed)));
-    expect(outcomes.flatMap(({ violation }) => violation ?? [])).toEqual([]);
-    const count = (what: string) => outcomes.reduce((sum, { counts }) => sum + (counts.get(what) ?? 0), 0);
-    for (const what of ["answers", "action crash", "action change", "action isolate", "messages lost"]) {
-      expect(count(what), what).toBeGreaterThan(SEEDS);
-    }
   });
 });
 

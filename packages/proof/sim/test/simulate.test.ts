@@ -6,10 +6,14 @@ import { shippedWorkloads as workloads } from "../src/workloads/shipped.ts";
 const planOf = (seed: bigint) => makePlan({ seed: seedOf(seed), workloadCount: workloads.length });
 
 describe("a simulation", () => {
-  it("gives the same result every time", async () => {
+  it("depends only on its plan, which can be converted to JSON and back", async () => {
     const [first, again] = [
       await simulate({ plan: planOf(3n), workloads }),
-      await simulate({ plan: planOf(3n), workloads, keepsTimeline: true }),
+      await simulate({
+        plan: JSON.parse(JSON.stringify(planOf(3n))) as Plan,
+        workloads,
+        keepsTimeline: true,
+      }),
     ];
     expect(first.violation).toBeUndefined();
     expect(again.traceHash).toBe(first.traceHash);
@@ -21,12 +25,6 @@ describe("a simulation", () => {
     for (const seed of [11n, 12n, 14n])
       hashes.add((await simulate({ plan: planOf(seed), workloads })).traceHash);
     expect(hashes.size).toBe(3);
-  });
-
-  it("depends only on its plan, which can be converted to JSON and back", async () => {
-    const plan = JSON.parse(JSON.stringify(planOf(4n))) as Plan;
-    const { traceHash } = await simulate({ plan, workloads });
-    expect(traceHash).toBe((await simulate({ plan: planOf(4n), workloads })).traceHash);
   });
 
   it("finds a store type whose states do not converge, and explains it with a few actions", async () => {
