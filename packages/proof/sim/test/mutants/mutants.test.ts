@@ -14,10 +14,9 @@ it("each world has two mutants, except the large form of the mesh", () => {
 
 it.each(MUTANTS)("$world notices if $about", async (mutant) => {
   const { stdout } = await promisify(execFile)(process.execPath, [...SEARCH, JSON.stringify(mutant)]);
-  const { seed, message } = JSON.parse(stdout);
+  const { plan, message } = JSON.parse(stdout);
   expect(message, "the mutant uses a name that is gone").not.toMatch(/is not (defined|a function)/);
 
-  const simulation = SIMULATIONS[mutant.world]!;
-  const { violation } = await simulation.simulate(simulation.planOf(seed, {}), { keepsTimeline: false });
-  expect(violation, "the seed also fails without the mutant").toBeUndefined();
+  const { violation } = await SIMULATIONS[mutant.world]!.simulate(plan, { keepsTimeline: false });
+  expect(violation, "the plan also fails without the mutant").toBeUndefined();
 });

@@ -1,9 +1,10 @@
-/** Loads the product with the mutant in its argument, and prints the first seed that breaks a rule. */
+/** Loads the product with the mutant in its argument, and prints the first plan that breaks a rule. */
 import { readFileSync } from "node:fs";
 import { registerHooks } from "node:module";
+import { Regressions } from "../../src/cli/regressions.ts";
 import type { Mutant } from "./mutants.ts";
 
-const SEEDS_MAX = 200;
+const SEEDS_MAX = 100;
 
 const { world, file, find, replace } = JSON.parse(process.argv[2]!) as Mutant;
 const target = new URL(`../../../../../${file}`, import.meta.url);
@@ -18,10 +19,17 @@ registerHooks({
 
 const simulation = (await import("../../src/cli/simulations.ts")).SIMULATIONS[world]!;
 const { seedsFrom } = await import("../../src/seed.ts");
-for (const seed of seedsFrom("1", SEEDS_MAX)) {
-  const { violation } = await simulation.simulate(simulation.planOf(seed, {}), { keepsTimeline: false });
+// Some rules matter only in rare plans, which were saved.
+const saved = new Regressions(world).all().map(({ plan }) => plan);
+for (const plan of [
+  ...saved,
+  ...Array.from(seedsFrom("1", SEEDS_MAX), (seed) => simulation.planOf(seed, {})),
+]) {
+  const { violation } = await simulation.simulate(plan, { keepsTimeline: false });
   if (violation === undefined) continue;
-  console.log(JSON.stringify({ seed, message: violation.message.slice(0, 500) }));
+  await new Promise((done) =>
+    process.stdout.write(JSON.stringify({ plan, message: violation.message }), done),
+  );
   // Pending work of a simulation must not keep the process alive.
   process.exit();
 }
