@@ -15,6 +15,9 @@ import { until } from "../harness/until.ts";
 import { installInto } from "../platforms/packed.ts";
 import { outputOf } from "../platforms/run-to-end.ts";
 
+// Each step starts npm dozens of times.
+vi.setConfig({ hookTimeout: 1_200_000, testTimeout: 1_200_000 });
+
 const folder = suiteDirectory();
 const address = `127.0.0.1:${await freePort()}`;
 const registry = `http://${address}/`;
