@@ -97,6 +97,6 @@ it("the published command syncs machines and replaces etcd", async () => {
 });
 
 it("the published starter creates an app that passes its test, builds and starts", async () => {
-  expect(await npm("create", "@lattice", "my-app")).toContain("The app is ready");
+  expect(await npm("create", "--yes", "@lattice", "my-app")).toContain("The app is ready");
   await runUses(STARTER, { folder, home: folder, npm: 12 });
 });
