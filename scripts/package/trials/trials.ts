@@ -183,12 +183,11 @@ function sameBytes(packages: readonly string[]): Trial {
   return {
     name: "same bytes from a clone of the last commit",
     packages,
-    npm: 11,
     install: [
       "umask 077 && export TZ=Pacific/Auckland LC_ALL=tr_TR.UTF-8",
       'git clone --quiet "$CHECKOUT" clone && cd clone',
       'git remote set-url origin "$(git -C "$CHECKOUT" remote get-url origin || echo none)"',
-      `${PNPM} run package ${packages.join(" ")}`,
+      `npm run package ${packages.join(" ")}`,
     ],
     uses: packages.map(tarballOf).map((file) => ({ command: ["cmp", `lattice/${file}`, `clone/${file}`] })),
   };
