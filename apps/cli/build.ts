@@ -12,6 +12,7 @@ import {
 import { basename, join } from "node:path";
 import { brotliCompressSync, gzipSync } from "node:zlib";
 import { bundle } from "../../scripts/bundle/bundle.ts";
+import { bundledPackages } from "../../scripts/bundle/bundled-packages.ts";
 
 const here = import.meta.dirname;
 const outdir = join(here, "dist");
@@ -49,7 +50,7 @@ function copyPage(from: string, to: string): string[] {
   rmSync(to, { recursive: true, force: true });
   if (!existsSync(join(from, "index.html"))) return [];
   cpSync(from, to, { recursive: true });
-  rmSync(join(to, "bundled.json"));
+  rmSync(join(to, "inputs.json"));
   for (const name of globSync("**/*.{html,js,css,svg,json,webmanifest}", { cwd: to })) {
     const bytes = readFileSync(join(to, name));
     const smaller = { br: brotliCompressSync(bytes), gz: gzipSync(bytes, { level: 9 }) };
@@ -57,7 +58,8 @@ function copyPage(from: string, to: string): string[] {
       if (compressed.length < bytes.length) writeFileSync(join(to, `${name}.${extension}`), compressed);
     }
   }
-  return JSON.parse(readFileSync(join(from, "bundled.json"), "utf8")) as string[];
+  const inputs = JSON.parse(readFileSync(join(from, "inputs.json"), "utf8")) as string[];
+  return bundledPackages(inputs.map((input) => join(from, "..", input)));
 }
 
 console.log(`apps/cli/dist: ${files.length} files, ${(bytes / 1e6).toFixed(1)} MB`);

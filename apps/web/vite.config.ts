@@ -1,25 +1,22 @@
 /** Builds the page: `dist/index.html`, and files with a hash in their name in `dist/assets`. */
+import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defaultClientConditions, defineConfig, type Plugin } from "vite";
-import { bundledPackages } from "../../scripts/bundle/bundled-packages.ts";
 
 const preact = (entry: string): string => fileURLToPath(import.meta.resolve(`preact/${entry}`));
 
-/** The command contains the page, so its licence notices must cover these packages. */
-const listPackages: Plugin = {
-  name: "list-packages",
+/** The command contains the page, so its licence notices must cover these files. */
+const listInputs: Plugin = {
+  name: "list-inputs",
   generateBundle(_options, files) {
     const inputs = Object.values(files).flatMap((file) => (file.type === "chunk" ? file.moduleIds : []));
-    this.emitFile({
-      type: "asset",
-      fileName: "bundled.json",
-      source: JSON.stringify(bundledPackages(inputs)),
-    });
+    const source = JSON.stringify(inputs.map((input) => relative(import.meta.dirname, input)));
+    this.emitFile({ type: "asset", fileName: "inputs.json", source });
   },
 };
 
 export default defineConfig({
-  plugins: [listPackages],
+  plugins: [listInputs],
   resolve: {
     conditions: ["@lattice/source", ...defaultClientConditions],
     // The page is written for React's API. Preact runs it with a tenth of the script, which halves the first load.

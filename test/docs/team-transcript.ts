@@ -1,12 +1,31 @@
 /** Runs the blocks of a document in which each prompt names a node, as in `ann$ lattice list`. */
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "vitest";
 import { tokenize } from "../../apps/cli/src/line/tokenizer.ts";
 import type { Daemon } from "../harness/daemons/index.ts";
+import { temporaryDirectory } from "../harness/temporary-directory.ts";
 import { until } from "../harness/until.ts";
 import { consoleBlocks, patternOf, type ConsoleBlock, type Step } from "./console-blocks.ts";
 
 const SESSION = { language: "shell-session", prompt: /^(\w+)\$ +(.*)$/ };
+
+/** Follows docs/start/machines.md. */
+export async function expectMachinesSteps(newNode: () => Daemon): Promise<void> {
+  const nodes = Object.fromEntries(["laptop", "desktop", "ben"].map((name) => [name, newNode()]));
+  const blocks = blocksOf("docs/start/machines.md");
+  expect(blocks).not.toEqual([]);
+  // Without a terminal, flags answer the questions.
+  const answered = (command: string): string =>
+    command
+      .replace(/account link$/, "$& --save-phrase phrase.txt --no-wait")
+      .replace(/account join .*/, "$& --yes");
+  const meanings = { "phrase.txt": join(temporaryDirectory(), "phrase.txt") };
+  for (const block of blocks) {
+    const steps = block.steps.map((step) => ({ ...step, command: answered(step.command) }));
+    await runBlock({ ...block, steps }, nodes, meanings);
+  }
+}
 
 export function blocksOf(path: string): ConsoleBlock[] {
   return consoleBlocks(readFileSync(new URL(`../../${path}`, import.meta.url), "utf8"), SESSION);

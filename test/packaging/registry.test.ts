@@ -8,7 +8,7 @@ import { publishAll } from "../../scripts/package/publish-all.ts";
 import { runUses } from "../../scripts/package/trials/try-packages.ts";
 import { STARTER } from "../../scripts/package/trials/uses.ts";
 import { clusterBlocks, expectClusterSession } from "../docs/cluster-shell.ts";
-import { expectMachinesSteps } from "../docs/machines-steps.ts";
+import { expectMachinesSteps } from "../docs/team-transcript.ts";
 import { freePort, newNode } from "../harness/daemons/index.ts";
 import { suiteDirectory } from "../harness/temporary-directory.ts";
 import { until } from "../harness/until.ts";
