@@ -118,10 +118,8 @@ export class Upkeep {
   async #openIfInDoubt(id: string): Promise<void> {
     const record = this.#registry.get(id);
     if (record === undefined || (record.isChecked === true && record.damagedMs === undefined)) return;
-    await this.#teams.opened(id);
+    await (await this.#teams.opened(id)).checkOldLogs();
     await this.#teams.save(this.#registry.get(id)!);
-    if (this.#registry.get(id)!.isChecked !== true)
-      throw new LatticeError("unavailable", "its logs from before the update cannot be checked: see the log");
   }
 
   async #tend(id: string): Promise<void> {

@@ -1,13 +1,13 @@
 /** Each archive has the directory and the keys of a keeper with one team, and a link and a phrase for that team. They must never change. */
-import { loadIdentity } from "@lattice/kernel";
+import { directoryPlace, loadIdentity } from "@lattice/kernel";
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { utf8 } from "@lattice/model";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import { get, getFile, redeem } from "../../../test/harness/nodes/steps.ts";
-import { KeeperDirectory } from "../src/index.ts";
+import { KeeperDirectory, type Keeper } from "../src/index.ts";
 
 function unpack(mesh: Mesh, format: number) {
   const archive = join(import.meta.dirname, `keeper-directory-${format}.tar.gz`);
@@ -15,9 +15,14 @@ function unpack(mesh: Mesh, format: number) {
   return JSON.parse(readFileSync(mesh.directoryOf("way-in.json"), "utf8"));
 }
 
+function start(mesh: Mesh): Keeper {
+  const signer = loadIdentity(join(mesh.directoryOf("keys"), "keeper"));
+  return mesh.keeper().start({ signer, backupDirectory: mesh.directoryOf("backup") });
+}
+
 async function recoveredFrom(mesh: Mesh, format: number) {
   const { link, phrase, removed } = unpack(mesh, format);
-  const keeper = mesh.keeper().start({ signer: loadIdentity(join(mesh.directoryOf("keys"), "keeper")) });
+  const keeper = start(mesh);
   // The link has the address of another network.
   const phone = await mesh.node("phone", {
     wrap: ({ signer: { publicKey } }) => ({
@@ -38,20 +43,43 @@ it("serves all of a keeper's directory in format 1", async () => {
   expect(mesh.warnings).toEqual([]);
 });
 
-it("finds damage that a log of format 1 has had before it gets its checksums", async () => {
+it("verifies a team of format 1, and replaces its backup from before the update", async () => {
   await using mesh = new Mesh();
   unpack(mesh, 1);
-  const { directory } = mesh.keeper();
-  for (const name of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
-    if (!name.endsWith("log.db")) continue;
-    // This is in the signed part of a record, so all pages stay in order.
-    const file = readFileSync(join(directory, name));
-    for (let at = file.indexOf("core:kvstore"); at >= 0; at = file.indexOf("core:kvstore", at))
-      file[at]! ^= 1;
-    writeFileSync(join(directory, name), file);
+  const directory = mesh.directoryOf("backup");
+  cpSync(mesh.keeper().directory, directory, { recursive: true });
+  const keeper = start(mesh);
+  expect(await keeper.backUp()).toMatchObject({ teamCount: 1, problems: [] });
+  expect(new KeeperDirectory({ directory, random: mesh.random }).records()).toMatchObject([
+    { isChecked: true },
+  ]);
+  expect([await keeper.verify(), mesh.warnings]).toEqual([[], []]);
+});
+
+// The opening of a store notices a damaged body, but only the check reads the signatures.
+it.each([
+  { part: "genesis", record: 0, offset: -1, foundCount: 0 },
+  { part: "last signature", record: -1, offset: 41, foundCount: 2 },
+])("finds damage to the $part that each log of format 1 has had before its checksums", async (damage) => {
+  await using mesh = new Mesh();
+  unpack(mesh, 1);
+  for (const store of globSync(join(mesh.keeper().directory, "teams/*/stores/*"))) {
+    const log = directoryPlace(store).openLog();
+    const row = Buffer.from([...log.table("witness").range({})].at(damage.record)![1]);
+    await log.close();
+    const path = join(store, "intentions/log.db");
+    const file = readFileSync(path);
+    for (let at = file.indexOf(row); at >= 0; at = file.indexOf(row, at))
+      file[at + ((row.length + damage.offset) % row.length)]! ^= 1;
+    writeFileSync(path, file);
   }
-  const keeper = mesh.keeper().start({ backupDirectory: mesh.directoryOf("backup") });
-  expect([(await keeper.backUp()).problems.length, keeper.figures().damagedTeamCount]).toEqual([1, 1]);
+  const keeper = start(mesh);
+  const { problems } = await keeper.backUp();
+  expect(problems).toMatchObject([{ text: expect.stringContaining("waits for its members") }]);
+  expect(keeper.figures().damagedTeamCount).toBe(1);
+  expect(mesh.warnings.filter((line) => line.includes("damaged before the update"))).toHaveLength(
+    damage.foundCount,
+  );
 });
 
 it("serves all of a generation in format 2, with its terms and a removal that only its bars have", async () => {

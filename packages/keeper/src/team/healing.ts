@@ -1,6 +1,6 @@
 /** Repairs the stores of a team when it opens, and notes when members have sent again what damage had taken. Service. */
-import { verifyStore } from "@lattice/kernel";
-import { fromHex, toHex, type Clock, type Log } from "@lattice/model";
+import { verifyLog } from "@lattice/kernel/internal";
+import { fromHex, say, toHex, type Clock, type Log } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { NodeFeature, NodeParts } from "@lattice/node/internal/keeper";
 import type { Registry } from "../accounts/registry.ts";
@@ -38,7 +38,7 @@ export class Healing implements NodeFeature {
     const onDamage = (): void => this.#change({ damagedMs: this.#record.damagedMs ?? clock.now() });
     try {
       await repairStores(node, parts, { genesis, log, onDamage });
-      if (this.#record.isChecked !== true) await this.#checkRecords(node, parts);
+      await this.checkOldLogs(node, parts);
     } finally {
       this.#team = { parts, deposits };
     }
@@ -60,16 +60,21 @@ export class Healing implements NodeFeature {
     this.#change({ healedMs: undefined });
   }
 
-  /** Checksums that were added later would vouch for earlier damage. */
-  async #checkRecords(node: Node, { catalog }: NodeParts): Promise<void> {
+  /** The logs of release 0.3 get their checksums later, and those would vouch for earlier damage. */
+  async checkOldLogs(node: Node, { catalog }: NodeParts): Promise<void> {
     const { signal, onLoss } = this.#options;
-    for (const store of catalog.open()) {
-      const [problem] = (await verifyStore(store, { signal })).problems;
+    if (this.#record.isChecked === true) return;
+    let hasSeenAll = true;
+    for (const { row } of catalog.entries()) {
+      // The rebuild of a root opens its children again.
+      const store = catalog.get(row.id)?.store;
+      hasSeenAll &&= store !== undefined;
+      const [problem] = store ? await verifyLog(store, { signal }) : [];
       if (problem === undefined) continue;
-      onLoss(`store ${toHex(store.id)} was damaged before the update: ${problem}`);
-      await node.rebuild(catalog.get(store.id)!, { signal });
+      onLoss(`store ${toHex(row.id)} was damaged before the update: ${say(problem)}`);
+      await node.rebuild(catalog.get(row.id)!, { signal });
     }
-    this.#change({ isChecked: true });
+    if (hasSeenAll) this.#change({ isChecked: true });
   }
 
   async #noteIfWhole(damagedMs: number): Promise<void> {

@@ -73,6 +73,7 @@ export class Team {
   readonly #bouncer: Bouncer;
   readonly #lists = new WeakMap<Store, KeeperList>();
   #deposits!: Deposits;
+  #healing!: Healing;
   #node!: Node;
   #parts!: NodeParts;
   #applicant: PubKey | undefined;
@@ -186,6 +187,11 @@ export class Team {
     await beginAgain(this.#parts, { ...lost, inviter: registrant }, genesis);
   }
 
+  /** The opening has tried this already, but a failure there does not keep the members out. */
+  checkOldLogs(): Promise<void> {
+    return this.#healing.checkOldLogs(this.#node, this.#parts);
+  }
+
   accept(channel: Channel): void {
     this.#transport.deliver(channel);
   }
@@ -247,7 +253,7 @@ export class Team {
     } = this.#options;
     const log: Log | undefined =
       shared && ((level, text, fields) => shared(level, text, { team: this.#id, ...fields }));
-    const healing = new Healing(this.#id, { ...this.#options, log });
+    this.#healing = new Healing(this.#id, { ...this.#options, log });
     const { inventory, placeOf, blobsOf } = disk.open(this.#id, ({ message }) => onDamage(message));
     try {
       this.#node = await Node.start({
@@ -276,7 +282,7 @@ export class Team {
             isInDoubt: () => (this.#record.damagedMs ?? this.#record.healedMs) !== undefined,
           });
           const paced = { extend: pacer };
-          return [this.#feature(), this.#bouncer, this.#quota, paced, this.#deposits, healing];
+          return [this.#feature(), this.#bouncer, this.#quota, paced, this.#deposits, this.#healing];
         },
       });
     } catch (error) {
@@ -284,7 +290,9 @@ export class Team {
       await inventory.close().catch(() => undefined);
       throw error;
     }
-    await healing.start(this.#node, this.#parts, this.#deposits).catch(this.#parts.logged("repair a store"));
+    await this.#healing
+      .start(this.#node, this.#parts, this.#deposits)
+      .catch(this.#parts.logged("repair a store"));
     if (this.#record.genesis !== undefined && !this.lacksWrites) this.#forgetGoneStores();
   }
 

@@ -57,10 +57,21 @@ export interface VerifyOptions extends UpkeepOptions {
  * forks. Then counts the rows of the state, projects the log again and compares the results. Throws
  * `disk-full` if there is no space for the second state.
  */
-export async function verifyStore(store: Store, options: VerifyOptions = {}): Promise<Verification> {
+export function verifyStore(store: Store, options: VerifyOptions = {}): Promise<Verification> {
+  return againIfOutdated(
+    async () => await stateOf(store).readComplete(() => new Verifier(store, options).run(), options),
+  );
+}
+
+/** The first half of `verifyStore`, which needs no state. Returns the problems. */
+export function verifyLog(store: Store, options: UpkeepOptions = {}): Promise<readonly Reason[]> {
+  return againIfOutdated(() => new Verifier(store, options).runOnLog());
+}
+
+async function againIfOutdated<T>(check: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
-      return await stateOf(store).readComplete(() => new Verifier(store, options).run(), options);
+      return await check();
     } catch (error) {
       if (!(error instanceof Outdated)) throw error;
     }
@@ -87,15 +98,14 @@ class Verifier {
     this.#options = options;
     this.#pacer = store.pacer(options.signal);
     this.#head = store.log.head;
-    this.#stateDigest = stateOf(store).digest();
+    this.#stateDigest = store.replica.projection.digest();
     this.#indexSums = store.replica.projection.indexSums();
     this.#refoldCount = store.replica.projection.refoldCount;
   }
 
   /** Must be called directly after the constructor. */
   async run(): Promise<Verification> {
-    await this.#notingDamage(this.#checkLog());
-    await this.#notingDamage(this.#checkFloating());
+    await this.runOnLog();
     await this.#notingDamage(this.#checkRows());
     const second = await this.#projectAgain();
     this.#compareWith(second);
@@ -106,6 +116,12 @@ class Verifier {
       problems: this.#problems.slice(0, PROBLEM_COUNT_MAX).map((each) => say(each)),
       reasons: this.#problems.slice(0, PROBLEM_COUNT_MAX),
     };
+  }
+
+  async runOnLog(): Promise<readonly Reason[]> {
+    await this.#notingDamage(this.#checkLog());
+    await this.#notingDamage(this.#checkFloating());
+    return this.#problems;
   }
 
   async #checkLog(): Promise<void> {
@@ -210,12 +226,15 @@ class Verifier {
 
   async #step<T>(body: () => T): Promise<T> {
     await this.#pacer.pause();
-    return stateOf(this.#store).readComplete(() => {
-      const { log } = this.#store;
+    const { log, state, isOpen } = this.#store;
+    const read = (): T => {
       const { wseq, chainHash } = this.#head;
       if (log.head.wseq < wseq || !equalBytes(log.chainHashAt(wseq), chainHash)) throw new Outdated();
       return body();
-    }, this.#options);
+    };
+    if (state !== undefined) return state.readComplete(read, this.#options);
+    if (!isOpen) throw new LatticeError("closed", "the store has closed during its check: try again");
+    return read();
   }
 
   /** Reports damage as a problem, and throws all other errors. */
