@@ -1,8 +1,9 @@
-import { globSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { VERSION } from "../../packages/runtime/src/version.ts";
 import { PACKAGE_PARENTS } from "../../scripts/workspace.ts";
+import { RELEASES } from "../harness/daemons/releases.ts";
 
 const root = join(import.meta.dirname, "../..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
@@ -14,6 +15,12 @@ test("the manifests, the deployments and the table of releases have the version 
   for (const path of ["deploy/compose.yaml", "deploy/statefulset.yaml"])
     expect(read(path)).toContain(`localhost/lattice:${VERSION}\n`);
   expect(read("docs/run/releases.md")).toContain(`| this code | ${VERSION} |`);
+});
+
+test("the tests run each earlier release in that table, and go on with its data", () => {
+  expect(read("docs/run/releases.md").match(/(?<=^\| )[\d.]+(?= \| `[0-9a-f]+` \|)/gm)).toEqual(RELEASES);
+  const files = RELEASES.map((release) => `test/released/data-of-${release.replace(".", "-")}.test.ts`);
+  expect(files.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });
 
 test.each(globSync(`${PACKAGE_PARENTS}/*/src/compat/*.ts`, { cwd: root }))(

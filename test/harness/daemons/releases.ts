@@ -1,8 +1,8 @@
 /**
- * The packages of the releases. `LATTICE_RELEASED` names the command of release 0.1; the others are beside it. Default:
+ * The packages and data of the releases. `LATTICE_RELEASED` names the command of release 0.1; the others are beside it. Default:
  * in `../shared/released`, beside the checkout. Without them, their tests are skipped.
  */
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
@@ -14,11 +14,21 @@ const TARBALLS = {
   "0.1": () => first,
   "0.2": (name: string) => join(dirname(first), `a12e7a6/lattice-${name}-0.1.0.tgz`),
   "0.3": (name: string) => join(dirname(first), `6060278/lattice-${name}-0.3.0.tgz`),
+  "0.4": (name: string) => join(dirname(first), `091333b8/lattice-${name}-0.4.0.tgz`),
 };
 
 export type Release = keyof typeof TARBALLS;
 
+/** Oldest first. */
+export const RELEASES = Object.keys(TARBALLS) as readonly Release[];
+
 export const isReleasedMissing = !Object.values(TARBALLS).every((tarball) => existsSync(tarball("cli")));
+
+/** Unpacks the directories, exports and snapshots that a release has written. */
+export function unpackReleasedData(release: Release, directory: string): void {
+  const archive = join(dirname(first), `data-${RELEASES.indexOf(release) + 1}.tar.xz`);
+  execFileSync("tar", ["-xJf", archive, "-C", directory]);
+}
 
 /** The path of the command's program, for `node`. */
 export function releasedCommand(release: Release): string {
