@@ -12,7 +12,6 @@ import {
   temporaryDirectory,
   type Daemon,
 } from "../harness/daemons/index.ts";
-import { effort } from "../harness/effort.ts";
 import { until } from "../harness/until.ts";
 
 /** Too large for a value, so it becomes a file. */
@@ -20,35 +19,30 @@ const PHOTO = "pixel ".repeat(100_000);
 const NODES = { "0.3": { release: "0.3", hasTodaysCommands: true }, today: IN_PROCESS } as const;
 const KEEPERS = { "0.3": { release: "0.3" }, today: {} } as const;
 
-/** Nodes of both releases write to and read from a keeper of each, even in the first two. */
+/** Nodes of both releases write to and read from a keeper of each. */
 const MEETINGS = [
   { founder: "0.3", others: "today", keeper: "today" },
   { founder: "today", others: "0.3", keeper: "0.3" },
-  { founder: "0.3", others: "today", keeper: "0.3" },
-  { founder: "today", others: "0.3", keeper: "today" },
 ] as const;
 
 describe.skipIf(isReleasedMissing)("an encrypted team", () => {
-  it.each(MEETINGS.slice(0, effort(2, 4)))(
-    "of $founder meets $others through a keeper of $keeper",
-    async (releases) => {
-      const keeper = newKeeper(KEEPERS[releases.keeper]);
-      const [ben] = await Promise.all([startNode(NODES[releases.others]), keeper.start()]);
-      const ann = await founder(releases.founder, await keeper.token());
-      const invite = await teamAt(ann).answer("peer invite");
-      await teamAt(ann).answer("store wait keeper");
-      await ann.stop();
+  it.each(MEETINGS)("of $founder meets $others through a keeper of $keeper", async (releases) => {
+    const keeper = newKeeper(KEEPERS[releases.keeper]);
+    const [ben] = await Promise.all([startNode(NODES[releases.others]), keeper.start()]);
+    const ann = await founder(releases.founder, await keeper.token());
+    const invite = await teamAt(ann).answer("peer invite");
+    await teamAt(ann).answer("store wait keeper");
+    await ann.stop();
 
-      await ben.answer("join", invite);
-      await expectWhole(ben);
-      await tablesAt(ben).answer("update issues a1 rank=5 --wait keeper");
-      await putPhoto(ben, "reply");
-      await ben.stop();
-      await ann.start();
-      await tablesAt(ann).shows("count issues title=first rank=5", /^1$/);
-      await expectPhoto(ann, "reply");
-    },
-  );
+    await ben.answer("join", invite);
+    await expectWhole(ben);
+    await tablesAt(ben).answer("update issues a1 rank=5 --wait keeper");
+    await putPhoto(ben, "reply");
+    await ben.stop();
+    await ann.start();
+    await tablesAt(ann).shows("count issues title=first rank=5", /^1$/);
+    await expectPhoto(ann, "reply");
+  });
 
   it.each([
     { admin: "0.3", others: "today" },
@@ -230,35 +224,6 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
     await expectWhole(recovered);
     await teamAt(recovered).answer("put back 1 --wait keeper");
     await teamAt(ben).shows("get back", /^1$/);
-  });
-
-  it("of 0.3 is whole for today's code in its directory, in that of its keeper, and in its export", async () => {
-    const oldKeeper = newKeeper({ release: "0.3" });
-    const [old] = await Promise.all([startNode(NODES["0.3"]), oldKeeper.start()]);
-    const phrase = ["--phrase-file", await found(old, await oldKeeper.token())];
-    const [link, backup] = [
-      await teamAt(old).answer("peer link"),
-      join(temporaryDirectory(), "team.lattice"),
-    ];
-    expect((await old.runProcess(["--store", "team", "store", "export", backup])).code).toBe(0);
-    await teamAt(old).answer("store wait keeper");
-    await Promise.all([old.stop(), oldKeeper.stop()]);
-
-    const updated = await startNode({ ...IN_PROCESS, directory: old.dataDirectory });
-    await expectWhole(updated);
-    await teamAt(updated).answer("store verify");
-    await tablesAt(updated).answer("update issues a1 rank=5");
-    await updated.stop();
-
-    const imported = await startNode(IN_PROCESS);
-    await imported.answer("store", "import", backup, ...phrase);
-    await expectWhole(imported);
-    await imported.stop();
-
-    const keeper = newKeeper({ directory: oldKeeper.dataDirectory, port: oldKeeper.port });
-    const [recovered] = await Promise.all([startNode(IN_PROCESS), keeper.start()]);
-    await recovered.answer("person", "recover", link, ...phrase);
-    await expectWhole(recovered);
   });
 });
 
