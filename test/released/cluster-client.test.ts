@@ -22,7 +22,7 @@ it.skipIf(isReleasedMissing)(
     const anonymous = (): Promise<unknown> => client.ask(Maintenance, "Status", {}).catch(String);
     await until(async () => expect(await anonymous()).toContain("user name is empty"));
     const env = { ...process.env, LATTICE_ENDPOINTS: cluster.addresses[0], LATTICE_USER: "ann:secret" };
-    for (const command of [releasedCommand("0.1"), releasedCommand("0.3"), LATTICE]) {
+    for (const command of [releasedCommand("0.1"), releasedCommand("0.3"), releasedCommand("0.4"), LATTICE]) {
       const status = () => promisify(execFile)(process.execPath, [command, "cluster", "status"], { env });
       // The command waits only briefly for each member.
       await until(async () => expect((await status()).stdout).toMatch(/ n1 .* leader /));

@@ -184,6 +184,7 @@ describe.skipIf(isReleasedMissing)("a cluster", () => {
     ["0.1", /\ncluster version 1; version 4 waits for n(2, n3|3, n2)$/],
     ["0.2", / 0\.2 +version 2$/m],
     ["0.3", /\ncluster version 4$/],
+    ["0.4", /\ncluster version 4$/],
   ] as const)(
     "of release %s handles every request like a current member, and can be updated under load",
     async (release, mixedStatus) => {
@@ -211,13 +212,16 @@ describe.skipIf(isReleasedMissing)("a cluster", () => {
 });
 
 function describeRepairsAndDowngrades(): void {
-  it("of release 0.3 exchanges its state with a current member, repairs it, and lets it be downgraded", async () => {
-    const { cluster, released, first } = await expectStatesExchanged("0.3");
-    await loseState(cluster, first);
-    expect(first.output).toContain("is repaired with the state of member");
-    await update(cluster, first, released);
-    await expectSameState(cluster);
-  });
+  it.each(["0.3", "0.4"] as const)(
+    "of release %s exchanges its state with a current member, repairs it, and lets it be downgraded",
+    async (release) => {
+      const { cluster, released, first } = await expectStatesExchanged(release);
+      await loseState(cluster, first);
+      expect(first.output).toContain("is repaired with the state of member");
+      await update(cluster, first, released);
+      await expectSameState(cluster);
+    },
+  );
 
   it("of release 0.1 exchanges its state with a current member", async () => {
     await expectStatesExchanged("0.1");

@@ -37,7 +37,7 @@ describe.skipIf(isReleasedMissing)("beside a released node", () => {
     expect(await old.child.answer("get a")).toBe("1");
   });
 
-  it.each(["0.2", "0.3"] as const)(
+  it.each(["0.2", "0.3", "0.4"] as const)(
     "release %s exchanges files, and stops counting once it has deleted a child",
     async (release) => {
       const { ann, old, photo } = await pairWith(release);

@@ -1,4 +1,4 @@
-/** What only release 0.3 can share with today's code: people, encryption, windows and keepers, all in one team. */
+/** What only releases from 0.3 on can share with today's code: people, encryption, windows and keepers, all in one team. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -16,20 +16,28 @@ import { until } from "../harness/until.ts";
 
 /** Too large for a value, so it becomes a file. */
 const PHOTO = "pixel ".repeat(100_000);
-const NODES = { "0.3": { release: "0.3", hasTodaysCommands: true }, today: IN_PROCESS } as const;
-const KEEPERS = { "0.3": { release: "0.3" }, today: {} } as const;
+const NODES = {
+  "0.3": { release: "0.3", hasTodaysCommands: true },
+  "0.4": { release: "0.4", hasTodaysCommands: true },
+  today: IN_PROCESS,
+} as const;
+const KEEPERS = { "0.3": { release: "0.3" }, "0.4": { release: "0.4" }, today: {} } as const;
+
+type Build = keyof typeof NODES;
 
 /** Nodes of both releases write to and read from a keeper of each. */
 const MEETINGS = [
   { founder: "0.3", others: "today", keeper: "today" },
   { founder: "today", others: "0.3", keeper: "0.3" },
+  { founder: "0.4", others: "today", keeper: "today" },
+  { founder: "today", others: "0.4", keeper: "0.4" },
 ] as const;
 
 describe.skipIf(isReleasedMissing)("an encrypted team", () => {
   it.each(MEETINGS)("of $founder meets $others through a keeper of $keeper", async (releases) => {
     const keeper = newKeeper(KEEPERS[releases.keeper]);
     const [ben] = await Promise.all([startNode(NODES[releases.others]), keeper.start()]);
-    const ann = await founder(releases.founder, await keeper.token());
+    const ann = await founder(releases.founder, await keeper.token(), releases);
     const invite = await teamAt(ann).answer("peer invite");
     await teamAt(ann).answer("store wait keeper");
     await ann.stop();
@@ -47,10 +55,12 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
   it.each([
     { admin: "0.3", others: "today" },
     { admin: "today", others: "0.3" },
+    { admin: "0.4", others: "today" },
+    { admin: "today", others: "0.4" },
   ] as const)("of $admin adds a device of $others, and locks out a member of $others", async (releases) => {
     const [keeper, others] = [newKeeper(), NODES[releases.others]];
     const [phone, ben] = await Promise.all([startNode(others), startNode(others), keeper.start()]);
-    const ann = await founder(releases.admin, await keeper.token());
+    const ann = await founder(releases.admin, await keeper.token(), releases);
     await ben.answer("node", "set-name", "ben");
     await phone.answer("join", await teamAt(ann).answer("device add"));
     await teamAt(ann).admit(teamAt(ben));
@@ -230,11 +240,15 @@ describe.skipIf(isReleasedMissing)("an encrypted team", () => {
 const teamAt = (node: Daemon): SharedStore => new SharedStore(node, "team");
 const tablesAt = (node: Daemon): SharedStore => new SharedStore(node, "tables");
 
-/** Release 0.3 creates the team, so that it is at level 3. Its founder may then be updated. */
-async function founder(release: keyof typeof NODES, keeperToken: string): Promise<Daemon> {
-  const old = await startNode(NODES["0.3"]);
+/** The older release creates the team, so that it has a level which both know. Its founder may then be updated. */
+async function founder(
+  release: Build,
+  keeperToken: string,
+  { others = "0.3" }: { others?: Build } = {},
+): Promise<Daemon> {
+  const old = await startNode(NODES[release === "today" ? others : release]);
   await found(old, keeperToken);
-  if (release === "0.3") return old;
+  if (release !== "today") return old;
   await old.stop();
   return await startNode({ ...IN_PROCESS, directory: old.dataDirectory });
 }

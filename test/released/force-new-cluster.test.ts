@@ -20,7 +20,7 @@ function answer({ address }: MemberProcess, ...words: string[]): Promise<string>
   return runCluster(...words, "--endpoints", address, "--user", "root:secret");
 }
 
-test.skipIf(isReleasedMissing).each(effort<Release[]>(["0.3"], ["0.2", "0.3"]))(
+test.skipIf(isReleasedMissing).each(effort<Release[]>(["0.4"], ["0.2", "0.3", "0.4"]))(
   "--force-new-cluster keeps every write, user, lease and store of release %s",
   async (release) => {
     await using cluster = await ProcessCluster.start(3, {

@@ -4,11 +4,12 @@ import {
   releasedCommand,
   releasedPackages,
   releasedPages,
+  RELEASES,
 } from "../harness/daemons/releases.ts";
 
 // Without them, the tests say what is missing.
 if (!isReleasedMissing) {
-  for (const release of ["0.1", "0.2", "0.3"] as const) releasedCommand(release);
-  for (const release of ["0.2", "0.3"] as const) releasedPages(release);
-  releasedPackages("0.3", ["app"]);
+  for (const release of RELEASES) releasedCommand(release);
+  for (const release of ["0.2", "0.3", "0.4"] as const) releasedPages(release);
+  for (const release of ["0.3", "0.4"] as const) releasedPackages(release, ["app"]);
 }

@@ -39,15 +39,8 @@ function withReset(text: string): string {
 describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
   it("use each other's invites, and share writes with a spanning tree between them", async () => {
     const [eve, fay] = [newNode({ release: "0.1" }), newNode({ release: "0.1" })];
-    const of02 = newNode({ release: "0.2" });
-    const of03 = newNode({ release: "0.3" });
-    const [ann, ...others] = [
-      newNode(IN_PROCESS),
-      newNode(IN_PROCESS),
-      newNode(IN_PROCESS),
-      of02,
-      of03,
-    ] as const;
+    const released = (["0.2", "0.3", "0.4"] as const).map((release) => newNode({ release }));
+    const [ann, ...others] = [newNode(IN_PROCESS), newNode(IN_PROCESS), newNode(IN_PROCESS), ...released];
     const all = [eve, fay, ann, ...others];
     await Promise.all(all.map((node) => node.start()));
     await eve.answer("store", "create", "--root");
@@ -55,8 +48,8 @@ describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
     // The last invite names further members, in fields that release 0.1 does not know.
     for (const guest of [...others, fay]) await ann.admit(guest);
     await Promise.all(all.map((node, at) => node.answer("put", `k${at}`, "v")));
-    for (const node of all) await until(async () => expect(await node.answer("count")).toBe("7"));
-    expect((await ann.answer("store", "why")).match(/in sync/g)).toHaveLength(6);
+    for (const node of all) await until(async () => expect(await node.answer("count")).toBe("8"));
+    expect((await ann.answer("store", "why")).match(/in sync/g)).toHaveLength(7);
     const versionsAt = async (node: typeof ann): Promise<string[]> => {
       const { peers } = await node.json<{ peers: { software: string; outdated?: boolean }[] }>(
         "peer",
@@ -64,8 +57,8 @@ describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
       );
       return [...new Set(peers.map(({ software, outdated }) => software + (outdated ? " outdated" : "")))];
     };
-    expect((await versionsAt(ann)).toSorted()).toEqual(["0.1 outdated", "0.2", "0.3.0", VERSION]);
-    for (const older of [of02, of03]) expect(await versionsAt(older)).toContain(VERSION);
+    expect((await versionsAt(ann)).toSorted()).toEqual(["0.1 outdated", "0.2", "0.3.0", "0.4.0", VERSION]);
+    for (const older of released) expect(await versionsAt(older)).toContain(VERSION);
   });
 
   it("show the same data until an upgrade, after which release 0.1 waits for its update", async () => {
@@ -116,16 +109,22 @@ describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
     }
   });
 
-  it("go on together after an upgrade to level 3, if the older node has release 0.3", async () => {
-    const [ann, eve] = await Promise.all([startNode(IN_PROCESS), startNode({ release: "0.3" })]);
-    await eve.answer("store", "create", "--root");
-    await eve.admit(ann, "--role", "admin");
-    await ann.answer("store", "upgrade", "--level", "3");
-    await ann.answer("put", "a", "1", "--wait", "all");
-    await eve.answer("put", "b", "2", "--wait", "all");
-    expect(await eve.answer("list")).toBe("KEY  VALUE\na    1\nb    2");
-    await expectSame(ann, eve);
-  });
+  it.each([
+    ["3", "0.3"],
+    ["4", "0.4"],
+  ] as const)(
+    "go on together after an upgrade to level %s, if the older node has release %s",
+    async (level, release) => {
+      const [ann, eve] = await Promise.all([startNode(IN_PROCESS), startNode({ release })]);
+      await eve.answer("store", "create", "--root");
+      await eve.admit(ann, "--role", "admin");
+      await ann.answer("store", "upgrade", "--level", level);
+      await ann.answer("put", "a", "1", "--wait", "all");
+      await eve.answer("put", "b", "2", "--wait", "all");
+      expect(await eve.answer("list")).toBe("KEY  VALUE\na    1\nb    2");
+      await expectSame(ann, eve);
+    },
+  );
 
   it("show the same state if they use a data directory in turn", async () => {
     const first = newNode({ release: "0.1" });
@@ -133,7 +132,7 @@ describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
     await first.answer("store", "create", "notes", "--root");
     await first.run([], "put a 1\nput b 2\ndelete a\n");
     const digests: string[] = [];
-    for (const release of [undefined, "0.1", "0.2", "0.3", undefined] as const) {
+    for (const release of [undefined, "0.1", "0.2", "0.3", "0.4", undefined] as const) {
       await first.stop();
       const node = newNode({ directory: first.dataDirectory, release });
       await node.start();

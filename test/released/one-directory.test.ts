@@ -99,6 +99,8 @@ describe.skipIf(isReleasedMissing)("a data directory has only one owner", () => 
     { kind: "node", first: "today", second: "0.2", third: "0.2" },
     { kind: "node", first: "0.3", second: "today", third: "today" },
     { kind: "node", first: "today", second: "0.3", third: "0.3" },
+    { kind: "node", first: "today", second: "0.4", third: "0.4" },
+    { kind: "member", first: "0.4", second: "today", third: "today" },
     { kind: "member", first: "0.3", second: "today", third: "today" },
     { kind: "member", first: "0.2", second: "today", third: "today" },
     { kind: "member", first: "0.1", second: "today", third: "today" },

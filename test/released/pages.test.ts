@@ -21,7 +21,7 @@ import { Site } from "../web/site.ts";
 const ENTRIES = `Object.fromEntries(await Array.fromAsync(notes.entries({ prefix: "k" })))`;
 const PHOTO = `new Blob(["photo ".repeat(200_000)])`;
 
-describe.skipIf(isReleasedMissing).each(["0.2", "0.3"] as const)("beside release %s", (release) => {
+describe.skipIf(isReleasedMissing).each(["0.2", "0.3", "0.4"] as const)("beside release %s", (release) => {
   describeInBrowser("a site that is updated", () => {
     const node = sharedNode({ flags: ["--browsers"] });
     const [site, browser] = [new Site(), new Profile({ canGoOffline: true })];
@@ -166,7 +166,7 @@ describe.skipIf(isReleasedMissing).each(["0.2", "0.3"] as const)("beside release
   });
 });
 
-describe.skipIf(isReleasedMissing)("beside release 0.3", () => {
+describe.skipIf(isReleasedMissing).each(["0.3", "0.4"] as const)("beside release %s", (release) => {
   describeInBrowser("an app that is updated", () => {
     const ISSUES = `return Promise.all((await team.tables.issues.list()).map(async ({ id, title, labels, description, scan }) => {
       const text = await description.open();
@@ -187,7 +187,7 @@ describe.skipIf(isReleasedMissing)("beside release 0.3", () => {
       { id: "2", title: "offline", labels: [], text: "", hasPhoto: true },
     ];
     // Each origin is a member of its own.
-    const annSite = new Site(() => appPage("0.3"));
+    const annSite = new Site(() => appPage(release));
     const benSite = new Site(() => annSite.files);
     const [keeper, node, browser] = [new KeeperForPages(), sharedNode(), new Profile()];
     let ann: Page;
@@ -227,9 +227,10 @@ describe.skipIf(isReleasedMissing)("beside release 0.3", () => {
       expect(await run(ann, "return team.status.ready()")).toMatchObject({ isSaved: false, warnings: [] });
     });
 
-    it("hands over its last writes, and syncs with a node and with the released app", async () => {
+    it("hands over its last writes, makes a checkpoint, and syncs with a node and with the released app", async () => {
       await keeper.start();
       await run(ann, `dispatchEvent(new Event("online")); await team.confirmed()`);
+      await run(ann, "await team.tablesStore.erase(); await team.confirmed()");
       await node.answer("join", (await run<string>(ann, "return team.invite()")).split("#")[1]!);
       const onNode = (...words: string[]): Promise<string> => node.answer(...words, "--store", "app-tables");
       await until(async () => expect(await onNode("get", "issues", "2")).toContain("offline"));
@@ -250,7 +251,7 @@ describe.skipIf(isReleasedMissing)("beside release 0.3", () => {
 });
 
 /** app.program.ts with its worker. Default: today's `@lattice/app`. */
-function appPage(release?: "0.3"): Promise<PageFiles> {
+function appPage(release?: "0.3" | "0.4"): Promise<PageFiles> {
   const app = release && join(releasedPackages(release, ["app"]), "node_modules/@lattice/app/dist/page");
   const worker = app
     ? join(app, "page-worker.js")

@@ -19,7 +19,7 @@ import { temporaryDirectory } from "../harness/temporary-directory.ts";
 
 const AS_ROOT = ["--user", `root:${ROOT.password}`];
 
-it.skipIf(isReleasedMissing).each(["0.1", "0.3"] as const)(
+it.skipIf(isReleasedMissing).each(["0.1", "0.3", "0.4"] as const)(
   "snapshots of release %s restore, and both commands save its format",
   async (release) => {
     const directory = temporaryDirectory();
