@@ -1,3 +1,4 @@
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { folderDevice, openRuntime } from "@lattice/runtime";
@@ -150,6 +151,20 @@ it("does not sign out while another team has a text that it cannot save", async 
   await work.close();
 });
 
+it("recovers in a folder that has lost its identity", async () => {
+  const { on, folder, token } = await scene();
+  const app = on("ann");
+  const team = await app.create({ name: "flat", token: token() });
+  await team.tables.tasks.insert({ title: "Sign" });
+  const phrase = await savePhrase(app);
+  await team.confirmed();
+  await team.close();
+  rmSync(join(folder, "ann/identity.key"));
+  expect(await app.resume()).toBeUndefined();
+  expect(await app.recover({ phrase })).toEqual([]);
+  expect(await (await app.resume())!.tables.tasks.count()).toBe(1);
+});
+
 it("exports the rows and files that only another version knows, under safe names", async () => {
   const { on, deviceOf, token } = await scene();
   const newer = defineApp({ tables: { ...tables, scans: table({ scan: file() }) }, account: {} }).on({
@@ -176,7 +191,7 @@ it("exports the rows and files that only another version knows, under safe names
 it("exports the values that have lost a conflict", async () => {
   const { on, token } = await scene();
   const app = on("ann");
-  const team = await app.create({ name: "flat", token: token() });
+  const team = await app.create({ name: "account.json", token: token() });
   const id = await team.tables.tasks.insert({ title: "Sign" });
   const stale = (await team.tables.tasks.get(id))!;
   await team.confirmed();
@@ -184,7 +199,7 @@ it("exports the values that have lost a conflict", async () => {
   await until(async () => expect((await team.tables.tasks.get(id))!.title).toBe("Read"));
   await stale.$set({ title: "Tear up" });
   const files = unzipSync(new Uint8Array(await (await app.account.export()).arrayBuffer()));
-  expect(JSON.parse(strFromU8(files["flat/tasks.jsonl"]!))).toMatchObject({
+  expect(JSON.parse(strFromU8(files["account (2).json/tasks.jsonl"]!))).toMatchObject({
     title: "Tear up",
     $conflicts: { title: ["Read"] },
   });

@@ -16,10 +16,10 @@ import {
 } from "@lattice/handle";
 import { coded, LatticeError, reason, reasonOf, toHex, utf8 } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
-import { Zip, ZipDeflate, ZipPassThrough } from "fflate";
 import { rowsService } from "../rows-service.ts";
 import { tablesStoreOf } from "../tables-store.ts";
 import { withCalls } from "./device-calls.ts";
+import { ZipFile } from "./zip-file.ts";
 
 interface ExportOptions {
   readonly force?: boolean | undefined;
@@ -33,14 +33,7 @@ export function exportAccount(device: Device, options: ExportOptions): Promise<B
 class Export {
   readonly #share: Share;
   readonly #options: ExportOptions;
-  /** Browsers keep large blobs on disk. */
-  readonly #parts: Blob[] = [];
-  readonly #zip = new Zip((error, bytes) => {
-    if (error !== null) throw error;
-    this.#parts.push(new Blob([bytes]));
-  });
-  /** In lower case, because some file systems ignore that. */
-  readonly #paths = new Set(["private"]);
+  readonly #zip = new ZipFile();
   readonly #filePaths = new Map<string, string>();
   readonly #leftOut: string[] = [];
 
@@ -51,6 +44,8 @@ class Export {
 
   async run(calls: Calls): Promise<Blob> {
     const { signal } = this.#options;
+    // No team may take these names.
+    const [summaryPath, privateFolder] = [this.#zip.reserve("account.json"), this.#zip.reserve("private")];
     let status: AccountStatus | undefined;
     for await (status of calls.stream("watchAccount", undefined, { signal })) break;
     signal?.throwIfAborted();
@@ -89,7 +84,7 @@ class Export {
       );
     if (own !== undefined) {
       await using store = new Handle(this.#share.another(rowsService), own[1], rowsService);
-      await this.#addTables(store, "private");
+      await this.#addTables(store, privateFolder);
     }
     const summary = {
       name: status!.name,
@@ -97,14 +92,13 @@ class Export {
       teams,
       leftOut: this.#leftOut,
     };
-    this.#add(new ZipDeflate("account.json")).push(utf8(`${JSON.stringify(summary, null, 2)}\n`), true);
-    this.#zip.end();
-    return new Blob(this.#parts, { type: "application/zip" });
+    this.#zip.add(summaryPath).push(utf8(`${JSON.stringify(summary, null, 2)}\n`), true);
+    return this.#zip.end();
   }
 
   async #addTeam(root: StoreHandle<RowsClient>, listed: TeamInfo | undefined): Promise<object> {
     const { signal } = this.#options;
-    const folder = this.#freePath(safeName(root.name));
+    const folder = this.#zip.reserve(root.name);
     const members = (await root.members({ signal })).map(({ key, name, role }) => ({ key, name, role }));
     const tables = await tablesStoreOf(root, { signal });
     try {
@@ -124,7 +118,7 @@ class Export {
     const how = signal && { signal };
     const files: [string, rowsV1.FileField][] = [];
     for (const { name: table } of (await store.client.tables({}, how)).tables) {
-      const entry = this.#add(new ZipDeflate(this.#freePath(`${folder}/${safeName(table)}`, ".jsonl")));
+      const entry = this.#zip.add(this.#zip.reserve(`${table}.jsonl`, { folder }));
       for (
         let cursor: Uint8Array = new Uint8Array(0), isDone = false;
         !isDone;
@@ -142,9 +136,10 @@ class Export {
   /** Adds the row's new files to `files`. */
   #lineOf(row: rowsV1.Row, folder: string, files: [string, rowsV1.FileField][]): string {
     const fileOf = (file: rowsV1.FileField): object => {
-      const wanted = `${folder}/files/${toHex(file.hash).slice(0, 16)}/${safeName(file.name)}`;
+      const own = `${folder}/files/${toHex(file.hash).slice(0, 16)}`;
+      const wanted = `${own}/${file.name}`;
       if (!this.#filePaths.has(wanted)) {
-        this.#filePaths.set(wanted, this.#freePath(wanted));
+        this.#filePaths.set(wanted, this.#zip.reserve(file.name, { folder: own }));
         files.push([this.#filePaths.get(wanted)!, file]);
       }
       return { name: file.name, type: file.type, path: this.#filePaths.get(wanted) };
@@ -175,14 +170,9 @@ class Export {
       .downloadFile({ size, hash }, { signal })
       .catch((error: unknown) => this.#leaveOut(path, error));
     if (content === undefined) return;
-    const [entry, reader] = [this.#add(new ZipPassThrough(path)), content.stream().getReader()];
+    const [entry, reader] = [this.#zip.add(path, { compress: false }), content.stream().getReader()];
     for (let part = await reader.read(); !part.done; part = await reader.read()) entry.push(part.value);
     entry.push(new Uint8Array(0), true);
-    if (this.#parts.reduce((sum, part) => sum + part.size, 0) >= 2 ** 32)
-      throw new LatticeError(
-        "too-large",
-        "the export would be over 4 GiB: download the largest files one by one",
-      );
   }
 
   #leaveOut(what: string, cause: unknown): undefined {
@@ -196,21 +186,4 @@ class Export {
       );
     this.#leftOut.push(what);
   }
-
-  #add<Entry extends ZipDeflate | ZipPassThrough>(entry: Entry): Entry {
-    this.#zip.add(entry);
-    return entry;
-  }
-
-  #freePath(start: string, end = ""): string {
-    let path = start + end;
-    for (let count = 2; this.#paths.has(path.toLowerCase()); count++) path = `${start} (${count})${end}`;
-    this.#paths.add(path.toLowerCase());
-    return path;
-  }
-}
-
-/** Other members choose these names, so they must not lead out of their folder. */
-function safeName(name: string): string {
-  return name.replace(/[\p{Cc}/\\:*?"<>|]|^[. ]+|[. ]+$/gu, "_").slice(0, 100) || "_";
 }
