@@ -37,8 +37,6 @@ export async function compileSwift(folder: string): Promise<Programs> {
 export async function compileKotlin(folder: string): Promise<Programs> {
   const [cwd, library] = [join(folder, "kotlin"), join(folder, "package/dist/kotlin")];
   mkdirSync(cwd);
-  const homeOf = async (program: string): Promise<string> =>
-    dirname(dirname(realpathSync(await outputOf(["which", program], { cwd }))));
   await outputOf(
     [
       "env",
@@ -69,4 +67,16 @@ export async function compileKotlin(folder: string): Promise<Programs> {
     `${name}Kt`,
   ];
   return { Member: command("Member"), Todos: command("Todos") };
+}
+
+/** Returns what `readelf` says of the library. The compiler is Clang, as in Android's NDK, but with the C library of Linux. */
+export async function compileForArm(cwd: string): Promise<string> {
+  const sources = join(await homeOf("qjsc"), "../quickjs");
+  const build = ["sh", "package/dist/kotlin/build.sh", sources, join(await homeOf("javac"), "include")];
+  await outputOf(["env", "CC=clang --target=aarch64-linux-gnu -fuse-ld=lld", ...build], { cwd });
+  return await outputOf(["readelf", "-hlW", "--dyn-syms", "liblattice.so"], { cwd });
+}
+
+async function homeOf(program: string): Promise<string> {
+  return dirname(dirname(realpathSync(await outputOf(["which", program], { cwd: "." }))));
 }
