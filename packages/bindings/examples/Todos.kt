@@ -5,6 +5,7 @@ import lattice.table
 
 suspend fun main(words: Array<String>) {
   val app = LatticeApp.open(
+    // On Android, use "${context.noBackupFilesDir}/lattice.db": a backup must not take the data or the identity.
     database = DriverManager.getConnection("jdbc:sqlite:${words[0]}"),
     tables = mapOf("todos" to table("title" to "string", "done" to "boolean")),
   )

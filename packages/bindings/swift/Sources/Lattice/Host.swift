@@ -4,7 +4,7 @@ import Foundation
   import FoundationNetworking
 #endif
 
-/// A place for secrets, such as the keychain.
+/// A place for secrets, such as the keychain with `kSecAttrAccessibleAfterFirstUnlockThisDeviceOnly`.
 public protocol KeyStore: Sendable {
   /// Nil if there is no such secret. It must throw if it cannot tell, for example while the phone is locked.
   func read(_ name: String) throws -> String?

@@ -12,6 +12,7 @@ final class SQLite {
 
   private let path: String
   private var connection: OpaquePointer?
+  private var isOutOfBackups = false
   private let copy = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
 
   init(path: String) { self.path = path }
@@ -33,7 +34,19 @@ final class SQLite {
     while try check(sqlite3_step(statement)) == SQLITE_ROW {
       rows.append((0..<sqlite3_column_count(statement)).map { column(of: statement, at: $0) })
     }
+    if !isOutOfBackups, FileManager.default.fileExists(atPath: path + "-wal") { keepOutOfBackups() }
     return rows
+  }
+
+  /// The folder belongs to the app, so only the two files are marked. The write-ahead log lasts as long as the connection.
+  private func keepOutOfBackups() {
+    isOutOfBackups = true
+    var values = URLResourceValues()
+    values.isExcludedFromBackup = true
+    for name in [path, path + "-wal"] {
+      var file = URL(fileURLWithPath: name)
+      do { try file.setResourceValues(values) } catch { NSLog("Lattice: %@", "cannot keep \(name) out of backups: \(error)") }
+    }
   }
 
   private func bind(_ value: Any?, to statement: OpaquePointer?, at: Int32) -> Int32 {
