@@ -22,6 +22,9 @@ interface Answer {
   readonly isLast: boolean;
 }
 
+/** All engines share it, and it outlives them. */
+const keychain = new Map<string, string | null>();
+
 /** It ends with the test. */
 export class BareEngine {
   readonly logged: string[] = [];
@@ -69,10 +72,12 @@ export class BareEngine {
     if (name === "sql") return this.#database.prepare(first, { returnArrays: true }).all(...second);
     if (name === "random") return randomBytes(first);
     if (name === "now") return performance.now();
+    if (name === "readKey") return keychain.get(first) ?? null;
     if (name === "wake") {
       clearTimeout(this.#timer);
       this.#timer = setTimeout(() => this.#tell("wake"), first);
     } else if (name === "connect") this.#connect(first, second);
+    else if (name === "writeKey") keychain.set(first, second);
     else if (name === "send") this.#sockets.get(first)!.send(second);
     else if (name === "close") this.#sockets.get(first)!.close();
     else if (name === "answer")
