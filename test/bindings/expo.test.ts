@@ -23,7 +23,7 @@ beforeAll(async () => {
   await outputOf(["npm", "install", "--ignore-scripts", "react-test-renderer@19.3.0", ...ours], { cwd });
 }, 1_200_000);
 
-async function exported(...flags: string[]): Promise<Buffer> {
+async function expo(...words: string[]): Promise<void> {
   const env = {
     ...process.env,
     NODE_ENV: "production",
@@ -32,12 +32,16 @@ async function exported(...flags: string[]): Promise<Buffer> {
     EXPO_NO_TELEMETRY: "1",
     TMPDIR: cwd,
   };
-  await outputOf(["node_modules/.bin/expo", "export", "--platform=android", ...flags], { cwd, env });
+  await outputOf(["node_modules/.bin/expo", ...words], { cwd, env });
+}
+
+async function exported(...flags: string[]): Promise<Buffer> {
+  await expo("export", "--platform=android", ...flags);
   return readFileSync(join(cwd, globSync("dist/_expo/static/js/android/*", { cwd })[0]!));
 }
 
 /** Has what React Native has, and less than a browser. */
-function startPhone(script: string, secrets: Map<string, string>) {
+function startPhone(script: string, secrets: Map<string, object>) {
   const database = new DatabaseSync(join(cwd, "lattice.db"));
   const ends = new Set<() => void>();
   const own = (value: unknown) => (value instanceof Uint8Array ? new Bytes(value) : value);
@@ -97,6 +101,7 @@ function startPhone(script: string, secrets: Map<string, string>) {
   return {
     phone,
     type,
+    press: () => all("Button")[0].onPress(),
     shows: (...titles: string[]) =>
       until(() => expect(all("Button").map(({ title }) => title)).toEqual(titles)),
   };
@@ -108,9 +113,20 @@ it("is bundled by Metro, and compiled by hermesc", async () => {
   expect(bytecode.includes("the key store lacks the identity")).toBe(true);
 });
 
-it("joins, writes in the background, is killed, and agrees with a node", async () => {
+it("keeps the database out of backups in the projects for both systems", async () => {
+  await expo("prebuild", "--no-install");
+  const read = (path: string): string => readFileSync(join(cwd, path), "utf8");
+  expect(read("ios/todos/AppDelegate.swift")).toContain("isExcludedFromBackup = true");
+  for (const name of ["fullBackupContent", "dataExtractionRules"]) {
+    const [, file] = new RegExp(`${name}="@(.+?)"`).exec(read("android/app/src/main/AndroidManifest.xml"))!;
+    const rules = read(`node_modules/expo-secure-store/android/src/main/res/${file}.xml`);
+    expect(new Set(rules.match(/(?<=<include domain=")\w+/g))).toEqual(new Set(["sharedpref"]));
+  }
+});
+
+it("joins, writes in the background, is killed, agrees with a node, and starts again without its key", async () => {
   cpSync(join(import.meta.dirname, "expo"), cwd, { recursive: true });
-  const [script, secrets] = [String(await exported("--no-bytecode")), new Map<string, string>()];
+  const [script, secrets] = [String(await exported("--no-bytecode")), new Map<string, object>()];
   const device = folderDevice(join(cwd, "node"), { listen: [] });
   const team = await todos.create({
     name: "home",
@@ -126,7 +142,17 @@ it("joins, writes in the background, is killed, and agrees with a node", async (
   first.phone.setState("background");
   await first.type("milk é", "What is to do?");
   first.phone.kill();
-  expect([secrets.size, await team.tables.todos.count()]).toEqual([1, 1]);
-  await startPhone(script, secrets).shows("bread", "milk é");
+  expect([...secrets.values(), await team.tables.todos.count()]).toMatchObject([
+    { keychainAccessible: 1 },
+    1,
+  ]);
+  const second = startPhone(script, secrets);
+  await second.shows("bread", "milk é");
   await until(async () => expect(await team.tables.todos.count()).toBe(2));
+  second.phone.kill();
+  const restored = startPhone(script, new Map());
+  await restored.shows("Delete the copy");
+  await restored.press();
+  await restored.type(await team.invite(), "Paste an invite");
+  await restored.shows("bread", "milk é");
 });

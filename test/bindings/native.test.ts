@@ -1,5 +1,5 @@
 /** Compiled programs in Swift and Kotlin, a page and a real keeper. Each test of a group continues from the previous one. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
@@ -14,7 +14,7 @@ import { Profile } from "../web/profile.ts";
 import { Site } from "../web/site.ts";
 import { NativeMember } from "./native-member.ts";
 import { todos } from "./todos.ts";
-import { compileKotlin, compileSwift, unpack, type Programs } from "./toolchains.ts";
+import { compileForArm, compileKotlin, compileSwift, unpack, type Programs } from "./toolchains.ts";
 
 const LANGUAGES = ["Swift", "Kotlin"] as const;
 /** Three chunks. */
@@ -36,6 +36,12 @@ beforeAll(async () => {
   [programs.Swift, programs.Kotlin] = await Promise.all([compileSwift(folder), compileKotlin(folder)]);
 }, 1_200_000);
 afterAll(() => Promise.all(members.map((each) => each.kill())));
+
+it("builds Kotlin's library for the processor of a phone, with pages of 16 KiB", async () => {
+  const library = await compileForArm(folder);
+  expect(library).toMatch(/AArch64[^]*Java_lattice_Engine_receive/);
+  expect(new Set(library.match(/(?<=LOAD .* )\w+$/gm))).toEqual(new Set(["0x4000"]));
+}, 600_000);
 
 describe("one team of Swift, Kotlin and a page", () => {
   const entryPoints = {
@@ -150,7 +156,7 @@ describe("one team of Swift, Kotlin and a page", () => {
 describe.each(LANGUAGES)("%s", (language) => {
   const other = LANGUAGES.find((each) => each !== language)!;
 
-  it("links a device to its account, signs out, and returns with the phrase", async () => {
+  it("links a device to its account, and returns with the phrase after a sign-out or a lost key", async () => {
     const [phone, tablet] = [member(language), member(other)];
     const secrets = (): string[] =>
       readdirSync(phone.folder).filter((name) => /^lattice\.[\da-f]{64}$/.test(name));
@@ -167,6 +173,10 @@ describe.each(LANGUAGES)("%s", (language) => {
     await phone.run("sign-out");
     expect(secrets()).not.toContain(secret);
     expect(await phone.ask("add", "late")).toMatch(/^error closed: /);
+    expect(await phone.run("recover", phrase)).toBe("");
+    await phone.kill();
+    rmSync(join(phone.folder, secrets()[0]!));
+    expect([await phone.run("start-again"), await phone.run("open")]).toEqual(["identity-missing", ""]);
     expect(await phone.run("recover", phrase)).toBe("");
     expect([await phone.run("open"), await phone.run("await", 1)]).toEqual(["home", "milk"]);
     const second = new NativeMember(join(phone.folder, "second"), () => [

@@ -1,6 +1,9 @@
+import { getRandomValues } from "node:crypto";
+import { problemOf } from "@lattice/app";
 import { toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import { eraseSeed, loadSeed, type KeyStore } from "../src/identity.ts";
+import { nativeDevice } from "../src/native-device.ts";
 import { Database } from "../src/sqlite/database.ts";
 import { connect } from "./sqlite.ts";
 
@@ -31,12 +34,24 @@ it("is new for a new database, and leaves that of another one alone", async () =
   expect(await loadSeed(first, keyStore)).toEqual(seed);
 });
 
-it("is not replaced while the key store lacks it", async () => {
-  const [database, keyStore] = [newDatabase(), keyStoreOf(new Map())];
-  const seed = await loadSeed(database, keyStore);
-  for (const other of [undefined, keyStoreOf(new Map())])
-    await expect(loadSeed(database, other)).rejects.toThrow(
-      "the key store lacks the identity of this database",
-    );
-  expect(await loadSeed(database, keyStore)).toEqual(seed);
+const locked = { ...keyStoreOf(new Map()), getItemAsync: () => Promise.reject(new Error("locked")) };
+const wrong = { ...locked, getItemAsync: async () => "07".repeat(32) };
+
+it.each([
+  ["left out", undefined, "identity-missing"],
+  ["empty", keyStoreOf(new Map()), "identity-missing"],
+  ["wrong", wrong, "identity-missing"],
+  ["locked", locked, "failed-precondition"],
+])("goes only by force, and only if it is lost: the key store is %s", async (_, other, code) => {
+  const [sqlite, keyStore] = [connect(":memory:"), keyStoreOf(new Map())];
+  const load = () => loadSeed(new Database(sqlite), keyStore).then(toHex);
+  const signOut = (force: boolean) =>
+    nativeDevice({ sqlite, getRandomValues, keyStore: other })
+      .signOut({ force })
+      .catch((error) => problemOf(error).code);
+  const seed = await load();
+  expect([await signOut(false), await load()]).toEqual([code, seed]);
+  expect([await signOut(true), (await load()) === seed]).toEqual(
+    other === locked ? [code, true] : [undefined, false],
+  );
 });

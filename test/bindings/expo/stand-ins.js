@@ -5,8 +5,10 @@ import { create } from "react-test-renderer";
 export const getRandomValues = (bytes) => bytes.set(phone.random(bytes.length));
 export const openDatabaseSync = () => ({ getAllSync: (source, params) => phone.sql(source, params) });
 
-export const getItemAsync = async (name) => phone.secrets.get(name) ?? null;
-export const setItemAsync = async (name, value) => void phone.secrets.set(name, value);
+export const AFTER_FIRST_UNLOCK_THIS_DEVICE_ONLY = 1;
+export const getItemAsync = async (name) => phone.secrets.get(name)?.value ?? null;
+export const setItemAsync = async (name, value, options) =>
+  void phone.secrets.set(name, { value, ...options });
 export const deleteItemAsync = async (name) => void phone.secrets.delete(name);
 
 export const AppState = { addEventListener: (_type, listener) => (phone.setState = listener) };

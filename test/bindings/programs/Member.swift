@@ -106,6 +106,8 @@ func first<Value>(_ live: Live<Value>, _ test: (Value) -> Bool) async throws -> 
   case "adopt": return try await "\(app.account.join(words[1]))"
   case "recover": return try await app.account.recover(phrase: words[1]).map(\.text).joined()
   case "sign-out": try await app.account.signOut()
+  case "start-again":
+    do { _ = try await app.resume() } catch let error as LatticeError { try await app.signOut(force: true); return error.problem?.code }
   case "close": try await app.close()
   default: fatalError(words[0])
   }

@@ -6,9 +6,11 @@ import { openDatabaseSync } from "expo-sqlite";
 import { AppState } from "react-native";
 import * as v from "valibot";
 
-const device = nativeDevice({
+export const device = nativeDevice({
+  // The plugins in app.json keep it out of backups.
   sqlite: expoSqlite(openDatabaseSync("lattice.db")),
   getRandomValues,
+  // The key is saved as AFTER_FIRST_UNLOCK_THIS_DEVICE_ONLY, so no backup takes it to another phone.
   keyStore: SecureStore,
 });
 AppState.addEventListener("change", (state) => (state === "background" ? device.suspend() : device.resume()));

@@ -1,10 +1,19 @@
+import { problemOf } from "@lattice/app";
 import { TeamProvider, useJoin, useRows, useTeam } from "@lattice/react";
 import { registerRootComponent } from "expo";
+import { useState } from "react";
 import { Button, ScrollView, Text, TextInput } from "react-native";
-import { app } from "./app.js";
+import { app, device } from "./app.js";
 
-function Join() {
+function Join({ startAgain }) {
   const { join, isJoining, error } = useJoin();
+  if (error && problemOf(error).code === "identity-missing")
+    return (
+      <>
+        <Text>This phone lacks the key to its copy of the list. Delete the copy, and join again.</Text>
+        <Button title="Delete the copy" onPress={startAgain} />
+      </>
+    );
   return (
     <>
       <TextInput
@@ -32,10 +41,16 @@ function Todos() {
   );
 }
 
-registerRootComponent(() => (
-  <ScrollView contentInsetAdjustmentBehavior="automatic">
-    <TeamProvider app={app} noTeam={<Join />}>
-      <Todos />
-    </TeamProvider>
-  </ScrollView>
-));
+function Root() {
+  const [start, setStart] = useState(0);
+  const startAgain = () => device.signOut({ force: true }).finally(() => setStart(start + 1));
+  return (
+    <ScrollView contentInsetAdjustmentBehavior="automatic">
+      <TeamProvider key={start} app={app} noTeam={<Join startAgain={startAgain} />}>
+        <Todos />
+      </TeamProvider>
+    </ScrollView>
+  );
+}
+
+registerRootComponent(Root);

@@ -29,7 +29,7 @@ import okio.Buffer
 import okio.ByteString
 import org.json.JSONObject
 
-/** A place for secrets, such as a file that a key of Android's Keystore encrypts. */
+/** A place for secrets, such as a file in `noBackupFilesDir` that a key of Android's Keystore encrypts. */
 interface KeyStore {
   /** Null if there is no such secret. It must throw if it cannot tell. */
   fun read(name: String): String?
@@ -130,7 +130,9 @@ internal class Host(private val database: Connection, private val keyStore: KeyS
   private fun answer(id: Double, answer: JSONObject, bytes: Any?) {
     val error = answer.optJSONObject("error")
     if (error == null) calls[id]?.trySend(bytes ?: answer.opt("value").takeUnless { it == JSONObject.NULL })
-    val failure = error?.run { LatticeException(getString("code"), getString("message"), getJSONObject("details").toTexts()) }
+    val failure = error?.run {
+      LatticeException(getString("code"), getString("message"), getJSONObject("details").toTexts(), Problem(getJSONObject("problem")))
+    }
     if (answer.getBoolean("isLast")) calls.remove(id)?.close(failure)
   }
 

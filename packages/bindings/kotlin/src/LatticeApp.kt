@@ -18,7 +18,10 @@ fun account(keeper: String? = null, tables: Map<String, Fields> = emptyMap()): F
 /** An app on this device. Its calls are those of `@lattice/app`. */
 class LatticeApp private constructor(val remote: Remote) {
   companion object {
-    /** `database` is a connection of sqlite-jdbc, which the app then owns. Without a `keyStore`, the identity is in there. */
+    /**
+     * `database` is a connection of sqlite-jdbc, which the app then owns. On Android, its file belongs in `noBackupFilesDir`.
+     * Without a `keyStore`, the identity is in the database.
+     */
     suspend fun open(
       database: Connection, tables: Map<String, Fields>, account: Fields? = null, window: String? = null, keyStore: KeyStore? = null,
     ): LatticeApp {
@@ -41,6 +44,9 @@ class LatticeApp private constructor(val remote: Remote) {
   suspend fun join(invite: String, deviceName: String? = null) = Team(remote, remote["join"].call(invite, options = mapOf("name" to deviceName)))
   /** Opens a team that this device has, also offline. */
   suspend fun resume(team: String? = null) = remote["resume"].call(options = mapOf("store" to team))?.let { Team(remote, it) }
+
+  /** Deletes all copies and the identity, also in an app without accounts. With `force`, it ends the problem `identity-missing`. */
+  suspend fun signOut(force: Boolean = false) { remote["device"]["signOut"].call(options = mapOf("force" to force)) }
 
   /** Closes all connections, until `resumeNetwork`. Reads and writes go on. */
   suspend fun suspendNetwork() { remote["device"]["suspend"].call() }

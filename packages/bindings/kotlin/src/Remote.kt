@@ -5,8 +5,10 @@ import kotlinx.coroutines.flow.first
 import org.json.JSONArray
 import org.json.JSONObject
 
-/** Every call throws this. The codes are those of Lattice everywhere, such as `not-found`. */
-class LatticeException(val code: String, message: String, val details: Map<String, String> = emptyMap()) : Exception(message)
+/** Every call throws this. The codes are those of Lattice everywhere, such as `not-found`. `problem` has a closer one, such as `identity-missing`. */
+class LatticeException(
+  val code: String, message: String, val details: Map<String, String> = emptyMap(), val problem: Problem? = null,
+) : Exception(message)
 
 /** A row, a patch, a filter or options. Values are JSON, maps, collections or files. In a patch, null removes the field. */
 typealias Fields = Map<String, Any?>

@@ -47,6 +47,7 @@ export interface ProblemData {
   "clock-wrong": { aheadMs: number };
   "writes-delayed": { waitMs: number };
   "cannot-sync": Nothing;
+  "identity-missing": Nothing;
   "keys-missing": Nothing;
   "files-damaged": { count: number };
   "disk-full": Nothing;

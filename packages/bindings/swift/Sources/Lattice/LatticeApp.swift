@@ -22,6 +22,7 @@ public struct AccountSchema: Encodable, Sendable {
 public struct LatticeApp: Sendable {
   public let remote: Remote
 
+  /// The database is kept out of backups.
   /// Without a `keyStore`, the identity is in the database. Without `cryptography`, that runs in JavaScript, which is slow.
   public init(
     database: URL, tables: [String: TableSchema], account: AccountSchema? = nil, window: String? = nil,
@@ -49,6 +50,9 @@ public struct LatticeApp: Sendable {
   }
 
   public var account: Account { Account(app: remote) }
+
+  /// Deletes all copies and the identity, also in an app without accounts. With `force`, it ends the problem `identity-missing`.
+  public func signOut(force: Bool = false) async throws { try await remote["device"]["signOut"].run(options: ["force": force]) }
 
   /// Closes all connections, until `resumeNetwork`. Reads and writes go on.
   public func suspendNetwork() async throws { try await remote["device"]["suspend"].run() }

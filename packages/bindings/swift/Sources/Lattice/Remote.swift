@@ -5,6 +5,8 @@ public struct LatticeError: LocalizedError, Decodable {
   public let code: String
   public let message: String
   public var details: [String: String] = [:]
+  /// Has a closer code, such as `identity-missing`.
+  public var problem: Problem?
   public var errorDescription: String? { message }
 
   static let closed = LatticeError(code: "closed", message: "the app is closed: open it again")

@@ -16,6 +16,7 @@ import type {
 import { createOver, creationOf } from "../create-over.ts";
 import { Handle } from "../handle.ts";
 import { checkJoin, joinOver } from "../join-over.ts";
+import { problemOf } from "../problem-of.ts";
 import { closedError, keeping, Share } from "../share.ts";
 import { forgetAll } from "./forget.ts";
 import { handlersOf } from "./handlers.ts";
@@ -32,7 +33,7 @@ export interface Running extends Pick<Host, "isForPages" | "isPage" | "isOffline
 /** Where a device keeps its node. Calls never overlap. */
 export interface Home {
   start(): Promise<Running>;
-  /** Deletes the identity of a stopped node that has no stores. */
+  /** Deletes the identity of a stopped node that has no stores. If `start` has thrown `identity-missing`, it deletes the stores too. */
   erase(): void | Promise<void>;
 }
 
@@ -81,10 +82,14 @@ export class LocalDevice implements Device {
     const run = this.#running();
     const share = new LocalShare(run, undefined);
     try {
-      const host = await run.host();
+      const host = await run.host().catch((error: unknown) => {
+        // Any other failure may pass, as that of a locked key store does.
+        if (force && problemOf(error).code === "identity-missing") return undefined;
+        throw error;
+      });
       if (signal.aborted) throw LatticeError.from(signal.reason);
-      await forgetAll(host, force, signal);
-      if (host.node.entries().length > 0)
+      if (host !== undefined) await forgetAll(host, force, signal);
+      if (host !== undefined && host.node.entries().length > 0)
         throw new LatticeError("failed-precondition", "this device has a new store: sign out again");
       const reason = new LatticeError("closed", "this device has signed out: join or open the store again");
       await run.stop(reason, () => this.#home.erase());
