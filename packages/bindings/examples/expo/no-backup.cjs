@@ -1,5 +1,6 @@
 // Keeps the folder of expo-sqlite out of backups on iOS, for which Expo has no call.
 // On Android, the plugin of expo-secure-store does that: its rules back up only the shared preferences.
+// oxlint-disable import/no-commonjs, typescript/no-require-imports -- Expo loads its plugins with `require`.
 const { withAppDelegate } = require("expo/config-plugins");
 
 const LAUNCH = /didFinishLaunchingWithOptions[^{]*-> Bool \{\n/;
