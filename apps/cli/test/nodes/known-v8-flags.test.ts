@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { knownV8Flags } from "../src/process/known-v8-flags.ts";
+import { knownV8Flags } from "../../src/process/known-v8-flags.ts";
 
 it("a flag that this V8 lacks is left out, even if a known one begins with its name", () => {
   const known = ["--max-old-space-size=8", "--no-expose-gc"];
