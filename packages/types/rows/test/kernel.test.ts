@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { admit, openStore, revoke, syncStores, verifyStore } from "@lattice/kernel";
+import { signerFromSeed } from "@lattice/model";
 import { expect, test } from "vitest";
 import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { rows } from "../src/index.ts";
@@ -15,8 +16,8 @@ test("a saved store of schema 1 opens whole, and its log gives the same state ag
     const saved = readFileSync(join(import.meta.dirname, `schema-1/${name}.gz`));
     writeFileSync(join(directory, folder, name), gunzipSync(saved));
   }
-  writeFileSync(join(directory, "identity.key"), new Uint8Array(32).fill(1), { mode: 0o600 });
-  await using store = await openStore({ directory, type: rows });
+  const signer = signerFromSeed(new Uint8Array(32).fill(1));
+  await using store = await openStore({ directory, type: rows, signer });
   expect((await verifyStore(store)).problems).toEqual([]);
   const all = (await store.methods.list({ table: "issues", orderBy: ["rank"] })).rows;
   expect(all.map(({ fields }) => JSON.parse(fields))).toEqual([

@@ -56,7 +56,11 @@ interface StrictReader {
 }
 
 function strictReader(): StrictReader {
-  const generator = createRequire(createRequire(import.meta.url).resolve("@protobuf-ts/plugin/package.json"));
+  const generator = createRequire(
+    createRequire(join(ROOT, "packages/proof/testkit/package.json")).resolve(
+      "@protobuf-ts/plugin/package.json",
+    ),
+  );
   return { ...generator("@bufbuild/protobuf"), ...generator("@bufbuild/protobuf/wkt") } as StrictReader;
 }
 
