@@ -68,7 +68,8 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       // Processes and browsers.
       ...named("test", "crash/crash cluster/compat/compat keeper/server reach/second-machine"),
       ...named("test/docs", "readme-terminal machines-document etcd-document keepers-document site"),
-      ...named("test/e2e", "bare-engine files"),
+      ...named("test/e2e", "bare-engine files zip-file"),
+      ...named("test/released", "data-of-*"),
       ...named("test/packaging", "browser-bundle git-dependency package-*"),
       ...named("test/web", "tracker/starter member/vectors page/home"),
     ],
