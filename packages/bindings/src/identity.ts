@@ -28,6 +28,12 @@ const PREFIX = "lattice.";
 /** Creates an identity if there is none, and moves one from the database to a key store that is new. */
 export async function loadSeed(database: Database, keyStore: KeyStore | undefined): Promise<Uint8Array> {
   const [key, own] = saved(database);
+  // The identity is not lost then, so nothing may offer to delete the data.
+  if (key !== null && own === null && keyStore === undefined)
+    throw new LatticeError(
+      "failed-precondition",
+      "the identity of this database is in a key store: pass the one that you passed before",
+    );
   const text =
     key === null
       ? toHex(systemRandom.bytes(SEED_BYTES))

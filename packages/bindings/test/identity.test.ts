@@ -38,7 +38,7 @@ const locked = { ...keyStoreOf(new Map()), getItemAsync: () => Promise.reject(ne
 const wrong = { ...locked, getItemAsync: async () => "07".repeat(32) };
 
 it.each([
-  ["left out", undefined, "identity-missing"],
+  ["left out", undefined, "failed-precondition"],
   ["empty", keyStoreOf(new Map()), "identity-missing"],
   ["wrong", wrong, "identity-missing"],
   ["locked", locked, "failed-precondition"],
@@ -52,6 +52,6 @@ it.each([
   const seed = await load();
   expect([await signOut(false), await load()]).toEqual([code, seed]);
   expect([await signOut(true), (await load()) === seed]).toEqual(
-    other === locked ? [code, true] : [undefined, false],
+    code === "failed-precondition" ? [code, true] : [undefined, false],
   );
 });

@@ -2,7 +2,7 @@ import { problemOf } from "@lattice/app";
 import { TeamProvider, useJoin, useRows, useTeam } from "@lattice/react";
 import { registerRootComponent } from "expo";
 import { useState } from "react";
-import { Button, ScrollView, Text, TextInput } from "react-native";
+import { Alert, Button, ScrollView, Text, TextInput } from "react-native";
 import { app, device } from "./app.js";
 
 function Join({ startAgain }) {
@@ -10,7 +10,10 @@ function Join({ startAgain }) {
   if (error && problemOf(error).code === "identity-missing")
     return (
       <>
-        <Text>This phone lacks the key to its copy of the list. Delete the copy, and join again.</Text>
+        <Text>
+          This phone lacks the key to its copy of the list. Delete the copy, and join again. Changes that only
+          this copy has are then lost.
+        </Text>
         <Button title="Delete the copy" onPress={startAgain} />
       </>
     );
@@ -43,7 +46,11 @@ function Todos() {
 
 function Root() {
   const [start, setStart] = useState(0);
-  const startAgain = () => device.signOut({ force: true }).finally(() => setStart(start + 1));
+  const startAgain = () =>
+    device.signOut({ force: true }).then(
+      () => setStart(start + 1),
+      ({ message }) => Alert.alert(message),
+    );
   return (
     <ScrollView contentInsetAdjustmentBehavior="automatic">
       <TeamProvider key={start} app={app} noTeam={<Join startAgain={startAgain} />}>
