@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { build } from "./build.ts";
 import { root, run } from "./run.ts";
-import type { Job } from "./soak/job.ts";
+import { WHOLE_SEARCH, type Job } from "./soak/job.ts";
 import { Journal } from "./soak/journal.ts";
 import { runJob } from "./soak/run-job.ts";
 import { scheduleJobs } from "./soak/schedule.ts";
@@ -73,11 +73,11 @@ async function soak({ work, minutes, seed }: Options): Promise<boolean> {
   for (const job of scheduleJobs({ work, journal, progress, nextSeed })) {
     const jobStartMs = performance.now();
     const outcome = await runJob(job, { secondsLeft: (1 - progress()) * minutes * 60, signal });
-    const { result, failed, seedCount, gaps } = outcome;
+    const { result, failed, seedCount, gaps, failures: errors } = outcome;
     const seconds = Math.round((performance.now() - jobStartMs) / 1000);
-    journal.add({ ...job, commit, seconds, result, failed, seedCount, gaps });
+    journal.add({ ...job, commit, seconds, result, failed, errors, seedCount, gaps });
     if (job.cases.length === 0) searchedCount += seedCount ?? 0;
-    if (result === "stopped") console.log(`${job.name} was stopped after ${seconds} s`);
+    if (result === "stopped") console.log(`STOPPED after ${seconds} s, without a result: ${commandOf(job)}`);
     else {
       printOutcome(job.name, outcome, seconds);
       for (const test of job.cases) untried.delete(test);
@@ -108,6 +108,8 @@ function report(journal: Journal, work: Work): boolean {
   return failures.length === 0;
 }
 
-function commandOf({ kind, name, seed, cases: [first] }: Job): string {
-  return kind === "world" ? `pnpm sim ${name} --seed ${first}` : `pnpm soak ${first} --seed ${seed}`;
+function commandOf({ kind, name, seed, cases }: Job): string {
+  if (kind !== "world") return `pnpm soak ${cases.join(" ")} --seed ${seed}`;
+  const [only = WHOLE_SEARCH] = cases;
+  return `pnpm sim ${name} ${only === WHOLE_SEARCH ? `--start ${seed} --seconds 300` : `--seed ${only}`}`;
 }

@@ -1,3 +1,6 @@
+/** The case of a world whose search has failed without naming a seed. */
+export const WHOLE_SEARCH = "search";
+
 /** The unit that soak runs and records. */
 export interface Job {
   readonly kind: "tests" | "trial" | "world";

@@ -5,6 +5,8 @@ import type { Job, JobResult } from "./job.ts";
 export interface Entry extends Job, JobResult {
   readonly commit: string;
   readonly seconds: number;
+  /** The start of each error, because a repeat may pass. */
+  readonly errors?: readonly string[];
 }
 
 export class Journal {
@@ -34,9 +36,10 @@ export class Journal {
     return [...open.values()];
   }
 
-  /** Lower for a file or trial that has waited longer, and -1 if it has never run. */
+  /** Lower for a file or trial that has waited longer, and -1 if it has never run. One that was stopped keeps its place, once. */
   lastTurnOf(name: string): number {
-    return this.#entries.findLastIndex(({ cases }) => cases.includes(name));
+    const turns = this.#entries.flatMap(({ cases }, at) => (cases.includes(name) ? at : []));
+    return turns.at(this.#entries[turns.at(-1)!]?.result === "stopped" ? -2 : -1) ?? -1;
   }
 
   secondsOf(world: string): number {

@@ -3,7 +3,7 @@ import { run } from "../run.ts";
 import type { StepOutcome } from "../tiers/run-steps.ts";
 import { runTests } from "../tiers/run-tests.ts";
 import { runSearch } from "../tiers/searches.ts";
-import type { Job, JobResult } from "./job.ts";
+import { WHOLE_SEARCH, type Job, type JobResult } from "./job.ts";
 import { TRIAL_PREFIX } from "./work.ts";
 
 const SEARCH_SECONDS = 300;
@@ -26,7 +26,7 @@ export async function runJob(job: Job, { secondsLeft, signal }: Limits): Promise
   if (found.ok) return { ...found, result: "passed" };
   if (signal.aborted) return { ...found, result: "stopped" };
   // If nothing says which case has failed, all are repeated.
-  const all = job.cases.length > 0 ? job.cases : [String(job.seed)];
+  const all = job.cases.length > 0 ? job.cases : [WHOLE_SEARCH];
   return {
     ...found,
     result: "failed",
@@ -48,9 +48,10 @@ const RUNNERS: Readonly<Record<Job["kind"], (job: Job, limits: Limits) => Promis
     })),
     failed: [],
   }),
-  world: ({ name, seed, cases: [repeated] }, { secondsLeft, signal }) => {
+  world: ({ name, seed, cases: [only = WHOLE_SEARCH] }, { secondsLeft, signal }) => {
     const seconds = Math.max(1, Math.min(SEARCH_SECONDS, Math.ceil(secondsLeft)));
-    const extent = repeated === undefined ? `--seconds=${seconds}` : "--seeds=1";
-    return runSearch(name, [`--start=${repeated ?? seed}`, extent, "--pairs"], { signal });
+    const extent =
+      only === WHOLE_SEARCH ? [`--start=${seed}`, `--seconds=${seconds}`] : [`--start=${only}`, "--seeds=1"];
+    return runSearch(name, [...extent, "--pairs"], { signal });
   },
 };

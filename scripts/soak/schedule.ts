@@ -8,7 +8,8 @@ const FILES_MAX = 10;
 /** A later search would be too short to prove anything. */
 const LAST_START = 0.99;
 /** They build or pack in the checkout, or keep all cores busy for minutes. */
-const ALONE = /^test\/(fresh-clone|platforms|bindings|cluster\/(chaos|kubernetes)|packaging\/(image|regis))/;
+const ALONE =
+  /^test\/(fresh-clone|platforms|bindings|cluster\/(chaos|kubernetes)|packaging\/(image|registry))/;
 
 export interface Schedule {
   readonly work: Work;
@@ -20,10 +21,11 @@ export interface Schedule {
 
 /** Add each job to the journal before you ask for the next. */
 export function* scheduleJobs(schedule: Schedule): Generator<Job> {
-  const { work, journal, progress } = schedule;
+  const { work, journal, progress, nextSeed } = schedule;
   const failures = journal.failures().filter(work.includes);
   yield* takeWhile(failures, () => progress() < 1);
-  const repeated = new Set(failures.flatMap(({ cases }) => cases));
+  // With a given seed, these would run twice in the same way.
+  const repeated = new Set(failures.flatMap(({ seed, cases }) => (seed === nextSeed() ? cases : [])));
   const tests = work.tests.filter((test) => !repeated.has(test));
   yield* takeWhile(testJobs(tests, schedule), () => progress() < (work.worlds.length > 0 ? 0.5 : 1));
   while (work.worlds.length > 0 && progress() < LAST_START) yield worldJob(schedule);

@@ -6,6 +6,9 @@ export default class FileReporter implements Reporter {
   onTestModuleEnd(file: TestModule): void {
     const { collectDuration, duration } = file.diagnostic();
     const seconds = ((collectDuration + duration) / 1000).toFixed(1);
-    console.log(`\nfile ${file.state()} in ${seconds} s: ${file.relativeModuleId}`);
+    const [test] = file.children.allTests("failed");
+    const [error] = test?.result().errors ?? file.errors();
+    const reason = error ? ` > ${test?.name ?? "outside of tests"}: ${error.message.split("\n")[0]}` : "";
+    console.log(`\nfile ${file.state()} in ${seconds} s: ${file.relativeModuleId}${reason}`);
   }
 }

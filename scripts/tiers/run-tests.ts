@@ -9,7 +9,7 @@ import { countTests, failuresIn } from "./test-counts.ts";
 
 const SLOWEST_COUNT = 10;
 const REPORTERS = ["dot", "json", "./scripts/tiers/file-reporter.ts"].map((name) => `--reporter=${name}`);
-const FILE_LINE = /^file (\w+) in ([\d.]+) s: (.*)/;
+const FILE_LINE = /^file (\w+) in ([\d.]+) s: (\S+)(.*)/;
 
 export interface TestsOutcome extends StepOutcome {
   /** The files with a test that has failed, or that must not be skipped. */
@@ -24,11 +24,11 @@ export async function runTests(args: readonly string[], options: RunOptions = {}
   const failed: string[] = [];
   const secondsByFile = new Map<string, number>();
   const onLine = (line: string): void => {
-    const [, state, seconds, file = ""] = FILE_LINE.exec(line) ?? [];
+    const [, state, seconds, file = "", error] = FILE_LINE.exec(line) ?? [];
     if (state === "passed") secondsByFile.set(file, Number(seconds));
     if (state !== "failed") return;
     failed.push(file);
-    console.log(`FAILED ${file}`);
+    console.log(`FAILED ${file}${error}`);
   };
   const vitest = ["vitest", "run", ...REPORTERS, `--outputFile.json=${reportFile}`, ...args];
   const { ok, output } = await run(vitest, { ...options, onLine });
@@ -42,18 +42,30 @@ export async function runTests(args: readonly string[], options: RunOptions = {}
     failed,
     secondsByFile,
   };
-  const skipped = ok && report !== undefined ? wronglySkipped(report, root) : [];
+  // A failed hook skips the tests of its file.
+  const skipped = (report === undefined ? [] : wronglySkipped(report, root)).filter(
+    (test) => !failed.includes(fileOf(test)),
+  );
   if (skipped.length === 0) return outcome;
   return {
     ...outcome,
     ok: false,
     output: [
+      ...(ok ? [] : [outcome.output]),
       "These tests were skipped. Install the programs that they need; .ci/install lists all:",
       ...skipped,
     ].join("\n"),
-    counts: { ...outcome.counts, failed: skipped.length, skipped: outcome.counts.skipped - skipped.length },
-    failed: [...new Set(skipped.map((test) => test.split(": ")[0]!))],
+    counts: {
+      ...outcome.counts,
+      failed: outcome.counts.failed + skipped.length,
+      skipped: outcome.counts.skipped - skipped.length,
+    },
+    failed: [...failed, ...new Set(skipped.map(fileOf))],
   };
+}
+
+function fileOf(test: string): string {
+  return test.split(": ")[0]!;
 }
 
 function slowestFiles(secondsByFile: ReadonlyMap<string, number>): string[] {

@@ -44,6 +44,13 @@ it("a run begins with each file and seed that has failed, until it has passed", 
   expect(new Journal(file).failures()).toEqual([]);
 });
 
+it("a stopped test keeps its place once, so it is neither lost nor in the way", () => {
+  const file = newFile();
+  const [first, second, third] = [1, 2, 3].map(() => soak(file, () => ({ result: "stopped" }))[0]!.cases);
+  expect(second).toEqual(first);
+  expect(third).not.toContain(first![0]);
+});
+
 it("a pair of events is missing only if all searches have missed it", () => {
   const file = newFile();
   for (const gaps of [["a + b", "a + c"], undefined, ["a + c", "b + c"]]) soak(file, () => ({ gaps }));
