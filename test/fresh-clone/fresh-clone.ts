@@ -40,6 +40,6 @@ export async function freshClone({ node, npm }: { node: number; npm: number }): 
 
 export async function expectFirstCommandWorks(clone: Place): Promise<void> {
   const [start] = commandsIn("README.md");
-  expect(await shell(start!, clone, "team create notes\nput hello world\nget hello\n")).toMatch(/\nworld$/);
+  expect(await shell(start!, clone, "team create notes\nput hello world\nget hello\n")).toMatch(/^world$/m);
   expect(await shell("git status --short", clone)).toBe("");
 }
