@@ -35,7 +35,8 @@ export function* scheduleJobs(schedule: Schedule): Generator<Job> {
 function* testJobs(tests: readonly string[], { journal, nextSeed }: Schedule): Generator<Job> {
   const turns = new Map(tests.map((test) => [test, journal.lastTurnOf(test)]));
   const groups = Map.groupBy(tests, (test) => `${turns.get(test)! < 0} ${jobNameOf(test)}`);
-  const byTurn = (a: string, b: string): number => turns.get(a)! - turns.get(b)!;
+  const byTurn = (a: string, b: string): number =>
+    turns.get(a)! - turns.get(b)! || tests.indexOf(a) - tests.indexOf(b);
   const jobs = [...groups.values()].flatMap((group) => chunksOf(group.toSorted(byTurn)));
   for (const cases of jobs.toSorted((a, b) => byTurn(a[0]!, b[0]!)))
     yield {
