@@ -37,7 +37,8 @@ describe("a set of intentions", () => {
         expect(first!.ids).toEqual([...expected.values()].map(({ id }) => toHex(id)).sort());
         expect(first!.floating).toHaveLength(made.forged.length + 1 - expected.size);
       }),
-      fuzzRuns(80),
+      // In the example, a reader writes after the store has got people.
+      { ...fuzzRuns(80), examples: [[{ seed: 1629980722, authors: 2, ops: 9 }]] },
     );
   });
 

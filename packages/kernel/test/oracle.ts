@@ -187,30 +187,38 @@ export function expectedWitnessed(world: World, all: readonly Forged[]): Map<str
   const byId = [...all].map(({ intention }) => intention).sort((a, b) => compareBytes(a.id, b.id));
   for (let size = 0; size !== witnessed.size;) {
     size = witnessed.size;
-    const roles = rolesOf(world, [...witnessed.values()]);
+    const { roles, hasPeople } = rolesOf(world, [...witnessed.values()]);
     for (const intention of byId) {
       const isIn = parentsOf(intention).every((id) => witnessed.has(bytesKey(id)));
-      const mayWrite = (roles.get(bytesKey(intention.author)) ?? 0) >= Role.WRITER;
+      const mayWrite =
+        (roles.get(bytesKey(intention.author)) ?? 0) >= (hasPeople ? Role.READER : Role.WRITER);
       if (isIn && mayWrite) witnessed.set(bytesKey(intention.id), intention);
     }
   }
   return witnessed;
 }
 
-/** Applies admissions in the order of ids. Nobody can grant a role above their own. */
-function rolesOf(world: World, intentions: readonly Intention[]): Map<string, number> {
+/** Applies admissions and raises of the level in the order of ids. Nobody can grant a role above their own. */
+function rolesOf(
+  world: World,
+  intentions: readonly Intention[],
+): { roles: Map<string, number>; hasPeople: boolean } {
+  let hasPeople = false;
   const roles = new Map<string, number>([[bytesKey(world.owner.publicKey), Role.OWNER]]);
   for (const intention of intentions.toSorted((a, b) => compareBytes(a.id, b.id))) {
     const op = decodeOps(intention)?.op;
-    if (op?.oneofKind !== "system" || op.system.op.oneofKind !== "admit") continue;
-    const { admit } = op.system.op;
+    if (op?.oneofKind !== "system") continue;
     const own = roles.get(bytesKey(intention.author)) ?? 0;
+    if (op.system.op.oneofKind === "setSchema" && own >= Role.ADMIN)
+      hasPeople ||= op.system.op.setSchema.schema >= LEVEL_BASE + 3;
+    if (op.system.op.oneofKind !== "admit") continue;
+    const { admit } = op.system.op;
     const key = bytesKey(admit.member);
     const may =
       own >= Role.ADMIN && admit.role <= own && admit.role >= Role.READER && isIdentityKey(admit.member);
     if (may && admit.role > (roles.get(key) ?? 0)) roles.set(key, admit.role);
   }
-  return roles;
+  return { roles, hasPeople };
 }
 
 export interface Delivery {
