@@ -186,12 +186,17 @@ async function compareWithNewSite(turn: Turn): Promise<void> {
   const differing = [...verdicts.keys()].filter((each) => full.get(each) !== verdicts.get(each));
   // The verdict on a covered cut is final, and so it can judge later writes differently.
   if (differing.some((each) => covered.has(each) && each.payload === undefined)) return;
-  // It also comes first, so it can cancel a cut by a readmitted admin that outranks its author.
+  // It also comes first, so it can cancel a cut that has come to outrank it: by a readmission, or by its own author's removal.
+  const { system, roster } = site.root;
+  const mayOutrank = (later: Write, cut: Write): boolean =>
+    system.standingOf(later.intention.author)!.terms.some(({ isReturn }) => isReturn) ||
+    !roster.can(cut.intention.author, "admin");
   const cancelled = differing.filter(
     (each) =>
       each.op?.oneofKind === "cut" &&
-      site.root.system.standingOf(each.intention.author)!.terms.some(({ isReturn }) => isReturn) &&
-      covered.entries().some(([cut, verdict]) => verdict === "counts" && isCutOf(cut, each)),
+      covered
+        .entries()
+        .some(([cut, verdict]) => verdict === "counts" && isCutOf(cut, each) && mayOutrank(each, cut)),
   );
   const wrong = differing.filter(
     (each) => !covered.has(each) && !cancelled.some((cut) => cut === each || isCutOf(cut, each)),
