@@ -3,7 +3,7 @@
  *
  *  1. A node's receipt names only intentions that are durable in its log.
  *  2. In the end, every node has a receipt of every other one that agrees with that node's log. Among readers alone, one that
- *     leaves stays withdrawn, because nobody can record that it has left.
+ *     leaves stays withdrawn, because nobody can record that it has left. Nor can a writer that lacks its own writes.
  */
 import { bytesKey, toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
@@ -28,7 +28,9 @@ export function checkOwnReceipt(machine: Machine, store: Store): void {
 
 /** Describes a receipt that disagrees with the logs; empty if there is none. All copies must have the same set. */
 export function wrongReceipt(copies: readonly { machine: Machine; store: Store }[]): string {
-  const hasWriter = copies.some(({ machine, store }) => store.roster.can(machine.key, "write"));
+  const hasWriter = copies.some(
+    ({ machine, store }) => store.roster.can(machine.key, "write") && !store.gate.find("missing-own-writes"),
+  );
   for (const { machine, store } of copies) {
     const { members } = machine.node!.holdings.of(store);
     for (const { machine: signer, store: theirs } of copies) {
