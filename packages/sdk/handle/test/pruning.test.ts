@@ -2,6 +2,7 @@
 import { mapOf } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
+import { effort } from "../../../../test/harness/effort.ts";
 import { until } from "../../../../test/harness/until.ts";
 import { first, get, put, team, type } from "./team.ts";
 
@@ -101,7 +102,7 @@ describe("during switches", () => {
       repeat(() => root.confirmed()),
     ]);
     const erasing = async (): Promise<void> => {
-      for (let count = 0; count < 3; count++) await anns.erase().then(() => bens.confirmed());
+      for (let count = 0; count < effort(2, 3); count++) await anns.erase().then(() => bens.confirmed());
     };
     await Promise.all([erasing().finally(() => (isErasing = false)), ...work]);
     await settled();
