@@ -13,16 +13,9 @@ const MEMBER = inPackages("sdk/browser/src/tabs/lead-here.ts");
 
 /** The files of each part, by its name. Only the member may load them: a tab that only calls it must stay small. */
 const PARTS: Readonly<Record<string, readonly string[]>> = {
-  "history-code": [
-    "node/src/features/history/pruning/pruning.ts",
-    "sdk/handle/src/host/past-calls.ts",
-    "sdk/handle/src/host/member-calls.ts",
-  ],
-  "session-code": ["node/src/sessions/code/session-code.ts"],
+  "history-code": ["sdk/handle/src/host/past-calls.ts", "sdk/handle/src/host/member-calls.ts"],
   "page-transport": ["net/src/page/page-transport.ts"],
-  encryption: ["node/src/features/secrecy/encryption/encryption.ts"],
-  account: ["node/src/features/membership/account/account.ts", "sdk/handle/src/host/account-calls.ts"],
-  phrase: ["node/src/features/membership/people/phrase/phrase.ts"],
+  account: ["sdk/handle/src/host/account-calls.ts"],
   files: ["sdk/browser/src/files/index.ts"],
   webrtc: ["net/src/page/webrtc.ts"],
   webtransport: ["net/src/page/webtransport.ts"],

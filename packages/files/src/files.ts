@@ -48,9 +48,7 @@ export interface FilesHost {
     isKeeper?(store: Store, peer: PubKey): boolean;
   };
   readonly encryption?: {
-    readonly loaded:
-      | { keepers: { quotas: { noteUnfitFiles(store: Store, keeper: PubKey, count: number): void } } }
-      | undefined;
+    readonly keepers: { quotas: { noteUnfitFiles(store: Store, keeper: PubKey, count: number): void } };
   };
   readonly connector: {
     sessions(store: Store): readonly { readonly peer: PubKey }[];
@@ -197,7 +195,7 @@ export class NodeFiles {
               .flatMap(({ peer }) => (membership.isKeeper?.(store, peer) ? [peer] : []))
           : [],
       isCarrier: () => store.isOpen && store.roster.can(store.author, "admin"),
-      onUnfit: (keeper, count) => encryption?.loaded?.keepers.quotas.noteUnfitFiles(store, keeper, count),
+      onUnfit: (keeper, count) => encryption?.keepers.quotas.noteUnfitFiles(store, keeper, count),
       ...this.#adapt?.(store),
     };
   }

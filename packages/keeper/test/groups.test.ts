@@ -274,9 +274,7 @@ describe("a phrase", () => {
         ...signNotice(hidden, root.genesisHash, new Uint8Array(16)),
         member: hidden.publicKey,
       };
-      await (
-        await actorOf(root, oldPhrase, mesh.clock)
-      ).write([
+      await actorOf(root, oldPhrase, mesh.clock).write([
         admission(hidden, seat, { kind, expiresMs: 2n ** 42n }),
         ...(kind === KeyKind.RECOVERY ? [systemStep({ oneofKind: "stepDown", stepDown })] : []),
       ]);
@@ -299,7 +297,7 @@ describe("a phrase", () => {
     const root = ben.node.open("team");
     const seat = { genesisHash: root.genesisHash, person: root.system.personOf(ben.self), role: Role.WRITER };
     const hidden = [mesh.signer("first"), mesh.signer("second")];
-    let maker = await actorOf(root, oldPhrase, mesh.clock);
+    let maker = actorOf(root, oldPhrase, mesh.clock);
     for (const invite of hidden) {
       await maker.write([admission(invite, seat, { kind: KeyKind.INVITE, expiresMs: 2n ** 42n })]);
       maker = keyActor(root, invite, mesh.clock);

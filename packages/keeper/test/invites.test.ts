@@ -99,10 +99,10 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
     const [, phrase] = await withPhrase(mesh, "thief");
     const thief = { ...mesh.device("thief").node.people.newcomer, signer: mesh.signer("mal") };
     const planting = enrolAtKeeper(mesh, token, async (invite, offer) =>
-      (await enrol(invite, offer, thief)).slice(0, 1),
+      enrol(invite, offer, thief).slice(0, 1),
     );
     await expect(planting).rejects.toThrow("the enrolment is invalid");
-    const withoutEffect = enrolAtKeeper(mesh, token, (invite, offer) =>
+    const withoutEffect = enrolAtKeeper(mesh, token, async (invite, offer) =>
       enrol(invite, offer, { ...thief, name: "x".repeat(300) }),
     );
     await expect(withoutEffect).rejects.toThrow("the enrolment is invalid");
@@ -148,7 +148,7 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
       mesh.signer("spy"),
     ];
     const offer = offerFor(root, code, mesh.clock.now());
-    await root.ingest(await enrol(code, offer, { ...mal.node.people.newcomer, signer: spy }));
+    await root.ingest(enrol(code, offer, { ...mal.node.people.newcomer, signer: spy }));
     await ownActor(root).write([
       admission(spy, { genesisHash: root.genesisHash, person: offer.person, role: Role.ADMIN }, {}),
     ]);
@@ -231,7 +231,7 @@ it("at level 3, a key that a dishonest member has planted is reported, listed an
   const [thief, phrase] = await withPhrase(mesh, "thief");
   const [root, key] = [mal.node.open("team"), inviteSigner(decodeInviteToken(token).secret)];
   await root.ingest(
-    (await enrolByInvite(key, offerFor(root, key, mesh.clock.now()), thief.node.people.newcomer)).slice(0, 1),
+    enrolByInvite(key, offerFor(root, key, mesh.clock.now()), thief.node.people.newcomer).slice(0, 1),
   );
   await mesh.pass(2_000);
   const [ben, own] = await withPhrase(mesh, "ben");
@@ -273,7 +273,7 @@ describe("a member that has seen the invite for a group", () => {
     await ann.stop();
     for (const name of ["first", "second"]) {
       const newcomer = { ...mal.node.people.newcomer, signer: mesh.signer(name), name };
-      await root.ingest(await enrolByTicket(ticket, offerFor(root, ticket, mesh.clock.now()), newcomer));
+      await root.ingest(enrolByTicket(ticket, offerFor(root, ticket, mesh.clock.now()), newcomer));
     }
     expect(findingsOn(mal).join()).toContain("second has joined with an invite that was used up");
     await ann.start();
@@ -293,7 +293,7 @@ describe("a member that gives a key a second grant", () => {
     await mesh.pass(5_000);
     const [root, ticket] = [mal.node.open("team"), inviteSigner(decodeInviteToken(token).secret)];
     const spy = { ...mal.node.people.newcomer, signer: mesh.signer("spy"), name: "spy" };
-    await root.ingest(await enrolByTicket(ticket, offerFor(root, ticket, mesh.clock.now()), spy));
+    await root.ingest(enrolByTicket(ticket, offerFor(root, ticket, mesh.clock.now()), spy));
     await ownActor(root).write([
       admission(ticket, { genesisHash: root.genesisHash, person: mal.self, role: Role.READER }, {}),
     ]);
@@ -352,7 +352,7 @@ it("an admin cannot reopen a code that another has withdrawn", async () => {
   await ann.client.store.uninvite({ ...TEAM, invite: toHex(inviteId(decodeInviteToken(token))) });
   await mesh.pass(2_000);
   const spy = { ...mal.node.people.newcomer, signer: mesh.signer("spy"), name: "spy" };
-  await root.ingest(await enrolByTicket(code, offerFor(root, code, mesh.clock.now()), spy));
+  await root.ingest(enrolByTicket(code, offerFor(root, code, mesh.clock.now()), spy));
   const tips = [root.system.admissionOf(spy.signer.publicKey)!];
   const revoke = weaver.Revoke.create({
     member: code.publicKey,

@@ -19,6 +19,5 @@ export {
   type Offer,
 } from "./features/membership/joining/sign-enrolment.ts";
 export { strangeKeys } from "./features/membership/people/strange-keys.ts";
-export { loadPhraseCode } from "./features/membership/people/load-phrase-code.ts";
 export { REVOCATION_WAIT_MS } from "./limits.ts";
 export { Ledger } from "./features/membership/account/ledger.ts";

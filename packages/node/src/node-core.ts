@@ -5,7 +5,6 @@ import type { Files, StoreFiles } from "@lattice/files";
 import type { DialAttempt } from "@lattice/net";
 import type { StoreType } from "@lattice/store";
 import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
-import { loadSessionCode } from "#session-code";
 import type { Account } from "./features/membership/account/account.ts";
 import { assertNoAccountLink } from "./features/membership/account/account-link.ts";
 import type { Custody } from "./features/copies/custody/custody.ts";
@@ -25,7 +24,7 @@ import type { Keepers } from "./features/secrecy/keepers/keepers.ts";
 import type { NewTeam } from "./features/secrecy/keepers/team-founder.ts";
 import type { People } from "./features/membership/people/people.ts";
 import type { Holdings } from "./features/copies/receipts/holdings.ts";
-import type { PruningLoader } from "./features/history/pruning/pruning-loader.ts";
+import type { Pruning } from "./features/history/pruning/pruning.ts";
 import type { Entry } from "./stores/store-catalog.ts";
 import type { NewStore } from "./stores/new-store.ts";
 import type { Upgrade, UpgradeLimit } from "./features/health/upgrade/upgrade.ts";
@@ -50,8 +49,8 @@ export class NodeCore implements AsyncDisposable {
   readonly departures: Departures;
   /** Archives, destroys and deletes stores. */
   readonly lifecycle: Lifecycle;
-  /** Has the code for stores with a window. */
-  readonly windows: PruningLoader;
+  /** Writes checkpoints and erasures. */
+  readonly pruning: Pruning;
   readonly startedMs: number;
   /** Undefined if this node keeps no content of files. */
   readonly files: Files | undefined;
@@ -66,7 +65,7 @@ export class NodeCore implements AsyncDisposable {
     this.people = parts.people;
     this.departures = parts.departures;
     this.lifecycle = parts.lifecycle;
-    this.windows = parts.windows;
+    this.pruning = parts.pruning;
     this.files = parts.files;
   }
 
@@ -75,12 +74,12 @@ export class NodeCore implements AsyncDisposable {
   }
 
   protected static async run<Made>(options: NodeOptions, make: (parts: NodeParts) => Made): Promise<Made> {
-    // A page accepts no connections, so it needs that code only with its first dial.
-    const loading = options.transport.isPage === true ? undefined : loadSessionCode();
-    if (loading !== undefined) await loading;
     const parts = new NodeParts(options);
     const node = make(parts);
     parts.features.add(...[options.lastFeature?.(parts) ?? []].flat());
+    // A keeper has encrypted stores, but neither their keys nor an account.
+    if (options.keeping === undefined)
+      parts.features.add(...parts.encryption.features, parts.account.feature);
     const leftovers = parts.inventory.drafts();
     if (leftovers.length > 0) await parts.drafts.removeLeftovers(leftovers);
     await parts.startup.run({ opensChildrenLater: options.opensChildrenLater === true });
@@ -206,7 +205,7 @@ export class NodeCore implements AsyncDisposable {
 
   /** Creates an encrypted root with one child and a keeper, or nothing at all. */
   async createTeam(team: NewTeam): Promise<Entry> {
-    return await (await this.#parts.encryption.load()).founder.create(team);
+    return await this.#parts.encryption.founder.create(team);
   }
 
   /** Returns the child whose id follows from its name and type, and creates it if necessary. Admins who do that while apart get one store. */
@@ -223,12 +222,13 @@ export class NodeCore implements AsyncDisposable {
 
   /** Adds, lists and removes the keepers of encrypted stores. */
   async keepers(): Promise<Keepers> {
-    return (await this.#parts.encryption.load()).keepers;
+    return this.#parts.encryption.keepers;
   }
 
   /** The account of this node's person, which need not exist yet. */
-  account(): Promise<Account> {
-    return this.#parts.account.load();
+  async account(): Promise<Account> {
+    await this.whenStarted();
+    return this.#parts.account;
   }
 
   get hasAccount(): boolean {

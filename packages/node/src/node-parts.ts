@@ -1,5 +1,5 @@
 /**
- * The parts that every node has, and the list of their features. Service. `Node` and the loaders add further ones.
+ * The parts that every node has, and the list of their features. Service. `NodeCore` and `Node` add further ones.
  *
  * Each part gets this object, and names in its own options which other parts it uses. A part that is declared later can be
  * used in methods, but not in a constructor.
@@ -18,9 +18,8 @@ import type { StorePlace } from "@lattice/kernel";
 import type { Transport } from "@lattice/net";
 import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
-import { SYNC_PROTOCOL } from "@lattice/sync";
-import { sessionCode } from "#session-code";
-import { AccountLoader } from "./features/membership/account/account-loader.ts";
+import { PresenceExtension, SYNC_PROTOCOL } from "@lattice/sync";
+import { Account } from "./features/membership/account/account.ts";
 import { Admissions } from "./features/membership/joining/admissions.ts";
 import { ClockRepair } from "./features/health/clocks/clock-repair.ts";
 import { Connector } from "./sessions/connector.ts";
@@ -40,7 +39,7 @@ import { People } from "./features/membership/people/people.ts";
 import { Membership } from "./stores/membership.ts";
 import { compareWithPeer } from "./sessions/peer-sync.ts";
 import { PeerStates } from "./features/health/diagnosis/peer-states.ts";
-import { EncryptionLoader } from "./features/secrecy/encryption/encryption-loader.ts";
+import { Encryption } from "./features/secrecy/encryption/encryption.ts";
 import type { Keeping } from "./keeping.ts";
 import { Reach } from "./reach/reach.ts";
 import { Holdings } from "./features/copies/receipts/holdings.ts";
@@ -70,7 +69,7 @@ import { Rebuilds } from "./features/history/recovery/rebuilds.ts";
 import type { PruningLimits } from "./features/history/pruning/checkpointer.ts";
 import { Adoption } from "./stores/adoption.ts";
 import { Repairs } from "./stores/repairs.ts";
-import { PruningLoader } from "./features/history/pruning/pruning-loader.ts";
+import { Pruning } from "./features/history/pruning/pruning.ts";
 
 export interface NodeOptions {
   /** Returns the place of a store, which may not exist yet. */
@@ -101,7 +100,7 @@ export interface NodeOptions {
   /** The level at which a root with people starts. Tests and simulations lower it, to make what release 0.3 has made. */
   readonly firstLevel?: number | undefined;
   readonly keeping?: Keeping | undefined;
-  /** Puts more features at the end of the list, for a keeper, a test or an experiment. */
+  /** Puts more features before those of encryption and the account, for a keeper, a test or an experiment. */
   readonly lastFeature?: ((parts: NodeParts) => NodeFeature | NodeFeature[]) | undefined;
 }
 
@@ -144,7 +143,7 @@ export class NodeParts extends NodePorts {
   readonly features: Features = new Features(this);
   readonly events: NodeEvents = new NodeEvents(() => this.clock.now());
 
-  readonly encryption: EncryptionLoader = new EncryptionLoader(this);
+  readonly encryption: Encryption = new Encryption(this);
 
   // Stores.
   readonly inventory: Inventory = new Inventory(this.options.inventory, this.logged);
@@ -196,12 +195,12 @@ export class NodeParts extends NodePorts {
   readonly departures: Departures = new Departures(this);
   readonly lifecycle: Lifecycle = new Lifecycle(this);
   readonly rebuilds: Rebuilds = new Rebuilds(this);
-  readonly windows: PruningLoader = new PruningLoader(this);
   readonly rebuildHolds: RebuildHolds = new RebuildHolds(this);
   readonly returns: Returns = new Returns(this);
   readonly clockRepair: ClockRepair = new ClockRepair(this);
   readonly clockWarnings: ClockWarnings = new ClockWarnings(this);
-  readonly account: AccountLoader = new AccountLoader(this);
+  readonly pruning: Pruning = new Pruning(this);
+  readonly account: Account = new Account(this);
   readonly peerStates: PeerStates = new PeerStates({
     membership: this.membership,
     compare: (store, peer) => compareWithPeer(store, peer, this),
@@ -217,7 +216,7 @@ export class NodeParts extends NodePorts {
       this.totals,
       this.lifecycle,
       this.reach,
-      { extend: (session) => new (sessionCode().PresenceExtension)(session) },
+      { extend: (session) => new PresenceExtension(session) },
       this.receipts,
       pushTrees(this),
       this.clockRepair,
@@ -234,11 +233,10 @@ export class NodeParts extends NodePorts {
       filesFeature(this),
       sessionEvents(this),
       this.rebuildHolds,
-      this.windows,
       { onTick: () => this.stores.retryFailed() },
       this.adoption,
       this.listings,
-      this.account,
+      this.pruning,
     );
   }
 

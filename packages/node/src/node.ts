@@ -18,7 +18,6 @@ import { Diagnosis } from "./features/health/diagnosis/diagnosis.ts";
 import { nodeFigures, type NodeFigures } from "./features/health/diagnosis/figures.ts";
 import { nodeWarnings } from "./features/health/diagnosis/warnings.ts";
 import { RoleChanges } from "./features/membership/members/role-changes.ts";
-import { Pruning } from "./features/history/pruning/pruning.ts";
 import { Restores } from "./features/history/recovery/restores.ts";
 import type { Returns } from "./features/history/recovery/returns.ts";
 import type { Upgrade, UpgradeLimit } from "./features/health/upgrade/upgrade.ts";
@@ -42,8 +41,6 @@ export class Node extends NodeCore {
   readonly roles: RoleChanges;
   /** Warns of names that are taken. */
   readonly nameClashes: NameClashes;
-  /** Writes checkpoints and erasures. */
-  readonly pruning: Pruning;
   readonly exporter: Exporter;
   readonly importer: Importer;
 
@@ -51,8 +48,7 @@ export class Node extends NodeCore {
     super(parts);
     this.#parts = parts;
     this.#server = new ReachServer(parts);
-    this.pruning = parts.windows.install(Pruning);
-    const all = { ...parts, pruning: this.pruning, restores: new Restores(parts) };
+    const all = { ...parts, restores: new Restores(parts) };
     this.diagnosis = new Diagnosis(parts);
     this.returns = parts.returns;
     this.roles = this.service(RoleChanges);

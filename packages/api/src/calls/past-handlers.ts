@@ -72,7 +72,7 @@ export async function restoreStore(
 
 function archivesOf(node: NodeCore, store: Store): { findArchive: ArchiveFinder } {
   return {
-    findArchive: async (atMs, use) => await (await node.windows.load()).readArchive(store, atMs, use),
+    findArchive: async (atMs, use) => await node.pruning.readArchive(store, atMs, use),
   };
 }
 

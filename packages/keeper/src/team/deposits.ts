@@ -158,7 +158,7 @@ export class Deposits implements NodeFeature {
   /** A checkpoint that goes back has an old list, or none. */
   #listIn(store: Store): FileList {
     const { snapshot } = store.history;
-    const checkpoint = this.#parts.windows.loaded!.checkpoint(store, snapshot?.ref.name);
+    const checkpoint = this.#parts.pruning.checkpoint(store, snapshot?.ref.name);
     const rows = checkpoint?.counts === true ? Array.from(snapshot!.rowsOf(FILES_PART), ([key]) => key) : [];
     const time = rows.find(({ length }) => length === TIME_BYTES);
     return {

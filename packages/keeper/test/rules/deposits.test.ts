@@ -60,7 +60,7 @@ function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
   const deposits = new Deposits(
     partOf({
       clock,
-      windows: { loaded: pruning },
+      pruning,
       catalog: { open: () => [store] },
       files: { of: async () => files },
     }),

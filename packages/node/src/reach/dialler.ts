@@ -14,7 +14,6 @@ import {
   type PubKey,
 } from "@lattice/model";
 import {
-  awaitCode,
   type Channel,
   failedAttempt,
   type OpenOptions,
@@ -25,7 +24,6 @@ import {
   UnreachableError,
 } from "@lattice/net";
 import { sync } from "@lattice/proto";
-import { loadSessionCode } from "#session-code";
 import type { AddressBook } from "./address-book.ts";
 import type { Directory } from "./directory.ts";
 import { HEAD_START_MS, NEAR_HEAD_START_MS, RELAYS_COUNT_MAX, START_GRACE_MS } from "./limits.ts";
@@ -118,8 +116,6 @@ export class Dialler {
   }
 
   async #open(peer: PubKey, protocol: string, ways: OpenOptions): Promise<Channel> {
-    const loading = loadSessionCode();
-    if (loading !== undefined) await awaitCode(loading, ways);
     const channel = await this.#options.transport.open(peer, protocol, ways);
     this.#options.book.noteReached(channel, ways.addresses ?? []);
     return channel;

@@ -18,8 +18,7 @@ import { bytesKey, type Clock, type PubKey, type Random, type Signer } from "@la
 import type { Store } from "@lattice/kernel";
 import type { Route, Transport } from "@lattice/net";
 import type { sync } from "@lattice/proto";
-import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
-import { sessionCode } from "#session-code";
+import { addresses, type SessionExtension, type SessionPort, type SyncSession } from "@lattice/sync";
 import type { Connector } from "../sessions/connector.ts";
 import type { Inventory } from "../stores/inventory.ts";
 import { ADDRESS_BOOK_PEERS_MAX } from "../limits.ts";
@@ -104,7 +103,7 @@ export class Reach implements NodeFeature {
   extend(session: SessionPort, route: Route | undefined): SessionExtension[] {
     const { store, peer } = session;
     const isRoot = store.parent === undefined;
-    const unsigned = sessionCode().addresses(session, {
+    const unsigned = addresses(session, {
       list: () => (isRoot ? this.addressList(store) : []),
       learn: (list) => this.learn(store, list, sourceOf({ peer, route })),
     });

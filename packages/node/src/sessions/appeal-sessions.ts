@@ -7,8 +7,7 @@ import type { Clock, PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Channel } from "@lattice/net";
 import type { sync } from "@lattice/proto";
-import type { Frame, SessionPort, SyncSession } from "@lattice/sync";
-import { sessionCode } from "#session-code";
+import { SyncSession, addresses, verifyAppeal, type Frame, type SessionPort } from "@lattice/sync";
 import { keyInviteId, KeyKind } from "@lattice/systemstore";
 import type { Keeping } from "../keeping.ts";
 import { APPEAL_SESSION_MS } from "../limits.ts";
@@ -50,13 +49,13 @@ export class AppealSessions {
       (store.system.kindOf(author) !== KeyKind.INVITE && !store.system.isTicket(author)) ||
       (takesInvites && store.system.isTicket(author) && isOpen(store, author, this.#clock.now()));
     const supports = (author: PubKey): boolean => counts(author) && this.#keeping?.bars(author) !== true;
-    if (!sessionCode().verifyAppeal(store, hello.appeal, supports)) return false;
+    if (!verifyAppeal(store, hello.appeal, supports)) return false;
     const clock = this.#clock;
     const extend = (port: SessionPort) => [
-      sessionCode().addresses(port, { list: () => [], learn: () => {} }),
+      addresses(port, { list: () => [], learn: () => {} }),
       ...(this.#keeping?.extendAppeal(port) ?? []),
     ];
-    const session = new (sessionCode().SyncSession)({ store, channel, clock, onlyReceives: true, extend });
+    const session = new SyncSession({ store, channel, clock, onlyReceives: true, extend });
     const cancel = clock.after(APPEAL_SESSION_MS, () => session.close());
     const run = session.run(frames, first).then(() => {
       cancel();

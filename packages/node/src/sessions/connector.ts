@@ -11,8 +11,7 @@
 import { type Clock, type PubKey, type Random, type Reason, reasonOf } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { type Channel, type Transport, UnreachableError } from "@lattice/net";
-import { type Frame, REMOVED, type SessionEnd, SYNC_PROTOCOL, type SyncSession } from "@lattice/sync";
-import { sessionCode } from "#session-code";
+import { SyncSession, makeAppeal, type Frame, REMOVED, type SessionEnd, SYNC_PROTOCOL } from "@lattice/sync";
 import { Acceptor, type AcceptPolicy } from "./acceptor.ts";
 import { backOffMs } from "./back-off.ts";
 import { DialTimer } from "./dial-timer.ts";
@@ -290,14 +289,14 @@ export class Connector {
     }
     stopDialing(peering);
     peering.session?.close();
-    const session: SyncSession = new (sessionCode().SyncSession)({
+    const session: SyncSession = new SyncSession({
       store: peering.store,
       channel,
       clock,
       version: this.#options.version,
       level: peering.store.system.levelNow(),
       mayRead: () => this.#options.mayRead?.(peering.store, peering.peer) ?? true,
-      appeal: this.#appeals(peering) ? sessionCode().makeAppeal(peering.store) : undefined,
+      appeal: this.#appeals(peering) ? makeAppeal(peering.store) : undefined,
       extend: (port) => features.extend(port, channel.route),
       onHello: () => void features.emit("onHello", session),
       onSame: () => void features.emit("onSessionSame", session),

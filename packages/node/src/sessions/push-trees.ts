@@ -1,7 +1,6 @@
 import type { Clock } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { PushTree } from "@lattice/sync";
-import { sessionCode } from "#session-code";
+import { PushTree } from "@lattice/sync";
 import type { NodeFeature } from "../feature.ts";
 
 /** Gives all sessions of a store one `PushTree`. */
@@ -10,7 +9,7 @@ export function pushTrees({ clock }: { clock: Clock }): NodeFeature {
   return {
     extend: (session) => {
       const { store } = session;
-      if (!trees.has(store)) trees.set(store, new (sessionCode().PushTree)({ store, clock }));
+      if (!trees.has(store)) trees.set(store, new PushTree({ store, clock }));
       return trees.get(store)!.extend(session);
     },
   };

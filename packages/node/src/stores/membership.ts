@@ -15,7 +15,7 @@ interface MembershipOptions {
   readonly clock: Clock;
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
-  readonly encryption?: { readonly loaded: { readonly keepers: KeeperSource } | undefined };
+  readonly encryption: { readonly keepers: KeeperSource };
 }
 
 /** See `Keepers`. */
@@ -27,14 +27,14 @@ interface KeeperSource {
 }
 
 export class Membership {
-  readonly #encryption: MembershipOptions["encryption"];
+  readonly #keepers: KeeperSource;
   readonly #self: PubKey;
   readonly #clock: Clock;
   readonly #catalog: StoreCatalog;
   readonly #stores: Stores;
 
   constructor(options: MembershipOptions) {
-    this.#encryption = options.encryption;
+    this.#keepers = options.encryption.keepers;
     this.#self = options.self;
     this.#clock = options.clock;
     this.#catalog = options.catalog;
@@ -48,17 +48,17 @@ export class Membership {
 
   /** They have no role, but get sessions and count as holders. */
   keepersOf(store: Store): readonly PubKey[] {
-    return this.#encryption?.loaded?.keepers.identitiesOf(store) ?? [];
+    return this.#keepers.identitiesOf(store);
   }
 
   /** Former keepers that get one more session about a root. They count for nothing. */
   partingFrom(store: Store): readonly PubKey[] {
-    return this.#encryption?.loaded?.keepers.partingFrom(store) ?? [];
+    return this.#keepers.partingFrom(store);
   }
 
   /** Former keepers that get sessions, but no writes. */
   listeningTo(store: Store): readonly PubKey[] {
-    return this.#encryption?.loaded?.keepers.listeningTo(store) ?? [];
+    return this.#keepers.listeningTo(store);
   }
 
   isKeeper(store: Store, peer: PubKey): boolean {
@@ -167,7 +167,7 @@ export class Membership {
   }
 
   #hasLeft(root: Store, keeper: PubKey): boolean {
-    return this.#encryption?.loaded?.keepers.isFormer(root, keeper) === true;
+    return this.#keepers.isFormer(root, keeper);
   }
 
   #others(system: SystemState): PubKey[] {

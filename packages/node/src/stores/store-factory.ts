@@ -1,5 +1,5 @@
 /** Creates new stores: root stores, and children of other stores. */
-import type { EncryptionLoader } from "../features/secrecy/encryption/encryption-loader.ts";
+import type { Encryption } from "../features/secrecy/encryption/encryption.ts";
 import { assertAdmin, cipherOf } from "@lattice/kernel/internal";
 import {
   decodeIntention,
@@ -49,7 +49,7 @@ export interface StoreFactoryOptions {
   readonly upgrades: Upgrades;
   readonly name: NodeName;
   readonly people: { readonly newcomer: Newcomer; readonly firstLevel: number };
-  readonly encryption: EncryptionLoader;
+  readonly encryption: Encryption;
   readonly account: { isRoot(store: Store): boolean };
   readonly clockRepair: ClockRepair;
   readonly clockWarnings: ClockWarnings;
@@ -85,7 +85,7 @@ export class StoreFactory {
     checkStoreName(name);
     parent.gate.assert("use");
     await clockRepair.notice();
-    const encryption = cipherOf(parent) && this.#options.encryption.loaded!;
+    const encryption = cipherOf(parent) && this.#options.encryption;
     const child = {
       parent: parent.history.genesis.intention,
       // Two devices can found one account while apart, each with another first key.
@@ -137,7 +137,7 @@ export class StoreFactory {
   async #create(given: Wanted, mark?: MarkDraft): Promise<Entry> {
     const { name, type: typeName, parent, windowMs } = given;
     const { signer, random, stores, upgrades, clockRepair, catalog, listings } = this.#options;
-    const encryption = isEncrypted(given) ? await this.#options.encryption.load() : undefined;
+    const encryption = isEncrypted(given) ? this.#options.encryption : undefined;
     const type = encryption?.typeOf(stores.type(typeName)) ?? stores.type(typeName);
     parent?.gate.assert("use");
     await clockRepair.notice();
@@ -148,7 +148,7 @@ export class StoreFactory {
     const { phraseKey, ...founder } = this.#options.people.newcomer;
     const founding =
       given.founding === undefined && parent === undefined && phraseKey
-        ? await foundWithPhrase(wanted, {
+        ? foundWithPhrase(wanted, {
             ...founder,
             phraseKey,
             level: this.#options.people.firstLevel,

@@ -51,7 +51,7 @@ export interface StoresOptions {
   readonly random: Random;
   /** The first one is the default. */
   readonly types: readonly StoreType[];
-  readonly encryption: { load(): Promise<{ typeOf(plain: StoreType, root: Hash): StoreType }> };
+  readonly encryption: { typeOf(plain: StoreType, root: Hash): StoreType };
   readonly keeping: Keeping | undefined;
   readonly repairs: Repairs;
   readonly events: NodeEvents;
@@ -260,7 +260,7 @@ export class Stores {
     const { placeOf, signer, clock, random, features, logged } = this.#options;
     let opened: Store | undefined;
     try {
-      const type = row.isEncrypted ? await this.#encryptedType(row) : this.type(row.type);
+      const type = row.isEncrypted ? this.#encryptedType(row) : this.type(row.type);
       const roles = this.rolesFor(row);
       // A store that begins here has no writes to judge.
       const mustWait = (): boolean => genesis === row.genesis && this.#holdBack(row);
@@ -306,11 +306,11 @@ export class Stores {
     rememberNames(row.id, this.#options);
   }
 
-  async #encryptedType(row: StoreRow): Promise<StoreType> {
+  #encryptedType(row: StoreRow): StoreType {
     const { keeping, encryption } = this.#options;
     const plain = this.type(row.type);
     const root = this.#catalog.rootAbove(row)?.row ?? row;
-    return keeping ? plain : (await encryption.load()).typeOf(plain, root.genesisHash);
+    return keeping ? plain : encryption.typeOf(plain, root.genesisHash);
   }
 
   async reopen(row: StoreRow, genesis?: Offered): Promise<void> {

@@ -328,7 +328,7 @@ describe("a phrase", () => {
       children: [child.id],
     };
     const tips = cutTips(root, ann.self, undefined).map(({ intention }) => intention.id);
-    const actor = await actorOf(root, ann.phrase, mesh.clock);
+    const actor = actorOf(root, ann.phrase, mesh.clock);
     await actor.write([systemStep(revocationOp(root, revocation, tips), tips)]);
     await expectAgreement(phone, ben);
     expect(child.system.firstCuts()).toHaveLength(1);

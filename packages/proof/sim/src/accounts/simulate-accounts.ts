@@ -8,7 +8,6 @@
  *  4. A keeper gets nothing that it can read.
  */
 import { cacheSignatureVerdicts } from "@lattice/model";
-import { loadPhraseCode } from "@lattice/node/internal/people";
 import { assertNoWarnings } from "../life/simulate-life.ts";
 import { picked } from "../life/step.ts";
 import type { LifeOutcome } from "../life/team.ts";
@@ -84,7 +83,7 @@ export async function simulateAccounts(
   process.on("unhandledRejection", fail);
   const forgetVerdicts = cacheSignatureVerdicts();
   try {
-    await loadCode(household);
+    await world.finish(world.owner.start());
     await world.finish(begin(household));
     for (const action of plan.actions) await world.finish(perform(household, action));
     await world.finish(calm(household));
@@ -101,13 +100,6 @@ export async function simulateAccounts(
     process.off("unhandledRejection", fail);
   }
   return world.outcome();
-}
-
-/** That takes real time, and simulated time must not pass meanwhile. */
-async function loadCode({ world }: Household): Promise<void> {
-  await loadPhraseCode();
-  await world.finish(world.owner.start());
-  await world.owner.machine.node!.account();
 }
 
 /** She creates a team, and writes her phrase down. */

@@ -55,7 +55,7 @@ async function found(cast: Cast): Promise<void> {
     phraseKey: phraseOf("phrase1").keys.publicKey,
     level: PEOPLE_LEVEL,
   };
-  const founding = plan.team.hasPeople ? await foundWithPhrase(wanted, newcomer) : undefined;
+  const founding = plan.team.hasPeople ? foundWithPhrase(wanted, newcomer) : undefined;
   setGeneses(cast, founding?.genesis ?? createGenesis({ ...wanted, signer: device.signer }), device);
   const site = new Site(cast, { name: "all", device });
   cast.sites.push(site);

@@ -57,9 +57,9 @@ export async function withServices<T>(
     features: { emit: async () => undefined },
     holdings: { isFetched: () => true },
     // Deeds of their own go back to an earlier checkpoint.
-    windows: {
-      loaded: { checkpoint: (_: Store, name: Uint8Array | undefined) => checkpointsAt(site).get(name) },
-      load: async () => ({ undo: async (store: Store) => ({ store, isSound: false, lines: [] }) }),
+    pruning: {
+      checkpoint: (_: Store, name: Uint8Array | undefined) => checkpointsAt(site).get(name),
+      undo: async (store: Store) => ({ store, isSound: false, lines: [] }),
     },
     membership: {
       of: () => root.system,

@@ -14,7 +14,6 @@
  *  9. Under a write rule, a row shows only writes of its author and of admins (commands/rules.ts).
  */
 import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
-import { loadPhraseCode } from "@lattice/node/internal/people";
 import { settled } from "../scheduler.ts";
 import { Violation } from "../violation.ts";
 import { isClosedStore } from "./commands/backups.ts";
@@ -45,7 +44,6 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
   const forgetVerdicts = cacheSignatureVerdicts();
   try {
     await drawPhrases(team, plan);
-    if (team.keeper !== undefined) await loadEncryption(team);
     await team.finish(found(team, plan));
     for (const command of plan.actions) await team.finish(perform(team, command));
     await team.finish(repairAll(team));
@@ -72,19 +70,11 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
 }
 
 async function drawPhrases(team: Team, { people }: LifePlan): Promise<void> {
-  // The first phrase loads code, which takes real time. Simulated time must not pass meanwhile.
-  if (people !== undefined) await loadPhraseCode();
   for (const person of team.people.filter((_, at) => people?.phrases[at])) {
     await team.finish(person.start());
     const { phrase } = await person.client!.node.newPhrase({});
     person.user = { ...person.user, name: person.name.toUpperCase(), phrase };
   }
-}
-
-/** That takes real time too. */
-async function loadEncryption(team: Team): Promise<void> {
-  await team.finish(team.owner.start());
-  await team.owner.machine.node!.keepers();
 }
 
 /** The first person creates the store, and the others join it. */

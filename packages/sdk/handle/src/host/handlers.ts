@@ -86,7 +86,7 @@ export function handlersOf(host: Host): Handlers {
   const remove = changing((calls) => calls.remove);
   const prune: Handlers["prune"] = once(async (request, signal) => {
     const { store, ...choices } = writable(request);
-    await (await node.windows.load()).prune(opened(store), { ...choices, signal });
+    await node.pruning.prune(opened(store), { ...choices, signal });
   });
   const renaming = (isOfPerson: boolean): Handlers["rename"] =>
     once((request) => rename(node, opened(writable(request).store), { name: request.name, isOfPerson }));

@@ -6,7 +6,7 @@ import { syncWithPeer, type PeerSync } from "../../../sessions/peer-sync.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
-import type { PruningLoader } from "../../history/pruning/pruning-loader.ts";
+import type { Pruning } from "../../history/pruning/pruning.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import { familyOf } from "./family.ts";
 
@@ -17,19 +17,18 @@ export interface CatchUpPorts {
   readonly membership: Membership;
   readonly connector: Connector;
   readonly receipts: Receipts;
-  readonly windows: PruningLoader;
+  readonly pruning: Pruning;
 }
 
 /** Resolves with the store as it is open afterwards, and with the result for each peer. */
 export async function syncAcrossSwitches(
   first: Store,
   peers: readonly PubKey[],
-  ports: Pick<CatchUpPorts, "clock" | "connector" | "windows"> & { readonly signal: AbortSignal | undefined },
+  ports: Pick<CatchUpPorts, "clock" | "connector" | "pruning"> & { readonly signal: AbortSignal | undefined },
 ): Promise<{ store: Store; synced: PeerSync[] }> {
   for (let store = first; ;) {
     const synced = await Promise.all(peers.map((peer) => syncWithPeer(store, peer, ports)));
-    const next =
-      store.history.windowMs === undefined ? store : await (await ports.windows.load()).settled(store);
+    const next = await ports.pruning.settled(store);
     if (next === store) return { store, synced };
     ports.connector.retryNow((store = next));
   }

@@ -18,7 +18,7 @@ import { CONFIRM_MS, FILES_OFFER_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import { confirms } from "../receipts/receipt-counts.ts";
 import type { Receipts } from "../receipts/receipts.ts";
-import type { PruningLoader } from "../../history/pruning/pruning-loader.ts";
+import type { Pruning } from "../../history/pruning/pruning.ts";
 import type { Repairs } from "../../../stores/repairs.ts";
 import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
 import { familyOf, type OpenPart } from "./family.ts";
@@ -32,7 +32,7 @@ export interface CopyGuardOptions {
   readonly connector: Connector;
   readonly receipts: Receipts;
   readonly repairs: Repairs;
-  readonly windows: PruningLoader;
+  readonly pruning: Pruning;
   readonly files?: Files | undefined;
 }
 
@@ -132,10 +132,8 @@ export class CopyGuard {
     return [...risks, ...closed.map(({ path }): Risk => ({ path, kind: "store" }))];
   }
 
-  /** Until the code for windows is there, the archives may have writes of their own. */
   #isAllInLog(store: Store): boolean {
-    const pruning = this.#options.windows.loaded;
-    return pruning ? pruning.gapOf(store) !== "archived-writes" : store.history.snapshot === undefined;
+    return this.#options.pruning.gapOf(store) !== "archived-writes";
   }
 
   /** Writes that arrive later need no check: this node has never confirmed them to anybody. */

@@ -36,7 +36,7 @@ export interface CustodyOptions extends CatchUpPorts {
   readonly repairs: Repairs;
   readonly holdings: Holdings;
   readonly holderChanges: HolderChanges;
-  readonly encryption: { readonly loaded: { readonly keepers: { readonly quotas: Quotas } } | undefined };
+  readonly encryption: { readonly keepers: { readonly quotas: Quotas } };
   readonly files?: Files | undefined;
 }
 
@@ -108,8 +108,8 @@ export class Custody {
     const stores = [catalog.rootOf(top)?.store ?? top, ...open.map(({ store }) => store)];
     const standings = members.map((holder) => {
       const isKeeper = membership.isKeeper(top, holder.key);
-      const isFull = isKeeper && encryption.loaded!.keepers.quotas.isFull(stores, holder.key);
-      const outage = isFull ? encryption.loaded!.keepers.quotas.outageOf(stores, holder.key) : undefined;
+      const isFull = isKeeper && encryption.keepers.quotas.isFull(stores, holder.key);
+      const outage = isFull ? encryption.keepers.quotas.outageOf(stores, holder.key) : undefined;
       return { ...standingOf(holder, { parts, elsewhere, isKeeper, isFull }), ...(outage && { outage }) };
     });
     return {

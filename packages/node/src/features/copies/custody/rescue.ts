@@ -11,7 +11,7 @@ import { bytesKey, equalBytes, withTimeout, type Clock, type PubKey } from "@lat
 import type { Connector } from "../../../sessions/connector.ts";
 import { CONFIRM_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
-import type { PruningLoader } from "../../history/pruning/pruning-loader.ts";
+import type { Pruning } from "../../history/pruning/pruning.ts";
 import type { Holdings } from "../receipts/holdings.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
@@ -32,7 +32,7 @@ export interface RescueOptions {
   readonly connector: Connector;
   readonly receipts: Receipts;
   readonly copyGuard: CopyGuard;
-  readonly windows: PruningLoader;
+  readonly pruning: Pruning;
   readonly files?: Files | undefined;
 }
 

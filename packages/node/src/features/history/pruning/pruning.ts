@@ -15,9 +15,8 @@ import {
 import type { Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
 import { copiedSnapshot, lineOf, replacedBy, type Checkpoint } from "@lattice/kernel/internal/pruning";
-import type { sync } from "@lattice/proto";
 import type { Storage } from "@lattice/storage";
-import type { SessionPort, SyncSession } from "@lattice/sync";
+import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
 import type { Logged } from "../../../error-log.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import { DIAL_WAIT_MS, TEND_MS_MAX, TENDS_PER_WINDOW } from "../../../limits.ts";
@@ -29,6 +28,7 @@ import { Checkpointer, type CheckpointerOptions, type CheckpointRequest } from "
 import { KnownCheckpoints, shortName } from "./known-checkpoints.ts";
 import { membersApart, otherProblems, syncProblems, type FindingSources } from "./pruning-findings.ts";
 import { audit } from "./snapshot-audit.ts";
+import { extendWithSnapshots } from "./snapshot-extensions.ts";
 import { Switches, type SwitchesOptions } from "./switches.ts";
 import { Turns } from "../../../turns.ts";
 
@@ -158,15 +158,6 @@ export class Pruning implements NodeFeature {
     return { store, isSound: disputes.of(store) === undefined, lines: [...this.findings(store), ...lines] };
   }
 
-  /** See `ArchiveServer`. */
-  serveArchive(
-    session: SessionPort,
-    checkpoint: Uint8Array,
-    index: number,
-  ): Promise<sync.SnapshotPart | undefined> {
-    return this.#turns.take(session.store.id, () => this.#sources.serve(session, checkpoint, index));
-  }
-
   /** Waits for a switch that is due or under way. Resolves with the store as it is open then. */
   async settled(store: Store): Promise<Store> {
     if (store.history.windowMs === undefined) return store;
@@ -275,6 +266,12 @@ export class Pruning implements NodeFeature {
   stop(): Promise<void> {
     for (const store of this.#cancelTimers.keys()) this.detach(store);
     return this.#turns.idle();
+  }
+
+  extend(session: SessionPort): SessionExtension[] {
+    return extendWithSnapshots(session, (checkpoint, index) =>
+      this.#turns.take(session.store.id, () => this.#sources.serve(session, checkpoint, index)),
+    );
   }
 
   onHello({ store, apart }: SyncSession): Promise<void> | undefined {

@@ -12,7 +12,11 @@ export class AccountDuties {
 
   constructor(own: OwnAccount) {
     this.#own = own;
-    this.#personName = own.root && nameIn(own.root);
+  }
+
+  /** To be called when the stores have opened. */
+  start(): void {
+    this.#personName = this.#own.root && nameIn(this.#own.root);
   }
 
   async fulfil(): Promise<void> {

@@ -134,7 +134,7 @@ async function teamOf(own: OwnAccount, { genesisHash, listings }: ListedTeam): P
 function disputesIn({ ports }: OwnAccount, root: Store): Reason[] {
   return ports.catalog
     .below(root)
-    .flatMap((child) => ports.windows.loaded?.findings(child) ?? [])
+    .flatMap((child) => ports.pruning.findings(child))
     .filter((each) => adviceIn(each).some(({ kind }) => kind === "prune"));
 }
 

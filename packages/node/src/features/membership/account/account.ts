@@ -9,13 +9,12 @@
  *   Upkeep          runs the last three in the background
  */
 import type { Store } from "@lattice/kernel";
-import { coded, equalBytes, LatticeError, type Hash, type Reason } from "@lattice/model";
+import { coded, equalBytes, LatticeError, toHex, type Hash, type Reason } from "@lattice/model";
 import { decodeInviteToken, decodeStoreLink } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../feature.ts";
 import { TEAM_WINDOW_MS } from "../../../limits.ts";
 import { checkStoreName, teamName } from "../../../stores/store-name.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
-import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import type { MadeInvite } from "../joining/create-invite.ts";
 import type { JoinChoices, JoinStep } from "../joining/joining.ts";
 import { startJoin } from "../joining/start-join.ts";
@@ -54,16 +53,29 @@ export class Account {
   readonly #own: OwnAccount;
   readonly #parts: AccountParts;
   readonly #upkeep: Upkeep;
-  readonly features: readonly NodeFeature[];
+  readonly feature: NodeFeature;
 
-  constructor(ports: AccountPorts, encryption: Encryption) {
-    const own = new OwnAccount(ports, encryption);
+  constructor(ports: AccountPorts) {
+    const own = new OwnAccount(ports);
     this.#own = own;
     this.#parts = { own, keepers: new AccountKeepers(own), entry: new TeamEntry(own) };
     this.#upkeep = new Upkeep(this.#parts);
     const findings = (store: Store): Reason[] =>
-      store.parent ? [] : store === own.root ? accountFindings(this.#parts) : teamFindings(own, store);
-    this.features = [{ ...this.#upkeep.feature(), findings }];
+      store.parent || !ports.startup.isDone
+        ? []
+        : store === own.root
+          ? accountFindings(this.#parts)
+          : teamFindings(own, store);
+    this.feature = { ...this.#upkeep.feature(), findings };
+  }
+
+  /** Also while its root is not open. */
+  get exists(): boolean {
+    return !!this.#own.ports.inventory.setting("account");
+  }
+
+  isRoot({ genesisHash }: { readonly genesisHash: Uint8Array }): boolean {
+    return this.#own.ports.inventory.setting("account") === toHex(genesisHash);
   }
 
   /** Undefined if this node has no account. */

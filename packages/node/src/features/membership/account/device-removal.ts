@@ -166,7 +166,7 @@ async function undoCheckpoints({ ports }: OwnAccount, root: Store, signal: Abort
   await ports.adoption.adoptChildren(root);
   await ports.custody.catchUp(root, signal);
   for (const child of ports.catalog.below(root).filter(({ history }) => history.windowMs !== undefined))
-    await (await ports.windows.load()).undo(child, signal);
+    await ports.pruning.undo(child, signal);
 }
 
 /** Ranks differ between teams, so each uses the phrase only if that outranks the device. */

@@ -3,12 +3,12 @@ import type { Store } from "@lattice/kernel";
 import { advice, reason, toHex, type Reason } from "@lattice/model";
 import { keeperKey, type Inventory } from "../../../stores/inventory.ts";
 import type { Membership } from "../../../stores/membership.ts";
-import type { AccountLoader } from "./account-loader.ts";
+import type { Account } from "./account.ts";
 
 interface LinkRemindersOptions {
   readonly inventory: Inventory;
   readonly membership: Membership;
-  readonly account: AccountLoader;
+  readonly account: Account;
 }
 
 const OR_SAVE = reason`or ${advice("save-account", "save the account")}, after which the phrase is enough`;
@@ -31,7 +31,7 @@ export class LinkReminders {
     const { account } = this.#options;
     const [keepers, saved] = [this.#keepersOf(root), this.#saved(root)];
     if (keepers.length === 0 || root.system.recoveryKeyOf(root.author) === undefined) return undefined;
-    if (account.isRoot(root) || account.loaded?.teams().includes(root) === true) return undefined;
+    if (account.isRoot(root) || account.teams().includes(root)) return undefined;
     if (keepers.some((keeper) => saved?.includes(keeper))) return undefined;
     const text =
       saved === undefined

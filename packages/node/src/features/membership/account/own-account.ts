@@ -41,9 +41,9 @@ export class OwnAccount {
   readonly ports: AccountPorts;
   readonly encryption: Encryption;
 
-  constructor(ports: AccountPorts, encryption: Encryption) {
+  constructor(ports: AccountPorts) {
     this.ports = ports;
-    this.encryption = encryption;
+    this.encryption = ports.encryption;
   }
 
   get entry(): Entry | undefined {

@@ -11,11 +11,12 @@ export class Upkeep {
   readonly parts: AccountParts;
   readonly chores: Readonly<Record<"duties" | "keepers" | "fetches", Chore>>;
   readonly #changes = new Broadcast<"change">({ pendingMax: 1, gap: () => "change" });
+  readonly #duties: AccountDuties;
   #seenNotes: unknown;
 
   constructor(parts: AccountParts) {
     const { own, keepers, entry } = parts;
-    const duties = new AccountDuties(own);
+    const duties = (this.#duties = new AccountDuties(own));
     const chore = (what: string, work: (signal: AbortSignal) => Promise<boolean>): Chore =>
       new Chore({
         clock: own.ports.clock,
@@ -28,20 +29,23 @@ export class Upkeep {
       keepers: chore("give the account to a keeper", (signal) => keepers.follow(signal)),
       fetches: chore("fetch the teams of the account", (signal) => entry.fetchAll(signal)),
     };
-    void this.#follow(own.root);
   }
 
   feature(): NodeFeature {
     const { own, keepers } = this.parts;
     const follow = (store: Store): unknown => store.parent === undefined && this.#follow(store);
     return {
+      onStarted: () => {
+        this.#duties.start();
+        return this.#follow(own.root);
+      },
       onSystemChanged: (store) => void follow(store),
       onSessionSame: ({ store }) => void follow(store),
       onTick: () => this.#follow(undefined),
       onRefused: ({ store, peer }) => {
         if (store !== own.root || !own.ports.membership.isKeeper(store, peer)) return;
         keepers.noteRefusal(peer);
-        return this.chores.keepers.runUnlessPaused();
+        return own.ports.startup.isDone ? this.chores.keepers.runUnlessPaused() : undefined;
       },
       stop: () => {
         for (const chore of Object.values(this.chores)) chore.stop();
@@ -110,7 +114,7 @@ export class Upkeep {
   async #doChores(store: Store | undefined): Promise<void> {
     const { duties, keepers, fetches } = this.chores;
     const { own } = this.parts;
-    if (own.root === undefined) return;
+    if (own.root === undefined || !own.ports.startup.isDone) return;
     await duties.run();
     const isNews =
       store !== undefined && store === own.root && this.#seenNotes !== (this.#seenNotes = own.notes);

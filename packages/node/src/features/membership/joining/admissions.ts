@@ -11,19 +11,11 @@ import {
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { changesMembers } from "@lattice/kernel/internal";
-import {
-  isForBrowsers,
-  parseBrowserEndpoint,
-  scopeOf,
-  SCOPES,
-  type Channel,
-  type Transport,
-} from "@lattice/net";
+import { isForBrowsers, parseBrowserEndpoint, scopeOf, SCOPES, type Transport } from "@lattice/net";
 import { JOIN_PROTOCOL } from "@lattice/sync";
-import { loadSessionCode, sessionCode } from "#session-code";
 import { encodeStoreLink } from "@lattice/systemstore";
-import type { AnswerPorts } from "./answer-joins.ts";
-import type { MadeInvite, NewInvite } from "./create-invite.ts";
+import { answerJoins, type AnswerPorts } from "./answer-joins.ts";
+import { createInvite, type MadeInvite, type NewInvite } from "./create-invite.ts";
 import { secondUses } from "./invites.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Named } from "../../../reach/dialler.ts";
@@ -47,11 +39,8 @@ export class Admissions implements NodeFeature {
 
   constructor(options: AdmissionsOptions) {
     this.#options = options;
-    let answer: ((channel: Channel) => Promise<void>) | undefined;
-    options.transport.handle(
-      JOIN_PROTOCOL,
-      (channel) => void (answer ??= sessionCode().answerJoins(options))(channel),
-    );
+    const answer = answerJoins(options);
+    options.transport.handle(JOIN_PROTOCOL, (channel) => void answer(channel));
   }
 
   findings(store: Store): Reason[] {
@@ -69,8 +58,7 @@ export class Admissions implements NodeFeature {
 
   async invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
     const { transport, reach, features } = this.#options;
-    await loadSessionCode();
-    return await sessionCode().createInvite(store, invite, {
+    return await createInvite(store, invite, {
       ...this.#options,
       contacts: async ({ membersAdmit }) => {
         await features.emit("onInvited", store);

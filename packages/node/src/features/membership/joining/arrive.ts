@@ -4,7 +4,7 @@ import { reason, type Clock, type Reason } from "@lattice/model";
 import { NODE_NAME_CHARS_MAX } from "../../../limits.ts";
 import { actorOf } from "../people/actor-of.ts";
 import { admission } from "../people/enrolment.ts";
-import { loadPhraseCode } from "../people/load-phrase-code.ts";
+import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import type { People } from "../people/people.ts";
 import { isKnownPhrase, UPGRADE } from "../people/phrases.ts";
 
@@ -24,8 +24,7 @@ export async function arriveAsPerson(
   { people, clock, phrase, isInvited }: Arrival,
 ): Promise<Reason[]> {
   const { system, author } = root;
-  if (phrase !== undefined && !people.hasPhrase)
-    await people.usePhrase((await loadPhraseCode()).keysOfPhrase(phrase).publicKey);
+  if (phrase !== undefined && !people.hasPhrase) await people.usePhrase(keysOfPhrase(phrase).publicKey);
   if (people.name === "" && system.isPersonNamed(author))
     await people.useName(system.personName(author).slice(0, NODE_NAME_CHARS_MAX));
   if (phrase !== undefined) await takeRoleOfPhrase(root, { people, clock, phrase });
@@ -46,7 +45,7 @@ async function takeRoleOfPhrase(
   const { system, roster, author, genesisHash } = root;
   if (!system.recoveryKeysOf(author).some((key) => roster.changeTo(author, roster.roleOf(key)) === "raise"))
     return;
-  const actor = await actorOf(root, phrase, clock);
+  const actor = actorOf(root, phrase, clock);
   const seat = { genesisHash, person: system.personOf(author), role: roster.roleOf(actor.key) };
   if (roster.changeTo(author, seat.role) === "raise")
     await actor.write([admission(people.newcomer.signer, seat, {})]);

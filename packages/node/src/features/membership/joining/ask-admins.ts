@@ -12,8 +12,7 @@ import {
   type PubKey,
 } from "@lattice/model";
 import { attemptsText, UnreachableError, type Channel } from "@lattice/net";
-import { JOIN_PROTOCOL, type JoinGrant, type JoinRequestOptions } from "@lattice/sync";
-import { sessionCode } from "#session-code";
+import { requestJoin, JOIN_PROTOCOL, type JoinGrant, type JoinRequestOptions } from "@lattice/sync";
 import type { InviteToken } from "@lattice/systemstore";
 import type { Dialler, Named } from "../../../reach/dialler.ts";
 import { INVITER_HEAD_START_MS } from "../../../reach/limits.ts";
@@ -68,7 +67,7 @@ export async function askAdmins(
         const credentials = options.credentials({ isAdmin: isAdmin(token, admin) });
         return {
           channel,
-          grant: await sessionCode().requestJoin(channel, { ...token, ...options, ...credentials, signal }),
+          grant: await requestJoin(channel, { ...token, ...options, ...credentials, signal }),
         };
       } catch (error) {
         const failure = LatticeError.from(error);

@@ -12,7 +12,7 @@ import {
 } from "@lattice/systemstore";
 import { boxTag } from "../people/boxes.ts";
 import type { Newcomer } from "../people/enrolment.ts";
-import { loadPhraseCode } from "../people/load-phrase-code.ts";
+import { keysOfPhrase, openBox } from "../people/phrase/phrase.ts";
 import type { AskOptions, Credentials } from "./ask-admins.ts";
 import { enrolByInvite, enrolByRecoveryKey, enrolByTicket } from "./sign-enrolment.ts";
 
@@ -41,7 +41,7 @@ export function ofInvite(token: InviteToken, newcomer: Newcomer): AskOptions["cr
         !hasConsented(invite.publicKey, { ...offer, genesisHash, kind: KeyKind.INVITE })
       )
         return undefined;
-      return await (token.uses === undefined ? enrolByInvite : enrolByTicket)(invite, offer, newcomer);
+      return (token.uses === undefined ? enrolByInvite : enrolByTicket)(invite, offer, newcomer);
     };
     const { phraseKey } = newcomer;
     return { secret, proof, enrol, phraseTag: phraseKey && boxTag(phraseKey, genesisHash) };
@@ -49,20 +49,19 @@ export function ofInvite(token: InviteToken, newcomer: Newcomer): AskOptions["cr
 }
 
 /** Throws `invalid-argument` if the phrase is mistyped. */
-export async function ofPhrase(
+export function ofPhrase(
   phrase: string,
   { genesisHash, heads = [] }: Pick<StoreLink, "heads"> & { readonly genesisHash: Hash },
   newcomer: Newcomer,
-): Promise<AskOptions["credentials"]> {
-  const code = await loadPhraseCode();
-  const keys = code.keysOfPhrase(phrase);
+): AskOptions["credentials"] {
+  const keys = keysOfPhrase(phrase);
   return () => ({
     secret: NOTHING,
     recoveryTag: boxTag(keys.publicKey, genesisHash),
     heads,
     enrol: async (offer) => {
       if (offer.lacksHeads === true) throw new LatticeError("unavailable", LACKS_HEADS);
-      const recovery = code.openBox(keys, offer.sealed, genesisHash);
+      const recovery = openBox(keys, offer.sealed, genesisHash);
       const isTrue =
         recovery && hasConsented(recovery.publicKey, { ...offer, genesisHash, kind: KeyKind.RECOVERY });
       return isTrue ? enrolByRecoveryKey(recovery, { ...offer, heads }, newcomer) : undefined;

@@ -14,8 +14,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { attemptsText, UnreachableError } from "@lattice/net";
-import { SYNC_PROTOCOL } from "@lattice/sync";
-import { sessionCode } from "#session-code";
+import { probeMembership, SYNC_PROTOCOL } from "@lattice/sync";
 import type { StoreLink } from "@lattice/systemstore";
 import { DIAL_WAIT_MS, SIMULTANEOUS_MS } from "../../../limits.ts";
 import type { Dialler, Named } from "../../../reach/dialler.ts";
@@ -39,7 +38,7 @@ export async function followLink(
     const relays = members.filter((other) => other !== member);
     for (;;) {
       const channel = await dialler.openInvited(member, SYNC_PROTOCOL, { relays, signal: over });
-      const verdict = await sessionCode().probeMembership(channel, link.genesisHash, over);
+      const verdict = await probeMembership(channel, link.genesisHash, over);
       if (verdict === "accepted") return member;
       if (verdict === "refused") throw new LatticeError("permission-denied", REFUSED);
       // The member is dialling this node at the same time, or prefers a recent session with the old one.

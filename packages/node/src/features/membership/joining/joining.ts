@@ -51,7 +51,7 @@ import type { RootClocks } from "../../health/clocks/root-clocks.ts";
 import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
 import { typeOfRow } from "../../../stores/inventory.ts";
 import { parseOffered, type Stores } from "../../../stores/stores.ts";
-import type { EncryptionLoader } from "../../secrecy/encryption/encryption-loader.ts";
+import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import type { Newcomer } from "../people/enrolment.ts";
 
 /** A stage of joining a store, with the number of intentions received so far. */
@@ -89,7 +89,7 @@ export interface JoinParts {
   readonly rebuilds: Rebuilds;
   readonly returns: Returns;
   readonly people: People;
-  readonly encryption: EncryptionLoader;
+  readonly encryption: Encryption;
 }
 
 interface JoinOptions extends GivenOptions {
@@ -139,7 +139,7 @@ export async function* joinStore(text: string, given: GivenOptions): AsyncIterab
   if ("secret" in token || phrase !== undefined) yield { stage: "admitted", entry, intentionCount: 1 };
   connector.retryNow(store);
   // A removed keeper still serves a recovery, and the session ends as soon as the log shows that removal.
-  const isOver = (): boolean => options.encryption.loaded?.keepers.isFormer(store, contact) === true;
+  const isOver = (): boolean => options.encryption.keepers.isFormer(store, contact);
   const syncing = syncWithPeer(store, contact, { clock, connector, signal }).then((synced) =>
     synced.error !== "" && store.isOpen && isOver() ? { ...synced, error: "" } : synced,
   );
@@ -185,7 +185,7 @@ function expectKeys(
   { encryption, nodeName: name, phrase }: GivenOptions,
   secret?: Uint8Array,
 ): (() => Promise<void>) | undefined {
-  return cipherOf(root) && encryption.loaded!.expect(root, { name, secret, phrase });
+  return cipherOf(root) && encryption.expect(root, { name, secret, phrase });
 }
 
 function byInvite(token: InviteToken, options: JoinOptions): Promise<Consent> {
@@ -199,11 +199,7 @@ async function byPhrase(
   options: JoinOptions,
 ): Promise<Consent> {
   const { genesisHash } = link;
-  const credentials = await ofPhrase(
-    phrase,
-    options.force === true ? { genesisHash } : link,
-    options.newcomer,
-  );
+  const credentials = ofPhrase(phrase, options.force === true ? { genesisHash } : link, options.newcomer);
   const [first, ...others] = otherMembers(link, options.self);
   const helpers = others.map((member) => ({ ...member, admits: true }));
   return await askMembers(

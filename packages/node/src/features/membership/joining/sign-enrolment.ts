@@ -14,13 +14,13 @@ import type { sync } from "@lattice/proto";
 import { keyInviteId, NONCE_BYTES, Role, signUse } from "@lattice/systemstore";
 import { admission, naming, recoveryAdmission, type Newcomer, type Seat } from "../people/enrolment.ts";
 import { signChain, systemStep, type Step } from "../people/key-chain.ts";
-import { loadPhraseCode } from "../people/load-phrase-code.ts";
+import { newRecoveryKey } from "../people/phrase/phrase.ts";
 
 /** What a member has offered, in the store with this genesis. */
 export type Offer = sync.Enrol & { readonly genesisId: IntentionId };
 
 /** The ticket admits one key. If that is a recovery key, it founds the person and admits the device, so that it outranks it. */
-export async function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer): Promise<Offered[]> {
+export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
   const { signer: device, name, phraseKey, random } = newcomer;
   const [seat, end] = [seatOf(offer), offer.end!];
   const storeId = storeIdOf(seat.genesisHash);
@@ -34,7 +34,7 @@ export async function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newc
   if (!equalBytes(seat.person, ticket.publicKey)) return use(device, admission(device, seat, { name }));
   if (phraseKey === undefined)
     return use(device, admission(device, { ...seat, person: device.publicKey }, { name }));
-  const recovery = (await loadPhraseCode()).newRecoveryKey(phraseKey, random);
+  const recovery = newRecoveryKey(phraseKey, random);
   const own = { ...seat, person: recovery.signer.publicKey };
   const first = use(recovery.signer, recoveryAdmission(recovery, own, phraseKey));
   const { id } = decodeIntention(first[0]!.body) as Intention;
@@ -44,7 +44,7 @@ export async function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newc
 }
 
 /** It begins the invite's chain, so that the closing cuts whatever another holder of the token has written. */
-export async function enrolByInvite(invite: Signer, offer: Offer, newcomer: Newcomer): Promise<Offered[]> {
+export function enrolByInvite(invite: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
   const { phraseKey, random } = newcomer;
   const seat = seatOf(offer);
   const isNewPerson = equalBytes(seat.person, invite.publicKey);
@@ -52,7 +52,7 @@ export async function enrolByInvite(invite: Signer, offer: Offer, newcomer: Newc
     admission(newcomer.signer, seat, { name: newcomer.name, secretHash: keyInviteId(invite.publicKey) }),
   ];
   if (isNewPerson && phraseKey !== undefined) {
-    const recovery = (await loadPhraseCode()).newRecoveryKey(phraseKey, random);
+    const recovery = newRecoveryKey(phraseKey, random);
     steps.unshift(recoveryAdmission(recovery, seat, phraseKey));
   }
   if (isNewPerson) steps.push(...naming(newcomer.personName));

@@ -24,7 +24,7 @@ export interface ChildCutsOptions {
   readonly receipts: Receipts;
   readonly holdings: Holdings;
   readonly upgrades: Upgrades;
-  readonly windows: { readonly loaded: CheckpointSource | undefined };
+  readonly pruning: CheckpointSource;
 }
 
 /** See `Pruning`. */
@@ -151,8 +151,7 @@ export class ChildCuts {
   #mayGoBack(child: Store): boolean {
     const { snapshot } = child.history;
     return (
-      snapshot !== undefined &&
-      this.#options.windows.loaded?.checkpoint(child, snapshot.ref.name)?.counts !== true
+      snapshot !== undefined && this.#options.pruning.checkpoint(child, snapshot.ref.name)?.counts !== true
     );
   }
 

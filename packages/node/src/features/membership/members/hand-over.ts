@@ -25,7 +25,7 @@ export async function handOver(
 ): Promise<RoleOutcome> {
   const { system, roster } = root;
   const { member, isDryRun } = request;
-  const actor = await actorOf(root, request.phrase, clock);
+  const actor = actorOf(root, request.phrase, clock);
   const from = roleOfPerson(root, member);
   if (from === Role.UNSPECIFIED || isOwnPerson(root, member))
     throw new LatticeError("invalid-argument", "first place can go only to another person that is a member");

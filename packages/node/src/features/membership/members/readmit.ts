@@ -37,7 +37,7 @@ export async function readmit(
   const last =
     roleOfPerson(root, (consent?.person as PubKey | undefined) ?? member) || roster.lastRoleOf(member);
   const to = role ?? (roster.can(root.author, "admin") ? roster.capped(last) : last);
-  const actor = await actorOf(root, undefined, clock);
+  const actor = actorOf(root, undefined, clock);
   const keys = keysToReadmit(system, member);
   const granted = await grantRole(root, keys, { actor, role: to, consent });
   // A revocation by an older key of the person counts again as soon as that key is back.

@@ -28,7 +28,7 @@ import {
 } from "@lattice/systemstore";
 import type { Connector } from "../../../sessions/connector.ts";
 import type { Actor } from "../people/actor.ts";
-import type { PruningLoader } from "../../history/pruning/pruning-loader.ts";
+import type { Pruning } from "../../history/pruning/pruning.ts";
 import type { MemberReadiness, Upgrades } from "../../health/upgrade/upgrade.ts";
 import type { ChildCuts } from "./child-cuts.ts";
 import { cutErasures, unseenWarnings } from "./cut-warnings.ts";
@@ -42,7 +42,7 @@ export interface RevokerOptions extends PreviewPorts {
   readonly connector: Connector;
   readonly upgrades: Upgrades;
   readonly childCuts: ChildCuts;
-  readonly windows: PruningLoader;
+  readonly pruning: Pruning;
 }
 
 export interface Revoked {
@@ -103,12 +103,12 @@ export class Revoker {
 
   /** Takes the children back to before the checkpoints that have made final what the revocations should cut. */
   async #undoCheckpoints(root: Store, outcome: Revoked, request: Request): Promise<Revoked> {
-    const { catalog, windows, childCuts } = this.#options;
+    const { catalog, pruning, childCuts } = this.#options;
     let { cut } = outcome;
     const warnings = [...outcome.warnings];
     for (const child of catalog.below(root).filter(({ history }) => history.windowMs !== undefined)) {
       const path = catalog.pathOf(catalog.entryOf(child)!);
-      const { store, isSound, lines } = await (await windows.load()).undo(child, request.signal);
+      const { store, isSound, lines } = await pruning.undo(child, request.signal);
       warnings.push(...lines.map((line) => reason`"${path}": ${line}`));
       if (isSound && store.isOpen && !childCuts.lacksCut(store))
         cut = afterUndo(cut, { ...request, store, hasGoneBack: store !== child }, this.#options);
@@ -202,10 +202,10 @@ export class Revoker {
 
   /** The children in which this node can write the cuts now. */
   #readyChildren(root: Store, plan: RevocationPlan, { targets, sinceMs }: Request): Store[] {
-    const { catalog, childCuts, windows } = this.#options;
+    const { catalog, childCuts, pruning } = this.#options;
     const untilMs = sinceMs ?? this.#timeAfter(root, targets);
     const isReady = (child: Store): boolean => {
-      const checkpoint = windows.loaded?.checkpoint(child, child.history.snapshot?.ref.name);
+      const checkpoint = pruning.checkpoint(child, child.history.snapshot?.ref.name);
       if (checkpoint !== undefined && plan.cutsAdminOp(checkpoint)) return false;
       return targets.every(
         (member) =>

@@ -57,7 +57,7 @@ export class RoleChanges {
     const root = this.#options.catalog.openRootOf(store);
     return await this.#change(root, {
       ...request,
-      actor: await actorOf(root, request.phrase, this.#options.clock),
+      actor: actorOf(root, request.phrase, this.#options.clock),
     });
   }
 
@@ -76,7 +76,7 @@ export class RoleChanges {
       ...rest,
       signal,
       role: Role.UNSPECIFIED,
-      actor: await actorOf(root, rest.phrase, clock),
+      actor: actorOf(root, rest.phrase, clock),
     };
     if (rest.phrase !== undefined) await this.#options.features.emit("onPhraseUsed", root, rest.phrase);
     let outcome = await this.#change(root, { ...request, isDryRun: true });
@@ -137,7 +137,7 @@ export class RoleChanges {
     const root = this.#options.catalog.openRootOf(store);
     const { system, author } = root;
     if (presentKeys(system, author).every((key) => equalBytes(key, author))) return;
-    const actor = await actorOf(root, request.phrase, this.#options.clock);
+    const actor = actorOf(root, request.phrase, this.#options.clock);
     assertNotLastOwner(root, { isPerson: true });
     const targets = presentKeys(system, author).filter(
       (key) => !equalBytes(key, author) && !equalBytes(key, actor.key),

@@ -7,7 +7,7 @@ import { KeyKind, Role, signConsent } from "@lattice/systemstore";
 import { keyActor } from "./actor.ts";
 import { boxTag } from "./boxes.ts";
 import { systemStep, type Step } from "./key-chain.ts";
-import { loadPhraseCode, type PhraseCode } from "./load-phrase-code.ts";
+import { newRecoveryKey } from "./phrase/phrase.ts";
 
 /** A device, and what it knows of its person. */
 export interface Newcomer {
@@ -36,11 +36,8 @@ export interface Founding {
 
 type Founder = Newcomer & { readonly phraseKey: Uint8Array; readonly level: number };
 
-export async function foundWithPhrase(
-  wanted: Omit<NewGenesis, "signer">,
-  founder: Founder,
-): Promise<Founding> {
-  const recovery = (await loadPhraseCode()).newRecoveryKey(founder.phraseKey, wanted.random);
+export function foundWithPhrase(wanted: Omit<NewGenesis, "signer">, founder: Founder): Founding {
+  const recovery = newRecoveryKey(founder.phraseKey, wanted.random);
   const genesis = createGenesis({ ...wanted, signer: recovery.signer, isByRecoveryKey: true });
   const steps = foundingSteps(genesis.hash, recovery, founder);
   // The steps follow the genesis, whose time is one that other members accept.
@@ -49,7 +46,7 @@ export async function foundWithPhrase(
 
 export function foundingSteps(
   genesisHash: Hash,
-  recovery: ReturnType<PhraseCode["newRecoveryKey"]>,
+  recovery: ReturnType<typeof newRecoveryKey>,
   { signer, name, personName, phraseKey, level }: Founder,
 ): Step[] {
   const seat = { genesisHash, person: recovery.signer.publicKey, role: Role.OWNER };
@@ -62,7 +59,7 @@ export function foundingSteps(
 }
 
 export function recoveryAdmission(
-  { signer, seal }: ReturnType<PhraseCode["newRecoveryKey"]>,
+  { signer, seal }: ReturnType<typeof newRecoveryKey>,
   seat: Seat,
   phraseKey: Uint8Array,
 ): Step {

@@ -23,7 +23,6 @@ import {
   TICKET_LEVEL,
   type InviteState,
 } from "@lattice/systemstore";
-import { hasSessionCode, sessionCode } from "#session-code";
 import type { NodeFeature } from "../../../feature.ts";
 import { EXPIRED_INVITE_WARNING_MS } from "../../../limits.ts";
 import { checkName, type NodeName } from "../../../node-name.ts";
@@ -36,8 +35,10 @@ import { ownActor } from "./actor.ts";
 import type { Newcomer } from "./enrolment.ts";
 import { systemStep } from "./key-chain.ts";
 import { expiredInvites } from "./key-invites.ts";
-import { loadPhraseCode } from "./load-phrase-code.ts";
-import { addPhrase, UPGRADE, isKnownPhrase, keysOfPhrase, mayAddPhrase } from "./phrases.ts";
+import { bindRetiredPhrases } from "./bind-phrases.ts";
+import { closingSteps, dueInvites } from "./closings.ts";
+import { keysOfPhrase, newPhrase } from "./phrase/phrase.ts";
+import { addPhrase, UPGRADE, isKnownPhrase, recoveryKeysFor, mayAddPhrase } from "./phrases.ts";
 import { strangeKeys } from "./strange-keys.ts";
 
 export interface PeopleOptions {
@@ -89,7 +90,7 @@ export class People implements NodeFeature {
   }
 
   async newPhrase(): Promise<string> {
-    return (await loadPhraseCode()).newPhrase(this.#options.random);
+    return newPhrase(this.#options.random);
   }
 
   /**
@@ -98,7 +99,7 @@ export class People implements NodeFeature {
    */
   async create({ phrase, name, force }: NewPerson): Promise<Store[]> {
     if (name) checkName(name, "person");
-    const { publicKey } = (await loadPhraseCode()).keysOfPhrase(phrase);
+    const { publicKey } = keysOfPhrase(phrase);
     this.assertMayUse(publicKey);
     if (force !== true && !equalBytes(this.#phraseKey ?? publicKey, publicKey))
       throw new LatticeError(
@@ -145,7 +146,7 @@ export class People implements NodeFeature {
   /** Whether this node has that recovery key's phrase. Undefined if it has none. */
   isOwnPhrase(root: Store, key: PubKey): boolean | undefined {
     const phraseKey = this.#phraseKey;
-    return phraseKey && keysOfPhrase(root, phraseKey).some((each) => equalBytes(each, key));
+    return phraseKey && recoveryKeysFor(root, phraseKey).some((each) => equalBytes(each, key));
   }
 
   async rename(name: string): Promise<void> {
@@ -270,9 +271,6 @@ export class People implements NodeFeature {
   async #closeInvites(root: Store, { isSynced }: { isSynced: boolean }): Promise<unknown> {
     const { clock, random } = this.#options;
     if (!this.#mayWriteUnasked(root)) return;
-    // A page loads that code for its first session, and each session repeats this.
-    if (!hasSessionCode()) return;
-    const { bindRetiredPhrases, closingSteps, dueInvites } = sessionCode();
     const due = dueInvites(root, isSynced ? clock.now() : 0);
     const closing = ownActor(root).write(due.flatMap((key) => closingSteps(root, key, random)));
     return await Promise.all([closing, isSynced && bindRetiredPhrases(root, random)]);

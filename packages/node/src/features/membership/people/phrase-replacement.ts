@@ -15,9 +15,9 @@ import { NONCE_BYTES, Role } from "@lattice/systemstore";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import { actorOf } from "./actor-of.ts";
 import { systemStep } from "./key-chain.ts";
-import { loadPhraseCode } from "./load-phrase-code.ts";
+import { keysOfPhrase } from "./phrase/phrase.ts";
 import type { People } from "./people.ts";
-import { addPhrase, isCovered, keysOfPhrase, UPGRADE, type Adding } from "./phrases.ts";
+import { addPhrase, isCovered, recoveryKeysFor, UPGRADE, type Adding } from "./phrases.ts";
 
 interface PhraseReplacementOptions {
   readonly clock: Clock;
@@ -36,11 +36,7 @@ export class PhraseReplacement {
   /** Makes this the only phrase of the person in all its stores. The old one is needed wherever it outranks this node. Returns what is left to do. */
   async run({ phrase, oldPhrase }: { phrase: string; oldPhrase?: string | undefined }): Promise<Reason[]> {
     const { catalog, clock, random, people } = this.#options;
-    const code = await loadPhraseCode();
-    const [{ publicKey: phraseKey }, old] = [
-      code.keysOfPhrase(phrase),
-      oldPhrase && code.keysOfPhrase(oldPhrase),
-    ];
+    const [{ publicKey: phraseKey }, old] = [keysOfPhrase(phrase), oldPhrase && keysOfPhrase(oldPhrase)];
     people.assertMayUse(phraseKey);
     const roots = people.roots();
     if (old && !roots.some((root) => isCovered(root, old.publicKey)))
@@ -50,7 +46,7 @@ export class PhraseReplacement {
       if (!root.system.hasTickets())
         return isCovered(root, phraseKey) ? [] : [reason`it keeps its phrase, if it has one: ${UPGRADE}`];
       root.gate.assert("device-write");
-      const actor = await actorOf(root, old && isCovered(root, old.publicKey) ? oldPhrase : undefined, clock);
+      const actor = actorOf(root, old && isCovered(root, old.publicKey) ? oldPhrase : undefined, clock);
       await addPhrase(root, { actor, phraseKey, random });
       return await retirePhrases(root, { actor, phraseKey, random });
     };
@@ -71,7 +67,7 @@ export class PhraseReplacement {
 /** Ends the other phrases of this node's person. `actor` is the old phrase, if that was given. Returns what is left to do. */
 async function retirePhrases(root: Store, { actor, phraseKey, random }: Adding): Promise<Reason[]> {
   const { system, roster, author } = root;
-  const kept = keysOfPhrase(root, phraseKey);
+  const kept = recoveryKeysFor(root, phraseKey);
   const open: Reason[] = [];
   for (const key of system
     .recoveryKeysOf(author)

@@ -6,7 +6,7 @@ import { KeyKind } from "@lattice/systemstore";
 import type { Actor } from "./actor.ts";
 import { boxTag, recoveryOf } from "./boxes.ts";
 import { recoveryAdmission } from "./enrolment.ts";
-import { loadPhraseCode } from "./load-phrase-code.ts";
+import { newRecoveryKey } from "./phrase/phrase.ts";
 
 export const UPGRADE = reason`an admin must ${advice("upgrade", "upgrade the store")}`;
 
@@ -23,7 +23,7 @@ export function mayAddPhrase({ system, author }: Store): boolean {
 }
 
 /** The recovery keys of this node's person, present or not, that belong to the phrase. */
-export function keysOfPhrase({ system, author, genesisHash }: Store, phraseKey: Uint8Array): PubKey[] {
+export function recoveryKeysFor({ system, author, genesisHash }: Store, phraseKey: Uint8Array): PubKey[] {
   const tag = boxTag(phraseKey, genesisHash);
   return system.keysOf(author).filter((key) => {
     const recovery = system.kindOf(key) === KeyKind.RECOVERY ? recoveryOf(system, key) : undefined;
@@ -38,12 +38,12 @@ export function isKnownPhrase({ system, genesisHash }: Store, phraseKey: Uint8Ar
 }
 
 export function isCovered(root: Store, phraseKey: Uint8Array): boolean {
-  return keysOfPhrase(root, phraseKey).some((key) => root.roster.can(key, "read"));
+  return recoveryKeysFor(root, phraseKey).some((key) => root.roster.can(key, "read"));
 }
 
 /** The new key ranks like a new device, because a thief could claim any higher rank too. */
 export async function addPhrase(root: Store, { actor, phraseKey, random }: Adding): Promise<void> {
-  const recovery = (await loadPhraseCode()).newRecoveryKey(phraseKey, random);
+  const recovery = newRecoveryKey(phraseKey, random);
   if (isCovered(root, phraseKey)) return;
   const { genesisHash, system, author } = root;
   const seat = { genesisHash, person: system.personOf(author), role: system.roleNow(actor.key) };

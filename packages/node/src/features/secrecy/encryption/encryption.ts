@@ -20,7 +20,7 @@ import { PHRASE_LOAN_MS } from "../../../limits.ts";
 import { Keepers, type KeepersOptions } from "../keepers/keepers.ts";
 import { TeamFounder, type TeamFounderOptions } from "../keepers/team-founder.ts";
 import { recoveryKeysOf } from "../../membership/people/boxes.ts";
-import { loadPhraseCode } from "../../membership/people/load-phrase-code.ts";
+import { keysOfPhrase, seedInBox } from "../../membership/people/phrase/phrase.ts";
 import { KeyDuties, mayWriteUnasked, type KeyDutiesOptions } from "./key-duties.ts";
 import { keyScreen } from "./key-screen.ts";
 import { failIfBroken, Locks, type LocksOptions } from "./locks.ts";
@@ -42,7 +42,7 @@ export interface Arrival {
 
 export class Encryption {
   readonly #options: EncryptionOptions;
-  readonly #self: Recipient;
+  #self: Recipient | undefined;
   /** By the genesis hash of the root. A cipher outlasts a rebuild of its root, because the children go on. */
   readonly #ciphers = new Map<string, RootCipher>();
   readonly #arrivals = new WeakMap<Store, readonly (() => Promise<void>)[]>();
@@ -56,13 +56,7 @@ export class Encryption {
   readonly features: readonly NodeFeature[];
 
   constructor(options: EncryptionOptions) {
-    if (options.seed === undefined)
-      throw new LatticeError(
-        "failed-precondition",
-        "this node cannot use encrypted stores: give it its seed",
-      );
     this.#options = options;
-    this.#self = recipientOf(options.seed);
     this.#duties = new KeyDuties(options);
     this.#locks = new Locks(options);
     this.keepers = new Keepers(options);
@@ -111,7 +105,7 @@ export class Encryption {
     const resume = this.#duties.pause(root);
     const take = async (): Promise<void> => {
       giveBack?.();
-      if (phrase !== undefined) await this.#borrowPhrase(root, phrase);
+      if (phrase !== undefined) this.#borrowPhrase(root, phrase);
       const unlocking = [root, ...catalog.below(root)].map((each) => this.#locks.unlock(each));
       await Promise.all([...unlocking, this.#duties.arrive(root, name)]);
     };
@@ -129,16 +123,16 @@ export class Encryption {
   /** The removed device may be the last that has some keys, and a removal cuts the writes that are still locked. */
   async #beforeRemoval(root: Store, phrase: string): Promise<void> {
     if (cipherOf(root) === undefined || !root.isOpen) return;
-    await this.#borrowPhrase(root, phrase);
+    this.#borrowPhrase(root, phrase);
     await this.#duties.passOn(root);
     await Promise.all([root, ...this.#options.catalog.below(root)].map((each) => this.#locks.unlock(each)));
   }
 
   /** The copy that a device has recovered from may be outdated, so that later keys come with its next syncs. */
-  async #borrowPhrase(root: Store, phrase: string): Promise<void> {
+  #borrowPhrase(root: Store, phrase: string): void {
     const { clock } = this.#options;
     const { keyring } = cipherOf(root) as RootCipher;
-    const loans = (await recipientsOfPhrase(root, phrase)).map((each) => keyring.borrow(each));
+    const loans = recipientsOfPhrase(root, phrase).map((each) => keyring.borrow(each));
     const giveBack = (): void => {
       cancel();
       this.#loans.delete(root);
@@ -162,10 +156,15 @@ export class Encryption {
   }
 
   #newCipher(root: Hash | undefined): RootCipher {
-    const { catalog, random, clock } = this.#options;
+    const { catalog, random, clock, seed } = this.#options;
+    if (seed === undefined)
+      throw new LatticeError(
+        "failed-precondition",
+        "this node cannot use encrypted stores: give it its seed",
+      );
     const open = (): Store => catalog.openRootAbove(catalog.byGenesis(root!)!.row);
     return new RootCipher({
-      self: this.#self,
+      self: (this.#self ??= recipientOf(seed)),
       random,
       clock,
       write: (op) => open().submitNote(op),
@@ -182,11 +181,10 @@ export class Encryption {
   }
 }
 
-async function recipientsOfPhrase(root: Store, phrase: string): Promise<Recipient[]> {
-  const code = await loadPhraseCode();
-  const keys = code.keysOfPhrase(phrase);
+function recipientsOfPhrase(root: Store, phrase: string): Recipient[] {
+  const keys = keysOfPhrase(phrase);
   return recoveryKeysOf(root.system, root.author).flatMap(({ sealed }) => {
-    const seed = code.seedInBox(keys, sealed, root.genesisHash);
+    const seed = seedInBox(keys, sealed, root.genesisHash);
     return seed === undefined ? [] : recipientOf(seed);
   });
 }

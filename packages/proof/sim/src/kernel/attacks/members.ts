@@ -228,7 +228,7 @@ async function reuse(at: Attack): Promise<void> {
   const end = endOf({ ...at, key }, { steps: [], what, to: added.name });
   const offer = { person: cast.key(key.person).publicKey, role: root.system.highestRole(key.publicKey), end };
   const enrol = { ...offer, sealed: NOTHING, after: NOTHING, genesisId: root.history.genesis.intention.id };
-  await site.view(key.signer).ingest(await enrolByInvite(key.signer, enrol, newcomerOf(random, added)));
+  await site.view(key.signer).ingest(enrolByInvite(key.signer, enrol, newcomerOf(random, added)));
 }
 
 /** A removed device shows an admin a token from before its removal. */

@@ -267,7 +267,7 @@ async function join(turn: Turn, invite: Key, { hasPhrase = false, closes }: Want
   const isSecond = cast.keys.some(({ by }) => by === invite.id);
   const request = { proof: proofOf(invite, genesisHash, publicKey) };
   const isIn = await ask(turn, { site, peer: named.signer, request }, async (offer) => {
-    const chain = await enrolByInvite(invite.signer, offer, { ...newcomerOf(turn.random, named), phraseKey });
+    const chain = enrolByInvite(invite.signer, offer, { ...newcomerOf(turn.random, named), phraseKey });
     for (const { op } of chain.map((signed) => cast.chronicle.add(signed)))
       if (op?.oneofKind === "admit" && op.admit.box) addRecoveryKey(cast, phraseName, op.admit, invite.id);
     const home = random.chance(0.7) ? cast.sites.indexOf(site) : random.below(6);

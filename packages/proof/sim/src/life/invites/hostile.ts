@@ -177,7 +177,9 @@ async function expel({ team }: Step, known: KnownInvite): Promise<void> {
 function enrolment(abuse: Abuse): Promise<Offered[]> {
   const { known, offer, random } = abuse;
   const newcomer = { signer: newKey(abuse), random, name: "", personName: "", phraseKey: undefined };
-  return (known.token.uses === undefined ? enrolByInvite : enrolByTicket)(known.signer, offer, newcomer);
+  return Promise.resolve(
+    (known.token.uses === undefined ? enrolByInvite : enrolByTicket)(known.signer, offer, newcomer),
+  );
 }
 
 function chainOf({ root, known, offer }: Abuse, steps: Parameters<typeof signChain>[1]): Offered[] {
