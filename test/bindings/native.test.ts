@@ -176,7 +176,7 @@ describe.each(LANGUAGES)("%s", (language) => {
     expect(await phone.run("recover", phrase)).toBe("");
     await phone.kill();
     rmSync(join(phone.folder, secrets()[0]!));
-    expect([await phone.run("start-again"), await phone.run("open")]).toEqual(["identity-missing", ""]);
+    expect([await phone.run("start-again"), await phone.run("open")]).toEqual(["identity-missing force", ""]);
     expect(await phone.run("recover", phrase)).toBe("");
     expect([await phone.run("open"), await phone.run("await", 1)]).toEqual(["home", "milk"]);
     const second = new NativeMember(join(phone.folder, "second"), () => [

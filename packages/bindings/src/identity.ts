@@ -3,9 +3,11 @@
  * outlives the app, as the keychain of iOS does, never gives a new database an old identity.
  */
 import {
+  advice,
   coded,
   fromHex,
   LatticeError,
+  reason,
   SEED_BYTES,
   signerFromSeed,
   systemRandom,
@@ -45,7 +47,7 @@ export async function loadSeed(database: Database, keyStore: KeyStore | undefine
       coded(
         "identity-missing",
         {},
-        "the key store lacks the identity of this database: pass the key store that has it, or call signOut with force to delete this copy, then recover or join again",
+        reason`the key store lacks the identity of this database: pass the key store that has it, or ${advice("force", "call signOut with force")} to delete this copy, then recover or join again`,
       ),
     );
   if (key !== null && (own === null || keyStore === undefined)) return seed;

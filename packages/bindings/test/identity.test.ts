@@ -34,6 +34,13 @@ it("is new for a new database, and leaves that of another one alone", async () =
   expect(await loadSeed(first, keyStore)).toEqual(seed);
 });
 
+it("advises force if it is lost", async () => {
+  const database = newDatabase();
+  await loadSeed(database, keyStoreOf(new Map()));
+  const problem = await loadSeed(database, keyStoreOf(new Map())).catch(problemOf);
+  expect(problem).toMatchObject({ code: "identity-missing", advice: [{ kind: "force" }] });
+});
+
 const locked = { ...keyStoreOf(new Map()), getItemAsync: () => Promise.reject(new Error("locked")) };
 const wrong = { ...locked, getItemAsync: async () => "07".repeat(32) };
 

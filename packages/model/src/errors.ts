@@ -68,6 +68,7 @@ const BRAND = Symbol.for("lattice.error");
 /**
  * The error that all asynchronous and public functions throw. `message` says in one line what is wrong and,
  * if possible, what to do. If it was given as a `Reason`, `details.advice` has the advice in it, and `details.problem` its code and data, as JSON.
+ * An error that quotes its cause has those of the cause, unless it has its own.
  *
  * `instanceof LatticeError` also recognizes errors of other copies of this package, for example from a store
  * type's dependencies, unless this copy does not know their code.
@@ -81,7 +82,11 @@ export class LatticeError extends Error {
     super(say(message), options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     const [advice, problem] = [adviceIn(message), codeIn(message)];
+    const { cause } = options;
+    const quoted = cause instanceof LatticeError && this.message.includes(cause.message) ? cause.details : {};
     this.details = {
+      ...(quoted["advice"] && { advice: quoted["advice"] }),
+      ...(quoted["problem"] && { problem: quoted["problem"] }),
       ...options.details,
       ...(advice.length > 0 && { advice: JSON.stringify(advice) }),
       ...(problem && { problem: JSON.stringify(problem) }),
@@ -124,13 +129,13 @@ export function withOutcome(
   return new LatticeError(code, message, { details: { ...details, outcome }, cause });
 }
 
-/** Returns the message of any caught value, with its advice. An error that quotes its cause has that advice. */
+/** Returns the message of any caught value, with its advice. */
 export function reasonOf(error: unknown): Reason {
-  const { message: text, details, cause } = LatticeError.from(error);
-  const isQuoting = cause instanceof LatticeError && text.includes(cause.message);
-  const quoted = isQuoting ? reasonOf(cause) : "";
+  const { message: text, details } = LatticeError.from(error);
   const advice = parsed<Advice[]>(details["advice"])?.filter?.((each) => typeof each?.text === "string");
-  return reasonWith(text, advice ?? adviceIn(quoted), parsed<Coded>(details["problem"]) ?? codeIn(quoted));
+  // For an invalid field, this detail has the words of the app's schema, which may be JSON too.
+  const problem = parsed<Coded>(details["problem"]);
+  return reasonWith(text, advice ?? [], problem?.code && problem.data ? problem : undefined);
 }
 
 /** Whether an error gives a kind of advice, for example that the caller can force what was refused. */

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import {
   advice,
   adviceIn,
+  coded,
   joinReasons,
   LatticeError,
   reason,
@@ -42,6 +43,17 @@ test("an error that quotes its cause has the advice of the cause", () => {
   const cause = new LatticeError("conflict", REFUSAL);
   const error = new LatticeError("closed", `line 3: ${cause.message}`, { cause });
   expect(say(reasonOf(error), WORDING)).toBe("line 3: it is the only copy: sync it, or add --force");
+});
+
+test("the code, data and advice of a quoted cause travel without that cause", () => {
+  const said = coded("only-owner", { team: "flat" }, REFUSAL);
+  const cause = new LatticeError("conflict", said);
+  const { code, message, details } = new LatticeError("closed", `line 3: ${cause.message}`, { cause });
+  expect(reasonOf(new LatticeError(code, message, { details }))).toEqual(reason`line 3: ${said}`);
+});
+
+test.each(["too short", '"short"', '{"code":"short"}'])("a schema's words are not a code: %s", (problem) => {
+  expect(reasonOf(new LatticeError("invalid-argument", "title", { details: { problem } }))).toBe("title");
 });
 
 test("an error with words of its own keeps them, even if its cause has the same as advice", () => {

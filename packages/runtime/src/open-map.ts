@@ -1,8 +1,8 @@
 /** A map that several devices share, in one call. Service. */
 import { methodsOfStore } from "@lattice/api";
-import { Handle, type StoreHandle } from "@lattice/handle";
+import { Handle, problemIn, type Problem, type StoreHandle } from "@lattice/handle";
 import { kvstore, KvMap, KvStoreClient } from "@lattice/kvstore";
-import { checkOptions, equalBytes, idText, kindOf, LatticeError } from "@lattice/model";
+import { checkOptions, equalBytes, idText, kindOf, LatticeError, type Reason } from "@lattice/model";
 import { createRoot, infoOf, joinWithPhrase } from "@lattice/handle/host";
 import type { Entry, Node } from "@lattice/node";
 import type { Methods } from "@lattice/store";
@@ -34,9 +34,9 @@ export async function openMap(folder: string, options: OpenMapOptions = {}): Pro
   const { invite, phrase, ...others } = options;
   const runtime = await openRuntime({ ...others, dataDirectory: folder });
   try {
-    const { row } =
-      invite === undefined ? await ownMap(runtime, phrase) : await invitedMap(runtime, { invite, phrase });
-    return new SharedMap(runtime, idText(row.id));
+    const [{ row }, warnings] =
+      invite === undefined ? [await ownMap(runtime, phrase)] : await invitedMap(runtime, { invite, phrase });
+    return new SharedMap(runtime, idText(row.id), warnings);
   } catch (error) {
     await runtime.close();
     throw error;
@@ -56,9 +56,10 @@ export class SharedMap extends KvMap {
   readonly name: string;
   readonly isEncrypted: boolean;
   readonly isInviteUnused: boolean = false;
+  readonly joinProblems: readonly Problem[];
   readonly client: Methods<KvStoreClient>;
 
-  constructor(runtime: Runtime, id: string) {
+  constructor(runtime: Runtime, id: string, warnings: readonly Reason[] = []) {
     // The runtime's own client traces calls, and uses the option `wording`.
     const client = methodsOfStore(runtime.client, { store: id, service: KvStoreClient });
     super(client);
@@ -66,6 +67,7 @@ export class SharedMap extends KvMap {
     this.#handle = deviceIn(runtime.dataDirectory, async () => runtime).handleOn(info, kvstore);
     this.name = info.name;
     this.isEncrypted = this.#handle.isEncrypted;
+    this.joinProblems = warnings.map((said) => problemIn(said));
     this.client = client;
     this.runtime = runtime;
     this.id = id;
@@ -104,7 +106,8 @@ async function ownMap({ node, dataDirectory }: Runtime, phrase: string | undefin
 async function invitedMap(
   { node, dataDirectory }: Runtime,
   { invite, phrase }: { invite: string; phrase: string | undefined },
-): Promise<Entry> {
+): Promise<[Entry, readonly Reason[] | undefined]> {
+  let warnings: readonly Reason[] | undefined;
   let entry = node.storeOfInvite(invite);
   if (entry === undefined && mapsOf(node).length > 0)
     throw new LatticeError(
@@ -116,8 +119,9 @@ async function invitedMap(
   const store = entry?.row.isReturning === true ? entry.store : undefined;
   const isStranded = store !== undefined && store.system.memberCount() + node.keepersOf(store).length === 1;
   if (entry === undefined || isJoined === false || isStranded)
-    for await (const step of joinWithPhrase(node, invite, { phrase })) entry = step.entry ?? entry;
-  return entry!;
+    for await (const step of joinWithPhrase(node, invite, { phrase }))
+      [entry, warnings] = [step.entry ?? entry, step.warnings];
+  return [entry!, warnings];
 }
 
 /** The root stores that are maps. */

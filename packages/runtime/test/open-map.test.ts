@@ -31,6 +31,13 @@ describe("a shared map", () => {
     expect(await tablet.people()).toMatchObject([{ role: "owner", hasPhrase: true, devices: { length: 3 } }]);
   });
 
+  test("has the warnings of its join", async () => {
+    const phrase = await folderDevice(dataDirectory()).newPhrase();
+    const invite = await (await open(dataDirectory())).invite();
+    const { joinProblems } = await open(dataDirectory(), { invite, phrase });
+    expect(joinProblems).toMatchObject([{ advice: [{ kind: "upgrade" }] }]);
+  });
+
   test("syncs between two devices, also what they wrote while they were apart", async () => {
     const [laptop, phone] = [dataDirectory(), dataDirectory()];
     const first = await open(laptop);

@@ -301,8 +301,8 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
         if (frame.oneofKind === "drained") this.#opening.noteDrained();
       }
     } catch (error) {
-      const { code, message } = LatticeError.from(error);
-      this.#finish(code === "closed" ? { kind: "closed" } : { kind: "closed", message });
+      const { code } = LatticeError.from(error);
+      this.#finish(code === "closed" ? { kind: "closed" } : { kind: "closed", message: reasonOf(error) });
     }
   }
 

@@ -50,7 +50,7 @@ suspend fun run(words: List<String>): Any? {
     "adopt" -> return app.account.join(words[1])
     "recover" -> return app.account.recover(words[1]).joinToString("") { it.text }
     "sign-out" -> app.account.signOut()
-    "start-again" -> try { app.resume() } catch (error: LatticeException) { return error.problem?.code.also { app.signOut(force = true) } }
+    "start-again" -> try { app.resume() } catch (error: LatticeException) { return error.problem?.let { "${it.code} ${it.advice[0].kind}" }.also { app.signOut(force = true) } }
     "close" -> app.close()
     else -> error(words[0])
   }

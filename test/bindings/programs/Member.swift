@@ -107,7 +107,7 @@ func first<Value>(_ live: Live<Value>, _ test: (Value) -> Bool) async throws -> 
   case "recover": return try await app.account.recover(phrase: words[1]).map(\.text).joined()
   case "sign-out": try await app.account.signOut()
   case "start-again":
-    do { _ = try await app.resume() } catch let error as LatticeError { try await app.signOut(force: true); return error.problem?.code }
+    do { _ = try await app.resume() } catch let error as LatticeError { try await app.signOut(force: true); return error.problem.map { "\($0.code) \($0.advice[0].kind)" } }
   case "close": try await app.close()
   default: fatalError(words[0])
   }

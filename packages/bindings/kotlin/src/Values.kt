@@ -13,6 +13,14 @@ class StoredFile(val json: JSONObject) {
 class Problem(val json: JSONObject) {
   val code: String = json.getString("code")
   val text: String = json.getString("text")
+  val data: JSONObject = json.getJSONObject("data")
+  val advice = itemsOf(json.get("advice"), ::Advice)
+}
+
+class Advice(val json: JSONObject) {
+  val kind: String = json.getString("kind")
+  val text: String = json.getString("text")
+  val subject = json.opt("subject") as String?
 }
 
 class Member(val json: JSONObject) {

@@ -11,7 +11,7 @@ export type {
   Role,
   TeamInfo,
 } from "@lattice/handle";
-export { LatticeError } from "@lattice/model";
+export { LatticeError, type Advice } from "@lattice/model";
 export type { Live, Snapshot } from "@lattice/store/live";
 export type { Account, PrivateTables, RecoverOptions } from "./account/account.ts";
 export type { OpenText, RichText } from "./content/rich-text.ts";

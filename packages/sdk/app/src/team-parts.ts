@@ -1,6 +1,12 @@
 /** Connects the parts of a team to each other and to its store. */
-import type { Holding, MemberInfo, Problem, StoreHandle, StoreStatus } from "@lattice/handle";
-import { counted, fromHex, LatticeError, type PubKey } from "@lattice/model";
+import {
+  problemIn,
+  type Holding,
+  type MemberInfo,
+  type StoreHandle,
+  type StoreStatus,
+} from "@lattice/handle";
+import { coded, counted, fromHex, LatticeError, type PubKey } from "@lattice/model";
 import { forbiddenText, mayWriteRow, rowsV1, type RowsClient } from "@lattice/rows/client";
 import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
@@ -159,14 +165,11 @@ export class TeamParts {
       .filter(({ problems }) => problems.size > 0);
     const all = [
       ...status.warnings.map(
-        (text): Problem =>
-          status.problems?.find((each) => each.text === text) ?? { code: "other", data: {}, text },
+        (text) => status.problems?.find((each) => each.text === text) ?? problemIn(text),
       ),
-      ...invalid.map(({ name, problems }): Problem => ({
-        code: "invalid-rows",
-        data: { count: problems.size },
-        text: invalidText(name, problems),
-      })),
+      ...invalid.map(({ name, problems }) =>
+        problemIn(coded("invalid-rows", { count: problems.size }, invalidText(name, problems))),
+      ),
     ];
     return {
       ...status,

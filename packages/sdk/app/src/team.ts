@@ -60,7 +60,7 @@ export interface TeamStatus extends StoreStatus {
    * has written them. Lists and sums are then incomplete, and `warnings` says so.
    */
   readonly invalidRowCount: number;
-  /** One for each of the `warnings`, with a code and data. */
+  /** One for each of the `warnings`, with a code, data and advice. */
   readonly problems: readonly Problem[];
 }
 

@@ -66,7 +66,12 @@ it("signs out only once the phrase brings everything back, and returns to all te
   await work.tables.tasks.insert({ title: "Ship it" });
   await (await app.account.open())!.tables.drafts.insert({ text: "Dear diary" });
   await app.account.rename("Ann");
-  expect(await problemIn(flat.signOut())).toMatchObject({ code: "phrase-unsaved" });
+  const unsaved = expect.objectContaining({
+    code: "phrase-unsaved",
+    advice: expect.arrayContaining([expect.objectContaining({ kind: "confirm-phrase" })]),
+  });
+  expect(await problemIn(flat.signOut())).toEqual(unsaved);
+  await until(async () => expect((await app.account.status.ready()).problems).toContainEqual(unsaved));
   const phrase = await savePhrase(app);
   await until(async () => expect(await app.account.isSaved.ready()).toBe(true));
   await app.account.signOut();

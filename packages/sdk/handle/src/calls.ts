@@ -160,6 +160,8 @@ export interface Opened extends StoreInfo {
   readonly isInviteUnused?: boolean;
   /** What the node has warned of at the end of the join. `warning` lasts, but these pass. */
   readonly advice?: readonly string[];
+  /** The same as data. Older tabs do not send it. */
+  readonly problems?: readonly Problem[];
 }
 
 export interface KeeperRequest {

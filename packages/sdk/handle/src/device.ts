@@ -12,6 +12,7 @@ import type {
   MemberInfo,
   PersonWithDevices,
   PhraseOptions,
+  Problem,
   PruneOptions,
   RemoveDeviceOptions,
   SyncedOptions,
@@ -107,6 +108,8 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   readonly isEncrypted: boolean;
   /** Whether `join` got a new invite, but the device was a member already and writes as that one. See `signOut`. */
   readonly isInviteUnused: boolean;
+  /** The warnings of the `join` or `create` that returned this handle. */
+  readonly joinProblems: readonly Problem[];
   /** The methods of the store type's service. A command resolves when its write is on this device's disk. */
   readonly client: Methods<Client>;
 

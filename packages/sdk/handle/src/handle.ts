@@ -34,6 +34,7 @@ import type {
   StoreStatus,
 } from "./types.ts";
 import type { CalledType } from "./store-service.ts";
+import { problemIn } from "./problem-of.ts";
 import { windowMsOf } from "./window.ts";
 
 export class Handle<Client> implements StoreHandle<Client> {
@@ -44,17 +45,19 @@ export class Handle<Client> implements StoreHandle<Client> {
   readonly name: string;
   readonly isEncrypted: boolean;
   readonly isInviteUnused: boolean;
+  readonly joinProblems: StoreHandle<Client>["joinProblems"];
   readonly client: Methods<Client>;
 
   constructor(
     share: Share,
-    { id, name, isEncrypted, warning = "", isInviteUnused = false }: Opened,
+    { id, name, isEncrypted, warning = "", isInviteUnused = false, advice = [], problems }: Opened,
     type: CalledType<Client>,
   ) {
     this.#share = share;
     this.#warning = warning;
     this.#type = type;
     this.isInviteUnused = isInviteUnused;
+    this.joinProblems = problems ?? advice.map((line) => problemIn(line));
     this.isEncrypted = isEncrypted === true;
     this.id = id;
     this.name = name;

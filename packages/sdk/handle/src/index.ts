@@ -11,7 +11,7 @@ export { createOver, creationOf, type Creation } from "./create-over.ts";
 export { Handle } from "./handle.ts";
 export { inviteIn, linkStart } from "./invite-link.ts";
 export { checkJoin, joinOver } from "./join-over.ts";
-export { problemOf } from "./problem-of.ts";
+export { problemIn, problemOf } from "./problem-of.ts";
 export { peopleOf } from "./people-of.ts";
 export { closedError, keeping, Share } from "./share.ts";
 export { windowMsOf } from "./window.ts";

@@ -1,11 +1,11 @@
-import { codeIn, LatticeError, reasonOf, say, type Reason } from "@lattice/model/errors";
+import { adviceIn, codeIn, LatticeError, reasonOf, say, type Reason } from "@lattice/model/errors";
 import type { Problem } from "./types.ts";
 
-/** Says what has gone wrong as a code with data. If no closer code fits, it is that of the error. */
+/** Says what has gone wrong as a code with data and advice. If no closer code fits, it is that of the error. */
 export function problemOf(error: unknown): Problem {
   return problemIn(reasonOf(error), LatticeError.from(error).code);
 }
 
 export function problemIn(said: Reason, code = "other"): Problem {
-  return { code, data: {}, ...codeIn(said), text: say(said) } as Problem;
+  return { code, data: {}, ...codeIn(said), text: say(said), advice: adviceIn(said) } as Problem;
 }

@@ -1,5 +1,5 @@
 /** What a handle tells and takes. All of it is plain data, so that it can pass between tabs. */
-import type { ErrorCode, ProblemCode, ProblemData } from "@lattice/model/errors";
+import type { Advice, ErrorCode, ProblemCode, ProblemData } from "@lattice/model/errors";
 
 export interface SignalOptions {
   readonly signal?: AbortSignal | undefined;
@@ -42,12 +42,12 @@ export interface StoreStatus {
   readonly isPersistent: boolean;
   /** Problems to show to the user, one line each. */
   readonly warnings: readonly string[];
-  /** Those of them that have a code. Absent if there are none. */
+  /** Those of them that have a code or advice. Absent if there are none. */
   readonly problems?: readonly Problem[];
 }
 
-/** A warning or an error as data, so that an app can word it for its users. `text` is the English line. */
-export type Problem = { readonly text: string } & (
+/** A warning or an error as data, so that an app can word it for its users and act on it. `text` is the English line. */
+export type Problem = { readonly text: string; readonly advice: readonly Advice[] } & (
   | { readonly [Code in ProblemCode]: { readonly code: Code; readonly data: ProblemData[Code] } }[ProblemCode]
   | { readonly code: Exclude<ErrorCode, ProblemCode> | "other"; readonly data: Record<never, never> }
 );

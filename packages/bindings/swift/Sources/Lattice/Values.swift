@@ -7,7 +7,19 @@ public struct StoredFile: Codable, Hashable, Sendable {
 }
 
 public struct Problem: Decodable, Hashable, Sendable {
-  public let code: String, text: String
+  public let code: String, text: String, data: [String: Value], advice: [Advice]
+
+  public enum Value: Decodable, Hashable, Sendable {
+    case text(String), number(Double)
+
+    public init(from decoder: Decoder) throws {
+      self = try (try? String(from: decoder)).map(Self.text) ?? .number(Double(from: decoder))
+    }
+  }
+}
+
+public struct Advice: Decodable, Hashable, Sendable {
+  public let kind: String, text: String, subject: String?
 }
 
 public struct Member: Decodable, Hashable, Identifiable, Sendable {

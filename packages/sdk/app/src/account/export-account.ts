@@ -14,7 +14,7 @@ import {
   type StoreHandle,
   type TeamInfo,
 } from "@lattice/handle";
-import { coded, LatticeError, reason, reasonOf, toHex, utf8 } from "@lattice/model";
+import { advice, coded, LatticeError, reason, reasonOf, toHex, utf8 } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
 import { rowsService } from "../rows-service.ts";
 import { tablesStoreOf } from "../tables-store.ts";
@@ -181,7 +181,7 @@ class Export {
     if (this.#options.force !== true)
       throw new LatticeError(
         code,
-        reason`the export would lack ${what} (${reasonOf(cause)}): try again later, or pass { force: true }`,
+        reason`the export would lack ${what} (${reasonOf(cause)}): try again later, or ${advice("force", "pass { force: true }")}`,
         { cause },
       );
     this.#leftOut.push(what);

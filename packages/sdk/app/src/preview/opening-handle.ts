@@ -40,6 +40,7 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
     },
     isEncrypted: store.isEncrypted,
     isInviteUnused: false,
+    joinProblems: [],
     client: waitingFor(async () => (await opening).client),
     at: (time: Date | number) => opened?.at(time) ?? waitingFor(async () => (await opening).at(time)),
     watchMembers: startingWith(saved.members, "watchMembers"),

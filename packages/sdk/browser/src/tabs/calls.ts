@@ -1,6 +1,7 @@
 /** The open calls of one tab. When the leader changes, they are sent to the new one. */
 import { LatticeError, withOutcome } from "@lattice/model";
 import { abortError } from "@lattice/rpc/calling";
+import { withAdvice } from "../compat/with-advice.ts";
 import { STREAM_WINDOW_COUNT } from "../limits.ts";
 import type { Handlers } from "../member/member.ts";
 import type { ToCaller, ToLeader } from "./message.ts";
@@ -108,11 +109,11 @@ export class Calls {
     // Ignores answers of an earlier leader, except that a write is done: that write is on disk, and must not be repeated.
     if (message.term !== this.#term && !(call.isWrite && message.kind === "done")) return;
     if (message.kind === "dropped") return this.#sendCall(message.id);
-    if (message.kind === "event") return call.onEvent?.(message.value);
+    if (message.kind === "event") return call.onEvent?.(withAdvice(call.name, message.value));
     this.#open.delete(message.id);
     if (message.kind === "failed")
       call.end.reject(new LatticeError(message.code, message.message, { details: message.details }));
-    else call.end.resolve(message.value);
+    else call.end.resolve(withAdvice(call.name, message.value));
   }
 
   /** Rejects all calls, also later ones. */

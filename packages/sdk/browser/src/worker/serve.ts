@@ -45,8 +45,8 @@ async function start(request: Start, types: readonly StoreType[]): Promise<Term 
     post({ kind: "started", term: term.term, identity: term.identity, types: term.types });
     return term;
   } catch (error) {
-    const { code, message } = LatticeError.from(error);
-    post({ kind: "refused", code, message });
+    const { code, message, details } = LatticeError.from(error);
+    post({ kind: "refused", code, message, details });
     return undefined;
   }
 }

@@ -1,5 +1,5 @@
 /** What the leading tab and its worker say to each other. A worker serves one term. */
-import type { ErrorCode } from "@lattice/model";
+import type { LatticeError } from "@lattice/model";
 import type { FromTab, ToCaller } from "../tabs/message.ts";
 
 export type ToWorker = Start | FromTab | { readonly kind: "close" };
@@ -16,7 +16,7 @@ export type FromWorker =
   /** `serve` was called. Earlier messages would be lost. */
   | { readonly kind: "ready" }
   | Started
-  | { readonly kind: "refused"; readonly code: ErrorCode; readonly message: string }
+  | ({ readonly kind: "refused" } & Pick<LatticeError, "code" | "message" | "details">)
   | ToCaller
   /** Answers a ping. */
   | { readonly kind: "alive" }

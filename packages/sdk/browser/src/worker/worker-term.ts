@@ -105,7 +105,7 @@ export class WorkerTerm implements Term {
       case "started":
         return this.#begin(message);
       case "refused":
-        return this.#started.reject(new LatticeError(message.code, message.message));
+        return this.#started.reject(new LatticeError(message.code, message.message, message));
       case "dial":
         return lendWebRtc(message.address, message.port, this.#hangUp.signal);
       case "end":

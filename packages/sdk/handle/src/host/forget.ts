@@ -1,7 +1,10 @@
 /** Deletes the copies of a device, unless something may exist only in them. */
-import { coded, LatticeError } from "@lattice/model";
+import { advice, coded, LatticeError, reason } from "@lattice/model";
 import { risksText, type Entry, type NodeCore } from "@lattice/node";
 import type { Host } from "./host.ts";
+
+const FORCE = advice("force", "pass { force: true }");
+const ADD_DEVICE = advice("add-device", "add a device");
 
 /** For a device that gives up its identity. Stops at the first root store that it cannot forget. */
 export async function forgetAll(host: Host, force: boolean, signal: AbortSignal): Promise<void> {
@@ -14,7 +17,7 @@ export async function forgetAll(host: Host, force: boolean, signal: AbortSignal)
       coded(
         "leaving",
         {},
-        `no member knows yet that ${words.self} leaves: wait until its membership is "left", or pass { force: true }`,
+        reason`no member knows yet that ${words.self} leaves: wait until its membership is "left", or ${FORCE}`,
       ),
     );
   if (!force && roots.some((root) => isOnlyReader(node, root)))
@@ -23,7 +26,7 @@ export async function forgetAll(host: Host, force: boolean, signal: AbortSignal)
       coded(
         "only-here",
         {},
-        `only ${words.self} has the keys of its team, so no keeper could bring it back: add a device, or pass { force: true }`,
+        reason`only ${words.self} has the keys of its team, so no keeper could bring it back: ${ADD_DEVICE}, or ${FORCE}`,
       ),
     );
   const owned = roots.find((root) => isOnlyOwner(node, root));
@@ -33,7 +36,7 @@ export async function forgetAll(host: Host, force: boolean, signal: AbortSignal)
       coded(
         "only-owner",
         { team: owned.store!.system.name() },
-        `${words.self} is the only owner of its team, and nobody could replace it: add a device, hand the team over, or pass { force: true }`,
+        reason`${words.self} is the only owner of its team, and nobody could replace it: ${ADD_DEVICE}, ${advice("hand-over", "hand the team over")}, or ${FORCE}`,
       ),
     );
   // The account goes last, because it lists the teams that are left.
@@ -67,7 +70,7 @@ export async function forget({ node, words }: Host, root: Entry, force: boolean)
     throw new LatticeError("failed-precondition", "a child store comes with its root: forget the root");
   const risks = await node.forget(root, { force });
   if (risks.length === 0) return;
-  const text = `${risksText(risks)} may exist only ${words.here}: ${whyUnconfirmed(node, root)}, or pass { force: true }`;
+  const text = reason`${risksText(risks)} may exist only ${words.here}: ${whyUnconfirmed(node, root)}, or ${FORCE}`;
   throw new LatticeError("failed-precondition", coded("only-here", {}, text));
 }
 

@@ -1,7 +1,8 @@
-import { equalBytes, LatticeError, say } from "@lattice/model";
+import { equalBytes, LatticeError, type Reason } from "@lattice/model";
 import { whyInviteAdmitsNobody, type Entry, type NodeCore } from "@lattice/node";
 import type { JoinEvent, JoinRequest } from "../calls.ts";
 import { JOIN_CHILD_COUNT_MAX } from "../limits.ts";
+import { problemIn } from "../problem-of.ts";
 import { assertType, infoOf, openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
 import { waitUntil } from "./waits/wait-until.ts";
@@ -20,7 +21,7 @@ export async function* joinOnce(
   if (copy !== undefined && host.isOffline?.() !== true && whyInviteAdmitsNobody(copy, invite) !== "")
     await waitUntil(() => node.custody.isInSync(copy) || node.departures.isOutside(copy), signal);
   const isJoining = known === undefined || !isMember(node, known);
-  let advice: readonly string[] = [];
+  let warnings: readonly Reason[] = [];
   try {
     if (isJoining) {
       const choices = { signal, name, phrase, sparesInvite: true };
@@ -28,7 +29,7 @@ export async function* joinOnce(
         ? (await node.account()).joinTeam(invite, choices)
         : joinWithPhrase(node, invite, choices);
       for await (const step of steps)
-        if (step.stage === "done") advice = step.warnings?.map((warning) => say(warning)) ?? [];
+        if (step.stage === "done") warnings = step.warnings ?? [];
         else yield { stage: step.stage, writeCount: step.intentionCount };
     } else if (copy !== undefined && node.livePeers(copy).length === 0) {
       // The members may have moved. A device that is offline must not wait for them.
@@ -52,17 +53,14 @@ export async function* joinOnce(
   const isOtherBack = isJoining && oldName !== undefined && oldName !== name;
   const why = unused || (isOtherBack ? `the invite has brought the former member "${oldName}" back` : "");
   if (phrase !== undefined && !isJoining)
-    advice = ["this device is a member already, so the recovery phrase was not used"];
+    warnings = ["this device is a member already, so the recovery phrase was not used"];
   const warning = why && `${why}; to join as somebody else, sign out first`;
+  const problems = warnings.filter((said) => said !== unused).map((said) => problemIn(said));
+  const advice = problems.map(({ text }) => text);
   yield {
     stage: "done",
     writeCount: opened.history.local.summary().count,
-    store: {
-      ...store,
-      warning,
-      isInviteUnused: unused !== "",
-      advice: advice.filter((line) => line !== unused),
-    },
+    store: { ...store, warning, isInviteUnused: unused !== "", advice, problems },
   };
 }
 

@@ -1,6 +1,6 @@
 /** Tells a device how its copy of a store relates to those of the other members. */
 import type { Store } from "@lattice/kernel";
-import { coded, codeIn, counted, reason, say, type Reason } from "@lattice/model";
+import { coded, counted, reason, say, type Reason } from "@lattice/model";
 import type { CustodyReport, NodeCore, PartReport } from "@lattice/node";
 import { STATUS_BUSY_MS } from "../limits.ts";
 import { problemIn } from "../problem-of.ts";
@@ -31,7 +31,7 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
     ...(host.warnings ?? []),
   ];
   const warnings = [...new Map(all.map((said) => [say(said), said])).values()].filter((said) => said !== "");
-  const problems = warnings.filter(codeIn).map((said) => problemIn(said));
+  const problems = warnings.filter((said) => typeof said !== "string").map((said) => problemIn(said));
   return {
     isOnline: node.livePeers(store).length > 0,
     isInSync: failedAmong(node, closed).length === 0 && parts.every(({ isInSync }) => isInSync),
@@ -53,7 +53,7 @@ export function failedAmong(node: NodeCore, closed: CustodyReport["closed"]): Cu
 function problemsOf({ node, words }: Host, { store, filesProblem, lostFileCount }: PartReport): Reason[] {
   return [
     ...node.warningsOf(node.entryOf(store)),
-    filesProblem && `its files cannot be counted: ${say(filesProblem)}`,
+    filesProblem && reason`its files cannot be counted: ${filesProblem}`,
     lostFileCount === 0
       ? ""
       : coded(
@@ -78,9 +78,9 @@ export function watchStatus(host: Host, id: string, signal: AbortSignal): AsyncI
 }
 
 /** Says why a device reaches no member and no keeper, one line each. It leaves out causes that pass by themselves. */
-function whyOffline(node: NodeCore, store: Store): string[] {
+function whyOffline(node: NodeCore, store: Store): Reason[] {
   if (node.livePeers(store).length > 0) return [];
-  const lines = [...node.membersOf(store).memberKeys(), ...node.keepersOf(store)].flatMap((peer) => {
+  return [...node.membersOf(store).memberKeys(), ...node.keepersOf(store)].flatMap((peer) => {
     const name = node.labelOf(store, peer);
     const attempts = node.failedDials(store, peer);
     if (attempts.some(({ failure }) => failure === "other-identity"))
@@ -88,7 +88,6 @@ function whyOffline(node: NodeCore, store: Store): string[] {
     const isPagesFault = attempts.every(
       ({ failure }) => failure === "no-permission" || failure === "no-code",
     );
-    return isPagesFault ? attempts.map(({ text }) => `cannot sync: ${say(text)}`) : [];
+    return isPagesFault ? attempts.map(({ text }) => reason`cannot sync: ${text}`) : [];
   });
-  return [...new Set(lines)];
 }

@@ -6,6 +6,7 @@ import {
   LatticeError,
   nextAbort,
   reason,
+  reasonOf,
   toHex,
   withTimeout,
   type Clock,
@@ -70,8 +71,7 @@ export function otherMembers(link: StoreLink, self: PubKey): Named[] {
 
 function whyFailed(error: unknown): Reason {
   if (error instanceof UnreachableError) return attemptsText(error.attempts);
-  const { code, message } = LatticeError.from(error);
-  return code === "cancelled" ? "it did not answer" : message;
+  return LatticeError.from(error).code === "cancelled" ? "it did not answer" : reasonOf(error);
 }
 
 function nobodyKnows(self: PubKey, members: readonly Named[], errors: readonly unknown[]): LatticeError {

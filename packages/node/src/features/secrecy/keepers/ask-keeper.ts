@@ -1,6 +1,15 @@
 /** Finds the keeper that an admin has chosen, and asks it to take a root store (keepers.md). */
 import type { Store } from "@lattice/kernel";
-import { coded, isErrorCode, LatticeError, reason, withTimeout, type Clock, type Hash } from "@lattice/model";
+import {
+  coded,
+  isErrorCode,
+  LatticeError,
+  reason,
+  reasonOf,
+  withTimeout,
+  type Clock,
+  type Hash,
+} from "@lattice/model";
 import { attemptsText, parseAnnounced, UnreachableError, type Channel, type Transport } from "@lattice/net";
 import { keepers, sync } from "@lattice/proto";
 import { DIAL_WAIT_MS, KEEPER_PORT } from "../../../limits.ts";
@@ -113,8 +122,7 @@ function dial(
 }
 
 function unreachable(cause: unknown): never {
-  const why =
-    cause instanceof UnreachableError ? attemptsText(cause.attempts) : LatticeError.from(cause).message;
+  const why = cause instanceof UnreachableError ? attemptsText(cause.attempts) : reasonOf(cause);
   const text = reason`cannot reach the keeper: ${why}; check that it runs there`;
   throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text), { cause });
 }

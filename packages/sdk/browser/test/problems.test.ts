@@ -1,0 +1,64 @@
+/** Problems on their way from a worker or from another tab. */
+import { problemIn, problemOf } from "@lattice/handle";
+import { advice, coded, LatticeError } from "@lattice/model";
+import { afterEach, expect, it, vi } from "vitest";
+import { Lease } from "../src/storage/lease.ts";
+import { Calls } from "../src/tabs/calls.ts";
+import { Leader } from "../src/tabs/leader.ts";
+import { preferWorker } from "../src/worker/prefer-worker.ts";
+import { serve } from "../src/worker/serve.ts";
+
+const SAID = coded("only-there", { member: "ben" }, advice("revoke", "remove ben", "ben"));
+const OLD = { code: "only-there", data: { member: "ben" }, text: "remove ben" };
+const WHOLE = { ...OLD, advice: [{ kind: "revoke", text: "remove ben", subject: "ben" }] };
+const fail = (): Promise<never> => Promise.reject(new LatticeError("conflict", SAID));
+
+afterEach(() => void vi.unstubAllGlobals().restoreAllMocks());
+
+function answered(kind: "done" | "event", value: unknown): Calls {
+  const calls: Calls = new Calls("tab", (call) => calls.receive(structuredClone({ ...call, kind, value })));
+  calls.follow(1);
+  return calls;
+}
+
+it.each([
+  ["this release", problemIn(SAID), WHOLE],
+  ["release 0.4", OLD, { ...OLD, advice: [] }],
+])("warnings from a tab of %s have a list of advice", async (_, sent, wanted) => {
+  const lists = "saveAccount recoverAccount removeFromAccount deleteAccount leaveTeam destroyTeam";
+  for (const name of lists.split(" "))
+    expect(await answered("done", [sent]).request(name as "destroyTeam", "")).toEqual([wanted]);
+  const status = { problems: [sent] };
+  expect(await answered("done", status).request("status", "")).toEqual({ problems: [wanted] });
+  for (const name of ["watchStatus", "watchAccount"] as const)
+    expect((await answered("event", status).stream(name, "").next()).value).toEqual({ problems: [wanted] });
+});
+
+it("the leading tab passes on the whole problem of a call", async () => {
+  const calls = new Calls("tab", (message) => leader.receive(message));
+  const leader: Leader = new Leader({
+    lease: { term: 1 } as never,
+    member: Promise.resolve({ handlers: { status: fail } } as never),
+    send: (message) => calls.receive(structuredClone(message)),
+    types: [],
+  });
+  calls.follow(1);
+  expect(await calls.request("status", "").catch(problemOf)).toEqual(WHOLE);
+});
+
+it("a worker that cannot start passes on its whole problem", async () => {
+  vi.spyOn(Lease, "take").mockImplementation(fail);
+  const [outside, inside] = [new EventTarget(), new EventTarget()];
+  const postTo = (target: EventTarget) => (data: unknown) =>
+    setImmediate(() => target.dispatchEvent(new MessageEvent("message", { data: structuredClone(data) })));
+  vi.stubGlobal("DedicatedWorkerGlobalScope", {});
+  vi.stubGlobal("addEventListener", inside.addEventListener.bind(inside));
+  vi.stubGlobal("postMessage", postTo(outside));
+  const worker = () => {
+    serve();
+    return Object.assign(outside, { postMessage: postTo(inside), terminate() {} });
+  };
+  const start = preferWorker(worker as never, () => Promise.reject(new Error("no worker")));
+  const options = { database: "site", tab: "tab", term: 1, types: [], deposed: new AbortController().signal };
+  expect(await start(options as never).catch(problemOf)).toEqual(WHOLE);
+});

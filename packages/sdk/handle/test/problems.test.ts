@@ -1,0 +1,37 @@
+import { kvstore } from "@lattice/kvstore";
+import { advice } from "@lattice/model";
+import { NodeCore } from "@lattice/node";
+import { afterEach, expect, it, onTestFinished, vi } from "vitest";
+import { problemOf } from "../src/index.ts";
+import { memoryDevices } from "../src/memory/index.ts";
+import { team, type } from "./team.ts";
+
+afterEach(() => void vi.restoreAllMocks());
+
+it("an error has its code, its data, and advice that works", async () => {
+  const [device] = (await team("ann", "ben")).devices;
+  expect(await device!.signOut().catch(problemOf)).toMatchObject({
+    code: "only-owner",
+    data: { team: "notes" },
+    advice: [{ kind: "add-device" }, { kind: "hand-over" }, { kind: "force", text: "pass { force: true }" }],
+  });
+  await device!.signOut({ force: true });
+});
+
+it("a status has the advice of a warning without a code", async () => {
+  const { ann } = await team("ann");
+  vi.spyOn(NodeCore.prototype, "storeWarnings").mockReturnValue([advice("revoke", "remove ben", "ben")]);
+  expect((await ann.status()).problems).toMatchObject([
+    { code: "other", advice: [{ kind: "revoke", subject: "ben" }] },
+  ]);
+});
+
+it("a handle has the warnings of its join", async () => {
+  vi.spyOn(console, "warn").mockReturnValue();
+  const world = memoryDevices(["ann", "ben"], { types: [kvstore] });
+  onTestFinished(() => world.close());
+  const [ann, ben] = world.devices;
+  const notes = await ann!.create("notes", type);
+  const joined = await ben!.join(await notes.invite(), { ...type, phrase: await ben!.newPhrase() });
+  expect([notes.joinProblems, joined.joinProblems]).toMatchObject([[], [{ advice: [{ kind: "upgrade" }] }]]);
+});
