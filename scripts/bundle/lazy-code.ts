@@ -13,9 +13,8 @@ const MEMBER = inPackages("sdk/browser/src/tabs/lead-here.ts");
 
 /** The files of each part, by its name. Only the member may load them: a tab that only calls it must stay small. */
 const PARTS: Readonly<Record<string, readonly string[]>> = {
-  "history-code": ["sdk/handle/src/host/past-calls.ts", "sdk/handle/src/host/member-calls.ts"],
+  "history-code": ["sdk/handle/src/host/past-calls.ts"],
   "page-transport": ["net/src/page/page-transport.ts"],
-  account: ["sdk/handle/src/host/account-calls.ts"],
   files: ["sdk/browser/src/files/index.ts"],
   webrtc: ["net/src/page/webrtc.ts"],
   webtransport: ["net/src/page/webtransport.ts"],

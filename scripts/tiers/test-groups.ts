@@ -55,6 +55,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       ...named("packages/proof/testkit/test", "libp2p lmdb-storage grpc-channel"),
       ...named("packages/wire", "rpc/test/grpc-server rpc/test/client system/test/semaphores"),
       ...named("packages/sdk/app/test", "account keeper team"),
+      "packages/sdk/handle/test/edges.test.ts",
       ...named("packages/proof/sim/test", "pairs parts transport"),
       ...testsIn("apps/{cli,create}/test"),
       // Clusters.

@@ -8,8 +8,7 @@
 export { call, eventsOf, methodOf } from "./calls/call-handlers.ts";
 export { callAt, restoreStore } from "./calls/past-handlers.ts";
 export { filesOf, freeFiles, putChunk, putFile, readFile } from "./files/content-handlers.ts";
-export { storeSummary as toStore } from "./stores/store-summary.ts";
-export { changeRole, keepWrites } from "./members/change-role.ts";
-export { handOver, leaveAsPerson, revokeDevice } from "./members/devices.ts";
-export { listInvites, uninvite } from "./members/invites.ts";
-export { failureText, findTeam, removalOf } from "./teams/find-team.ts";
+export { betweenSwitches } from "./operations/between-switches.ts";
+export { OPERATIONS, runOperation } from "./operations/run-operation.ts";
+export { toStore } from "./stores/store-message.ts";
+export { findTeam } from "./teams/find-team.ts";

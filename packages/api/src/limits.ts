@@ -30,3 +30,6 @@ export const LONG_HISTORY_RATIO_MIN = 10;
 export const LONG_HISTORY_IDLE_MS = 30 * 24 * 3_600_000;
 /** An error about an ambiguous prefix names so many. */
 export const CANDIDATES_MAX = 8;
+/** How long an invite waits for a connected keeper to confirm it, and then for any admitter if the caller needs one. */
+export const INVITE_WAIT_MS = 5_000;
+export const INVITE_WAIT_MS_MAX = 30_000;

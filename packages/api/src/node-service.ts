@@ -1,13 +1,13 @@
 /** Implements `NodeService`. */
 import { advice, concatBytes, LatticeError, readSeqBe, reason, u64be, type Reason } from "@lattice/model";
 import { daemon, NodeServiceClient } from "@lattice/proto";
-import { PhraseReplacement, type Node, type NodeEvent, type NodeEventKind } from "@lattice/node";
+import type { Node, NodeEvent, NodeEventKind } from "@lattice/node";
 import { implementService, type ClusterView, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
 import { Attention } from "./attention/attention.ts";
-import { createPerson, ownPerson } from "./members/devices.ts";
 import { connectPeer } from "./members/peers.ts";
-import { toProgress } from "./members/join-progress.ts";
-import { accountHandlers } from "./teams/account-handlers.ts";
+import { joinTeam, toProgress } from "./members/join-progress.ts";
+import { ownPerson } from "./operations/person.ts";
+import { OF_NODE, operationHandlers } from "./operations/run-operation.ts";
 
 /** Facts about the process that the node does not know. */
 export interface ProcessFacts {
@@ -62,14 +62,9 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
       await node.setName(name);
       return {};
     },
-    newPhrase: async () => ({ phrase: await node.people.newPhrase() }),
-    createPerson: (request) => createPerson(node, request),
-    replacePhrase: async (request) => ({ warnings: await node.service(PhraseReplacement).run(request) }),
-    renamePerson: async ({ name }) => {
-      await node.people.rename(name);
-      return ownPerson(node);
-    },
-    ...accountHandlers(node, facts.hostName),
+    ...operationHandlers(node, OF_NODE, facts.hostName),
+    joinTeam: (request, { signal }) =>
+      toProgress(node, joinTeam(node, request, { signal, hostName: facts.hostName })),
     listTypes: async () => ({ types: node.types.map(({ type, schema }) => ({ type, schema })) }),
     events: ({ resume }, { signal }) =>
       toEvents(node, node.events.subscribe(signal, resumedSeq(node, resume))),

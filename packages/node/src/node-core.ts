@@ -1,5 +1,14 @@
 /** What every node has, also one in a page: many stores with one identity, kept in sync with their other members. Service. */
-import { advice, bytesKey, LatticeError, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import {
+  advice,
+  bytesKey,
+  LatticeError,
+  reason,
+  toHex,
+  withTimeout,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Files, StoreFiles } from "@lattice/files";
 import type { DialAttempt } from "@lattice/net";
@@ -26,6 +35,9 @@ import type { People } from "./features/membership/people/people.ts";
 import type { Holdings } from "./features/copies/receipts/holdings.ts";
 import type { Pruning } from "./features/history/pruning/pruning.ts";
 import type { Entry } from "./stores/store-catalog.ts";
+import { dataChildOf } from "./features/membership/account/data-store.ts";
+import { NameClashes } from "./stores/name-clashes.ts";
+import { KEEPER_WAIT_MS } from "./limits.ts";
 import type { NewStore } from "./stores/new-store.ts";
 import type { Upgrade, UpgradeLimit } from "./features/health/upgrade/upgrade.ts";
 import { NodeParts, type NodeOptions } from "./node-parts.ts";
@@ -45,6 +57,8 @@ export class NodeCore implements AsyncDisposable {
   readonly fetchModes: FetchModes;
   /** The person that this node belongs to. */
   readonly people: People;
+  /** Warns of names that are taken. */
+  readonly nameClashes: NameClashes;
   /** Leaves stores. */
   readonly departures: Departures;
   /** Archives, destroys and deletes stores. */
@@ -62,6 +76,7 @@ export class NodeCore implements AsyncDisposable {
     this.holdings = parts.holdings;
     this.custody = parts.custody;
     this.fetchModes = parts.fetchModes;
+    this.nameClashes = new NameClashes(parts);
     this.people = parts.people;
     this.departures = parts.departures;
     this.lifecycle = parts.lifecycle;
@@ -182,6 +197,11 @@ export class NodeCore implements AsyncDisposable {
     return this.#parts.catalog.openRootOf(store);
   }
 
+  /** The child that holds the data of a team, if the entry is the root of one. */
+  dataChildOf(root: Entry): Entry | undefined {
+    return dataChildOf(this.#parts.catalog, root);
+  }
+
   storeName(entry: Entry): string {
     return this.#parts.catalog.nameOf(entry);
   }
@@ -300,6 +320,15 @@ export class NodeCore implements AsyncDisposable {
   redial(): void {
     this.#parts.connector.redial(undefined, { hasNewRoute: true });
     for (const store of this.#parts.catalog.open()) this.#parts.connector.retryNow(store);
+  }
+
+  /** Gives a store without a session a moment to reach a member or a keeper. The node may have just started. */
+  async whenOnline(store: Store, signal: AbortSignal): Promise<void> {
+    if (this.livePeers(store).length > 0) return;
+    this.redial();
+    await withTimeout({ clock: this.#parts.clock, timeoutMs: KEEPER_WAIT_MS, signal }, async (over) => {
+      for await (const _ of this.events.subscribe(over)) if (this.livePeers(store).length > 0) return;
+    });
   }
 
   /**

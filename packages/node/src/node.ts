@@ -9,7 +9,6 @@ import {
 } from "@lattice/kernel";
 import type { Receipt } from "@lattice/sync";
 import { versionOf } from "./compat/old-releases.ts";
-import { dataChildOf } from "./features/membership/account/data-store.ts";
 import { Exporter } from "./features/history/backup/exporter.ts";
 import { Importer } from "./features/history/backup/importer.ts";
 import { copyStore, type Copy, type CopyRequest } from "./features/history/copy/copy-store.ts";
@@ -25,7 +24,6 @@ import { NodeCore } from "./node-core.ts";
 import type { NodeOptions, NodeParts } from "./node-parts.ts";
 import { ReachServer } from "./reach/reach-server.ts";
 import { compareWithPeer, type PeerSync, type PeerVerdict } from "./sessions/peer-sync.ts";
-import { NameClashes } from "./stores/name-clashes.ts";
 import type { Entry } from "./stores/store-catalog.ts";
 import type { UpkeepTask } from "./stores/upkeep.ts";
 
@@ -39,8 +37,6 @@ export class Node extends NodeCore {
   readonly returns: Returns;
   /** Changes and revokes roles. */
   readonly roles: RoleChanges;
-  /** Warns of names that are taken. */
-  readonly nameClashes: NameClashes;
   readonly exporter: Exporter;
   readonly importer: Importer;
 
@@ -52,7 +48,6 @@ export class Node extends NodeCore {
     this.diagnosis = new Diagnosis(parts);
     this.returns = parts.returns;
     this.roles = this.service(RoleChanges);
-    this.nameClashes = new NameClashes(parts);
     this.exporter = new Exporter(all);
     this.importer = new Importer(all);
     parts.features.add(this.#server, all.restores, this.importer);
@@ -60,11 +55,6 @@ export class Node extends NodeCore {
 
   static override start(options: NodeOptions): Promise<Node> {
     return NodeCore.run(options, (parts) => new Node(parts));
-  }
-
-  /** The child that holds the data of a team, if the entry is the root of one. */
-  dataChildOf(root: Entry): Entry | undefined {
-    return dataChildOf(this.#parts.catalog, root);
   }
 
   /** The latest receipt of a member, which may be this node. */

@@ -7,7 +7,7 @@ import type { Finding } from "@lattice/model/internal/finding";
 import { checkStore, type PeerFacts } from "@lattice/rpc/checks";
 import { Role, roleName, type Member } from "@lattice/systemstore";
 import { LONG_HISTORY_BYTES_MIN, LONG_HISTORY_IDLE_MS, LONG_HISTORY_RATIO_MIN } from "../limits.ts";
-import { personOf } from "../members/devices.ts";
+import { personOf } from "../members/person-messages.ts";
 import { conflictsOf } from "./conflict-count.ts";
 
 interface LogFacts {

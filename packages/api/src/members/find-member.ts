@@ -9,9 +9,10 @@ import {
   toHex,
   type PubKey,
 } from "@lattice/model";
+import { hasGoneAlone } from "@lattice/node";
 import type { Member, SystemState } from "@lattice/systemstore";
 
-const KEY_DIGITS_MIN = 4;
+export const KEY_DIGITS_MIN = 4;
 
 /** A device, and the person that it belongs to. */
 export interface Named extends Pick<Member, "key" | "name"> {
@@ -29,6 +30,40 @@ export function namedIn(system: SystemState, members: readonly Member[]): Named[
     personName: system.personName(key),
     fullName: fullNameOf(system, key),
   }));
+}
+
+/**
+ * Returns a key of the named person. A name means a former member only if no present one has it, and the other way round for a
+ * readmission.
+ */
+export function findPerson(member: string, system: SystemState, purpose: string): PubKey {
+  const [present, former] = [namedIn(system, system.members()), namedIn(system, system.formerMembers())];
+  const [first, second] = purpose === "readmit" ? [former, present] : [present, former];
+  const hasName = ({ name, personName, fullName }: Named): boolean =>
+    [name, personName, fullName].includes(member);
+  const isTaken = first.some(hasName);
+  const found = findDevices(
+    member,
+    [...first, ...second.filter((each) => !isTaken || !hasName(each))],
+    purpose,
+  );
+  const { fullName, personName } = found[0];
+  if (fullName === member && personName !== member && purpose !== "readmit")
+    throw new LatticeError(
+      "invalid-argument",
+      reason`"${member}" is one device: name "${personName}" to ${purpose} the whole person, or ${advice("remove-device", "remove the device", member)}`,
+    );
+  // The name of a person must not bring back a device that was removed alone.
+  const whole = found.find(({ key }) => !hasGoneAlone(system, key));
+  const isOfPerson = found.length > 1 || (found[0].name !== member && found[0].personName === member);
+  if (whole !== undefined || !isOfPerson) return (whole ?? found[0]).key;
+  const [device] = system.devicesOf(found[0].key);
+  if (device !== undefined || purpose !== "readmit") return device ?? found[0].key;
+  const names = found.map((each) => `"${each.fullName}"`).join(", ");
+  throw new LatticeError(
+    "ambiguous",
+    `the devices of ${member} have gone one by one; name one of them: ${names}`,
+  );
 }
 
 /**
@@ -88,7 +123,7 @@ function fullNameOf(system: SystemState, key: PubKey): string {
   return `${system.personName(key)} (${memberLabel({ key, name: system.deviceName(key) })})`;
 }
 
-function isKeyOf(word: string, key: PubKey): boolean {
+export function isKeyOf(word: string, key: PubKey): boolean {
   return word.length >= KEY_DIGITS_MIN && toHex(key).startsWith(word.toLowerCase());
 }
 

@@ -1,6 +1,8 @@
-import type { Entry, JoinStep, Node } from "@lattice/node";
+import type { JoinStep, Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
+import { namedAccount } from "../operations/account.ts";
+import type { Caller } from "../operations/operation.ts";
 import { toStore } from "../stores/store-message.ts";
 
 const { JoinProgress_Stage: Stage } = daemon;
@@ -12,6 +14,25 @@ const STAGES = {
   done: Stage.DONE,
 } as const;
 
+const DATA_IS_MISSING = "not all data of the team has arrived: it syncs when a member or keeper is reachable";
+
+export async function* joinTeam(
+  node: Node,
+  { token, early, ...choices }: daemon.JoinStoreRequest,
+  caller: Caller,
+): AsyncIterable<JoinStep> {
+  const { signal } = caller;
+  await node.noticeClock();
+  const steps = (await namedAccount(node, caller)).joinTeam(token, { ...choices, signal });
+  if (early === true) return yield* steps;
+  for await (const step of steps) {
+    // The data of a team is in a child, and the next command expects it.
+    const root = step.stage === "done" ? step.entry?.store : undefined;
+    if (root?.isOpen !== true || (await node.custody.catchUp(root, signal))) yield step;
+    else yield { ...step, warnings: [...(step.warnings ?? []), DATA_IS_MISSING] };
+  }
+}
+
 export async function* toProgress(
   node: Node,
   steps: AsyncIterable<JoinStep>,
@@ -22,11 +43,7 @@ export async function* toProgress(
       stage: STAGES[stage],
       intentionCount: BigInt(intentionCount),
       warnings: [...warnings, ...caveats],
-      ...storeOf(node, entry),
+      ...(entry && { store: toStore(node, entry) }),
     };
   }
-}
-
-function storeOf(node: Node, entry: Entry | undefined) {
-  return entry === undefined ? {} : { store: toStore(node, entry) };
 }

@@ -17,7 +17,7 @@ import type { Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
 import { keyInviteId, roleName, type Member, type SystemState } from "@lattice/systemstore";
 import type { WithReasons } from "@lattice/rpc";
-import { personOf, toPhrase } from "./devices.ts";
+import { personOf, toPhrase } from "./person-messages.ts";
 import { keepersOf, namedHolders } from "../keepers/holders.ts";
 import { findDevices } from "./find-member.ts";
 import { pageOf, type PageOptions } from "../list-page.ts";

@@ -1,44 +1,19 @@
 /** Implements the methods of `StoreService` that archive or destroy a store, or remove it from this node. */
 import { storeIdOf } from "@lattice/model";
 import type { Entry, LifecycleStatus, Node } from "@lattice/node";
-import type { daemon } from "@lattice/proto";
-import type { WithReasons } from "@lattice/rpc";
-import { leaveAsPerson } from "../members/devices.ts";
+import type { daemon, StoreServiceClient } from "@lattice/proto";
+import type { Handlers, WithReasons } from "@lattice/rpc";
+import { toReadiness } from "../members/role-reply.ts";
 import { assertNoLateWrites } from "./late-writes.ts";
 import { toStore } from "./store-message.ts";
-import { toReadiness } from "./upgrade-store.ts";
 
-type StatusHandler = (request: daemon.StoreRequest) => Promise<WithReasons<daemon.ArchiveReply>>;
-
-export interface LifecycleHandlers {
-  readonly leave: (
-    request: daemon.StoreRequest,
-    options: { signal: AbortSignal },
-  ) => Promise<WithReasons<daemon.Store>>;
-  readonly archive: StatusHandler;
-  readonly unarchive: StatusHandler;
-  readonly destroy: StatusHandler;
-  readonly announceMove: (request: daemon.AnnounceMoveRequest) => ReturnType<StatusHandler>;
-  readonly leaveAsPerson: (
-    request: daemon.LeaveAsPersonRequest,
-    options: { signal: AbortSignal },
-  ) => Promise<WithReasons<daemon.Store>>;
-  readonly delete: (
-    request: daemon.DeleteStoreRequest,
-    options: { signal: AbortSignal },
-  ) => Promise<daemon.DeleteStoreReply>;
-  readonly syncChildren: (request: daemon.SyncChildrenRequest) => Promise<daemon.SyncChildrenReply>;
-}
+type LifecycleHandlers = Pick<
+  Handlers<StoreServiceClient>,
+  "announceMove" | "archive" | "unarchive" | "destroy" | "delete" | "syncChildren"
+>;
 
 export function lifecycleHandlers(node: Node): LifecycleHandlers {
   return {
-    leave: async ({ store }, { signal }) => {
-      const opened = node.open(store);
-      await node.departures.leave(opened, { signal });
-      return toStore(node, node.entryOf(opened));
-    },
-    leaveAsPerson: async (request, { signal }) =>
-      toStore(node, node.entryOf(await leaveAsPerson(node, request, signal))),
     announceMove: async ({ store, to, force }) => {
       if (force !== true) assertNoLateWrites(node, node.open(store), node.open(to));
       return await setStatus(node, store, "archived", node.resolve(to));

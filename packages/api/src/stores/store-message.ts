@@ -1,11 +1,30 @@
-import type { Entry, Node } from "@lattice/node";
-import { storeSummary, type StoreSummary } from "./store-summary.ts";
+import { blockReason } from "@lattice/kernel/internal";
+import { storeIdOf } from "@lattice/model";
+import type { Entry, NodeCore } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import type { WithReasons } from "@lattice/rpc";
 
-export function toStore(node: Node, entry: Entry): StoreSummary {
+const NONE = new Uint8Array(0);
+
+type StoreSummary = WithReasons<daemon.Store> & Pick<daemon.Store, "name" | "type" | "status">;
+
+export function toStore(node: NodeCore, entry: Entry): StoreSummary {
+  const { row, problem } = entry;
+  const block = node.lifecycle.blockOf(entry);
+  const departure = entry.store && node.departures.stateOf(entry.store);
   const data = node.dataChildOf(entry);
   return {
-    ...storeSummary(node, entry),
-    ...(entry.row.isEncrypted === true && { encrypted: true }),
+    id: row.id,
+    name: node.storeName(entry),
+    type: row.type,
+    parentId: row.parentHash === undefined ? NONE : storeIdOf(row.parentHash),
+    genesisHash: row.genesisHash,
+    problem,
+    status:
+      block === undefined ? (departure?.kind ?? "") : block.cause === "destroyed" ? "destroyed" : "archived",
+    statusText: block === undefined ? (departure?.text ?? "") : blockReason(block),
+    warnings: [],
+    ...(row.isEncrypted === true && { encrypted: true }),
     ...(data && { dataId: data.row.id }),
     ...(node.isOfAccount(entry) && { ofAccount: true }),
   };

@@ -8,11 +8,11 @@ import {
   toHex,
   type IntentionId,
 } from "@lattice/model";
-import { parseRole, type Fork, type Store } from "@lattice/kernel";
+import type { Fork, Store } from "@lattice/kernel";
 import { blockReason, stateOf, lockedWrites, type HistoryRecord } from "@lattice/kernel/internal";
-import { LinkReminders, renameStore, type Node } from "@lattice/node";
+import { renameStore, type Node } from "@lattice/node";
 import { daemon, StoreServiceClient } from "@lattice/proto";
-import { Role, roleName } from "@lattice/systemstore";
+import { roleName } from "@lattice/systemstore";
 import { implementService, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
 import { listActivity } from "../activity/list-activity.ts";
 import { listHolders } from "../activity/list-holders.ts";
@@ -20,10 +20,8 @@ import { backupHandlers } from "../files/backup-handlers.ts";
 import { explain } from "./explain.ts";
 import { fileHandlers } from "../files/file-handlers.ts";
 import { holderName } from "../keepers/holders.ts";
-import { keeperHandlers } from "../keepers/keeper-handlers.ts";
 import { lifecycleHandlers } from "./lifecycle-handlers.ts";
-import { listInvites, uninvite } from "../members/invites.ts";
-import { memberHandlers } from "../members/member-handlers.ts";
+import { OF_STORES, operationHandlers } from "../operations/run-operation.ts";
 import { CANDIDATES_MAX } from "../limits.ts";
 import { pageOf } from "../list-page.ts";
 import { listPeers, why } from "../members/peers.ts";
@@ -32,7 +30,6 @@ import { pipeline } from "../calls/pipeline.ts";
 import { pruningHandlers, toWindow } from "./pruning-handlers.ts";
 import { receiptsReply } from "../members/receipts-reply.ts";
 import { toIntentionInfo } from "./intention-info.ts";
-import { toInviteReply } from "../members/invite-reply.ts";
 import { dataOfName } from "../teams/team-name.ts";
 import { toStore } from "./store-message.ts";
 import { upgradeStore } from "./upgrade-store.ts";
@@ -74,10 +71,9 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     restore: (request, { signal }) => restoreStore(node, request, signal),
     ...backupHandlers(node),
     ...fileHandlers(node),
-    ...memberHandlers(node),
+    ...operationHandlers(node, OF_STORES),
     ...lifecycleHandlers(node),
     ...pruningHandlers(node),
-    ...keeperHandlers(node),
     list: async ({ rootsOnly, ...paging }) => {
       const entries = node.entries().filter(({ row }) => rootsOnly !== true || row.parentHash === undefined);
       const { items, next } = pageOf(entries, ({ row }) => row.id, paging);
@@ -188,28 +184,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       return await receiptsReply(node, node.open(store), { awayMs: Number(awayMs), member });
     },
     wait: (request, { signal }) => waitForMembers(node, request, signal),
-    invite: async ({ store, role, expiresInMs, uses }) => {
-      const invited = role === "" ? Role.WRITER : parseRole(role);
-      const made = await node.invite(node.open(store), {
-        role: invited,
-        expiresInMs: Number(expiresInMs),
-        uses,
-      });
-      return { ...toInviteReply(made, node.keepersOf(node.open(store))), ...((uses ?? 1) > 1 && { uses }) };
-    },
-    addDevice: async ({ store }) =>
-      toInviteReply(await node.people.addDevice(node.open(store)), node.keepersOf(node.open(store))),
-    link: async ({ store }) => {
-      // The note only saves a reminder, and a full disk must not refuse the link.
-      await node
-        .service(LinkReminders)
-        .noteLink(node.rootOf(node.open(store)))
-        .catch(() => undefined);
-      return { link: node.link(node.open(store)) };
-    },
     resumeWrites: async ({ store }) => ({ storeCount: await node.returns.resume(node.open(store)) }),
-    listInvites: async ({ store, ...paging }) => listInvites(node, node.open(store), paging),
-    uninvite: async ({ store, invite }) => uninvite(node, node.open(store), invite),
   });
 }
 

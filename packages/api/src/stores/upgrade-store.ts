@@ -1,17 +1,10 @@
 /** Implements `StoreService.Upgrade`. */
 import type { Store } from "@lattice/kernel";
 import { LatticeError } from "@lattice/model";
-import type { MemberReadiness, Node } from "@lattice/node";
-import { daemon } from "@lattice/proto";
-import { PEOPLE_LEVEL, REVOCATION_LEVEL, TICKET_LEVEL, type SystemState } from "@lattice/systemstore";
-
-const { MemberReadiness_Readiness: Readiness } = daemon;
-
-const READINESS: Readonly<Record<MemberReadiness["readiness"], daemon.MemberReadiness_Readiness>> = {
-  ready: Readiness.READY,
-  waiting: Readiness.WAITING,
-  unknown: Readiness.UNSPECIFIED,
-};
+import type { Node } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import { PEOPLE_LEVEL, REVOCATION_LEVEL, TICKET_LEVEL } from "@lattice/systemstore";
+import { toReadiness } from "../members/role-reply.ts";
 
 const LEVELS: readonly number[] = [REVOCATION_LEVEL, PEOPLE_LEVEL, TICKET_LEVEL];
 
@@ -50,11 +43,4 @@ export async function upgradeStore(
       ...(!names.isMember(member.peer) && { name: node.labelOf(store, member.peer) }),
     })),
   };
-}
-
-export function toReadiness(
-  names: SystemState,
-  { peer, readiness }: MemberReadiness,
-): daemon.MemberReadiness {
-  return { peer, name: names.memberName(peer), readiness: READINESS[readiness] };
 }

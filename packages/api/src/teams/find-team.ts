@@ -1,23 +1,28 @@
-/** Finds what a request about an account names. Pages do that too; see `internal.ts`. */
+/** Finds what a request about an account names. */
 import type { Store } from "@lattice/kernel";
 import {
   advice,
   didYouMean,
   LatticeError,
   reason,
-  reasonOf,
+  idText,
   storeIdOf,
   toHex,
   type PubKey,
-  type Reason,
+  type Hash,
 } from "@lattice/model";
-import type { Account, AccountTeam, NodeCore, RemovalRequest, TeamFailure } from "@lattice/node";
+import type { NodeCore, RemovalRequest } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { findDevice } from "../members/find-member.ts";
 
-/** By its name or the start of its id. It need not be on this node. Without a word, the only one. */
-export async function findTeam(account: Account, word: string): Promise<AccountTeam> {
-  const { teams } = await account.status();
+/**
+ * Returns the genesis hash of a team of the account, by its name or the start of its id. It need not be on this node. Without a
+ * word, it is the only one. A whole id also finds a team that is not in the account.
+ */
+export async function findTeam(node: NodeCore, word: string): Promise<Hash> {
+  const entry = node.entries().find((each) => idText(each.row.id) === word && !node.isOfAccount(each));
+  if (entry !== undefined) return entry.row.genesisHash;
+  const { teams } = await (await node.account()).status();
   const digits = word.toLowerCase().replaceAll("-", "");
   const byName = teams.filter(({ name }) => word === "" || name === word);
   const byId = teams.filter(
@@ -30,7 +35,7 @@ export async function findTeam(account: Account, word: string): Promise<AccountT
       "ambiguous",
       reason`several teams fit: choose one by a name or an id from ${list}`,
     );
-  if (found !== undefined) return found;
+  if (found !== undefined) return found.genesisHash;
   const hint =
     didYouMean(
       word,
@@ -43,7 +48,6 @@ export async function removalOf(
   node: NodeCore,
   { device, keep, sinceMs, dryRun, ...choices }: daemon.RemoveFromAccountRequest,
 ): Promise<Omit<RemovalRequest, "signal">> {
-  await node.noticeClock();
   const account = await node.account();
   const findIn = ({ system }: Store, word: string, purpose: string): PubKey =>
     findDevice(word, system, { self: node.self, purpose });
@@ -66,8 +70,4 @@ export async function removalOf(
     sinceMs: Number(sinceMs) || undefined,
     isDryRun: dryRun,
   };
-}
-
-export function failureText({ team, error }: TeamFailure): Reason {
-  return reason`${team}: ${reasonOf(error)}`;
 }

@@ -49,6 +49,7 @@ export type AdviceKind =
   | "sync"
   | "await-sync"
   | "await-copy"
+  | "stay-online"
   | "wait-longer"
   | "list-files"
   | "drop-files"

@@ -40,6 +40,7 @@ export interface ProblemData {
   "invalid-rows": { count: number };
   // Keepers.
   "keeper-unreachable": Nothing;
+  "keeper-not-told": { keeper: string };
   "keeper-out-of-service": { keeper: string };
   "keeper-outdated": { keeper: string };
   "quota-full": { keeper: string; usedBytes: number; quotaBytes: number };

@@ -2,7 +2,7 @@
  * The port between a handle and its node, which runs in the same process or in another tab.
  *
  * Tabs of different releases call each other. So names and fields are only ever added, and a new behaviour gets a new
- * name: an older tab refuses an unknown call, but would ignore an unknown field.
+ * name: an older tab refuses an unknown call, but would ignore an unknown field. Only `operate` refuses that too.
  */
 import type { FileRef } from "@lattice/model/file-ref";
 import type {
@@ -22,6 +22,8 @@ import type {
 
 /** Each takes one argument that can be cloned, and returns a promise or a stream of such values. A `store` is an id. */
 export interface Handlers {
+  /** Runs an entry of the table of operations. */
+  operate(call: { name: string; store: string; request: object }, signal: AbortSignal): Promise<unknown>;
   /** Joins unless the device is a member already. The last event has the store. */
   join(request: JoinRequest, signal: AbortSignal): AsyncIterable<JoinEvent>;
   joinWithPhrase: Handlers["join"];

@@ -23,6 +23,7 @@ import type {
   StoreInfo,
   StoreStatus,
 } from "./types.ts";
+import type { Operations } from "./operations.ts";
 import type { Share } from "./share.ts";
 import type { CalledType } from "./store-service.ts";
 
@@ -112,6 +113,13 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   readonly joinProblems: readonly Problem[];
   /** The methods of the store type's service. A command resolves when its write is on this device's disk. */
   readonly client: Methods<Client>;
+  /**
+   * Every call of a node's API about members, invites, keepers and the account, with all its fields and warnings. A running one
+   * fails when the handle closes.
+   *
+   *     const { cuts, warnings } = await store.operations.revoke({ member: "Ben", dryRun: true });
+   */
+  readonly operations: Operations;
 
   /**
    * Returns the same methods for an earlier time: a date, or milliseconds since 1970. Queries read the store as it was then.

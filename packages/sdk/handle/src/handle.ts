@@ -9,6 +9,7 @@ import type { Argument, CallName, Opened, Reply } from "./calls.ts";
 import { checkText, checkCalledType } from "./check-arguments.ts";
 import type { ChildOptions, ForceOptions, NewChildOptions, StoreHandle } from "./device.ts";
 import { linkStart } from "./invite-link.ts";
+import type { Operations } from "./operations.ts";
 import { peopleOf, withPerson } from "./people-of.ts";
 import { keeping, type Share } from "./share.ts";
 import { pastClient, storeClient } from "./store-client.ts";
@@ -62,6 +63,23 @@ export class Handle<Client> implements StoreHandle<Client> {
     this.id = id;
     this.name = name;
     this.client = storeClient(share, id, type);
+  }
+
+  get operations(): Operations {
+    const operation =
+      (name: string) =>
+      async (request: object = {}, { signal }: SignalOptions = {}) => {
+        checkOptions(name, request, {});
+        const options = { signal: this.#share.until(signal), isWrite: true };
+        return await this.#share.calls.request("operate", { name, store: this.id, request }, options);
+      };
+    // Promises, frameworks and printers look for their own marks on any object.
+    return new Proxy({} as Operations, {
+      get: (none, name): unknown =>
+        typeof name === "symbol" || name in none || /^(then|toJSON)$|^[$_@]/.test(name)
+          ? Reflect.get(none, name)
+          : operation(name),
+    });
   }
 
   at(time: Date | number): Methods<Client> {

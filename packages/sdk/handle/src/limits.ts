@@ -11,8 +11,8 @@ export const JOIN_CHILD_COUNT_MAX = 16;
 export const CONFIRM_ROUND_MS = 30_000;
 /** The pause after a sync that has not brought everything. */
 export const SYNC_AGAIN_MS = 1_000;
-/** How long a device waits for a keeper or a node to confirm a new invite. */
-export const INVITE_WAIT_MS = 30_000;
+/** How long a status shows the warnings of a call that returns none. */
+export const NOTICE_MS = 60_000;
 
 /** The name and the window of the child that a new team has for its data. */
 export const TEAM_CHILD = "data";

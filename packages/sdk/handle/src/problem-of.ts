@@ -9,3 +9,8 @@ export function problemOf(error: unknown): Problem {
 export function problemIn(said: Reason, code = "other"): Problem {
   return { code, data: {}, ...codeIn(said), text: say(said), advice: adviceIn(said) } as Problem;
 }
+
+/** The opposite of `problemIn`. */
+export function reasonIn({ code, data, text, advice }: Problem): Reason {
+  return { text, advice, ...(code !== "other" && { problem: { code, data } }) } as Reason;
+}

@@ -42,6 +42,7 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
     isInviteUnused: false,
     joinProblems: [],
     client: waitingFor(async () => (await opening).client),
+    operations: waitingFor(async () => (await opening).operations),
     at: (time: Date | number) => opened?.at(time) ?? waitingFor(async () => (await opening).at(time)),
     watchMembers: startingWith(saved.members, "watchMembers"),
     watchHoldings: startingWith(saved.holdings, "watchHoldings"),

@@ -1,82 +1,58 @@
-/** The calls about the account of a device, and about its teams. */
-import { failureText, findTeam, removalOf } from "@lattice/api/internal";
-import type { Store } from "@lattice/kernel";
-import {
-  codeIn,
-  coded,
-  idText,
-  LatticeError,
-  reason,
-  reasonOf,
-  storeIdOf,
-  toHex,
-  type Hash,
-  type Reason,
-} from "@lattice/model";
-import type { Account, NodeCore } from "@lattice/node";
+/** The named calls about the account of a device, and about its teams. Each gives an operation its released shape. */
+import { findTeam } from "@lattice/api/internal";
+import { equalBytes, LatticeError, reason, type ErrorCode } from "@lattice/model";
 import type { Argument, Handlers, Opened } from "../calls.ts";
-import { ACCOUNT_PAUSE_MS, STATUS_BUSY_MS } from "../limits.ts";
-import { problemIn } from "../problem-of.ts";
-import type { AccountStatus, Problem, Role } from "../types.ts";
+import { reasonIn } from "../problem-of.ts";
+import type { Problem } from "../types.ts";
+import { createTeam } from "./create-team.ts";
 import { infoOf } from "./find-store.ts";
 import type { Host } from "./host.ts";
-import { inviteDevice } from "./invite.ts";
-import { createTeam } from "./keeper-calls.ts";
-import { watch } from "./watch.ts";
+import type { Operate } from "./operate.ts";
+import { watchAccount } from "./watch-account.ts";
 
-export type AccountHandlers = Pick<
-  Handlers,
-  | `${"open" | "rename" | "save" | "join" | "recover" | "removeFrom" | "delete" | "watch"}Account`
-  | `${"createAccount" | "leave" | "destroy"}Team`
-  | `${"show" | "confirm"}Phrase`
-  | "linkDevice"
-  | "awaitLink"
->;
-
-const ROLES: readonly (Role | undefined)[] = [undefined, "reader", "writer", "admin", "owner"];
-
-export function accountHandlers(host: Host, account: Account): AccountHandlers {
+export function accountHandlers(host: Host, operate: Operate) {
   const { node } = host;
-  return {
-    createAccountTeam: (request, signal) => createTeam(host, request, signal, account),
-    watchAccount: (_, signal) => watchAccount(host, account, signal),
-    openAccount: (type) => openAccount(node, account, type),
-    showPhrase: () => account.ensure().then(() => account.unsavedPhrase),
-    confirmPhrase: (phrase) => account.confirmPhrase(phrase),
-    renameAccount: (name) => node.people.rename(name).then(() => account.settle()),
-    saveAccount: async ({ token, ...choices }, signal) =>
-      problemsIn(
-        await account.save({ ...choices, keeper: token === undefined ? undefined : { token, signal } }),
-      ),
-    linkDevice: async ({ isForPage }, signal) =>
-      (await account.link((root) => inviteDevice(host, root, { isForPage, signal }))).token,
-    awaitLink: (link, signal) => account.linked(link, signal),
-    joinAccount: ({ link, name }, signal) => account.join(link, { name, signal }),
-    async recoverAccount(request, signal) {
-      const missing = (await account.recover({ ...request, signal })).map((failure) =>
-        coded("team-missing", { team: failure.team }, failureText(failure)),
-      );
-      const { state, warnings } = await account.status();
-      return problemsIn(state === "ended" ? [...warnings, ...missing] : missing);
-    },
-    removeFromAccount: (request, signal) => removeDevice(node, account, { ...request, signal }),
-    leaveTeam: async ({ store, ...choices }, signal) => {
-      const genesisHash = await hashOf(node, account, store);
-      return await dropping(node, genesisHash, await account.leaveTeam(genesisHash, { ...choices, signal }));
-    },
-    destroyTeam: async (store) => {
-      const genesisHash = await hashOf(node, account, store);
-      return await dropping(node, genesisHash, await account.destroyTeam(genesisHash));
-    },
-    deleteAccount: async (request, signal) => problemsIn(await account.delete({ ...request, signal })),
+  /** An app has no screen for ended teams, so their copies go as soon as the others know. */
+  const dropping = async (team: string, end: () => Promise<{ warnings: Problem[] }>): Promise<Problem[]> => {
+    const [genesisHash, { warnings }] = [await findTeam(node, team), await end()];
+    const entry = node.entries().find(({ row }) => equalBytes(row.genesisHash, genesisHash));
+    if (entry !== undefined && warnings.length === 0) await node.forget(entry);
+    return warnings;
   };
+  return {
+    createAccountTeam: (request, signal) => createTeam(host, request, signal, operate),
+    watchAccount: (_, signal) => watchAccount(host, signal),
+    openAccount: (type) => openAccount(host, type),
+    showPhrase: async () => (await operate("showPhrase", {})).phrase || undefined,
+    confirmPhrase: async (phrase) => void (await operate("confirmPhrase", { phrase })),
+    renameAccount: async (name) => void (await operate("renamePerson", { name })),
+    async saveAccount({ token, ...choices }, signal) {
+      if (token !== undefined) (await node.keepers()).check({ token });
+      const { warnings } = await operate("saveAccount", { ...choices, keeper: token }, signal);
+      // The others are in the status of the account.
+      return warnings.filter(({ code }) => code === "phrase-added-late");
+    },
+    linkDevice: async (request, signal) => (await operate("linkDevice", request, signal)).token,
+    awaitLink: (link, signal) =>
+      operate("awaitLink", { link }, signal).then(({ name, done }) => ({ name, isDone: done })),
+    joinAccount: async (request, signal) => ({
+      isDone: (await operate("joinAccount", request, signal)).done,
+    }),
+    async recoverAccount(request, signal) {
+      const { account, failures } = await operate("recoverAccount", request, signal);
+      return account?.state === "ended" ? [...account.warnings, ...failures] : failures;
+    },
+    removeFromAccount: (request, signal) => removeDevice(operate, request, signal),
+    leaveTeam: ({ store: team, ...choices }, signal) =>
+      dropping(team, () => operate("leaveTeam", { team, ...choices }, signal)),
+    destroyTeam: (team) => dropping(team, () => operate("destroyTeam", { team })),
+    deleteAccount: async (request, signal) => (await operate("deleteAccount", request, signal)).warnings,
+  } satisfies Partial<Handlers>;
 }
 
-async function openAccount(
-  node: NodeCore,
-  account: Account,
-  type: string,
-): Promise<[Opened, Opened] | undefined> {
+async function openAccount({ node }: Host, type: string): Promise<[Opened, Opened] | undefined> {
+  await node.whenAllReopened();
+  const account = await node.account();
   if (account.root === undefined) return undefined;
   const child = await account.privateStore(type);
   return [infoOf(node, node.entryOf(account.open())), infoOf(node, child)];
@@ -84,95 +60,19 @@ async function openAccount(
 
 /** Nothing is removed if the phrase is needed and was not given, so that the user is asked once. */
 async function removeDevice(
-  node: NodeCore,
-  account: Account,
-  {
-    signal,
-    sinceMs,
-    keep,
-    phrase,
-    ...choices
-  }: Argument<"removeFromAccount"> & { readonly signal: AbortSignal },
-): Promise<Problem[]> {
-  const given = {
-    ...choices,
-    ...(phrase !== undefined && { phrase }),
-    keep: [...keep],
-    sinceMs: BigInt(sinceMs),
-    dryRun: false,
-  };
-  const request = { ...(await removalOf(node, given)), signal };
-  const plan = await account.removeDevice({ ...request, isDryRun: true });
-  const refusal = plan.failures.find(({ error }) => codeIn(reasonOf(error))?.code === "phrase-needed");
-  if (refusal !== undefined && phrase === undefined)
-    throw new LatticeError("permission-denied", failureText(refusal));
-  const { failures, warnings, teams } = await account.removeDevice(request);
-  const [failure] = failures;
-  if (failure !== undefined)
-    throw new LatticeError(
-      failure.error.code,
-      reason`some teams still have the device, so repeat this; ${failureText(failure)}`,
-    );
-  return problemsIn([...warnings, ...teams.flatMap(({ outcome }) => outcome.warnings ?? [])]);
-}
-
-/** A team that is missing from this device has no entry. */
-async function hashOf(node: NodeCore, account: Account, id: string): Promise<Hash> {
-  const entry = node.entries().find(({ row }) => idText(row.id) === id);
-  return entry?.row.genesisHash ?? (await findTeam(account, id)).genesisHash;
-}
-
-/** An app has no screen for ended teams, so their copies go as soon as the others know. */
-async function dropping(node: NodeCore, genesisHash: Hash, warnings: readonly Reason[]): Promise<Problem[]> {
-  const entry = node.entries().find(({ row }) => toHex(row.genesisHash) === toHex(genesisHash));
-  if (entry !== undefined && warnings.length === 0) await node.forget(entry);
-  return problemsIn(warnings);
-}
-
-async function* watchAccount(
-  host: Host,
-  account: Account,
+  operate: Operate,
+  request: Argument<"removeFromAccount">,
   signal: AbortSignal,
-): AsyncIterable<AccountStatus> {
-  const { node } = host;
-  const stores = (root: Store): Store[] =>
-    [root, ...account.teams()].flatMap((each) => node.familyOf(each).open.map(({ store }) => store));
-  while (!signal.aborted) {
-    const { root } = account;
-    if (root === undefined) {
-      const changes = account.changes(signal)[Symbol.asyncIterator]();
-      const change = changes.next();
-      yield await statusOf(account);
-      if ((await change).done === true) return;
-      await changes.return?.();
-    } else
-      yield* watch(host, idText(root.id), {
-        signal,
-        stores,
-        causes: ["writes", "holders"],
-        changes: (over) => account.changes(over),
-        pauseMs: ACCOUNT_PAUSE_MS,
-        read: () => statusOf(account),
-        againMs: ({ isPhraseSaved, isSaved }) =>
-          isPhraseSaved && !isSaved && node.livePeers().length > 0 ? STATUS_BUSY_MS : undefined,
-      });
-  }
-}
-
-async function statusOf(account: Account): Promise<AccountStatus> {
-  const { teams, devices, warnings, ...facts } = await account.status();
-  return {
-    ...facts,
-    teams: teams.map(({ genesisHash, role, ...team }) => ({
-      id: idText(storeIdOf(genesisHash)),
-      ...team,
-      role: ROLES[role],
-    })),
-    devices: devices.map(({ key, name, isSelf }) => ({ key: toHex(key), name, isThisDevice: isSelf })),
-    problems: problemsIn(warnings),
-  };
-}
-
-function problemsIn(warnings: readonly Reason[]): Problem[] {
-  return warnings.map((said) => problemIn(said));
+): Promise<Problem[]> {
+  const plan = await operate("removeFromAccount", { ...request, dryRun: true }, signal);
+  const refusal = plan.failures.find(({ code }) => code === "phrase-needed");
+  if (refusal !== undefined && request.phrase === undefined)
+    throw new LatticeError("permission-denied", reasonIn(refusal));
+  const { failures, errorCode, warnings, teams } = await operate("removeFromAccount", request, signal);
+  if (failures[0] !== undefined)
+    throw new LatticeError(
+      errorCode as ErrorCode,
+      reason`some teams still have the device, so repeat this; ${reasonIn(failures[0])}`,
+    );
+  return [...warnings, ...teams.flatMap(({ removal }) => removal?.warnings ?? [])];
 }

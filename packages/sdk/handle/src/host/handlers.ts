@@ -4,47 +4,28 @@
  * Calls go to the node's own handlers, as in a daemon. The table gives them the names and shapes of `Handlers`, and adds
  * what an app needs: a default store, and a join that also works offline.
  */
-import { freeFiles, putChunk, putFile } from "@lattice/api/internal";
+import { betweenSwitches, freeFiles, putChunk, putFile } from "@lattice/api/internal";
 import type { Store } from "@lattice/kernel";
 import { LatticeError } from "@lattice/model";
-import { retryableImport } from "@lattice/net";
 import type { Handlers } from "../calls.ts";
 import { SYNC_AGAIN_MS } from "../limits.ts";
-import type { AccountHandlers } from "./account-calls.ts";
+import { accountHandlers } from "./account-calls.ts";
+import { createTeam } from "./create-team.ts";
 import { assertType, ensureChild, findChild, findStore, infoOf, openedStore, resolve } from "./find-store.ts";
 import { forget } from "./forget.ts";
 import { fileHolders, watchHoldings } from "./holdings.ts";
 import type { Host } from "./host.ts";
 import { joinOnce } from "./join-once.ts";
 import { assertMember, membersOf, rename } from "./members.ts";
+import { memberHandlers } from "./member-calls.ts";
+import { operateOn } from "./operate.ts";
 import { readChunk } from "./read-chunk.ts";
 import { callMethod, streamMethod } from "./store-calls.ts";
 import { statusOf, watchStatus } from "./store-status.ts";
-import { betweenSwitches } from "./between-switches.ts";
 import { untilConfirmed } from "./waits/until-confirmed.ts";
 import { waitUntil } from "./waits/wait-until.ts";
 import { watch } from "./watch.ts";
 import { createRoot } from "./with-phrase.ts";
-
-const loadMemberCalls = retryableImport(() => import("./member-calls.ts"));
-const loadAccountCalls = retryableImport(() => import("./account-calls.ts"));
-
-const ACCOUNT_CALLS = [
-  "createAccountTeam",
-  "openAccount",
-  "showPhrase",
-  "confirmPhrase",
-  "renameAccount",
-  "saveAccount",
-  "linkDevice",
-  "awaitLink",
-  "joinAccount",
-  "recoverAccount",
-  "removeFromAccount",
-  "leaveTeam",
-  "destroyTeam",
-  "deleteAccount",
-] as const;
 
 export function handlersOf(host: Host): Handlers {
   const { node } = host;
@@ -72,39 +53,22 @@ export function handlersOf(host: Host): Handlers {
     assertType(entry, request.type);
     return infoOf(node, entry);
   });
-  const changing =
-    <Request extends { store: string }, Reply>(
-      pick: (calls: MemberCalls) => (host: Host, request: Request, signal: AbortSignal) => Promise<Reply>,
-    ) =>
-    async (request: Request, signal?: AbortSignal): Promise<Reply> => {
-      const handler = pick(await memberCalls());
-      await node.whenAllReopened();
-      return await handler(host, writable(request), signal!);
-    };
   const join: Handlers["join"] = (request, signal) => joinOnce(host, request, { signal });
-  const setRole = changing((calls) => calls.setRole);
-  const remove = changing((calls) => calls.remove);
   const prune: Handlers["prune"] = once(async (request, signal) => {
     const { store, ...choices } = writable(request);
     await node.pruning.prune(opened(store), { ...choices, signal });
   });
   const renaming = (isOfPerson: boolean): Handlers["rename"] =>
     once((request) => rename(node, opened(writable(request).store), { name: request.name, isOfPerson }));
-  const ofAccount = async (): Promise<AccountHandlers> =>
-    (await loaded(loadAccountCalls)).accountHandlers(host, await node.account());
-  const accountCalls = ACCOUNT_CALLS.map((name) => [
-    name,
-    once(async (request: never, signal) => await (await ofAccount())[name](request, signal)),
-  ]);
+  const operate = operateOn(host);
   return {
-    ...(Object.fromEntries(accountCalls) as AccountHandlers),
-    async *watchAccount(nothing, signal) {
-      yield* (await ofAccount()).watchAccount(nothing, signal);
-    },
+    operate: ({ name, store, request }, signal) =>
+      operate(name as never, { ...request, store } as never, signal),
+    ...memberHandlers(host, operate),
+    ...accountHandlers(host, operate),
     joinAccountTeam: (request, signal) => joinOnce(host, request, { signal, isForAccount: true }),
     join,
     joinWithPhrase: join,
-    newPhrase: () => node.people.newPhrase(),
     list: () => betweenSwitches(node, () => node.entries().map((entry) => infoOf(node, entry))),
     find: repeatable(async (request) => {
       const entry = findStore(host, request);
@@ -123,7 +87,7 @@ export function handlersOf(host: Host): Handlers {
         );
       return infoOf(node, await createRoot(node, request));
     },
-    createTeam: async (request, signal) => await (await memberCalls()).createTeam(host, request, signal),
+    createTeam: (request, signal) => createTeam(host, request, signal),
     findChild: repeatable(async ({ parent, name, type }, signal) => {
       const entry = await findChild(node, opened(parent), name, signal);
       assertType(entry, type);
@@ -156,47 +120,15 @@ export function handlersOf(host: Host): Handlers {
     members: repeatable((store) => membersOf(node, opened(store))),
     watchMembers: (id, signal) =>
       watch(host, id, { signal, causes: [], read: (store) => membersOf(node, store) }),
-    invite: changing((calls) => calls.invite),
-    inviteGroup: changing((calls) => calls.invite),
-    invites: repeatable(async (request) => await (await memberCalls()).invites(host, request)),
-    uninvite: changing((calls) => calls.uninvite),
-    setPhrase: changing((calls) => calls.setPhrase),
-    leaveAsPerson: changing((calls) => calls.leaveAsPerson),
-    addDevice: changing((calls) => calls.addDevice),
-    setRole,
-    setRoleWithPhrase: setRole,
-    remove,
-    removeWithPhrase: remove,
-    removeDevice: changing((calls) => calls.removeDevice),
-    keepWrites: changing((calls) => calls.keepWrites),
-    handOver: changing((calls) => calls.handOver),
     rename: renaming(false),
     renamePerson: renaming(true),
-    keepers: repeatable(async (request) => await (await memberCalls()).keepers(host, request)),
-    addKeeper: changing((calls) => calls.addKeeper),
-    removeKeeper: changing((calls) => calls.removeKeeper),
-    link: repeatable((store) => node.link(opened(store))),
     upgrade: repeatable(async (store) => {
       await node.upgrade(node.rootOf(opened(writable({ store }).store)));
     }),
     prune,
     pruneWithCheckpoints: prune,
-    leave: once((store, signal) => node.departures.leave(opened(store), { signal })),
     forget: once(({ store, force }) => forget(host, resolve(host, store), force)),
   };
-}
-
-type MemberCalls = Awaited<ReturnType<typeof loadMemberCalls>>;
-
-function memberCalls(): Promise<MemberCalls> {
-  return loaded(loadMemberCalls);
-}
-
-function loaded<Code>(load: () => Promise<Code>): Promise<Code> {
-  return load().catch((cause: unknown) => {
-    const text = "cannot load the code for changing members: try again when the page is online, or reload it";
-    throw new LatticeError("unavailable", text, { cause });
-  });
 }
 
 /** Waits until a store and its children show all that the connected members and the keepers had. */

@@ -3,9 +3,10 @@ import type { Store } from "@lattice/kernel";
 import { coded, counted, reason, say, type Reason } from "@lattice/model";
 import type { CustodyReport, NodeCore, PartReport } from "@lattice/node";
 import { STATUS_BUSY_MS } from "../limits.ts";
-import { problemIn } from "../problem-of.ts";
+import { problemIn, reasonIn } from "../problem-of.ts";
 import type { StoreStatus } from "../types.ts";
 import type { Host } from "./host.ts";
+import { Notices } from "./notices.ts";
 import { watch } from "./watch.ts";
 
 export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
@@ -17,6 +18,7 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
   const isOwn = (said: Reason): boolean => own.some((each) => say(each) === say(said));
   const all = [
     ...own,
+    ...node.service(Notices).of(node, node.rootOf(store)).map(reasonIn),
     ...whyOffline(node, store).map((text) => coded("cannot-sync", {}, text)),
     ...parts.flatMap((part) =>
       problemsOf(host, part)
@@ -70,6 +72,7 @@ export function watchStatus(host: Host, id: string, signal: AbortSignal): AsyncI
     signal,
     stores: (store) => host.node.familyOf(store).open.map((part) => part.store),
     causes: ["writes", "disk", "holders"],
+    changes: (over) => host.node.service(Notices).changes.subscribe(over),
     read: (store) => statusOf(host, store),
     // The end of a comparison comes without an event.
     againMs: ({ isOnline, unconfirmedCount, unconfirmedFileCount }) =>

@@ -1,9 +1,9 @@
 /** Turns something that can be read from a node into a stream of its changes. */
+import { betweenSwitches } from "@lattice/api/internal";
 import type { Store, StoreListener } from "@lattice/kernel";
 import { STATUS_IDLE_MS } from "../limits.ts";
 import { isForgotten, openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
-import { betweenSwitches } from "./between-switches.ts";
 
 type Cause = "writes" | "disk" | "holders";
 

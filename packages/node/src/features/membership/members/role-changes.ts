@@ -11,10 +11,20 @@ import {
   LatticeError,
   reason,
   toHex,
+  type Hash,
   type PubKey,
 } from "@lattice/model";
-import { writeStepDown, type Store } from "@lattice/kernel";
-import { KeyKind, NONCE_BYTES, remainingRole, Role, type SystemState } from "@lattice/systemstore";
+import { assertEffect, writeStepDown, type Store } from "@lattice/kernel";
+import { assertAdmin } from "@lattice/kernel/internal";
+import {
+  describeVoid,
+  KeyKind,
+  NONCE_BYTES,
+  remainingRole,
+  Role,
+  VoidReason,
+  type SystemState,
+} from "@lattice/systemstore";
 import type { Features } from "../../../feature.ts";
 import { Rescue, type Rescued, type RescueOptions } from "../../copies/custody/rescue.ts";
 import { risksText } from "../../copies/custody/risk.ts";
@@ -106,6 +116,16 @@ export class RoleChanges {
   /** Closes an invite that is a key. */
   withdrawInvite(root: Store, key: PubKey): Promise<void> {
     return withdrawInvite(root, key, this.#options.random);
+  }
+
+  /** Withdraws any invite that the root lists. */
+  async uninvite(root: Store, secretHash: Hash): Promise<void> {
+    const { inviter, key, usedBy } = root.system.invite(secretHash)!;
+    if (key !== undefined && usedBy.length > 0 && !root.roster.can(key as PubKey, "read"))
+      throw new LatticeError("failed-precondition", describeVoid(VoidReason.uninviteUsed));
+    if (key !== undefined) return await this.withdrawInvite(root, key as PubKey);
+    if (!equalBytes(inviter, root.author)) assertAdmin(root, "withdraw the invite of another member");
+    assertEffect(root, await root.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } }));
   }
 
   /** See `keepWrites`. */

@@ -126,7 +126,7 @@ export class Keepers implements NodeFeature {
     if (error !== "" && isRefused()) error = await this.#sync(root, identity, choice.signal);
     // It has then ignored the token too. Showing that later, unasked, could override another admin's.
     if (error === "") await askKeeper(root, choice, this.#options).catch(tokenInDoubt);
-    if (this.#isOutdated(root, identity)) {
+    if (this.outdated(root, identity).length > 0) {
       const text =
         "the keeper is added, but it runs an older Lattice, and lets no newcomer in: its operator must update it";
       throw withOutcome(new LatticeError("failed-precondition", text), "written", text);
@@ -197,8 +197,14 @@ export class Keepers implements NodeFeature {
 
   /** Gives the keepers a moment to take the latest writes of a root. Resolves with whether all have, and never rejects. */
   async tell(root: Store): Promise<boolean> {
-    const told = await Promise.all(this.identitiesOf(root).map((keeper) => this.#syncBriefly(root, keeper)));
-    return !told.includes(false);
+    return (await this.untold(root)).length === 0;
+  }
+
+  /** Like `tell`, but resolves with those that have not. */
+  async untold(root: Store): Promise<PubKey[]> {
+    const keepers = this.identitiesOf(root);
+    const told = await Promise.all(keepers.map((keeper) => this.#syncBriefly(root, keeper)));
+    return keepers.filter((_, at) => !told[at]);
   }
 
   attach(store: Store): void {
@@ -239,15 +245,7 @@ export class Keepers implements NodeFeature {
         ({ identity }) =>
           reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${ADD_AGAIN}`,
       );
-    const outdated = (list?.present() ?? [])
-      .filter(({ identity }) => this.#isOutdated(store, identity))
-      .map(({ identity }) =>
-        coded(
-          "keeper-outdated",
-          { keeper: membership.labelOf(store, identity) },
-          `${membership.labelOf(store, identity)} runs an older Lattice, and lets no newcomer in or sync: its operator must update it`,
-        ),
-      );
+    const outdated = (list?.present() ?? []).flatMap(({ identity }) => this.outdated(store, identity));
     return [...lost, ...cut, ...outdated, ...this.#leftBehind(store), ...this.quotas.warnings(store)];
   }
 
@@ -255,9 +253,13 @@ export class Keepers implements NodeFeature {
     return this.#leftBehind(store);
   }
 
-  #isOutdated(root: Store, keeper: PubKey): boolean {
-    const known = this.#options.upgrades.levelOf(keeper, root.system.levelNow());
-    return known === "waiting" || this.#refusal(root, keeper) === OUTDATED;
+  /** Returns a warning if the keeper's software is too old for the root. */
+  outdated(root: Store, identity: PubKey): Reason[] {
+    const known = this.#options.upgrades.levelOf(identity, root.system.levelNow());
+    if (known !== "waiting" && this.#refusal(root, identity) !== OUTDATED) return [];
+    const keeper = this.#options.membership.labelOf(root, identity);
+    const text = `${keeper} runs an older Lattice, and lets no newcomer in or sync: its operator must update it`;
+    return [coded("keeper-outdated", { keeper }, text)];
   }
 
   #refusal(root: Store, keeper: PubKey): string | undefined {

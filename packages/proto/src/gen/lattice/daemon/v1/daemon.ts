@@ -209,6 +209,18 @@ export interface CreateTeamRequest {
      * @generated from protobuf field: optional uint64 window_ms = 4
      */
     windowMs?: bigint;
+    /**
+     * The token, if `keeper` is an address to try first.
+     *
+     * @generated from protobuf field: optional string token = 5
+     */
+    token?: string;
+    /**
+     * That of a person who has one, but no account yet.
+     *
+     * @generated from protobuf field: optional string phrase = 6
+     */
+    phrase?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.PartingRequest
@@ -385,6 +397,12 @@ export interface AccountLinkRequest {
      * @generated from protobuf field: string link = 1
      */
     link: string;
+    /**
+     * A new name for the device that joins. AwaitLink ignores it.
+     *
+     * @generated from protobuf field: optional string name = 2
+     */
+    name?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.LinkedDevice
@@ -425,6 +443,12 @@ export interface RecoverAccountRequest {
      * @generated from protobuf field: bool force = 3
      */
     force: boolean;
+    /**
+     * A new name for this device.
+     *
+     * @generated from protobuf field: optional string name = 4
+     */
+    name?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RecoverAccountReply
@@ -502,6 +526,12 @@ export interface RemoveFromAccountReply {
      * @generated from protobuf field: repeated string warnings = 5
      */
     warnings: string[];
+    /**
+     * The code of the error behind the first failure.
+     *
+     * @generated from protobuf field: optional string error_code = 6
+     */
+    errorCode?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.TeamRemoval
@@ -3663,6 +3693,12 @@ export interface KeepWritesReply {
      * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness outdated = 4
      */
     outdated: MemberReadiness[];
+    /**
+     * What else the caller should know, one line each.
+     *
+     * @generated from protobuf field: repeated string warnings = 5
+     */
+    warnings: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RoleReply
@@ -4384,7 +4420,7 @@ export interface InviteReply {
      */
     reach?: string;
     /**
-     * Set if it names a keeper, which lets the newcomer in while all members are offline.
+     * Set if a keeper has confirmed it, and so lets the newcomer in while all members are offline.
      *
      * @generated from protobuf field: optional bool through_keeper = 6
      */
@@ -4395,6 +4431,12 @@ export interface InviteReply {
      * @generated from protobuf field: optional uint32 uses = 7
      */
     uses?: number;
+    /**
+     * What else the caller should know, one line each.
+     *
+     * @generated from protobuf field: repeated string warnings = 8
+     */
+    warnings: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.LinkReply
@@ -4499,6 +4541,12 @@ export interface UninviteRequest {
  * @generated from protobuf message lattice.daemon.v1.UninviteReply
  */
 export interface UninviteReply {
+    /**
+     * What else the caller should know, one line each.
+     *
+     * @generated from protobuf field: repeated string warnings = 1
+     */
+    warnings: string[];
 }
 /**
  * It needs at least one of `address` and `token`.
@@ -4541,6 +4589,12 @@ export interface AddKeeperReply {
      * @generated from protobuf field: optional string reminder = 3
      */
     reminder?: string;
+    /**
+     * What else the caller should know, one line each. It includes `reminder`.
+     *
+     * @generated from protobuf field: repeated string warnings = 4
+     */
+    warnings: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RemoveKeeperRequest
@@ -4587,6 +4641,12 @@ export interface RemoveKeeperReply {
      * @generated from protobuf field: optional string reminder = 4
      */
     reminder?: string;
+    /**
+     * What else the caller should know, one line each. It includes `reminder`.
+     *
+     * @generated from protobuf field: repeated string warnings = 5
+     */
+    warnings: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListKeepersReply
@@ -5139,7 +5199,9 @@ class CreateTeamRequest$Type extends MessageType<CreateTeamRequest> {
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "type", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "keeper", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 4, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+            { no: 4, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
+            { no: 5, name: "token", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -5273,7 +5335,8 @@ export const LinkDeviceRequest = /* @__PURE__ */ new LinkDeviceRequest$Type();
 class AccountLinkRequest$Type extends MessageType<AccountLinkRequest> {
     constructor() {
         super("lattice.daemon.v1.AccountLinkRequest", [
-            { no: 1, name: "link", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 1, name: "link", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "name", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -5301,7 +5364,8 @@ class RecoverAccountRequest$Type extends MessageType<RecoverAccountRequest> {
         super("lattice.daemon.v1.RecoverAccountRequest", [
             { no: 1, name: "phrase", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "keeper", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "name", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -5347,7 +5411,8 @@ class RemoveFromAccountReply$Type extends MessageType<RemoveFromAccountReply> {
             { no: 2, name: "teams", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => TeamRemoval },
             { no: 3, name: "failures", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "needs_phrase", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 5, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 5, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "error_code", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -7077,7 +7142,8 @@ class KeepWritesReply$Type extends MessageType<KeepWritesReply> {
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "stores", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => StoreCut },
             { no: 3, name: "raises_level", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 4, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
+            { no: 4, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness },
+            { no: 5, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -7474,7 +7540,8 @@ class InviteReply$Type extends MessageType<InviteReply> {
             { no: 4, name: "local", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "reach", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
             { no: 6, name: "through_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 7, name: "uses", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
+            { no: 7, name: "uses", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
+            { no: 8, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -7555,7 +7622,9 @@ export const UninviteRequest = /* @__PURE__ */ new UninviteRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class UninviteReply$Type extends MessageType<UninviteReply> {
     constructor() {
-        super("lattice.daemon.v1.UninviteReply", []);
+        super("lattice.daemon.v1.UninviteReply", [
+            { no: 1, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
     }
 }
 /**
@@ -7582,7 +7651,8 @@ class AddKeeperReply$Type extends MessageType<AddKeeperReply> {
         super("lattice.daemon.v1.AddKeeperReply", [
             { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "reminder", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 3, name: "reminder", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -7611,7 +7681,8 @@ class RemoveKeeperReply$Type extends MessageType<RemoveKeeperReply> {
             { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "told", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 4, name: "reminder", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 4, name: "reminder", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }

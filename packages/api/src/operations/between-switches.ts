@@ -1,4 +1,4 @@
-/** A switch to a checkpoint closes a store, and opens it again as a new `Store`. Handles must not notice that. */
+/** A switch to a checkpoint closes a store, and opens it again as a new `Store`. Callers must not notice that. */
 import type { NodeCore } from "@lattice/node";
 
 /** Runs work that may run twice, until no store has closed under it. The work may concern several stores. */

@@ -1,0 +1,39 @@
+/** The messages about the person and the phrases of a member. */
+import type { Store } from "@lattice/kernel";
+import { equalBytes, hlcToMs, idTimestamp, type PubKey } from "@lattice/model";
+import type { NodeCore } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import { roleName } from "@lattice/systemstore";
+
+/** Undefined if the store has no people. */
+export function personOf(node: NodeCore, store: Store, key: PubKey): daemon.PeerPerson | undefined {
+  const system = node.membersOf(store);
+  if (!system.hasPeople()) return undefined;
+  const [id, phrases] = [system.personOf(key), system.recoveryKeysOf(key)];
+  const outranksPhrase =
+    system.isMember(key) && phrases.length > 0 && !phrases.some((each) => store.roster.mayRevoke(each, key));
+  return {
+    id,
+    name: system.personName(key),
+    device: system.deviceName(key),
+    own: equalBytes(id, system.personOf(node.self)),
+    hasPhrase: system.recoveryKeyOf(key) !== undefined,
+    removable: system.isMember(key) && node.people.mayRemove(store, key),
+    ...(outranksPhrase && { outranksPhrase }),
+  };
+}
+
+export function toPhrase(node: NodeCore, store: Store, key: PubKey): daemon.Phrase {
+  const system = node.membersOf(store);
+  const person = system.personOf(key);
+  const own = equalBytes(person, system.personOf(node.self));
+  return {
+    key,
+    person,
+    name: system.personName(key),
+    role: roleName(system.roleNow(key)),
+    sinceMs: BigInt(hlcToMs(idTimestamp(system.admissionOf(key)!))),
+    own,
+    ...(own && node.people.isOwnPhrase(node.rootOf(store), key) === false && { other: true }),
+  };
+}

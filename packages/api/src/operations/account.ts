@@ -1,0 +1,170 @@
+/** The operations on the account of this node's person, and on its teams. The account tells its keepers by itself. */
+import { coded, codeIn, LatticeError, reason, reasonOf, storeIdOf, type Reason } from "@lattice/model";
+import type { Account, NodeCore, TeamFailure } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import type { WithReasons } from "@lattice/rpc";
+import { roleName } from "@lattice/systemstore";
+import { assertOnline, deliverInvite } from "../members/deliver-invite.ts";
+import { toRoleReply } from "../members/role-reply.ts";
+import { toStore } from "../stores/store-message.ts";
+import { findTeam, removalOf } from "../teams/find-team.ts";
+import type { Caller, Operations } from "./operation.ts";
+
+const PARTING = { kind: "write", defaults: { team: "", force: false }, optional: { phrase: "" } } as const;
+const OF_LINK = { kind: "write", defaults: { link: "" }, optional: { name: "" } } as const;
+
+export const account: Operations<"account"> = {
+  createTeam: {
+    kind: "write",
+    defaults: { name: "", type: "", keeper: "" },
+    optional: { windowMs: 0n, token: "", phrase: "" },
+    async run(node, { keeper: address, token, windowMs, ...team }, caller) {
+      if (team.name.trim() === "") throw new LatticeError("invalid-argument", "a team needs a name");
+      const keeper = address || token ? { address, token, signal: caller.signal } : undefined;
+      const wanted = { ...team, keeper, windowMs: windowMs === undefined ? undefined : Number(windowMs) };
+      const entry = await (await namedAccount(node, caller)).createTeam(wanted);
+      return { ...toStore(node, entry), warnings: node.nameClashes.of(entry) };
+    },
+  },
+  leaveTeam: {
+    ...PARTING,
+    run: async (node, { team, ...choices }, { signal }) => ({
+      warnings: await (await node.account()).leaveTeam(await findTeam(node, team), { ...choices, signal }),
+    }),
+  },
+  destroyTeam: {
+    ...PARTING,
+    run: async (node, { team }) => ({
+      warnings: await (await node.account()).destroyTeam(await findTeam(node, team)),
+    }),
+  },
+  getAccount: {
+    kind: "read",
+    defaults: { refresh: false },
+    run: async (node, { refresh }) =>
+      node.hasAccount
+        ? await toAccount(await node.account(), refresh)
+        : { state: "none", name: "", phraseSaved: false, saved: false, teams: [], devices: [], warnings: [] },
+  },
+  showPhrase: {
+    kind: "write",
+    defaults: {},
+    async run(node, _, caller) {
+      const own = await namedAccount(node, caller);
+      await own.ensure();
+      return { phrase: own.unsavedPhrase ?? "" };
+    },
+  },
+  confirmPhrase: {
+    kind: "write",
+    defaults: { phrase: "" },
+    async run(node, { phrase }) {
+      const own = await node.account();
+      await own.confirmPhrase(phrase);
+      return await toAccount(own);
+    },
+  },
+  saveAccount: {
+    kind: "write",
+    defaults: { force: false, keeper: "" },
+    optional: { phrase: "" },
+    async run(node, { keeper: address, ...choices }, caller) {
+      const own = await namedAccount(node, caller);
+      const keeper = address === "" ? undefined : { address, signal: caller.signal };
+      const [notes, reply] = [await own.save({ ...choices, keeper }), await toAccount(own)];
+      return { ...reply, warnings: [...notes, ...reply.warnings] };
+    },
+  },
+  linkDevice: {
+    kind: "write",
+    defaults: {},
+    async run(node, _, caller) {
+      const own = await namedAccount(node, caller);
+      const made = await own.link((root) =>
+        assertOnline(node, root, caller).then(() => node.people.addDevice(root)),
+      );
+      return await deliverInvite(node, { store: own.open(), made, role: "device" }, caller);
+    },
+  },
+  awaitLink: {
+    ...OF_LINK,
+    async run(node, { link }, { signal }) {
+      const own = await node.account();
+      const { name, isDone: done } = await own.linked(link, signal);
+      return { name, done, account: await toAccount(own) };
+    },
+  },
+  joinAccount: {
+    ...OF_LINK,
+    async run(node, { link, name }, caller) {
+      const own = await namedAccount(node, caller);
+      const { isDone: done } = await own.join(link, { name, signal: caller.signal });
+      return { name: node.name, done, account: await toAccount(own) };
+    },
+  },
+  recoverAccount: {
+    kind: "write",
+    defaults: { phrase: "", keeper: "", force: false },
+    optional: { name: "" },
+    async run(node, { keeper, ...choices }, caller) {
+      const own = await namedAccount(node, caller);
+      const missing = await own.recover({ ...choices, keeper: keeper || undefined, signal: caller.signal });
+      const failures = missing.map((each) => coded("team-missing", { team: each.team }, failureText(each)));
+      return { account: await toAccount(own), failures };
+    },
+  },
+  removeFromAccount: {
+    kind: "write",
+    defaults: { device: "", dryRun: false, sinceMs: 0n, force: false, keep: [] },
+    optional: { phrase: "" },
+    async run(node, request, { signal }) {
+      const [own, wanted] = [await node.account(), await removalOf(node, request)];
+      const { devices, teams, failures, warnings } = await own.removeDevice({ ...wanted, signal });
+      return {
+        devices: [...devices],
+        teams: teams.map(({ team, root, device, names, outcome }) => ({
+          team,
+          removal: { ...toRoleReply(root, device, outcome), name: names[0]!, devices: [...names] },
+        })),
+        failures: failures.map(failureText),
+        ...(failures[0] && { errorCode: failures[0].error.code }),
+        needsPhrase: failures.some(({ error }) => codeIn(reasonOf(error))?.code === "phrase-needed"),
+        warnings: [...warnings],
+      };
+    },
+  },
+  deleteAccount: {
+    ...PARTING,
+    run: async (node, { phrase, force }, { signal }) => ({
+      warnings: await (await node.account()).delete({ phrase, force, signal }),
+    }),
+  },
+};
+
+/** Users remove a device by its name, so one that gets an account needs one. */
+export async function namedAccount(node: NodeCore, { hostName = "" }: Caller): Promise<Account> {
+  if (node.name === "" && hostName !== "") await node.setName(hostName.slice(0, 64));
+  return await node.account();
+}
+
+function failureText({ team, error }: TeamFailure): Reason {
+  return reason`${team}: ${reasonOf(error)}`;
+}
+
+async function toAccount(own: Account, isFresh = false): Promise<WithReasons<daemon.Account>> {
+  const { state, name, isPhraseSaved, isSaved, teams, devices, warnings } = await own.status({ isFresh });
+  return {
+    state,
+    name,
+    phraseSaved: isPhraseSaved,
+    saved: isSaved,
+    teams: teams.map(({ genesisHash, role, isSaved: saved, ...team }) => ({
+      ...team,
+      id: storeIdOf(genesisHash),
+      role: roleName(role),
+      saved,
+    })),
+    devices: devices.map(({ key: peer, name: device, isSelf: self }) => ({ peer, name: device, self })),
+    warnings: [...warnings],
+  };
+}

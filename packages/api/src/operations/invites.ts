@@ -1,0 +1,95 @@
+/** The operations that make, list and withdraw invites. */
+import { parseRole, type Store } from "@lattice/kernel";
+import { advice, LatticeError, reason, toHex, type Hash } from "@lattice/model";
+import { conditionOf, isForDevice, LinkReminders, RoleChanges } from "@lattice/node";
+import { roleName } from "@lattice/systemstore";
+import { CANDIDATES_MAX } from "../limits.ts";
+import { pageOf } from "../list-page.ts";
+import { assertOnline, deliverInvite } from "../members/deliver-invite.ts";
+import type { Operations } from "./operation.ts";
+
+export const invites: Operations<"invites"> = {
+  invite: {
+    kind: "write",
+    defaults: { store: "", role: "", expiresInMs: 0n },
+    optional: { uses: 1 },
+    async run(node, { uses = 1, ...request }, caller) {
+      const [role, store] = [parseRole(request.role || "writer"), node.open(request.store)];
+      // Others get the node's own error, which says more.
+      if (store.roster.can(node.self, "admin")) await assertOnline(node, store, caller);
+      const made = await node.invite(store, { role, expiresInMs: Number(request.expiresInMs), uses });
+      return {
+        ...(await deliverInvite(node, { store, made, role: roleName(role) }, caller)),
+        ...(uses > 1 && { uses }),
+      };
+    },
+  },
+  addDevice: {
+    kind: "write",
+    defaults: { store: "" },
+    async run(node, request, caller) {
+      const store = node.rootOf(node.open(request.store));
+      if (store.system.hasPeople()) await assertOnline(node, store, caller);
+      return await deliverInvite(
+        node,
+        { store, made: await node.people.addDevice(store), role: "device" },
+        caller,
+      );
+    },
+  },
+  listInvites: {
+    kind: "read",
+    defaults: { store: "", limit: 0, cursor: new Uint8Array(0) },
+    async run(node, { store, ...paging }) {
+      const { system } = node.open(store);
+      const { items, next } = pageOf(system.invites(), ({ secretHash }) => secretHash, paging);
+      return {
+        next,
+        invites: items.map((invite) => ({
+          invite: invite.secretHash,
+          role: roleName(invite.role),
+          expiresMs: invite.expiresMs,
+          state: conditionOf(invite, node.nowMs),
+          inviter: invite.inviter,
+          usedBy: invite.usedBy,
+          ...(isForDevice(system, invite) && { forDevice: true }),
+          ...((invite.uses ?? 1) > 1 && { uses: invite.uses!, usedCount: invite.users.length }),
+        })),
+      };
+    },
+  },
+  uninvite: {
+    kind: "changes-members",
+    defaults: { store: "", invite: "" },
+    async run(node, request) {
+      const store = node.open(request.store);
+      await node.service(RoleChanges).uninvite(store, findInvite(store, request.invite));
+      return { warnings: [] };
+    },
+  },
+  link: {
+    kind: "read",
+    defaults: { store: "" },
+    async run(node, { store }) {
+      const [root, reminders] = [node.rootOf(node.open(store)), node.service(LinkReminders)];
+      // The note only saves a reminder, and a full disk must not refuse the link.
+      await reminders.noteLink(root).catch(() => undefined);
+      return { link: node.link(root) };
+    },
+  },
+};
+
+function findInvite({ system }: Store, text: string): Hash {
+  const prefix = text.trim().toLowerCase();
+  const found = system
+    .invites()
+    .filter(({ secretHash }) => prefix !== "" && toHex(secretHash).startsWith(prefix));
+  if (found[0] === undefined)
+    throw new LatticeError(
+      "not-found",
+      reason`no invite starts with "${text}": ${advice("list-invites", "see the list of invites")}`,
+    );
+  if (found.length === 1) return found[0].secretHash;
+  const names = found.slice(0, CANDIDATES_MAX).map(({ secretHash }) => toHex(secretHash).slice(0, 16));
+  throw new LatticeError("ambiguous", `"${text}" could be ${names.join(", ")}`);
+}

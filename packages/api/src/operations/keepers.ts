@@ -1,0 +1,82 @@
+/** The operations that add, remove and list keepers. */
+import type { Store } from "@lattice/kernel";
+import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
+import { LinkReminders, type KeeperStatus, type NodeCore } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import type { Member } from "@lattice/systemstore";
+import { keepersOf } from "../keepers/holders.ts";
+import { isKeyOf, KEY_DIGITS_MIN } from "../members/find-member.ts";
+import { keeperText } from "../members/standing-text.ts";
+import type { Operations } from "./operation.ts";
+
+const NOT_TOLD =
+  "the keeper was not told, so its encrypted copy stays and uses the quota: ask its operator to delete it";
+
+export const keepers: Operations<"keepers"> = {
+  addKeeper: {
+    kind: "changes-members",
+    defaults: { store: "", address: "", token: "" },
+    async run(node, { store, ...choice }, { signal }) {
+      const root = node.rootOf(node.open(store));
+      const peer = await (await node.keepers()).add(root, { ...choice, signal });
+      return { peer, name: node.labelOf(root, peer), ...(await reminderOf(node, root)) };
+    },
+  },
+  removeKeeper: {
+    kind: "changes-members",
+    defaults: { store: "", keeper: "", force: false },
+    async run(node, { store, keeper, force }, { signal }) {
+      const root = node.rootOf(node.open(store));
+      const { key: peer, name } = findKeeper(node, root, keeper);
+      const { isTold: told } = await (await node.keepers()).remove(root, peer, { force, signal });
+      const reply = { peer, name, told, ...(await reminderOf(node, root)) };
+      if (!told) reply.warnings.push(coded("keeper-not-told", { keeper: name }, NOT_TOLD));
+      return reply;
+    },
+  },
+  listKeepers: {
+    kind: "read",
+    defaults: { store: "" },
+    async run(node, { store }) {
+      const root = node.rootOf(node.open(store));
+      const all = node.keepersOf(root).length === 0 ? [] : await (await node.keepers()).status(root);
+      return { keepers: all.map((status) => toKeeper(status, node.labelOf(root, status.identity))) };
+    },
+  },
+};
+
+/** An account follows the keepers of its teams, which must not wait for a later start. */
+async function reminderOf(node: NodeCore, root: Store): Promise<{ reminder?: Reason; warnings: Reason[] }> {
+  if (node.hasAccount) await (await node.account()).settle();
+  const { text } = node.service(LinkReminders).of(root) ?? {};
+  return text === undefined ? { warnings: [] } : { reminder: text, warnings: [text] };
+}
+
+function findKeeper(node: NodeCore, store: Store, word: string): Member {
+  const found = keepersOf(node, store).filter(({ key, name }) => name === word || isKeyOf(word, key));
+  if (found.length > 1)
+    throw new LatticeError("ambiguous", "the keys of several keepers start like that: give more digits");
+  if (found[0] !== undefined) return found[0];
+  // The word may be a token, so the error does not repeat it.
+  throw new LatticeError(
+    "not-found",
+    reason`the store has no such keeper: give ${KEY_DIGITS_MIN} or more digits of a key from ${advice("list-keepers", "the list of keepers")}`,
+  );
+}
+
+function toKeeper(status: KeeperStatus, name: string): daemon.Keeper {
+  const { identity, addresses, isOnline, quota, lackedWriteCount, lackedFileCount, standing } = status;
+  return {
+    peer: identity,
+    name,
+    addresses: [...addresses],
+    live: isOnline,
+    lackedCount: BigInt(lackedWriteCount),
+    lackedFileCount,
+    verdict: standing.verdict,
+    summary: keeperText(standing),
+    ...(quota && {
+      quota: { usedSize: BigInt(quota.usedBytes), size: BigInt(quota.quotaBytes), full: quota.isFull },
+    }),
+  };
+}

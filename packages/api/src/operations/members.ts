@@ -1,0 +1,149 @@
+/** The operations that change the roles of people and their devices. */
+import { parseRole, type Store } from "@lattice/kernel";
+import { advice, equalBytes, LatticeError, reason } from "@lattice/model";
+import { RoleChanges, type NodeCore, type RoleRequest } from "@lattice/node";
+import type { daemon } from "@lattice/proto";
+import {
+  findDevice,
+  findDevices,
+  findPerson,
+  memberLabel,
+  namedIn,
+  type Named,
+} from "../members/find-member.ts";
+import { toReadiness, toRoleReply, toStoreCut } from "../members/role-reply.ts";
+import { toStore } from "../stores/store-message.ts";
+import type { Operations } from "./operation.ts";
+
+const CUT = { store: "", dryRun: false, sinceMs: 0n, keepAdmitted: false };
+
+export const members: Operations<"members"> = {
+  setRole: {
+    kind: "changes-members",
+    defaults: { ...CUT, member: "", role: "" },
+    optional: { phrase: "" },
+    async run(node, request, { signal }) {
+      const [role, root] = [parseRole(request.role), rootOf(node, request)];
+      const member = findPerson(request.member, root.system, "change the role of");
+      if (root.system.isFormerMember(member) && root.system.devicesOf(member).length === 0)
+        throw new LatticeError(
+          "failed-precondition",
+          reason`${request.member} is no longer a member: ${advice("readmit", "readmit it")}`,
+        );
+      const change = { ...cutOf(request), member, role, signal };
+      return toRoleReply(root, member, await node.service(RoleChanges).change(root, change));
+    },
+  },
+  revoke: {
+    kind: "changes-members",
+    defaults: { ...CUT, member: "", force: false },
+    optional: { phrase: "" },
+    async run(node, request, { signal }) {
+      const root = rootOf(node, request);
+      const member = findPerson(request.member, root.system, "revoke");
+      const removal = { ...cutOf(request), member, force: request.force, signal };
+      return toRoleReply(root, member, await node.service(RoleChanges).remove(root, removal));
+    },
+  },
+  revokeDevice: {
+    kind: "changes-members",
+    defaults: { ...CUT, device: "", force: false, keep: [] },
+    optional: { phrase: "" },
+    async run(node, request, { signal }) {
+      const [root, { self }] = [rootOf(node, request), node];
+      const member = findDevice(request.device, root.system, { self, purpose: "remove the device" });
+      const keeping = { self, beside: member, purpose: "keep the device" };
+      const device = { keep: request.keep.map((word) => findDevice(word, root.system, keeping)) };
+      const removal = { ...cutOf(request), member, device, force: request.force, signal };
+      const outcome = await node.service(RoleChanges).remove(root, removal);
+      return { ...toRoleReply(root, member, outcome), name: root.system.memberName(member) };
+    },
+  },
+  handOver: {
+    kind: "changes-members",
+    defaults: { store: "", member: "", dryRun: false },
+    optional: { phrase: "" },
+    async run(node, request) {
+      const root = rootOf(node, request);
+      const member = findPerson(request.member, root.system, "hand over to");
+      const handing = { member, phrase: request.phrase, isDryRun: request.dryRun };
+      return toRoleReply(root, member, await node.service(RoleChanges).handOver(root, handing));
+    },
+  },
+  readmit: {
+    kind: "changes-members",
+    defaults: { store: "", member: "", role: "" },
+    async run(node, request) {
+      const root = rootOf(node, request);
+      const member = findPerson(request.member, root.system, "readmit");
+      const role = request.role === "" ? undefined : parseRole(request.role);
+      return toRoleReply(root, member, await node.service(RoleChanges).readmit(root, member, role));
+    },
+  },
+  keepWrites: {
+    kind: "changes-members",
+    defaults: { store: "", member: "", untilMs: 0n, dryRun: false },
+    async run(node, { member, untilMs, dryRun: isDryRun, ...request }) {
+      const root = rootOf(node, request);
+      const found = findAuthors(root, member);
+      const keeping = {
+        devices: found.map(({ key }) => key),
+        untilMs: Number(untilMs) || undefined,
+        isDryRun,
+      };
+      const { stores, raisesLevel, outdated } = await node.service(RoleChanges).keep(root, keeping);
+      return {
+        name: found.length > 1 ? found[0].personName : memberLabel(found[0]),
+        stores: stores.map((each) =>
+          toStoreCut({ ...each, elsewhereCount: 0, onlyMemberCount: 0, finalCount: 0 }),
+        ),
+        raisesLevel,
+        outdated: outdated.map((each) => ({
+          ...toReadiness(root.system, each),
+          name: node.labelOf(root, each.peer),
+        })),
+        warnings: [],
+      };
+    },
+  },
+  // A departure finds a holder for its last writes by itself, and the status of the store says how far it has come.
+  leave: {
+    kind: "write",
+    defaults: { store: "" },
+    async run(node, request, { signal }) {
+      const store = node.open(request.store);
+      await node.departures.leave(store, { signal });
+      return toStore(node, node.entryOf(store));
+    },
+  },
+  leaveAsPerson: {
+    kind: "write",
+    defaults: { store: "", force: false },
+    optional: { phrase: "" },
+    async run(node, request, { signal }) {
+      const store = node.open(request.store);
+      // `leave` refuses a child store, and says why.
+      if (store.parent === undefined)
+        await node.service(RoleChanges).removeOwnKeys(store, { ...request, signal });
+      return await members.leave.run(node, request, { signal });
+    },
+  },
+};
+
+function rootOf(node: NodeCore, { store }: daemon.StoreRequest): Store {
+  return node.rootOf(node.open(store));
+}
+
+function cutOf(request: Omit<daemon.RoleRequest, "member" | "role">): Omit<RoleRequest, "member" | "role"> {
+  const { sinceMs, keepAdmitted: keepsAdmitted, dryRun: isDryRun, phrase } = request;
+  return { sinceMs: Number(sinceMs) || undefined, keepsAdmitted, isDryRun, phrase };
+}
+
+/** An own device also goes by its bare name. */
+function findAuthors({ system, author }: Store, word: string): [Named, ...Named[]] {
+  const isOwn = ({ key }: Named): boolean =>
+    system.deviceName(key) === word && equalBytes(system.personOf(key), system.personOf(author));
+  const all = namedIn(system, [...system.formerMembers(), ...system.members()]);
+  const named = all.map((each) => (isOwn(each) ? { ...each, fullName: word } : each));
+  return findDevices(word, named, "keep the writes of");
+}

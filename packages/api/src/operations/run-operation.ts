@@ -1,0 +1,66 @@
+/** The table of operations, and what is done around each of them. */
+import type { Store } from "@lattice/kernel";
+import { advice, coded, reason, type Reason } from "@lattice/model";
+import type { NodeCore } from "@lattice/node";
+import type { CallContext, WithReasons } from "@lattice/rpc";
+import { account } from "./account.ts";
+import { betweenSwitches } from "./between-switches.ts";
+import { invites } from "./invites.ts";
+import { keepers } from "./keepers.ts";
+import { members } from "./members.ts";
+import type { Caller, Operation } from "./operation.ts";
+import { person } from "./person.ts";
+import type { OperationName, ReplyOf, RequestOf } from "./signatures.ts";
+
+type Table<Names extends OperationName> = { readonly [Name in Names]: Operation<Name> };
+type Outcome<Name extends OperationName> = Promise<WithReasons<ReplyOf<Name>>>;
+
+export const OF_STORES = { ...members, ...invites, ...keepers };
+export const OF_NODE = { ...person, ...account };
+export const OPERATIONS: Table<OperationName> = { ...OF_STORES, ...OF_NODE };
+
+/** Returns the methods of a service for a part of the table. */
+export function operationHandlers<Names extends OperationName>(
+  node: NodeCore,
+  part: Record<Names, unknown>,
+  hostName?: string,
+): { [Name in Names]: (request: RequestOf<Name>, context: CallContext) => Outcome<Name> } {
+  const handlerOf =
+    (name: Names) =>
+    (request: RequestOf<Names>, { signal }: CallContext) =>
+      runOperation(node, { name, request }, { signal, hostName });
+  return Object.fromEntries(Object.keys(part).map((name) => [name, handlerOf(name as Names)])) as never;
+}
+
+export async function runOperation<Name extends OperationName>(
+  node: NodeCore,
+  { name, request }: { name: Name; request: RequestOf<Name> },
+  caller: Caller,
+): Outcome<Name> {
+  const { kind, run }: Operation<Name> = OPERATIONS[name];
+  await node.noticeClock();
+  if (kind === "read") return await betweenSwitches(node, () => run(node, request, caller));
+  await node.whenAllSwitched();
+  caller.signal.throwIfAborted();
+  const { store, dryRun } = request as { store?: string; dryRun?: boolean };
+  if (kind === "write" || dryRun === true) return await run(node, request, caller);
+  // A cut can take the name of the store away, so this comes first.
+  const roots = store === undefined ? node.people.roots() : [node.rootOf(node.open(store))];
+  const reply = await run(node, request, caller);
+  const untold = await Promise.all(roots.map((root) => tellKeepers(node, root)));
+  (reply as { warnings: Reason[] }).warnings.push(...untold.flat());
+  return reply;
+}
+
+/** The caller may stop the node next, and other members learn of a change only from a keeper. This waits a few seconds at most. */
+async function tellKeepers(node: NodeCore, root: Store): Promise<Reason[]> {
+  if (!root.isOpen || node.keepersOf(root).length === 0) return [];
+  const remedy = advice("stay-online", "keep this device online until it has");
+  return (await (await node.keepers()).untold(root)).map((keeper) =>
+    coded(
+      "keeper-unreachable",
+      {},
+      reason`${node.labelOf(root, keeper)} has not heard of this change yet: ${remedy}`,
+    ),
+  );
+}

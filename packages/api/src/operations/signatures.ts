@@ -1,0 +1,30 @@
+/** The names of the operations, and their messages in `daemon.proto`. The types of apps import this file, so it names no node. */
+import type { NodeServiceClient, StoreServiceClient } from "@lattice/proto";
+
+export interface Topics {
+  members:
+    | "setRole"
+    | "revoke"
+    | "revokeDevice"
+    | "handOver"
+    | "readmit"
+    | "keepWrites"
+    | "leave"
+    | "leaveAsPerson";
+  invites: "invite" | "addDevice" | "listInvites" | "uninvite" | "link";
+  keepers: "addKeeper" | "removeKeeper" | "listKeepers";
+  person: "newPhrase" | "createPerson" | "replacePhrase" | "renamePerson";
+  account:
+    | `${"create" | "leave" | "destroy"}Team`
+    | `${"get" | "save" | "join" | "recover" | "removeFrom" | "delete"}Account`
+    | `${"show" | "confirm"}Phrase`
+    | "linkDevice"
+    | "awaitLink";
+}
+
+export type OperationName = Topics[keyof Topics];
+
+type Methods = Omit<NodeServiceClient, "setName"> & Omit<StoreServiceClient, "setName">;
+
+export type RequestOf<Name extends OperationName> = Parameters<Methods[Name]>[0];
+export type ReplyOf<Name extends OperationName> = Awaited<ReturnType<Methods[Name]>["response"]>;
