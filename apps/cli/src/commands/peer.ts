@@ -160,7 +160,8 @@ export const peerCommands: readonly Command[] = [
     async run(context, args) {
       const request = { store: storeKey(await context.store()), invite: args.text("invite") };
       const reply = await (await context.client()).store.uninvite(request, { signal: context.signal });
-      context.output.show("UninviteReply", reply);
+      context.output.show("UninviteReply", reply, () => ["ok"]);
+      for (const line of reply.warnings) context.output.warn(line);
     },
   },
 ];

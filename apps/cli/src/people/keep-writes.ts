@@ -21,6 +21,7 @@ export async function keepWrites(context: Context, args: CommandArguments): Prom
     client.store.keepWrites({ ...request, dryRun }, { signal }).catch(explainOldNode);
   const show = (reply: daemon.KeepWritesReply): void => {
     output.show("KeepWritesReply", reply, () => linesOf(reply));
+    for (const line of reply.warnings) output.warn(line);
     if (reply.raisesLevel) output.note(`${upgradeText(reply)}; this cannot be undone`);
   };
   const plan = await send(true);

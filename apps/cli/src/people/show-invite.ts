@@ -56,6 +56,7 @@ export async function showToken(
     for (const line of qrLines(text, session.options.console.paintError)) output.aside(line);
   }
   output.show("InviteReply", reply, () => [text]);
+  for (const line of reply.warnings) output.warn(line);
 }
 
 export function pageUrl(text: string): string {

@@ -46,6 +46,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   sync: 'run "store sync"',
   "await-sync": '"store sync" waits',
   "await-copy": 'run "store wait 2"',
+  "stay-online": 'keep a node running until it has, or run "store sync" when it is back',
   "wait-longer": 'wait longer with "store wait"',
   "list-files": '"store files"',
   "drop-files": 'with "store files --drop" in each store that has files',

@@ -1,7 +1,7 @@
 /** Your words for what can go wrong. `docs/reference/problems.md` of Lattice lists all codes. */
 import type { Problem } from "@lattice/app";
 
-export function wordsFor({ code, data, text }: Problem): string {
+export function wordsFor({ code, data, text, advice }: Problem): string {
   switch (code) {
     case "phrase-unsaved":
       return "Write down your recovery phrase. Until then, your account exists only in this browser.";
@@ -37,7 +37,11 @@ export function wordsFor({ code, data, text }: Problem): string {
     case "quota-full":
       return "The team's space is full, so new changes stay on this device.";
     case "keeper-unreachable":
-      return "The server does not answer. Try again when you are online.";
+      return advice.some(({ kind }) => kind === "stay-online")
+        ? "The others get this change when the server answers again. Keep this page open."
+        : "The server does not answer. Try again when you are online.";
+    case "members-offline":
+      return "Their last changes may be missing, because not everybody is online.";
     case "clock-wrong":
       return "The clock of this device is wrong.";
     case "invalid-rows":

@@ -7,21 +7,22 @@ import { Button } from "../parts/button.tsx";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
+import { Warnings } from "../peers/cut-preview.tsx";
 import { QrCode } from "../peers/qr-code.tsx";
 import { shownText } from "../text/shown-text.ts";
 import "../peers/members.css";
 
 export function LinkDeviceDialog({ onClose }: { readonly onClose: () => void }): ReactNode {
-  const [link, setLink] = useState<string>();
+  const [link, setLink] = useState<daemon.InviteReply>();
   const [linked, setLinked] = useState<daemon.LinkedDevice>();
   const [error, setError] = useState<unknown>();
   useEffect(() => {
     const calling = new AbortController();
     const { signal } = calling;
     const run = async (): Promise<void> => {
-      const { token } = await lattice.node.linkDevice({}, { signal });
-      setLink(token);
-      setLinked(await lattice.node.awaitLink({ link: token }, { signal }));
+      const made = await lattice.node.linkDevice({}, { signal });
+      setLink(made);
+      setLinked(await lattice.node.awaitLink({ link: made.token }, { signal }));
     };
     run().catch((failure: unknown) => isCancelled(failure) || setError(failure));
     return () => calling.abort();
@@ -41,9 +42,10 @@ export function LinkDeviceDialog({ onClose }: { readonly onClose: () => void }):
             On your other device, choose Join with an invite within ten minutes. It then acts as you, so give
             this to nobody else.
           </p>
-          <QrCode text={link} label="The link as a QR code" />
-          <textarea className="mono" rows={3} readOnly aria-label="Link" value={link} />
-          <CopyButton text={link} what="the link" withText />
+          <Warnings reply={link} />
+          <QrCode text={link.token} label="The link as a QR code" />
+          <textarea className="mono" rows={3} readOnly aria-label="Link" value={link.token} />
+          <CopyButton text={link.token} what="the link" withText />
         </>
       )}
       <Problem what="Could not link a device" error={error} />

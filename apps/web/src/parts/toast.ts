@@ -4,6 +4,7 @@
  */
 import { useSyncExternalStore } from "react";
 import { problemText } from "../connection/call-problem.ts";
+import { sentence } from "../text/sentence.ts";
 
 export interface Toast {
   readonly text: string;
@@ -21,6 +22,11 @@ const listeners = new Set<() => void>();
 export function toast(next: Toast): void {
   shown = { ...next, id: ++count };
   for (const listener of listeners) listener();
+}
+
+/** Says what a call has done, followed by its warnings. */
+export function toastDone(text: string, { warnings }: { readonly warnings: readonly string[] }): void {
+  toast({ text: [text, ...warnings.map(sentence)].join(" ") });
 }
 
 export function toastProblem(what: string, error: unknown): void {

@@ -51,7 +51,7 @@ export function CutPreview(props: CutPreviewProps): ReactNode {
   );
 }
 
-export function Warnings({ reply }: { readonly reply: daemon.RoleReply }): ReactNode {
+export function Warnings({ reply }: { readonly reply: Pick<daemon.RoleReply, "warnings"> }): ReactNode {
   return reply.warnings.map((text) => (
     <Notice key={text} kind="warning">
       {sentence(shownText(text))}

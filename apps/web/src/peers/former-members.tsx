@@ -8,6 +8,7 @@ import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { SelectField } from "../inputs/select-field.tsx";
 import { Ago } from "../parts/time.tsx";
+import { toastDone } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { peopleOf, personIdOf, uniqueName, type Person } from "../people/people.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
@@ -127,7 +128,12 @@ function ReadmitDialog({ id, former, personName, onClose }: ReadmitDialogProps):
       title={`Readmit ${memberName(former)}`}
       verb="Readmit"
       isReady={member !== ""}
-      onConfirm={() => lattice.store.readmit({ store: id, member, role }).then(reloadStores)}
+      onConfirm={() =>
+        lattice.store
+          .readmit({ store: id, member, role })
+          .then((done) => toastDone(`Readmitted ${memberName(done)}.`, done))
+          .then(reloadStores)
+      }
       onClose={onClose}
     >
       {former.devices.length === 1 ? null : (

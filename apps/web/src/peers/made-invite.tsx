@@ -10,6 +10,7 @@ import { Lead } from "../parts/lead.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { equalBytes } from "../text/compare-bytes.ts";
+import { Warnings } from "./cut-preview.tsx";
 import { memberName } from "./member-name.ts";
 import { QrCode } from "./qr-code.tsx";
 
@@ -45,6 +46,7 @@ export function MadeInvite({ id, invite, isForDevice = false, onClose }: MadeInv
           </Lead>
         )}
       </div>
+      {isOpen ? <Warnings reply={invite} /> : null}
       {isOpen ? <InviteToShare invite={invite} isForDevice={isForDevice} /> : null}
       <div className="form-end">
         {isOpen ? <p className="invite-wait muted">Waiting for the other device…</p> : null}

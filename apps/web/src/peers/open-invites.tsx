@@ -7,7 +7,7 @@ import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { LoadingUntil } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
-import { toast } from "../parts/toast.ts";
+import { toastDone } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { equalBytes } from "../text/compare-bytes.ts";
@@ -29,9 +29,9 @@ export function OpenInvites({ id }: { readonly id: string }): ReactNode {
     );
   const open = data.filter(({ state }) => state === "open");
   const withdraw = async (invite: Uint8Array): Promise<void> => {
-    await lattice.store.uninvite({ store: id, invite: toHex(invite) });
+    const done = await lattice.store.uninvite({ store: id, invite: toHex(invite) });
     await reloadStores();
-    toast({ text: "Withdrew the invite." });
+    toastDone("Withdrew the invite.", done);
   };
   return (
     <>

@@ -6,7 +6,7 @@ import { reloadStores, usePeers } from "../data/queries.ts";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { SelectField } from "../inputs/select-field.tsx";
-import { toast } from "../parts/toast.ts";
+import { toastDone } from "../parts/toast.ts";
 import { personOf } from "../people/people.ts";
 import { usePreview } from "../people/use-preview.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
@@ -63,9 +63,9 @@ export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDial
   const name = memberName(personOf(peer));
   const whose = peer.self && peer.person === undefined ? "this device" : name;
   const confirm = async (): Promise<void> => {
-    await send(false, phrase);
+    const done = await send(false, phrase);
     await reloadStores();
-    toast({ text: isRevocation ? `Removed ${name}.` : `Changed the role of ${name} to ${role}.` });
+    toastDone(isRevocation ? `Removed ${name}.` : `Changed the role of ${name} to ${role}.`, done);
   };
   return (
     <ConfirmDialog

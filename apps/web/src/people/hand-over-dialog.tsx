@@ -5,7 +5,7 @@ import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Notice } from "../parts/notice.tsx";
-import { toast } from "../parts/toast.ts";
+import { toastDone } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { Warnings } from "../peers/cut-preview.tsx";
 import { memberName } from "../peers/member-name.ts";
@@ -31,9 +31,9 @@ export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): Reac
     whyPhrase: "This device alone cannot hand over the store.",
   });
   const confirm = async (): Promise<void> => {
-    await lattice.store.handOver({ store: id, member, phrase });
+    const done = await lattice.store.handOver({ store: id, member, phrase });
     await reloadStores();
-    toast({ text: `Handed the store over to ${name}.` });
+    toastDone(`Handed the store over to ${name}.`, done);
   };
   return (
     <ConfirmDialog

@@ -5,7 +5,7 @@ import { lattice } from "../connection/lattice.ts";
 import { reloadStores, usePeers } from "../data/queries.ts";
 import { CheckField } from "../inputs/check-field.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
-import { toast } from "../parts/toast.ts";
+import { toastDone } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { AtRisk, SinceField, sinceMsOf } from "../peers/cut-fields.tsx";
 import { CutPreview, Warnings } from "../peers/cut-preview.tsx";
@@ -54,9 +54,9 @@ export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProp
   );
   const name = memberName(peer);
   const confirm = async (): Promise<void> => {
-    await send(false, phrase);
+    const done = await send(false, phrase);
     await reloadStores();
-    toast({ text: `Removed ${name}.` });
+    toastDone(`Removed ${name}.`, done);
   };
   return (
     <ConfirmDialog

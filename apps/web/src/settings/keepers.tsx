@@ -8,7 +8,7 @@ import { ConfirmButton } from "../inputs/confirm-button.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { Button } from "../parts/button.tsx";
 import { Problem } from "../parts/notice.tsx";
-import { toast } from "../parts/toast.ts";
+import { toastDone } from "../parts/toast.ts";
 import { toHex } from "../text/hex.ts";
 import { countOf, sizeText } from "../text/numbers.ts";
 import { Setting, SettingGroup } from "./setting.tsx";
@@ -53,11 +53,8 @@ function KeeperRow({ id, mayChange, keeper }: KeeperRowProps): ReactNode {
   const remove = useMutation({
     mutationFn: (force: boolean) =>
       lattice.store.removeKeeper({ store: id, keeper: toHex(keeper.peer), force }),
-    onSuccess: ({ name, told }) => {
-      const copy = told
-        ? "It deletes its copy in 30 days."
-        : "It was not told, so ask its operator to delete its copy.";
-      toast({ text: `Removed ${name}. ${copy}` });
+    onSuccess: (done) => {
+      toastDone(`Removed ${done.name}.${done.told ? " It deletes its copy in 30 days." : ""}`, done);
       return reloadStores();
     },
   });
@@ -104,7 +101,10 @@ function AddForm({ id }: { readonly id: string }): ReactNode {
   const [token, setToken] = useState("");
   const add = useMutation({
     mutationFn: () => lattice.store.addKeeper({ store: id, address: token.trim() }),
-    onSuccess: () => setToken(""),
+    onSuccess: (done) => {
+      setToken("");
+      toastDone(`Added ${done.name}.`, done);
+    },
     onSettled: reloadStores,
   });
   const isBlocked = add.isPending || token.trim() === "";

@@ -1,4 +1,5 @@
 /** The commands with which admins choose the keepers of an encrypted store. */
+import type { daemon } from "@lattice/proto";
 import { explainOldNode } from "../../compat/old-node.ts";
 import { UsageError } from "../../errors.ts";
 import type { Context } from "../../line/context.ts";
@@ -48,12 +49,9 @@ export const keeperCommands: readonly Command[] = [
       const client = await context.client();
       const reply = await client.store.removeKeeper(request, { signal }).catch(explainOldNode);
       output.show("RemoveKeeperReply", reply, () => [`removed ${reply.name}`]);
-      if (reply.reminder !== undefined) output.warn(reply.reminder);
+      warnOf(context, reply);
       if (reply.told) output.note("it deletes its copy in 30 days");
-      else
-        output.warn(
-          "the keeper was not told, so its encrypted copy stays and uses the quota: ask its operator to delete it",
-        );
+      else output.note("it keeps its copy");
     },
   },
 ];
@@ -71,7 +69,12 @@ async function addKeeper(context: Context, args: CommandArguments): Promise<void
   context.progress("asking the keeper");
   const reply = await (await context.client()).store.addKeeper(request, { signal }).catch(explainOldNode);
   output.show("AddKeeperReply", reply, () => [`added ${reply.name}`]);
-  if (reply.reminder !== undefined) output.warn(reply.reminder);
+  warnOf(context, reply);
+}
+
+/** An older node sends only the reminder. */
+function warnOf({ output }: Context, { warnings, reminder }: daemon.AddKeeperReply): void {
+  for (const line of new Set([...warnings, reminder ?? []].flat())) output.warn(line);
 }
 
 export async function readToken(context: Context): Promise<string> {
