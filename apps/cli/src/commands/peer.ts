@@ -160,7 +160,7 @@ export const peerCommands: readonly Command[] = [
     async run(context, args) {
       const request = { store: storeKey(await context.store()), invite: args.text("invite") };
       const reply = await (await context.client()).store.uninvite(request, { signal: context.signal });
-      context.output.show("UninviteReply", reply, () => ["ok"]);
+      context.output.show("UninviteReply", reply, () => []);
       for (const line of reply.warnings) context.output.warn(line);
     },
   },

@@ -21,8 +21,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     world: "life",
     about: "the removal of a stolen device keeps what the thief has written",
-    file: "packages/api/src/members/devices.ts",
-    find: "Number(request.sinceMs) || undefined",
+    file: "packages/api/src/operations/members.ts",
+    find: "Number(sinceMs) || undefined",
     replace: "undefined",
   },
   {
