@@ -177,6 +177,8 @@ describe("a paired device", () => {
         expect(await status(prefix + method, ask), method).toBe(403);
       const body = JSON.stringify({ store: "nowhere", device: "laptop" });
       expect(await status(`${prefix}StoreService/RevokeDevice`, { ...ask, body })).toBe(404);
+      const team = JSON.stringify({ name: "flat", phrase: "some words" });
+      expect(await status(`${prefix}NodeService/CreateTeam`, { ...ask, body: team })).toBe(403);
     }
     const headers = { ...ask.headers, accept: "text/event-stream" };
     const joinWith = async (message: object) =>

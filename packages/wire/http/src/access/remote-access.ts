@@ -39,7 +39,8 @@ const LOCAL_METHODS: ReadonlySet<string> = new Set([
   "lattice.daemon.v1.NodeService/DeleteAccount",
   "lattice.daemon.v1.StoreService/AddDevice",
 ]);
-const JOINS = ["lattice.daemon.v1.NodeService/Join", "lattice.daemon.v1.NodeService/JoinTeam"];
+/** A node without a phrase takes the one that these are given. */
+const TAKE_PHRASE = ["Join", "JoinTeam", "CreateTeam"].map((name) => `lattice.daemon.v1.NodeService/${name}`);
 
 export interface RemoteAccessOptions {
   readonly port: number;
@@ -81,14 +82,15 @@ export class RemoteAccess implements Access {
   restrict(endpoint: Endpoint): Endpoint {
     const method = `${endpoint.method.service.typeName}/${endpoint.method.name}`;
     if (LOCAL_METHODS.has(method)) throw onlyLocally();
-    if (!JOINS.includes(method)) return endpoint;
+    if (!TAKE_PHRASE.includes(method)) return endpoint;
+    const checked = (request: { phrase?: string }): object => {
+      if (request.phrase !== undefined) throw onlyLocally();
+      return request;
+    };
     return {
       ...endpoint,
-      stream(request: { phrase?: string }, call) {
-        // After a recovery, a node without a phrase takes that one.
-        if (request.phrase !== undefined) throw onlyLocally();
-        return endpoint.stream(request, call);
-      },
+      unary: async (request, call) => await endpoint.unary(checked(request), call),
+      stream: (request, call) => endpoint.stream(checked(request), call),
     };
   }
 
