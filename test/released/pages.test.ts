@@ -247,6 +247,26 @@ describe.skipIf(isReleasedMissing).each(["0.3", "0.4"] as const)("beside release
       await until(async () => expect(await onNode("get", "issues", "1")).toContain("from Ben"));
       expect(browser.errors).toEqual([]);
     });
+
+    it("changes members for a tab that has not reloaded, and through one", async () => {
+      const CHANGES = `team = await app.resume(); await team.invite(); await team.addDevice();
+        const other = (await team.members.ready()).find(({ isMe }) => !isMe);
+        await team.setRole(other, "admin"); await team.setRole(other, "writer");
+        return (await team.store.keepers()).map(({ isOnline }) => isOnline)`;
+      const OPERATION = "team.store.operations.listKeepers()";
+      const openTab = async (files: PageFiles): Promise<Page> => {
+        annSite.files = new Map([...annSite.files, ...files]);
+        return await browser.open(annSite.url());
+      };
+      expect(await run(ann, `return ${OPERATION}`)).toMatchObject({ keepers: [{ live: true }] });
+      const old = await openTab(await appPage(release));
+      expect(await run(old, CHANGES)).toEqual([true]);
+      await ann.close();
+      await run(old, "await team.synced()");
+      ann = await openTab(await appPage());
+      expect(await run(ann, CHANGES)).toEqual([true]);
+      expect(await failure(ann, OPERATION)).toMatch(/^unimplemented: .*reload all tabs/);
+    });
   });
 });
 

@@ -57,6 +57,8 @@ export async function showToken(
   }
   output.show("InviteReply", reply, () => [text]);
   for (const line of reply.warnings) output.warn(line);
+  if (before !== "" && reply.forPages === false)
+    output.warn("no page can use this link: start a node with --browsers, and make a new one");
 }
 
 export function pageUrl(text: string): string {

@@ -42,13 +42,13 @@ export function PhraseDialog({ isKnown, onClose }: PhraseDialogProps): ReactNode
   };
   const save = async (phrase: string): Promise<void> => {
     if (name.trim() !== "") await lattice.node.renamePerson({ name: name.trim() });
-    if (isReplacing) await lattice.node.createPerson({ phrase, force: true });
+    const person = isReplacing ? await lattice.node.createPerson({ phrase, force: true }) : undefined;
     const confirmed = hasAccount ? await lattice.node.confirmPhrase({ phrase }) : undefined;
     // Saving adds all stores of the node, also those that were made for this device only.
     const account = isReplacing || isUnsaved ? confirmed : await lattice.node.saveAccount({ phrase });
     await Promise.all([reloadPerson(), reloadStores()]);
     const stores = isReplacing ? "the stores that you create or join from now on" : "your stores";
-    const [warning] = account?.warnings ?? [];
+    const [warning] = [...(person?.warnings ?? []), ...(account?.warnings ?? [])];
     toast({
       text: warning ? `Your recovery phrase is set. ${warning}` : `Your recovery phrase protects ${stores}.`,
     });

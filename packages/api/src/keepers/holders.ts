@@ -1,6 +1,6 @@
 /** Names the holders of a store: its members and its keepers. */
 import type { Store } from "@lattice/kernel";
-import type { PubKey } from "@lattice/model";
+import { advice, coded, reason, type PubKey, type Reason } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import { Role, type Member } from "@lattice/systemstore";
 import { namedIn, type Named } from "../members/find-member.ts";
@@ -31,4 +31,10 @@ export function namedHolders(node: NodeCore, store: Store): Named[] {
 /** Empty for a member without a name. */
 export function holderName(node: NodeCore, store: Store, key: PubKey): string {
   return node.isKeeper(store, key) ? node.labelOf(store, key) : node.membersOf(store).memberName(key);
+}
+
+/** Warns that a write has not reached the keeper with this name. */
+export function keeperLacks(keeper: string, what: string): Reason {
+  const remedy = advice("stay-online", "keep this device online until it has", keeper);
+  return coded("keeper-unreachable", {}, reason`${keeper} ${what}: ${remedy}`);
 }

@@ -10,6 +10,7 @@ import { advice, coded, equalBytes, LatticeError, reason, type PubKey, type Reas
 import { RoleChanges, type MadeInvite, type NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
+import { keeperLacks } from "../keepers/holders.ts";
 import { INVITE_WAIT_MS, INVITE_WAIT_MS_MAX } from "../limits.ts";
 import type { Caller } from "../operations/operation.ts";
 
@@ -43,9 +44,11 @@ export async function deliverInvite(
   });
   const keepers = await node.keepers();
   const obstacleOf = (keeper: PubKey): Reason[] => {
-    const text = reason`${node.labelOf(store, keeper)} has not confirmed the invite, so it cannot let the newcomer in: ${advice("stay-online", "keep this device online until it has")}`;
+    const text = "cannot let the newcomer in, because it has not confirmed the invite";
     const outdated = keepers.outdated(store, keeper);
-    return outdated.length > 0 || has(holders, keeper) ? outdated : [coded("keeper-unreachable", {}, text)];
+    return outdated.length > 0 || has(holders, keeper)
+      ? outdated
+      : [keeperLacks(node.labelOf(store, keeper), text)];
   };
   const obstacles = node.keepersOf(store).map(obstacleOf);
   const throughKeeper = obstacles.some(({ length }) => length === 0);
@@ -56,6 +59,7 @@ export async function deliverInvite(
     local: made.isLocal,
     ...(made.scope && { reach: REACH_NAMES[made.scope] }),
     ...(throughKeeper && { throughKeeper }),
+    forPages: made.isForPages,
     warnings: throughKeeper ? [] : obstacles.flat(),
   };
 }

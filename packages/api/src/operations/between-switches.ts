@@ -2,12 +2,15 @@
 import type { NodeCore } from "@lattice/node";
 
 /** Runs work that may run twice, until no store has closed under it. The work may concern several stores. */
-export async function betweenSwitches<T>(node: NodeCore, work: () => T | Promise<T>): Promise<T> {
+export async function betweenSwitches<T>(
+  node: NodeCore,
+  work: () => T | Promise<T>,
+  whenOver = (): Promise<void> | undefined => node.whenAllReopened(),
+): Promise<T> {
   for (;;) {
-    await node.whenAllReopened();
+    await whenOver();
     const open = node.entries().flatMap(({ store }) => (store?.isOpen === true ? store : []));
-    const isSteady = (): boolean =>
-      node.whenAllReopened() === undefined && open.every(({ isOpen }) => isOpen);
+    const isSteady = (): boolean => whenOver() === undefined && open.every(({ isOpen }) => isOpen);
     try {
       const result = await work();
       if (isSteady()) return result;

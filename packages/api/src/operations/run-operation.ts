@@ -1,8 +1,9 @@
 /** The table of operations, and what is done around each of them. */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, reason, type Reason } from "@lattice/model";
+import type { Reason } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import type { CallContext, WithReasons } from "@lattice/rpc";
+import { keeperLacks } from "../keepers/holders.ts";
 import { account } from "./account.ts";
 import { betweenSwitches } from "./between-switches.ts";
 import { invites } from "./invites.ts";
@@ -39,7 +40,12 @@ export async function runOperation<Name extends OperationName>(
 ): Outcome<Name> {
   const { kind, run }: Operation<Name> = OPERATIONS[name];
   await node.noticeClock();
-  if (kind === "read") return await betweenSwitches(node, () => run(node, request, caller));
+  if (kind === "read")
+    return await betweenSwitches(
+      node,
+      () => run(node, request, caller),
+      () => node.whenAllSwitched(),
+    );
   await node.whenAllSwitched();
   caller.signal.throwIfAborted();
   const { store, dryRun } = request as { store?: string; dryRun?: boolean };
@@ -47,20 +53,13 @@ export async function runOperation<Name extends OperationName>(
   // A cut can take the name of the store away, so this comes first.
   const roots = store === undefined ? node.people.roots() : [node.rootOf(node.open(store))];
   const reply = await run(node, request, caller);
-  const untold = await Promise.all(roots.map((root) => tellKeepers(node, root)));
-  (reply as { warnings: Reason[] }).warnings.push(...untold.flat());
+  // The caller may stop the node next, and other members learn of a change only from a keeper. This waits a few seconds at most.
+  const untold = await Promise.all(roots.map((root) => untoldKeepers(node, root)));
+  for (const keeper of new Set(untold.flat()))
+    (reply as { warnings: Reason[] }).warnings.push(keeperLacks(keeper, "has not heard of this change yet"));
   return reply;
 }
 
-/** The caller may stop the node next, and other members learn of a change only from a keeper. This waits a few seconds at most. */
-async function tellKeepers(node: NodeCore, root: Store): Promise<Reason[]> {
-  if (!root.isOpen || node.keepersOf(root).length === 0) return [];
-  const remedy = advice("stay-online", "keep this device online until it has");
-  return (await (await node.keepers()).untold(root)).map((keeper) =>
-    coded(
-      "keeper-unreachable",
-      {},
-      reason`${node.labelOf(root, keeper)} has not heard of this change yet: ${remedy}`,
-    ),
-  );
+async function untoldKeepers(node: NodeCore, root: Store): Promise<string[]> {
+  return root.isOpen ? (await (await node.keepers()).untold(root)).map((key) => node.labelOf(root, key)) : [];
 }

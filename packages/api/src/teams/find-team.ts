@@ -21,7 +21,7 @@ import { findDevice } from "../members/find-member.ts";
  */
 export async function findTeam(node: NodeCore, word: string): Promise<Hash> {
   const entry = node.entries().find((each) => idText(each.row.id) === word && !node.isOfAccount(each));
-  if (entry !== undefined) return entry.row.genesisHash;
+  if (entry !== undefined && entry.row.parentHash === undefined) return entry.row.genesisHash;
   const { teams } = await (await node.account()).status();
   const digits = word.toLowerCase().replaceAll("-", "");
   const byName = teams.filter(({ name }) => word === "" || name === word);

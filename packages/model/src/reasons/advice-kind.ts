@@ -49,6 +49,7 @@ export type AdviceKind =
   | "sync"
   | "await-sync"
   | "await-copy"
+  /** The subject is the name of the keeper that lacks a write. */
   | "stay-online"
   | "wait-longer"
   | "list-files"

@@ -68,8 +68,9 @@ export class Handle<Client> implements StoreHandle<Client> {
   get operations(): Operations {
     const operation =
       (name: string) =>
-      async (request: object = {}, { signal }: SignalOptions = {}) => {
-        checkOptions(name, request, {});
+      async (given: SignalOptions = {}) => {
+        checkOptions(name, given, {});
+        const { signal, ...request } = given;
         const options = { signal: this.#share.until(signal), isWrite: true };
         return await this.#share.calls.request("operate", { name, store: this.id, request }, options);
       };

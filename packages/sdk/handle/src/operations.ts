@@ -4,8 +4,7 @@ import type { Problem, SignalOptions } from "./types.ts";
 
 export type Operations = {
   readonly [Name in OperationName]: (
-    request?: Omit<PlainRequest<Name>, "store">,
-    options?: SignalOptions,
+    request?: Omit<PlainRequest<Name>, "store"> & SignalOptions,
   ) => Promise<PlainReply<Name>>;
 };
 

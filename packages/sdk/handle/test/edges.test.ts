@@ -1,7 +1,7 @@
 /** One story has every operation. Each edge tells it, and all must find the same facts. */
 import { OPERATIONS } from "@lattice/api/internal";
 import { kvstore } from "@lattice/kvstore";
-import { LatticeError, say, toHex } from "@lattice/model";
+import { idText, LatticeError, say, toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { allOf } from "../../../proof/sim/src/life/step.ts";
@@ -208,6 +208,8 @@ it("promises the keeper only for an invite that it has, and its advice lets the 
   await Promise.all([ann.start(), ben.start()]);
   await ann.client.node.createTeam({ name: "flat", keeper: keeper.token() });
   expect((await ann.client.store.invite({ store: "flat" })).throughKeeper).toBe(true);
+  const { dataId } = await ann.client.store.resolve({ store: "flat" });
+  await expect(ann.client.node.destroyTeam({ team: idText(dataId!) })).rejects.toThrow("has no team");
   await keeper.stop();
   const { throughKeeper, token } = await ann.client.store.invite({ store: "flat" });
   expect(throughKeeper).toBeUndefined();

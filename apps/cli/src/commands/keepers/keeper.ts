@@ -51,7 +51,8 @@ export const keeperCommands: readonly Command[] = [
       output.show("RemoveKeeperReply", reply, () => [`removed ${reply.name}`]);
       warnOf(context, reply);
       if (reply.told) output.note("it deletes its copy in 30 days");
-      else output.note("it keeps its copy");
+      else if (reply.warnings.length === 0)
+        output.warn("the keeper was not told: ask its operator to delete its copy");
     },
   },
 ];

@@ -16,7 +16,7 @@ import { forget } from "./forget.ts";
 import { fileHolders, watchHoldings } from "./holdings.ts";
 import type { Host } from "./host.ts";
 import { joinOnce } from "./join-once.ts";
-import { assertMember, membersOf, rename } from "./members.ts";
+import { assertMayRename, assertMember, membersOf } from "./members.ts";
 import { memberHandlers } from "./member-calls.ts";
 import { operateOn } from "./operate.ts";
 import { readChunk } from "./read-chunk.ts";
@@ -59,7 +59,11 @@ export function handlersOf(host: Host): Handlers {
     await node.pruning.prune(opened(store), { ...choices, signal });
   });
   const renaming = (isOfPerson: boolean): Handlers["rename"] =>
-    once((request) => rename(node, opened(writable(request).store), { name: request.name, isOfPerson }));
+    once(async ({ store, name }) => {
+      assertMayRename(node, opened(writable({ store }).store));
+      const hasPerson = isOfPerson && node.membersOf(opened(store)).hasPeople();
+      await (hasPerson ? operate("renamePerson", { name }) : node.setName(name));
+    });
   const operate = operateOn(host);
   return {
     operate: ({ name, store, request }, signal) =>

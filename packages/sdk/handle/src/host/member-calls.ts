@@ -10,10 +10,11 @@ import type { Operate } from "./operate.ts";
 export function memberHandlers(host: Host, operate: Operate) {
   const { node } = host;
   const noting: Operate = async (name, request, signal) => {
-    const reply = await operate(name, request, signal);
-    const { warnings } = reply as { warnings: Problem[] };
     await node.whenAllReopened();
-    node.service(Notices).add(node, node.rootOf(openedStore(host, request.store ?? "")), warnings);
+    const root = node.rootOf(openedStore(host, request.store ?? ""));
+    assertMember(node, root);
+    const reply = await operate(name, request, signal);
+    if (root.isOpen) node.service(Notices).add(node, root, (reply as { warnings: Problem[] }).warnings);
     return reply;
   };
   const invite: Handlers["invite"] = async ({ expiresMs: expiresInMs, ...request }, signal) =>
@@ -50,11 +51,7 @@ export function memberHandlers(host: Host, operate: Operate) {
     leave: (store, signal) => operate("leave", { store }, signal),
     leaveAsPerson: async (request, signal) => void (await operate("leaveAsPerson", request, signal)),
     newPhrase: async () => (await operate("newPhrase", {})).phrase,
-    async setPhrase(request) {
-      await node.whenAllReopened();
-      assertMember(node, openedStore(host, request.store));
-      return (await noting("replacePhrase", request)).warnings.map(({ text }) => text);
-    },
+    setPhrase: async (request) => (await noting("replacePhrase", request)).warnings.map(({ text }) => text),
     keepers: async (request) =>
       (await operate("listKeepers", request)).keepers.map(({ quota, ...each }) => ({
         key: each.peer,

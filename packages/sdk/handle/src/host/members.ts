@@ -42,11 +42,7 @@ export function membersOf(node: NodeCore, store: Store): MemberInfo[] {
 }
 
 /** A node keeps a name that it cannot write, and says nothing. The user of an app expects to see it. */
-export async function rename(
-  node: NodeCore,
-  store: Store,
-  { name, isOfPerson }: { name: string; isOfPerson: boolean },
-): Promise<void> {
+export function assertMayRename(node: NodeCore, store: Store): void {
   const { system, roster, gate } = node.rootOf(store);
   const hasPeople = system.hasPeople();
   if (!hasPeople && !roster.can(node.self, "write"))
@@ -55,7 +51,6 @@ export async function rename(
       "a reader cannot change its name: ask an admin for the role writer",
     );
   gate.assert(hasPeople ? "device-write" : "write");
-  await (isOfPerson && hasPeople ? node.people.rename(name) : node.setName(name));
 }
 
 /** Whether this device has left or was removed. */

@@ -1,6 +1,6 @@
 /** Keeps the warnings of the calls that return none, for the status of their team. */
 import type { Store } from "@lattice/kernel";
-import { Broadcast, equalBytes } from "@lattice/model";
+import { Broadcast, equalBytes, type PubKey } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import { NOTICE_MS } from "../limits.ts";
 import type { Problem } from "../types.ts";
@@ -23,21 +23,20 @@ export class Notices {
     this.changes.publish("change");
   }
 
-  /** All last until the keepers have heard of the change. Those about something else also last long enough to be read. */
+  /** One about a keeper lasts until that has the change. The others last long enough to be read. */
   of(node: NodeCore, root: Store): Problem[] {
-    const isUntold = (last: number): boolean =>
-      node.holdings
-        .confirmed(root)
-        .filter(
-          ({ member, seqs }) =>
-            node.isKeeper(root, member) &&
-            (seqs.find(({ author }) => equalBytes(author, node.self))?.seq ?? 0) >= last,
-        ).length < node.keepersOf(root).length;
-    const lasting = (this.#byRoot.get(root) ?? []).filter(
-      ({ problem, endMs, seq }) =>
-        (problem.code !== "keeper-unreachable" && node.nowMs < endMs) || isUntold(seq),
-    );
+    const lasting = (this.#byRoot.get(root) ?? []).filter(({ problem, endMs, seq }) => {
+      const name = problem.advice.find(({ kind }) => kind === "stay-online")?.subject;
+      if (name === undefined) return node.nowMs < endMs;
+      const keeper = node.keepersOf(root).find((key) => node.labelOf(root, key) === name);
+      return keeper !== undefined && confirmedSeq(node, root, keeper) < seq;
+    });
     this.#byRoot.set(root, lasting);
     return lasting.map(({ problem }) => problem);
   }
+}
+
+function confirmedSeq(node: NodeCore, root: Store, keeper: PubKey): number {
+  const { seqs = [] } = node.holdings.confirmed(root).find(({ member }) => equalBytes(member, keeper)) ?? {};
+  return seqs.find(({ author }) => equalBytes(author, node.self))?.seq ?? 0;
 }

@@ -15,7 +15,7 @@ import {
   type PubKey,
   type Random,
 } from "@lattice/model";
-import { scopeOf, SCOPES, type Scope } from "@lattice/net";
+import { isForBrowsers, scopeOf, SCOPES, type Scope } from "@lattice/net";
 import type { Store } from "@lattice/kernel";
 import { cipherOf, assertAdmin } from "@lattice/kernel/internal";
 import {
@@ -52,6 +52,8 @@ export interface MadeInvite {
   readonly expiresMs: number;
   /** The token has private addresses, but no public one. */
   readonly isLocal: boolean;
+  /** The token has an address that a page can dial. */
+  readonly isForPages: boolean;
   /** The widest scope of the addresses in the token. Undefined if it has none. */
   readonly scope?: Scope | undefined;
   /** The other members in the token, as far as they fit. Each admits the newcomer once it has the invite, or only relays. */
@@ -117,7 +119,8 @@ export async function createInvite(
   }));
   const scopes = [contacts, ...helpers].flatMap(({ addresses }) => addresses.map(scopeOf));
   const scope = SCOPES.find((each) => scopes.includes(each));
-  return { token, secretHash, expiresMs, isLocal: scope === "private", scope, helpers };
+  const isForPages = [contacts, ...helpers].some(({ addresses }) => addresses.some(isForBrowsers));
+  return { token, secretHash, expiresMs, isLocal: scope === "private", isForPages, scope, helpers };
 }
 
 function assertUses({ system, roster }: Store, { uses = 1, role }: NewInvite): void {

@@ -4437,6 +4437,12 @@ export interface InviteReply {
      * @generated from protobuf field: repeated string warnings = 8
      */
     warnings: string[];
+    /**
+     * It names an address that a page can dial. Absent if the node is older.
+     *
+     * @generated from protobuf field: optional bool for_pages = 9
+     */
+    forPages?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.LinkReply
@@ -7541,7 +7547,8 @@ class InviteReply$Type extends MessageType<InviteReply> {
             { no: 5, name: "reach", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
             { no: 6, name: "through_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 7, name: "uses", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
-            { no: 8, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 8, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 9, name: "for_pages", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
