@@ -54,7 +54,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       ...testsIn("packages/wire/{http,grpc-front}/test", "packages/consensus/{raft-log,raft-net}/test"),
       ...named("packages/proof/testkit/test", "libp2p lmdb-storage grpc-channel"),
       ...named("packages/wire", "rpc/test/grpc-server rpc/test/client system/test/semaphores"),
-      ...named("packages/sdk/app/test", "account keeper team"),
+      ...named("packages/sdk/app/test", "account folder keeper team"),
       "packages/sdk/handle/test/edges.test.ts",
       ...named("packages/proof/sim/test", "pairs parts transport"),
       ...testsIn("apps/{cli,create}/test"),

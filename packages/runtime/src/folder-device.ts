@@ -2,6 +2,7 @@
 import type { Device } from "@lattice/handle";
 import { LocalDevice } from "@lattice/handle/host";
 import { checkOptions, kindOf, LatticeError } from "@lattice/model";
+import { realPath } from "@lattice/storage";
 import { eraseIdentity } from "./data-directory.ts";
 import { openRuntime, type Runtime } from "./open-runtime.ts";
 import { checkRuntimeOptions, type RuntimeOptions } from "./runtime-options.ts";
@@ -11,7 +12,7 @@ export type FolderDeviceOptions = Omit<RuntimeOptions, "dataDirectory">;
 
 /**
  * Opens nothing yet. The node starts with the first call, which throws as `openRuntime` does, and frees the folder when
- * the last handle closes.
+ * the last handle closes. All devices without options share the node of their folder.
  */
 export function folderDevice(folder: string, options: FolderDeviceOptions = {}): Device {
   if (typeof folder !== "string")
@@ -22,9 +23,10 @@ export function folderDevice(folder: string, options: FolderDeviceOptions = {}):
   checkOptions("folderDevice", options, {});
   const all = { ...options, dataDirectory: folder };
   checkRuntimeOptions(all);
-  return deviceIn(folder, () => openRuntime(all));
+  const key = Object.keys(options).length === 0 ? () => realPath(folder) : undefined;
+  return deviceIn(folder, () => openRuntime(all), key);
 }
 
-export function deviceIn(folder: string, start: () => Promise<Runtime>): LocalDevice {
-  return new LocalDevice({ start, erase: () => eraseIdentity(folder) });
+export function deviceIn(folder: string, start: () => Promise<Runtime>, key?: () => string): LocalDevice {
+  return new LocalDevice({ key, start, erase: () => eraseIdentity(folder) });
 }

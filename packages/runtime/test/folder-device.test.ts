@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { kvstore, mapOf } from "@lattice/kvstore";
 import { describe, expect, test } from "vitest";
-import { folderDevice, openRuntime } from "../src/index.ts";
+import { folderDevice, openMap, openRuntime } from "../src/index.ts";
 import { dataDirectory } from "./data-directories.ts";
 
 const OPTIONS = { listen: [{ host: "127.0.0.1" }], serve: false };
@@ -17,10 +17,24 @@ describe("a device in a folder", () => {
     await notes.close();
     await mapOf(same.client).set("key", "value");
     const other = folderDevice(folder, OPTIONS);
-    await expect(other.open(undefined, type)).rejects.toMatchObject({ code: "in-use" });
+    const own = { code: "in-use", message: expect.stringContaining("which is this program") };
+    await expect(other.open(undefined, type)).rejects.toMatchObject(own);
+    await expect(openMap(folder)).rejects.toMatchObject(own);
+    await expect(openRuntime({ dataDirectory: folder })).rejects.toMatchObject(own);
     await same.close();
     await using again = await other.open(undefined, type);
     expect(await mapOf(again.client).get("key")).toBe("value");
+  });
+
+  test("without options, waits for the node that another device is closing", async () => {
+    const folder = dataDirectory();
+    const notes = await folderDevice(folder).create("notes", type);
+    const closing = notes.close();
+    await new Promise(setImmediate);
+    await using again = await folderDevice(folder).open("notes", type);
+    await closing;
+    await using third = await folderDevice(folder).open("notes", type);
+    expect([again.id, third.id]).toEqual([notes.id, notes.id]);
   });
 
   test("signs out only if a member has its writes, and keeps nothing of the person", async () => {

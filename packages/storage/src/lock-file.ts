@@ -10,6 +10,8 @@ import { claimLockFile } from "./compat/claim-lock-file.ts";
 import { isAlive, ownerText, pidOf, readOwner } from "./lock-owner.ts";
 import { openLocked } from "./locked-file.ts";
 
+export const SHARE_OR_CLOSE = "use what it has opened, or close that first";
+
 export interface LockFile {
   /** Releases the directory. Can be called twice. */
   release(): void;
@@ -25,7 +27,7 @@ export interface LockOptions {
   readonly databases?: readonly string[];
 }
 
-/** Throws `in-use` if another process owns the directory. Replaces the lock file of a process that has ended. */
+/** Throws `in-use` if the directory has an owner. Replaces the lock file of a process that has ended. */
 export function acquireLock(options: LockOptions): LockFile {
   const { path, databases = [] } = options;
   const held = `${path}.held`;
@@ -57,7 +59,9 @@ export function acquireLock(options: LockOptions): LockFile {
 function inUse({ directory, whatToDo }: LockOptions, owner: string | undefined): LatticeError {
   const pid = owner !== undefined && isAlive(owner) ? pidOf(owner) : undefined;
   const who = pid === undefined ? "another process, perhaps in another container" : `process ${pid}`;
-  return new LatticeError("in-use", reason`${directory} is in use by ${who}: ${whatToDo}`, {
+  const rest =
+    pid === `${process.pid}` ? `, which is this program: ${SHARE_OR_CLOSE}` : reason`: ${whatToDo}`;
+  return new LatticeError("in-use", reason`${directory} is in use by ${who}${rest}`, {
     details: pid === undefined ? {} : { pid },
   });
 }

@@ -13,3 +13,4 @@ export {
 export type { LmdbStorage, LmdbStorageOptions } from "./lmdb/lmdb-storage-options.ts";
 export { makeDirectory, renameDurably, replaceFile, writePrivateFile } from "./durable-files.ts";
 export { syncInBackground } from "./lmdb/journal/sync-in-background.ts";
+export { realPath } from "./real-path.ts";

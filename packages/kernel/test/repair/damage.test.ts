@@ -7,6 +7,7 @@ import {
   statSync,
   truncateSync,
   writeFileSync,
+  symlinkSync,
 } from "node:fs";
 import { join } from "node:path";
 import { HybridClock, LatticeError, systemRandom, toHex, u64be, utf8 } from "@lattice/model";
@@ -483,7 +484,12 @@ describe("a store directory", () => {
   it("cannot be opened twice, and the attempt does not disturb the first owner", async () => {
     const { directory } = await written();
     const store = await open(directory);
-    await expect(open(directory)).rejects.toMatchObject({ code: "in-use" });
+    symlinkSync(directory, join(directory, "link"));
+    for (const spelling of [directory, join(directory, "link")])
+      await expect(open(spelling)).rejects.toMatchObject({
+        code: "in-use",
+        message: expect.stringContaining("by this program"),
+      });
     await store.methods.put({ key: utf8("k"), value: utf8("v") });
     await store.close();
     await (await open(directory)).close();

@@ -121,7 +121,7 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
       } catch (error) {
         const { code } = LatticeError.from(error);
         if (code === "not-found") return undefined;
-        const store = forAccount && code === "ambiguous" && !options.store && (await firstTeam());
+        const store = forAccount && code === "ambiguous" && !options.store && (await firstTeam(given.device));
         if (!store) throw error;
         return await app.resume({ ...options, store });
       }

@@ -36,6 +36,8 @@ import {
   VERIFIED_BYTES_MAX,
   VIEW_COUNT_MAX,
 } from "../limits.ts";
+import { SHARE_OR_CLOSE } from "../lock-file.ts";
+import { realPath } from "../real-path.ts";
 import type { CheckpointedStorage, StorageSize, Table, TableReader } from "../storage.ts";
 import { Transactor } from "../transactor.ts";
 import { defragmentFile } from "./defragment-file.ts";
@@ -73,10 +75,12 @@ export function openLmdbStorage(
 export function openLmdbStorage(options: LmdbStorageOptions): LmdbStorage;
 export function openLmdbStorage(options: LmdbStorageOptions): LmdbStorage & CheckpointedStorage {
   const path = resolve(options.path);
-  if (openPaths.has(path))
-    throw new LatticeError("in-use", `${path} is open already`, { details: { file: path } });
+  if (openPaths.has(realPath(path)))
+    throw new LatticeError("in-use", `${path} is in use by this program: ${SHARE_OR_CLOSE}`, {
+      details: { file: path },
+    });
   const storage = new OverlaidLmdb({ ...options, path });
-  openPaths.set(path, storage);
+  openPaths.set(storage.realPath, storage);
   return storage;
 }
 
@@ -85,12 +89,12 @@ export function openLmdbStorage(options: LmdbStorageOptions): LmdbStorage & Chec
  * of one with a journal. If it is opened meanwhile, a rejection may be wrong.
  */
 export async function verifyLmdbStorage(path: string): Promise<void> {
-  const storage = openPaths.get(resolve(path));
+  const storage = openPaths.get(realPath(path));
   if (storage !== undefined) return await storage.verify();
   const stamp = stampOf(path);
   try {
     await verifyClosed(path);
-    if (!openPaths.has(resolve(path))) clearSuspect(path);
+    if (!openPaths.has(realPath(path))) clearSuspect(path);
   } catch (error) {
     if (LatticeError.from(error).code === "corrupt") noteDamage(resolve(path), error, stamp);
     throw error;
@@ -99,12 +103,12 @@ export async function verifyLmdbStorage(path: string): Promise<void> {
 
 /** Copies a storage as a crash would leave it now. If this process has it open, it stays in use. The copy is on disk afterwards. */
 export function copyLmdbStorage(from: string, to: string): Promise<void> {
-  return openPaths.get(resolve(from))?.copyTo(to) ?? copyFiles(from, to);
+  return openPaths.get(realPath(from))?.copyTo(to) ?? copyFiles(from, to);
 }
 
 /** Deletes the database, its lock and its journal, if they exist. */
 export function removeLmdbStorage(path: string): void {
-  if (openPaths.has(resolve(path))) throw new LatticeError("in-use", `${path} is open`);
+  if (openPaths.has(realPath(path))) throw new LatticeError("in-use", `${path} is open`);
   // The journal comes last, because without the database it is never replayed.
   rmSync(path, { force: true });
   rmSync(`${path}-lock`, { force: true });
@@ -118,6 +122,7 @@ export function removeLmdbJournal(path: string): void {
 }
 
 class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
+  readonly realPath: string;
   readonly #options: Required<LmdbStorageOptions>;
   /** Undefined for a state that can be rebuilt, because the lock of its log protects it. */
   readonly #lock: StorageLock | undefined;
@@ -140,6 +145,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   #closed: Promise<void> | undefined;
 
   constructor(options: LmdbStorageOptions) {
+    this.realPath = realPath(options.path);
     this.#options = {
       overlayBytesMax: OVERLAY_BYTES_MAX,
       journalBytesMax: JOURNAL_BYTES_MAX,
@@ -470,7 +476,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       this.#journal?.close();
       if (this.#hasJournal && !this.#file.damage) clearSuspect(this.#options.path);
       this.#lock?.release();
-      openPaths.delete(this.#options.path);
+      openPaths.delete(this.realPath);
       if (this.#options.removesDamagedFile && this.#file.damage && this.#file.isAtPath)
         rmSync(this.#options.path);
     }

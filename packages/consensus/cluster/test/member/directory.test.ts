@@ -34,7 +34,7 @@ test("data and ids survive a restart", async () => {
 test("a directory belongs to one process, one member and one cluster", async () => {
   await using cluster = await LocalCluster.start(1);
   expect(await failure(cluster.start("m1"))).toMatch(
-    /^in-use: .* is in use by process \d+: stop that process first$/,
+    /^in-use: .* is in use by process \d+, which is this program: use what it has opened, or close that first$/,
   );
   await cluster.stop("m1");
   const m1 = await cluster.addressOf("m1");

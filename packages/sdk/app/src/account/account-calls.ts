@@ -6,6 +6,7 @@ import {
   type AccountStatus,
   type Argument,
   type CallName,
+  type Device,
   type Reply,
 } from "@lattice/handle";
 import { checkOptions, LatticeError } from "@lattice/model";
@@ -25,9 +26,9 @@ export interface AccountPlace {
 
 type AccountCalls = Omit<Account, "status" | "isSaved"> &
   Pick<WithAccount, "joinAccount" | "recover"> & {
-    readonly watch: (signal: AbortSignal) => AsyncIterable<AccountStatus>;
-    /** The id of the first team that is on this device. */
-    readonly firstTeam: () => Promise<string | undefined>;
+    readonly watch: (signal: AbortSignal, device?: Device) => AsyncIterable<AccountStatus>;
+    /** The id of the first team that is on a device. */
+    readonly firstTeam: (device: Device) => Promise<string | undefined>;
   };
 
 const FORCED = { phrase: "string?", force: "boolean?" } as const;
@@ -50,10 +51,10 @@ export function accountCalls({ schema: { account }, teamOptions }: AccountPlace)
     previews?.write();
   };
   const self: AccountCalls = {
-    async *watch(signal) {
+    async *watch(signal, given) {
       // A sign-out ends the node, and the next one has no account.
       while (!signal.aborted) {
-        const share = shareOf(await device());
+        const share = shareOf(given ?? (await device()));
         try {
           yield* share.calls.stream("watchAccount", undefined, { signal });
         } catch (error) {
@@ -63,8 +64,8 @@ export function accountCalls({ schema: { account }, teamOptions }: AccountPlace)
         }
       }
     },
-    async firstTeam() {
-      for await (const { teams } of self.watch(new AbortController().signal))
+    async firstTeam(given) {
+      for await (const { teams } of self.watch(new AbortController().signal, given))
         return teams.find(({ state }) => state === "member")?.id;
       return undefined;
     },

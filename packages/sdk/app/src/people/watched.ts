@@ -94,8 +94,9 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
       if (isOver()) return;
       const error = LatticeError.from(caught);
       if (error.code !== "closed") later(RETRY_MS, () => void this.#run(signal));
-      if (!error.retry && error.message !== this.#snapshot.error?.message)
-        this.#set({ ...this.#snapshot, error });
+      // The owner of a folder may keep it for good.
+      const isShown = !error.retry || (error.code === "in-use" && !this.#snapshot.isReady);
+      if (isShown && error.message !== this.#snapshot.error?.message) this.#set({ ...this.#snapshot, error });
     }
   }
 

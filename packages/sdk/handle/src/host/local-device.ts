@@ -32,17 +32,22 @@ export interface Running extends Pick<Host, "isForPages" | "isPage" | "isOffline
 
 /** Where a device keeps its node. Calls never overlap. */
 export interface Home {
+  /** Devices with the same key share one node. */
+  readonly key?: (() => string) | undefined;
   start(): Promise<Running>;
   /** Deletes the identity of a stopped node that has no stores. If `start` has thrown `identity-missing`, it deletes the stores too. */
   erase(): void | Promise<void>;
 }
 
+const sharedRuns = new Map<string, Run>();
+
 export class LocalDevice implements Device {
   readonly #home: Home;
-  #run: Run | undefined;
+  readonly #runs: Map<string | undefined, Run>;
 
   constructor(home: Home) {
     this.#home = home;
+    this.#runs = home.key === undefined ? new Map() : sharedRuns;
   }
 
   async open<Client>(store: string | undefined, options: TypeOptions<Client>): Promise<StoreHandle<Client>> {
@@ -104,7 +109,7 @@ export class LocalDevice implements Device {
 
   /** Stops the node, and with it all handles. A later call starts it again. */
   async stop(): Promise<void> {
-    await this.#run?.stop(closedError());
+    await this.#runs.get(this.#home.key?.())?.stop(closedError());
   }
 
   /** Returns the handle on a store that the node is known to have. */
@@ -122,9 +127,16 @@ export class LocalDevice implements Device {
   }
 
   #running(): Run {
-    if (this.#run === undefined || this.#run.stopped !== undefined)
-      this.#run = new Run(this.#home, this.#run?.stopped);
-    return this.#run;
+    const key = this.#home.key?.();
+    const last = this.#runs.get(key);
+    if (last !== undefined && last.stopped === undefined) return last;
+    const run: Run = new Run(
+      this.#home,
+      last?.stopped,
+      () => this.#runs.get(key) === run && this.#runs.delete(key),
+    );
+    this.#runs.set(key, run);
+    return run;
   }
 }
 
@@ -134,12 +146,14 @@ class Run {
   readonly #ended = new AbortController();
   readonly #newTypes: StoreType[] = [];
   #host: Promise<Host & { readonly handlers: Handlers }>;
+  readonly onReleased: () => void;
   shareCount = 0;
   /** Set once the stop has begun. */
   stopped: Promise<void> | undefined;
   readonly calls: Calls = new LocalCalls(async () => (await this.host()).handlers, this.#ended.signal);
 
-  constructor(home: Home, earlier: Promise<void> | undefined) {
+  constructor(home: Home, earlier: Promise<void> | undefined, onReleased: () => void) {
+    this.onReleased = onReleased;
     // The caller that stopped the earlier run has got its error.
     this.#running = Promise.allSettled([earlier]).then(() => home.start());
     this.#host = this.#running.then((running) => {
@@ -195,6 +209,6 @@ class LocalShare extends Share {
   }
 
   protected async release(): Promise<void> {
-    if (--this.#run.shareCount === 0) await this.#run.stop(closedError());
+    if (--this.#run.shareCount === 0) await this.#run.stop(closedError()).finally(this.#run.onReleased);
   }
 }

@@ -1,0 +1,74 @@
+/** Apps that get a folder, not a device. */
+import { execFile } from "node:child_process";
+import { symlinkSync } from "node:fs";
+import { join, relative } from "node:path";
+import { promisify } from "node:util";
+import { openRuntime } from "@lattice/runtime";
+import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
+import { expect, it, onTestFinished } from "vitest";
+import { z } from "zod";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
+import { until } from "../../../../test/harness/until.ts";
+import { defineApp, table } from "../src/index.ts";
+
+const newApp = () => defineApp({ tables: { tasks: table({ title: z.string() }) }, account: {} });
+
+it("uses the account while a team is open, and lets the program end", async ({ signal }) => {
+  const words = ["--conditions=@lattice/source", join(import.meta.dirname, "folder.program.ts")];
+  const { stdout } = await promisify(execFile)(process.execPath, words, {
+    cwd: temporaryDirectory(),
+    signal,
+  });
+  expect(stdout).toBe("flat,work");
+});
+
+it("shares one node among all apps and spellings of a folder, until the last team closes", async () => {
+  const root = temporaryDirectory();
+  symlinkSync(root, join(root, "link"));
+  const folder = join(root, "new/data");
+  const spellings = [`${folder}/`, relative(".", folder), join(root, "link/new/data")];
+  const teams = await Promise.all(
+    spellings.map((folder, at) => newApp().on({ folder }).create(`team ${at}`)),
+  );
+  const last = teams.pop()!;
+  for (const team of teams) await team.close();
+  await last.tables.tasks.insert({ title: "a" });
+  const [, again] = await Promise.all([last.close(), newApp().resume({ folder, store: last.id })]);
+  expect(await again!.tables.tasks.list()).toMatchObject([{ title: "a" }]);
+  const first = await newApp().resume({ folder });
+  await Promise.all([first!.close(), again!.close()]);
+  await using alone = await openRuntime({ dataDirectory: folder });
+  expect((await (await alone.node.account()).status()).teams).toHaveLength(3);
+});
+
+it("says so if the program has given the folder to something else", async () => {
+  const folder = temporaryDirectory();
+  await using _ = await openRuntime({ dataDirectory: folder });
+  const app = newApp().on({ folder });
+  await expect(app.resume()).rejects.toThrow("which is this program");
+  await expect(app.teams.ready()).rejects.toThrow("which is this program");
+});
+
+it("links, signs out, recovers, removes and deletes while a team is open", async () => {
+  const dataDirectory = temporaryDirectory();
+  const keeper = await openKeeper({
+    dataDirectory,
+    listen: [{ host: "127.0.0.1", port: 0 }],
+    browsers: false,
+  });
+  onTestFinished(() => keeper.close());
+  const onNew = () => newApp().on({ folder: temporaryDirectory() });
+  const [laptop, phone] = [onNew(), onNew()];
+  const team = await laptop.create({ name: "flat", token: keeperToken({ dataDirectory, account: "app" }) });
+  const phrase = (await laptop.account.showPhrase())!;
+  await laptop.account.confirmPhrase(phrase);
+  await phone.joinAccount(await laptop.account.link(), { name: "phone" });
+  await laptop.account.removeDevice("phone", { phrase, force: true });
+  await until(async () => expect(await laptop.account.isSaved.ready()).toBe(true));
+  await laptop.account.signOut();
+  await expect(team.store.status()).rejects.toMatchObject({ code: "closed" });
+  await laptop.recover({ phrase, keeper: keeper.addresses[0] });
+  expect(await laptop.resume()).toMatchObject({ name: "flat" });
+  await laptop.account.delete({ phrase });
+  expect(await laptop.resume()).toBeUndefined();
+});
