@@ -8,11 +8,6 @@ const flat = await app.create("flat");
 await flat.tables.tasks.insert({ title: "a" });
 await app.account.confirmPhrase((await app.account.showPhrase())!);
 await app.account.export();
-const all = [flat, await app.create("work"), (await app.account.open())!];
-process.stdout.write(
-  all
-    .slice(0, 2)
-    .map(({ name }) => name)
-    .join(),
-);
-for (const each of all) await each.close();
+const work = await app.create("work");
+for (const each of [flat, work, (await app.account.open())!]) await each.close();
+process.stdout.write(`${flat.name},${work.name}`);

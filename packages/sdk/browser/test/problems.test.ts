@@ -58,7 +58,7 @@ it("a worker that cannot start passes on its whole problem", async () => {
     serve();
     return Object.assign(outside, { postMessage: postTo(inside), terminate() {} });
   };
-  const start = preferWorker(worker as never, () => Promise.reject(new Error("no worker")));
+  const start = preferWorker(worker, () => Promise.reject(new Error("no worker")));
   const options = { database: "site", tab: "tab", term: 1, types: [] };
   expect(await start(options as never, new AbortController().signal).catch(problemOf)).toEqual(WHOLE);
 });
