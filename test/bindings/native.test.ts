@@ -63,6 +63,7 @@ describe("one team of Swift, Kotlin and a page", () => {
     expect(await run(page, "return [team.name, team.isEncrypted]")).toEqual(["secret-team", true]);
     for (const each of [swift, kotlin])
       await until(async () => expect(await each.run("members", 3)).toBe("Ann,Ben,Cara"));
+    expect(await swift.run("plan", "Ben")).toBe("writer");
   });
 
   it("agrees after each has written offline and was killed", async () => {

@@ -70,6 +70,10 @@ func first<Value>(_ live: Live<Value>, _ test: (Value) -> Bool) async throws -> 
   case "join": team = try await app.join(words[1], deviceName: words[2])
   case "open": team = try await app.resume(); return team?.name
   case "invite": return try await team.invite()
+  case "plan":
+    struct Plan: Decodable { let roleFrom: String }
+    let plan: Plan = try await team.remote["store"]["operations"]["revoke"].call(options: ["member": words[1], "dryRun": true])
+    return plan.roleFrom
   case "members": return try await first(team.members) { $0.count == Int(words[1]) }.map(\.name).sorted().joined(separator: ",")
   case "add": return try await todos.insert(Todo(title: words[1], rank: 1))
   case "unrank": try await todos.update(words[1], ["rank": nil]); return try await "\(todos.get(words[1])!.rank ?? 0)"

@@ -1,7 +1,7 @@
 /** The members of a store, which are those of its root. */
 import type { Store } from "@lattice/kernel";
 import { roleName } from "@lattice/kernel/internal";
-import { equalBytes, LatticeError, toHex, type PubKey } from "@lattice/model";
+import { coded, equalBytes, LatticeError, toHex, type PubKey } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import type { MemberInfo, Role } from "../types.ts";
 
@@ -67,5 +67,6 @@ export function assertMember(node: NodeCore, store: Store): void {
   const state = node.departures.stateOf(store);
   const isOutside =
     state?.kind === "left" || (state?.kind === "removed" && node.livePeers(node.rootOf(store)).length === 0);
-  if (isOutside) throw new LatticeError("permission-denied", `${state.text}; ask for a new invite`);
+  if (isOutside)
+    throw new LatticeError("permission-denied", coded("removed", {}, `${state.text}; ask for a new invite`));
 }
