@@ -97,9 +97,10 @@ export class Node extends NodeCore {
     this.#parts.connector.retryNow(given);
     const peers = this.#parts.membership.peersOf(given);
     const { store, synced } = await syncAcrossSwitches(given, peers, { ...this.#parts, signal });
-    for (const { peer, error } of synced)
-      if (error === "" && store.gate.find("returning")) await this.returns.fetchFrom(store, peer, signal);
-    return Promise.all(synced.map((each) => this.#parts.peerStates.check(store, each)));
+    for (const { peer, kind } of synced)
+      if (kind === "synced" && store.gate.find("returning"))
+        await this.returns.fetchFrom(store, peer, signal);
+    return Promise.all(synced.map((each) => this.#parts.peerStates.report(store, each)));
   }
 
   /** Returns what an upgrade of the store would raise, and which members would have to update first. */

@@ -39,7 +39,8 @@ it("a sync keeps dialing for as long as a peer may prefer its session from befor
     ...{ features: new Features({ clock, logged }), logged },
   });
   connector.evaluate();
-  const { same } = await syncWithPeer(store, peer, { clock, connector, signal: undefined });
+  const outcome = await syncWithPeer(store, peer, { clock, connector, signal: undefined });
+  const same = outcome.kind === "synced" && outcome.same;
   await connector.close();
   expect(same).toBe(false);
   expect(nowMs).toBeGreaterThan(SIMULTANEOUS_MS);

@@ -16,8 +16,8 @@ export interface AcceptOptions {
    * The peer gets the same answer in both cases, so that strangers cannot probe for stores.
    */
   readonly admit: (hello: sync.Hello, rest: { frames: AsyncIterator<Uint8Array>; first: Frame }) => boolean;
-  /** If the peer was a member once, it may learn why it is refused. Returns an empty text for others. */
-  readonly whyRemoved?: (hello: sync.Hello) => string;
+  /** If the peer was a member once, it may learn why it is refused. Returns undefined for others. */
+  readonly whyRemoved?: (hello: sync.Hello) => string | undefined;
 }
 
 /** Resolves once the hello is handled. Never rejects. */
@@ -36,7 +36,7 @@ export async function acceptSession(channel: SyncChannel, options: AcceptOptions
     if (options.admit(first.hello, { frames, first })) return;
     // While a channel has a reader, it keeps what the peer sends and waits for it to close.
     await frames.return?.();
-    await refuse(channel, options.whyRemoved?.(first.hello) ?? "");
+    await refuse(channel, options.whyRemoved?.(first.hello));
   } catch {
     // The peer is gone, or does not speak the protocol. It may be a stranger, so it learns nothing.
     cancel();
@@ -44,11 +44,10 @@ export async function acceptSession(channel: SyncChannel, options: AcceptOptions
   }
 }
 
-async function refuse(channel: SyncChannel, whyRemoved: string): Promise<void> {
-  const refused =
-    whyRemoved === ""
-      ? { code: "permission-denied", message: "no such store, or you are not a member of it" }
-      : { code: REMOVED, message: whyRemoved };
+async function refuse(channel: SyncChannel, whyRemoved: string | undefined): Promise<void> {
+  const refused = !whyRemoved
+    ? { code: "permission-denied", message: "no such store, or you are not a member of it" }
+    : { code: REMOVED, message: whyRemoved };
   await channel.send(encodeFrame({ oneofKind: "refused", refused: { ...refused, level: STORE_LEVEL } }));
   await channel.close();
 }

@@ -36,7 +36,7 @@ interface Search {
   /** Whether a route has changed, so that the next round follows without the usual pause. */
   hasNews: boolean;
   /** Why the last hole failed. */
-  obstacle: string;
+  obstacle?: string;
 }
 
 export class DirectPaths {
@@ -61,7 +61,6 @@ export class DirectPaths {
         roundCount: 0,
         cancelTimer: undefined,
         hasNews: false,
-        obstacle: "",
       };
       this.#searches.set(bytesKey(peer), search);
       this.#schedule(search, HEAD_START_MS);
@@ -77,9 +76,9 @@ export class DirectPaths {
     }
   }
 
-  /** Empty if no attempt has failed yet. */
-  obstacleTo(peer: PubKey): string {
-    return this.#searches.get(bytesKey(peer))?.obstacle ?? "";
+  /** Undefined if no attempt has failed yet. */
+  obstacleTo(peer: PubKey): string | undefined {
+    return this.#searches.get(bytesKey(peer))?.obstacle;
   }
 
   #schedule(search: Search, inMs: number): void {

@@ -99,8 +99,8 @@ export class Connector {
     return session?.isClosed === true ? undefined : session;
   }
 
-  /** Returns why the last attempt to reach a peer failed; empty if none did. */
-  lastError(store: Store, peer: PubKey): Reason {
+  /** Returns why the last attempt to reach a peer failed; undefined if none did. */
+  lastError(store: Store, peer: PubKey): Reason | undefined {
     return errorOf(this.#peerings.latest(store, peer));
   }
 

@@ -6,6 +6,11 @@ import type { Connector } from "./connector.ts";
 import { SYNC_ATTEMPTS_MAX, SYNC_WAIT_MS } from "../limits.ts";
 
 /** The result of one sync with a peer. */
+export type SyncOutcome =
+  | ({ readonly kind: "synced" } & Omit<PeerSync, "error">)
+  | { readonly kind: "failed"; readonly peer: PubKey; readonly error: Reason };
+
+/** An outcome as `Node.sync` reports it. `error` is empty after a success. */
 export interface PeerSync {
   readonly peer: PubKey;
   readonly received: number;
@@ -32,15 +37,15 @@ interface Ports {
 }
 
 /**
- * Exchanges what differs. Reports a failure in `error` instead of throwing. Retries if the session is lost,
+ * Exchanges what differs. Returns a failure instead of throwing. Retries if the session is lost,
  * because a newer one may have replaced it.
  */
 export async function syncWithPeer(
   store: Store,
   peer: PubKey,
   ports: Ports & { signal: AbortSignal | undefined },
-): Promise<PeerSync> {
-  const failed = (error: Reason): PeerSync => ({ peer, received: 0, sent: 0, same: false, error });
+): Promise<SyncOutcome> {
+  const failed = (error: Reason): SyncOutcome => ({ kind: "failed", peer, error });
   for (let attempt = 1; ; attempt++) {
     try {
       const session = await whenConnected(store, peer, ports);
@@ -48,7 +53,7 @@ export async function syncWithPeer(
       const before = { received: session.received, sent: session.sent };
       const { same } = await whileMoving(session, session.syncNow(), ports);
       const received = session.received - before.received;
-      return { peer, received, sent: session.sent - before.sent, same, error: "" };
+      return { kind: "synced", peer, received, sent: session.sent - before.sent, same };
     } catch (error) {
       const { code } = LatticeError.from(error);
       if (code !== "unavailable" || attempt === SYNC_ATTEMPTS_MAX) return failed(reasonOf(error));

@@ -69,8 +69,8 @@ export function isRelayed({ session, route }: Peering): boolean {
   return session?.isClosed === false && route?.kind === "relayed";
 }
 
-export function errorOf(peering: Peering | undefined): Reason {
-  return peering?.failure === undefined ? "" : (peering.failure.message ?? "the connection was closed");
+export function errorOf(peering: Peering | undefined): Reason | undefined {
+  return peering?.failure && (peering.failure.message ?? "the connection was closed");
 }
 
 export function stopDialing(peering: Peering): void {

@@ -147,10 +147,10 @@ export class Membership {
     await this.#stores.putRow(store, { ...row, members: [...kept, ...learned] });
   }
 
-  /** Tells a former member why it gets nothing; empty for everybody else. */
-  whyRemoved(store: Store, peer: PubKey): string {
+  /** Tells a former member why it gets nothing; undefined for everybody else. */
+  whyRemoved(store: Store, peer: PubKey): string | undefined {
     const change = this.of(store).isFormerMember(peer) ? this.of(store).lastChangeOf(peer) : undefined;
-    if (change === undefined) return "";
+    if (change === undefined) return undefined;
     if (equalBytes(change.by, peer)) return "this node has left the store";
     const by = this.labelOf(store, change.by);
     if (change.kind === "cut" && this.of(store).kindOf(change.by) === KeyKind.INVITE)

@@ -153,12 +153,12 @@ export class StoreCatalog {
     return root.store;
   }
 
-  /** Why the writes of a child cannot be judged by the members of its root; empty if they can, and for a root. */
-  whyRootIsMissing(row: StoreRow): Reason {
+  /** Why the writes of a child cannot be judged by the members of its root; undefined if they can, and for a root. */
+  whyRootIsMissing(row: StoreRow): Reason | undefined {
     const root = this.rootAbove(row);
-    if (row.parentHash === undefined) return "";
+    if (row.parentHash === undefined) return undefined;
     if (root?.store === undefined) return whyClosed(root);
-    return root.row.isRestoring ? reasonOf(lostLog("the root store is not complete yet")) : "";
+    return root.row.isRestoring ? reasonOf(lostLog("the root store is not complete yet")) : undefined;
   }
 
   /** Whether a child of `parent`, or a store above it, is destroyed. This node need not have the child. */

@@ -346,8 +346,8 @@ export class Stores {
   /** Lists a child as closed if its root is missing. Returns whether it is. */
   #holdBack(row: StoreRow): boolean {
     const problem = this.#catalog.whyRootIsMissing(row);
-    if (problem !== "") this.#catalog.put({ row, store: undefined, problem, waitsForRoot: true });
-    return problem !== "";
+    if (problem !== undefined) this.#catalog.put({ row, store: undefined, problem, waitsForRoot: true });
+    return problem !== undefined;
   }
 
   #noteFailure(row: StoreRow, error: LatticeError): void {

@@ -35,7 +35,7 @@ it.each<[string, Partial<ConnectionFacts>]>([
       isConnected: false,
       hasDiscovery: true,
       isNearby: false,
-      obstacle: "",
+      obstacle: undefined,
       nextTryInMs: 0,
     },
     ...{ neighbours: [], addresses: [PUBLIC], seenAt: [], ignored: [], route: undefined, failure: undefined },

@@ -18,7 +18,7 @@ export async function* joinOnce(
   const known = node.storeOfInvite(invite);
   const copy = known?.store;
   // Somebody with a new invite may have been removed, which a device learns only from a member.
-  if (copy !== undefined && host.isOffline?.() !== true && whyInviteAdmitsNobody(copy, invite) !== "")
+  if (copy !== undefined && host.isOffline?.() !== true && whyInviteAdmitsNobody(copy, invite))
     await waitUntil(() => node.custody.isInSync(copy) || node.departures.isOutside(copy), signal);
   const isJoining = known === undefined || !isMember(node, known);
   let warnings: readonly Reason[] = [];
@@ -49,7 +49,7 @@ export async function* joinOnce(
   const unused = whyInviteAdmitsNobody(opened, invite);
   const oldName = opened.system.revocationsOf(node.self) && opened.system.deviceName(node.self);
   // A device that already has a name keeps it, because the new one may be that of the next person who uses it.
-  if (unused === "" && !oldName && name !== undefined && name !== node.name) await node.setName(name);
+  if (!unused && !oldName && name !== undefined && name !== node.name) await node.setName(name);
   const isOtherBack = isJoining && oldName !== undefined && oldName !== name;
   const why = unused || (isOtherBack ? `the invite has brought the former member "${oldName}" back` : "");
   if (phrase !== undefined && !isJoining)
@@ -60,7 +60,7 @@ export async function* joinOnce(
   yield {
     stage: "done",
     writeCount: opened.history.local.summary().count,
-    store: { ...store, warning, isInviteUnused: unused !== "", advice, problems },
+    store: { ...store, warning, isInviteUnused: unused !== undefined, advice, problems },
   };
 }
 

@@ -2,7 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import { bytesKey, type Clock, type PubKey } from "@lattice/model";
 import type { Connector } from "../../../sessions/connector.ts";
-import { syncWithPeer, type PeerSync } from "../../../sessions/peer-sync.ts";
+import { syncWithPeer, type SyncOutcome } from "../../../sessions/peer-sync.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
@@ -25,7 +25,7 @@ export async function syncAcrossSwitches(
   first: Store,
   peers: readonly PubKey[],
   ports: Pick<CatchUpPorts, "clock" | "connector" | "pruning"> & { readonly signal: AbortSignal | undefined },
-): Promise<{ store: Store; synced: PeerSync[] }> {
+): Promise<{ store: Store; synced: SyncOutcome[] }> {
   for (let store = first; ;) {
     const synced = await Promise.all(peers.map((peer) => syncWithPeer(store, peer, ports)));
     const next = await ports.pruning.settled(store);
@@ -52,8 +52,8 @@ export async function catchUp(
     signal.throwIfAborted();
     await store.state?.rebuilt();
     await adoption.adoptChildren(store);
-    const hasAll = ({ error, same }: PeerSync): boolean =>
-      error === "" && (same || store.history.floating.count() === 0);
+    const hasAll = (outcome: SyncOutcome): boolean =>
+      outcome.kind === "synced" && (outcome.same || store.history.floating.count() === 0);
     return (
       synced.some(hasAll) ||
       membership.peersOf(store).every((peer) => receipts.isCertainlyAbsent(store, peer))

@@ -23,7 +23,7 @@ export interface ConnectionFacts extends Omit<PeeringStatus, "session"> {
   /** Addresses that this node may not dial. */
   readonly ignored: readonly string[];
   /** Why a relayed member has no direct path. */
-  readonly obstacle: string;
+  readonly obstacle: string | undefined;
 }
 
 const CONNECT = reason`${advice("connect-to-address", "connect to")} an address from ${advice("show-its-node", "its status")}`;
@@ -116,7 +116,7 @@ function connected(facts: ConnectionFacts): WholeFinding {
     return ok("dial", route === undefined ? "connected" : `${routeText(facts)}, at ${route.address}`);
   return {
     ...ok("dial", `${routeText(facts)}, encrypted end to end`),
-    details: [obstacle === "" ? "looking for a direct path" : `no direct path: ${obstacle}`],
+    details: [obstacle === undefined ? "looking for a direct path" : `no direct path: ${obstacle}`],
   };
 }
 

@@ -80,16 +80,9 @@ export class Diagnosis {
       peerClockStep(clocks.checkOf(store)?.aheadMsOf(peer)),
     );
     if (compared !== "same") return { route, steps };
-    const { error } = await peerStates.check(store, { peer, same: true, received: 0, sent: 0, error: "" });
-    return {
-      route,
-      steps: [
-        ...steps,
-        error === ""
-          ? ok("projection", "no difference between the states was found")
-          : problem("projection", error),
-      ],
-    };
+    const difference = await peerStates.difference(store, peer);
+    if (difference !== undefined) return { route, steps: [...steps, problem("projection", difference)] };
+    return { route, steps: [...steps, ok("projection", "no difference between the states was found")] };
   }
 
   /** The steps that fail in the stores below, except in those that the member does not keep. Each names its store. */

@@ -5,7 +5,7 @@
 import { advice, bytesKey, reason, type PubKey, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { peeringKey } from "../../../sessions/peering.ts";
-import type { PeerSync, PeerVerdict } from "../../../sessions/peer-sync.ts";
+import type { PeerSync, PeerVerdict, SyncOutcome } from "../../../sessions/peer-sync.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import { digests } from "@lattice/sync";
 import type { Membership } from "../../../stores/membership.ts";
@@ -51,7 +51,7 @@ export class PeerStates implements NodeFeature {
       if (verdict === "same") this.#agreed.set(session, present);
       else this.#agreed.delete(session);
       const text = this.#describe(store, { peer, verdict });
-      if (text === "") this.#differences.delete(key);
+      if (text === undefined) this.#differences.delete(key);
       else this.#differences.set(key, { text, count: (this.#differences.get(key)?.count ?? 0) + 1 });
     } finally {
       this.#comparing.delete(key);
@@ -70,18 +70,19 @@ export class PeerStates implements NodeFeature {
   }
 
   /** Adds an error to the result of a sync if the peer has the same set but another state. */
-  async check(store: Store, synced: PeerSync): Promise<PeerSync> {
-    if (!synced.same) return synced;
-    let error: Reason = "";
-    for (let count = 0; count < CONFIRMED_COUNT; count++) {
-      error = this.#describe(store, await this.#options.compare(store, synced.peer));
-      if (error === "") return synced;
-    }
-    return { ...synced, error };
+  async report(store: Store, { kind: _, ...outcome }: SyncOutcome): Promise<PeerSync> {
+    if ("error" in outcome) return { received: 0, sent: 0, same: false, ...outcome };
+    return { ...outcome, error: (outcome.same && (await this.difference(store, outcome.peer))) || "" };
   }
 
-  #describe(store: Store, { peer, verdict }: PeerVerdict): Reason {
-    if (verdict !== "different" && verdict !== "partial") return "";
+  /** Says how the state of a peer with the same set differs, if it does so repeatedly. */
+  async difference(store: Store, peer: PubKey, count = CONFIRMED_COUNT): Promise<Reason | undefined> {
+    const found = this.#describe(store, await this.#options.compare(store, peer));
+    return found === undefined || count === 1 ? found : await this.difference(store, peer, count - 1);
+  }
+
+  #describe(store: Store, { peer, verdict }: PeerVerdict): Reason | undefined {
+    if (verdict !== "different" && verdict !== "partial") return undefined;
     if (this.#options.isOutdated(store, peer))
       return "it shows old values because its software is too old for this store: update it";
     return verdict === "partial"

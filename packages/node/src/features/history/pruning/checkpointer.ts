@@ -113,8 +113,8 @@ export class Checkpointer {
     const root = catalog.openRootOf(store);
     if (isOnlyHolder(store, this.#options)) return true;
     const sync = async (each: Store, peer: PubKey, over: AbortSignal): Promise<void> => {
-      const { error } = await syncWithPeer(each, peer, { clock, connector, signal: over });
-      if (error !== "") throw new LatticeError("unavailable", error);
+      const outcome = await syncWithPeer(each, peer, { clock, connector, signal: over });
+      if (outcome.kind === "failed") throw new LatticeError("unavailable", outcome.error);
     };
     const syncBoth = async (peer: PubKey, over: AbortSignal): Promise<boolean> => {
       await sync(root, peer, over);

@@ -168,7 +168,7 @@ export class Returns implements NodeFeature {
     const { catalog, receipts, membership, connector, clock } = this.#options;
     // Otherwise two returning nodes would answer each comparison with another one.
     const wasSame = connector.session(store, peer)?.isSame === true;
-    if (!wasSame && (await syncWithPeer(store, peer, { clock, connector, signal })).error !== "")
+    if (!wasSame && (await syncWithPeer(store, peer, { clock, connector, signal })).kind === "failed")
       return false;
     await store.state?.rebuilt();
     await store.reconsider();

@@ -52,10 +52,11 @@ function keeperFindings(root: Store, { own, keepers }: AccountParts): Reason[] {
     return all.some((each) => keepers.isWanted(each)) ? [] : [coded("account-without-team", {}, text)];
   }
   // Teams without a keeper are a choice, which the status of the account names.
+  if (keepers.refusal === undefined) return [];
   if (codeIn(keepers.refusal)?.code === "keeper-outdated")
     return [reason`no keeper has the account, because ${keepers.refusal}`];
   const text = reason`no keeper has the account (${keepers.refusal}): ${withToken}`;
-  return keepers.refusal === "" ? [] : [coded("account-not-kept", {}, text)];
+  return [coded("account-not-kept", {}, text)];
 }
 
 export function teamFindings(own: OwnAccount, root: Store): Reason[] {

@@ -26,8 +26,8 @@ export class AccountKeepers {
   readonly #own: OwnAccount;
   /** By `bytesKey`. They may have an old copy or none, and seat the account only for a device that they know. */
   readonly #refusing = new Set<string>();
-  /** Why the last request has failed; empty if it has not. */
-  refusal: Reason = "";
+  /** Why the last request has failed; undefined if it has not. */
+  refusal: Reason | undefined;
 
   constructor(own: OwnAccount) {
     this.#own = own;
@@ -43,7 +43,7 @@ export class AccountKeepers {
     for (const host of this.#hosts())
       if (this.#own.writable === root && this.#isDue(root, host))
         await attempt(this.#ask(root, host, signal));
-    this.refusal = failures[0] ?? "";
+    this.refusal = failures[0];
     if (this.#own.writable === root) await attempt(this.#dropUnwanted(root, signal));
     const isRefused = (host: Host): boolean =>
       this.#refusing.has(bytesKey(host.keeper.identity)) && this.#isDue(root, host);

@@ -26,10 +26,9 @@ export class TeamEntry {
     this.#own = own;
   }
 
-  whyMissing({ genesisHash }: ListedTeam): Reason {
+  whyMissing({ genesisHash }: ListedTeam): Reason | undefined {
     return (
-      this.#own.ports.catalog.byGenesis(genesisHash)?.problem ||
-      (this.#failures.get(bytesKey(genesisHash)) ?? "")
+      this.#own.ports.catalog.byGenesis(genesisHash)?.problem || this.#failures.get(bytesKey(genesisHash))
     );
   }
 

@@ -50,17 +50,20 @@ export function secondUses({ system }: Store): { member: PubKey; invite: InviteS
   return [...seconds, ...surplus];
 }
 
-/** Says so if this node was a member before the invite, because its user may expect to be somebody new. Otherwise empty. */
-export function whyInviteAdmitsNobody({ system, roster, author }: Store, tokenText: string): string {
+/** Says so if this node was a member before the invite, because its user may expect to be somebody new. */
+export function whyInviteAdmitsNobody(
+  { system, roster, author }: Store,
+  tokenText: string,
+): string | undefined {
   const role = roster.roleOf(author);
-  if (decodeStoreLink(tokenText) !== undefined || !roster.can(author, "read")) return "";
+  if (decodeStoreLink(tokenText) !== undefined || !roster.can(author, "read")) return undefined;
   const secretHash = inviteId(decodeInviteToken(tokenText));
   const first = firstInviteOf(system, author);
-  if (first !== undefined && equalBytes(first, secretHash)) return "";
+  if (first !== undefined && equalBytes(first, secretHash)) return undefined;
   const { usedBy, users = [] } = system.invite(secretHash) ?? {};
   const isUsed = [usedBy, ...users].some((user) => user && equalBytes(user, author));
   // This invite has readmitted a former member, so there is nothing to warn of.
-  if (isUsed && system.revocationsOf(author) !== undefined) return "";
+  if (isUsed && system.revocationsOf(author) !== undefined) return undefined;
   const member = `this is the member "${system.memberName(author) || toHex(author).slice(0, 8)}" already`;
   return isUsed
     ? `${member}, now ${oneOf(role)}: the invite is used up, and admitted nobody new`

@@ -41,7 +41,7 @@ import { followLink, otherMembers } from "./follow-link.ts";
 import { whyInviteAdmitsNobody } from "./invites.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
-import { syncWithPeer, type PeerSync } from "../../../sessions/peer-sync.ts";
+import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import { sourceOf } from "../../../reach/address-book.ts";
 import type { Reach } from "../../../reach/reach.ts";
 import type { Rebuilds } from "../../history/recovery/rebuilds.ts";
@@ -141,11 +141,11 @@ export async function* joinStore(text: string, given: GivenOptions): AsyncIterab
   // A removed keeper still serves a recovery, and the session ends as soon as the log shows that removal.
   const isOver = (): boolean => options.encryption.keepers.isFormer(store, contact);
   const syncing = syncWithPeer(store, contact, { clock, connector, signal }).then((synced) =>
-    synced.error !== "" && store.isOpen && isOver() ? { ...synced, error: "" } : synced,
+    synced.kind === "synced" || (store.isOpen && isOver()) ? undefined : synced.error,
   );
   // A newcomer's key is at the end of the log, so all writes before it would have to be read twice.
   if (arrive !== undefined && !store.roster.wasAdmitted(self)) await store.reproject({ after: syncing });
-  yield* firstSync(syncing, { clock, now });
+  yield* firstSync(syncing, { clock, now, peer: contact });
   if (arrive !== undefined) assertNotHeldBack(store, options);
   const heads = "secret" in token || options.force === true ? [] : (token.heads ?? []);
   const isWhole = (): boolean =>
@@ -160,7 +160,7 @@ export async function* joinStore(text: string, given: GivenOptions): AsyncIterab
     entry.row.isReturning === true || catalog.subtree(entry).some(({ isDamaged }) => isDamaged);
   const caveats = isReturn ? await finishReturn(store, contact, options) : [];
   caveats.push(...(await arriveAsPerson(store, { ...options, isInvited: "secret" in token })));
-  const warnings = [...caveats, whyInviteAdmitsNobody(store, text)].filter((line) => line !== "");
+  const warnings = [...caveats, whyInviteAdmitsNobody(store, text)].filter((line) => line !== undefined);
   yield { stage: "done", ...now(), ...(warnings.length > 0 && { warnings }) };
 }
 
@@ -296,7 +296,7 @@ async function finishReturn(store: Store, contact: PubKey, options: JoinOptions)
   await returns.fetchFrom(store, contact, signal);
   await rebuilds.restoreBelow(catalog.entryOf(store)!);
   const ask = async (peer: PubKey): Promise<void> => {
-    if ((await syncWithPeer(store, peer, options)).error !== "") return;
+    if ((await syncWithPeer(store, peer, options)).kind === "failed") return;
     await Promise.all(catalog.below(store).map((child) => syncWithPeer(child, peer, options)));
     await returns.fetchFrom(store, peer, signal);
   };
@@ -322,8 +322,8 @@ function assertCanRedeem(tokenText: string, { self, nowMs }: { self: PubKey; now
 
 /** Regularly reports the progress of the first sync. Throws `unavailable` if it fails. */
 async function* firstSync(
-  work: Promise<PeerSync>,
-  { clock, now }: { clock: Clock; now: () => { entry: Entry; intentionCount: number } },
+  work: Promise<Reason | undefined>,
+  { clock, now, peer }: { peer: PubKey; clock: Clock; now: () => { entry: Entry; intentionCount: number } },
 ): AsyncIterable<JoinStep> {
   let isDone = false;
   // The error is thrown below, where `work` is awaited.
@@ -334,8 +334,8 @@ async function* firstSync(
     const pause = new Promise<void>((resolve) => (cancel = clock.after(FIRST_SYNC_PROGRESS_MS, resolve)));
     await Promise.race([work, pause]).finally(cancel);
   }
-  const { peer, error } = await work;
-  if (error !== "")
+  const error = await work;
+  if (error !== undefined)
     throw new LatticeError(
       "unavailable",
       reason`joined, but the first sync with ${toHex(peer).slice(0, 8)} failed: ${error}; it continues automatically`,

@@ -233,7 +233,7 @@ export class Departures implements NodeFeature {
           : `another member has taken ${risksText(risks)}`;
       return { kind: "leaving", text: `this node leaves the store as soon as ${condition}` };
     }
-    const why = membership.whyRemoved(root, root.author) || this.#removal(root);
+    const why = membership.whyRemoved(root, root.author) ?? this.#removal(root);
     return why
       ? { kind: "removed", text: `${why}: it keeps its copy, but its new writes do not count` }
       : undefined;

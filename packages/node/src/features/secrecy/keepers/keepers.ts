@@ -123,15 +123,15 @@ export class Keepers implements NodeFeature {
     const isRefused = (): boolean => this.#refusal(root, identity) !== undefined;
     let error = await this.#sync(root, identity, choice.signal);
     // A keeper with an old copy may not know this node. A refusal adds an appeal to the next attempt.
-    if (error !== "" && isRefused()) error = await this.#sync(root, identity, choice.signal);
+    if (error !== undefined && isRefused()) error = await this.#sync(root, identity, choice.signal);
     // It has then ignored the token too. Showing that later, unasked, could override another admin's.
-    if (error === "") await askKeeper(root, choice, this.#options).catch(tokenInDoubt);
+    if (error === undefined) await askKeeper(root, choice, this.#options).catch(tokenInDoubt);
     if (this.outdated(root, identity).length > 0) {
       const text =
         "the keeper is added, but it runs an older Lattice, and lets no newcomer in: its operator must update it";
       throw withOutcome(new LatticeError("failed-precondition", text), "written", text);
     }
-    if (error === "") return identity;
+    if (error === undefined) return identity;
     const next = earlier.some((each) => equalBytes(each, identity))
       ? reason`it may still use an older token: ${ADD_AGAIN}`
       : "it continues automatically";
@@ -308,15 +308,16 @@ export class Keepers implements NodeFeature {
 
   async #syncBriefly(root: Store, keeper: PubKey): Promise<boolean> {
     const limit = { clock: this.#options.clock, timeoutMs: KEEPER_WAIT_MS };
-    return (await withTimeout(limit, (over) => this.#sync(root, keeper, over))) === "";
+    return (await withTimeout(limit, (over) => this.#sync(root, keeper, over))) === undefined;
   }
 
-  /** Returns why the keeper may lack something of the root; empty if it has all. */
-  async #sync(root: Store, keeper: PubKey, signal: AbortSignal | undefined): Promise<Reason> {
+  /** Returns why the keeper may lack something of the root; undefined if it has all. */
+  async #sync(root: Store, keeper: PubKey, signal: AbortSignal | undefined): Promise<Reason | undefined> {
     const { clock, connector } = this.#options;
     connector.retryNow(root);
-    const { error, same } = await syncWithPeer(root, keeper, { clock, connector, signal });
-    return error !== "" || same ? error : (this.quotas.warnings(root)[0] ?? "it has not taken all writes");
+    const outcome = await syncWithPeer(root, keeper, { clock, connector, signal });
+    if (outcome.kind === "failed") return outcome.error;
+    return outcome.same ? undefined : (this.quotas.warnings(root)[0] ?? "it has not taken all writes");
   }
 }
 
