@@ -57,16 +57,16 @@ export async function followLink(
 }
 
 /** Throws `failed-precondition` if there is none. */
-export function otherMembers(link: StoreLink, self: PubKey): Named[] {
-  const members = link.members
+export function otherMembers(link: StoreLink, self: PubKey): [Named, ...Named[]] {
+  const [first, ...others] = link.members
     .map((member, at): Named => (at === 0 ? { ...member, nameScope: "machine" } : member))
     .filter(({ peer }) => !equalBytes(peer, self));
-  if (members.length === 0)
+  if (first === undefined)
     throw new LatticeError(
       "failed-precondition",
       reason`the link names no other member: ask one to ${advice("make-link", "make a link")}, or ${advice("import", "import an export")}`,
     );
-  return members;
+  return [first, ...others];
 }
 
 function whyFailed(error: unknown): Reason {

@@ -1,48 +1,41 @@
 /**
  * Joins a store with an invite or a link (weaver.md §7), on the side of the joining node.
  *
- * A join has three parts. First a member consents: with an invite it admits this node, and with a link it already knows it.
- * Then the store is created here from its genesis alone, which the token identifies by its hash. An ordinary session with that
- * member brings the rest. So a join that broke off can be repeated. A node that was a member before also waits for its own
- * earlier writes; see `Returns`. So does each store that is here but damaged, which the join restores.
+ *   asking → admitted → syncing → synced → (returning) → arriving → done
+ *      └---→ alone ------------------------------------------┘
+ *
+ * Each state has one function, which returns the next state or throws. No state is saved: the store begins with its genesis
+ * alone, and an ordinary session brings the rest. So a join that broke off can be repeated.
  */
-import { parseGenesis, type Store, verifyGenesis } from "@lattice/kernel";
+import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
+  assert,
   durationText,
   equalBytes,
   FUTURE_MS_MAX,
   LatticeError,
   reason,
+  sha256,
   toHex,
   type Clock,
-  type Hash,
   type IntentionId,
   type PubKey,
   type Reason,
 } from "@lattice/model";
-import type { JoinGrant } from "@lattice/sync";
-import {
-  decodeInviteToken,
-  decodeStoreLink,
-  inviteId,
-  type InviteToken,
-  type StoreLink,
-} from "@lattice/systemstore";
+import { decodeInviteToken, decodeStoreLink, type InviteToken, type StoreLink } from "@lattice/systemstore";
 import { assertNoAccountLink } from "../account/account-link.ts";
 import { arriveAsPerson } from "./arrive.ts";
-import { askAdmins, type AskOptions, type Contacts } from "./ask-admins.ts";
-import { LACKS_HEADS, ofInvite, ofPhrase } from "./credentials.ts";
+import { askConsent, type Asker, type Consent } from "./consent.ts";
+import { LACKS_HEADS } from "./credentials.ts";
 import { recoverFromCopy } from "../people/recover-from-copy.ts";
 import type { People } from "../people/people.ts";
 import type { Connector } from "../../../sessions/connector.ts";
-import { followLink, otherMembers } from "./follow-link.ts";
 import { whyInviteAdmitsNobody } from "./invites.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
-import { sourceOf } from "../../../reach/address-book.ts";
 import type { Reach } from "../../../reach/reach.ts";
 import type { Rebuilds } from "../../history/recovery/rebuilds.ts";
 import type { Returns } from "../../history/recovery/returns.ts";
@@ -92,76 +85,171 @@ export interface JoinParts {
   readonly encryption: Encryption;
 }
 
-interface JoinOptions extends GivenOptions {
-  readonly newcomer: Newcomer;
-}
+type JoinOptions = JoinParts &
+  Omit<JoinChoices, "name" | "signal"> & {
+    readonly nodeName: string;
+    readonly signal: AbortSignal | undefined;
+  };
 
-interface GivenOptions extends JoinParts {
-  readonly nodeName: string;
-  readonly sparesInvite: boolean | undefined;
-  readonly phrase: string | undefined;
-  readonly force: boolean | undefined;
-  readonly isNew: boolean | undefined;
-  readonly signal: AbortSignal | undefined;
-}
+/** The facts that stay the same during a join. */
+type Join = JoinOptions & Asker & { readonly text: string };
 
-/** A member's consent to sync with this node. */
-interface Consent extends Pick<JoinGrant, "genesis" | "wasMember" | "inviterAheadMs"> {
-  readonly contact: PubKey;
-}
+type JoinState =
+  | { kind: "asking" }
+  /** No member has answered a recovery, but this node has a copy. */
+  | { kind: "alone"; copy: Copy; phrase: string; error: unknown }
+  /** A member has admitted this node, or knows it already. */
+  | { kind: "admitted"; consent: Consent }
+  | { kind: "syncing"; copy: Copy; contact: PubKey; takeKeys: TakeKeys }
+  | { kind: "synced"; copy: Copy; contact: PubKey; takeKeys: TakeKeys }
+  /** This node has lost writes of its own, or has damaged stores; see `Returns`. */
+  | { kind: "returning"; copy: Copy; contact: PubKey }
+  /** The node has the store, but not yet the name and the phrase of its person. */
+  | { kind: "arriving"; copy: Copy; warnings: Reason[] }
+  | { kind: "done"; copy: Copy; warnings: Reason[] };
+
+type In<Kind> = Extract<JoinState, { kind: Kind }>;
+/** See `Encryption.expect`. Undefined for a plain store. */
+type TakeKeys = (() => Promise<void>) | undefined;
+type Copy = Entry & { readonly store: Store };
 
 /** See `Node.join`. */
-export async function* joinStore(text: string, given: GivenOptions): AsyncIterable<JoinStep> {
-  const { self, clock, catalog, clocks, connector, signal, phrase } = given;
-  assertNoAccountLink(text);
-  const token = decodeStoreLink(text) ?? assertCanRedeem(text, { self, nowMs: clock.now() });
-  const options = { ...given, newcomer: newcomerFor(token, given) };
-  if ("secret" in token && phrase !== undefined)
-    throw new LatticeError(
-      "invalid-argument",
-      reason`a recovery phrase needs a link, and this is an invite: ask any member to ${advice("make-link", "make a link")}`,
-    );
+export async function* joinStore(text: string, options: JoinOptions): AsyncIterable<JoinStep> {
+  const join = readJoin(text, options);
   yield { stage: "connecting", intentionCount: 0 };
-  const consent = await ("secret" in token
-    ? byInvite(token, options)
-    : byLink(token, options).catch((error: unknown) => byCopy(token, error, options)));
-  if ("stage" in consent) return yield consent;
-  const { contact, inviterAheadMs } = consent;
-  await options.rebuilds.restore(token.genesisHash, consent.genesis, contact);
-  const store = await begin(consent, options);
-  const entry = catalog.entryOf(store)!;
-  if (inviterAheadMs !== undefined) clocks.checkOf(store)?.note(contact, inviterAheadMs);
-  const arrive = expectKeys(store, options, "secret" in token ? token.secret : undefined);
-  const now = () => ({
-    entry: catalog.entryOf(store) ?? entry,
-    intentionCount: store.history.local.summary().count,
-  });
-  if ("secret" in token || phrase !== undefined) yield { stage: "admitted", entry, intentionCount: 1 };
-  connector.retryNow(store);
+  let state: JoinState = { kind: "asking" };
+  while (state.kind !== "done") state = yield* advance(state, join);
+  const { copy, warnings } = state;
+  yield { stage: "done", ...progressOf(copy, join), ...(warnings.length > 0 && { warnings }) };
+}
+
+async function* advance(
+  state: Exclude<JoinState, In<"done">>,
+  join: Join,
+): AsyncGenerator<JoinStep, JoinState> {
+  if (state.kind === "asking") return await ask(join);
+  if (state.kind === "alone") return await enrolInCopy(state, join);
+  if (state.kind === "admitted") return await createCopy(state, join);
+  if (state.kind === "syncing") return yield* firstSync(state, join);
+  if (state.kind === "synced") return await unlock(state, join);
+  if (state.kind === "returning") return await fetchLostWrites(state, join);
+  return await arrive(state, join);
+}
+
+/** Members come before a copy, because they would not know a node that has admitted itself. */
+async function ask(join: Join): Promise<In<"admitted" | "alone">> {
+  try {
+    return { kind: "admitted", consent: await askConsent(join) };
+  } catch (error) {
+    const entry = join.catalog.byGenesis(join.token.genesisHash);
+    const isAlone = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
+    if (join.phrase === undefined || entry?.store === undefined || !isAlone) throw error;
+    return { kind: "alone", copy: { ...entry, store: entry.store }, phrase: join.phrase, error };
+  }
+}
+
+async function enrolInCopy({ copy, phrase, error }: In<"alone">, join: Join): Promise<In<"arriving">> {
+  assert(!("secret" in join.token), "a recovery has a link");
+  if (!join.heads.every((id) => copy.store.history.has(id))) {
+    const text = reason`no member has let this node in, and its own copy does not help: ${LACKS_HEADS}`;
+    throw new LatticeError("unavailable", text, { cause: error });
+  }
+  if (!(await recoverFromCopy(copy.store, phrase, { ...join.newcomer, clock: join.clock }))) throw error;
+  await expectKeys(copy.store, join)?.();
+  const warning = reason`no member has answered, so this node has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
+  return { kind: "arriving", copy, warnings: [warning] };
+}
+
+async function createCopy({ consent }: In<"admitted">, join: Join): Promise<In<"syncing">> {
+  const { genesis, contact, inviterAheadMs } = consent;
+  assert(equalBytes(sha256(genesis.body), join.token.genesisHash), "a consent has a verified genesis");
+  await join.rebuilds.restore(join.token.genesisHash, genesis, contact);
+  const copy = await begin(consent, join);
+  if (inviterAheadMs !== undefined) join.clocks.checkOf(copy.store)?.note(contact, inviterAheadMs);
+  return { kind: "syncing", copy, contact, takeKeys: expectKeys(copy.store, join) };
+}
+
+async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<JoinStep, In<"synced">> {
+  const { copy, contact, takeKeys } = state;
+  const { store } = copy;
+  if ("secret" in join.token || join.phrase !== undefined)
+    yield { stage: "admitted", entry: copy, intentionCount: 1 };
+  join.connector.retryNow(store);
   // A removed keeper still serves a recovery, and the session ends as soon as the log shows that removal.
-  const isOver = (): boolean => options.encryption.keepers.isFormer(store, contact);
-  const syncing = syncWithPeer(store, contact, { clock, connector, signal }).then((synced) =>
-    synced.kind === "synced" || (store.isOpen && isOver()) ? undefined : synced.error,
+  const isOver = (): boolean => store.isOpen && join.encryption.keepers.isFormer(store, contact);
+  const syncing = syncWithPeer(store, contact, join).then((outcome) =>
+    outcome.kind === "synced" || isOver() ? undefined : outcome.error,
   );
   // A newcomer's key is at the end of the log, so all writes before it would have to be read twice.
-  if (arrive !== undefined && !store.roster.wasAdmitted(self)) await store.reproject({ after: syncing });
-  yield* firstSync(syncing, { clock, now, peer: contact });
-  if (arrive !== undefined) assertNotHeldBack(store, options);
-  const heads = "secret" in token || options.force === true ? [] : (token.heads ?? []);
+  if (takeKeys && !store.roster.wasAdmitted(join.self)) await store.reproject({ after: syncing });
+  const error = yield* withProgress(syncing, copy, join);
+  if (error === undefined) return { ...state, kind: "synced" };
+  const text = reason`joined, but the first sync with ${toHex(contact).slice(0, 8)} failed: ${error}; it continues automatically`;
+  throw new LatticeError("unavailable", text);
+}
+
+/** Checks that the sync has brought all that it should, and takes the keys. */
+async function unlock({ copy, contact, takeKeys }: In<"synced">, join: Join): Promise<JoinState> {
+  const { store, row } = copy;
+  if (takeKeys) assertNotHeldBack(store, join);
   const isWhole = (): boolean =>
-    store.roster.wasAdmitted(self) && heads.every((id) => store.history.has(id as IntentionId));
-  if (phrase !== undefined && store.isOpen && !isWhole())
+    store.roster.wasAdmitted(join.self) && join.heads.every((id) => store.history.has(id));
+  if (join.phrase !== undefined && store.isOpen && !isWhole())
     throw new LatticeError(
       "unavailable",
       reason`cannot recover through ${toHex(contact).slice(0, 8)}: ${LACKS_HEADS}`,
     );
-  await arrive?.();
-  const isReturn =
-    entry.row.isReturning === true || catalog.subtree(entry).some(({ isDamaged }) => isDamaged);
-  const caveats = isReturn ? await finishReturn(store, contact, options) : [];
-  caveats.push(...(await arriveAsPerson(store, { ...options, isInvited: "secret" in token })));
-  const warnings = [...caveats, whyInviteAdmitsNobody(store, text)].filter((line) => line !== undefined);
-  yield { stage: "done", ...now(), ...(warnings.length > 0 && { warnings }) };
+  await takeKeys?.();
+  const isReturn = row.isReturning === true || join.catalog.subtree(copy).some(({ isDamaged }) => isDamaged);
+  return isReturn ? { kind: "returning", copy, contact } : { kind: "arriving", copy, warnings: [] };
+}
+
+/** Also fetches the child stores, and asks all other members that are reachable. */
+async function fetchLostWrites({ copy, contact }: In<"returning">, join: Join): Promise<In<"arriving">> {
+  const { catalog, membership, rebuilds, returns, signal } = join;
+  const { store } = copy;
+  await returns.fetchFrom(store, contact, signal);
+  await rebuilds.restoreBelow(catalog.entryOf(store) ?? copy);
+  const fetch = async (peer: PubKey): Promise<void> => {
+    if ((await syncWithPeer(store, peer, join)).kind === "failed") return;
+    await Promise.all(catalog.below(store).map((child) => syncWithPeer(child, peer, join)));
+    await returns.fetchFrom(store, peer, signal);
+  };
+  await Promise.all(membership.peersOf(store).map(fetch));
+  return { kind: "arriving", copy, warnings: returns.caveats(store) };
+}
+
+async function arrive({ copy, warnings }: In<"arriving">, join: Join): Promise<In<"done">> {
+  const { people, clock, phrase, token, text } = join;
+  const caveats = await arriveAsPerson(copy.store, { people, clock, phrase, isInvited: "secret" in token });
+  return {
+    kind: "done",
+    copy,
+    warnings: warnings.concat(caveats, whyInviteAdmitsNobody(copy.store, text) ?? []),
+  };
+}
+
+/** Checks the token before anyone is asked. */
+function readJoin(text: string, options: JoinOptions): Join {
+  assertNoAccountLink(text);
+  const token = decodeStoreLink(text) ?? decodeInviteToken(text);
+  if ("secret" in token) assertCanRedeem(token, options);
+  const heads = "secret" in token || options.force === true ? [] : (token.heads ?? []);
+  return { ...options, text, token, heads: heads as IntentionId[], newcomer: newcomerFor(token, options) };
+}
+
+function assertCanRedeem({ expiresMs, inviter }: InviteToken, { self, clock, phrase }: JoinOptions): void {
+  if (expiresMs <= clock.now()) {
+    const text = `the invite has expired, ${durationText(clock.now() - expiresMs)} ago by this computer's clock: ask for a new one, or set the clock`;
+    throw new LatticeError("invite-expired", text);
+  }
+  if (equalBytes(inviter, self)) {
+    const text = "this node created the invite itself: join from another node";
+    throw new LatticeError("failed-precondition", text);
+  }
+  if (phrase === undefined) return;
+  const text = reason`a recovery phrase needs a link, and this is an invite: ask any member to ${advice("make-link", "make a link")}`;
+  throw new LatticeError("invalid-argument", text);
 }
 
 /** Without its own admission a node has no keys. It gets them by itself when the clock is right. */
@@ -174,109 +262,19 @@ function assertNotHeldBack(root: Store, { clocks, membership, self }: JoinParts)
 }
 
 /** A keeper must not see names, so a newcomer to an encrypted store names itself when it has the keys. */
-function newcomerFor(token: InviteToken | StoreLink, { people, nodeName: name }: GivenOptions): Newcomer {
+function newcomerFor(token: InviteToken | StoreLink, { people, nodeName: name }: JoinOptions): Newcomer {
   const { isEncrypted } = "secret" in token ? token : typeOfRow(parseOffered(token.genesis).ops.storeType);
   return { ...people.newcomer, name, ...(isEncrypted && { name: "", personName: "" }) };
 }
 
-/** See `Encryption.expect`. Undefined for a plain store. */
-function expectKeys(
-  root: Store,
-  { encryption, nodeName: name, phrase }: GivenOptions,
-  secret?: Uint8Array,
-): (() => Promise<void>) | undefined {
+function expectKeys(root: Store, { encryption, nodeName: name, phrase, token }: Join): TakeKeys {
+  const secret = "secret" in token ? token.secret : undefined;
   return cipherOf(root) && encryption.expect(root, { name, secret, phrase });
 }
 
-function byInvite(token: InviteToken, options: JoinOptions): Promise<Consent> {
-  const credentials = ofInvite(token, options.newcomer);
-  return askMembers({ ...token, inviteId: inviteId(token) }, credentials, options);
-}
-
-async function byPhrase(
-  link: StoreLink & { genesisHash: Hash },
-  phrase: string,
-  options: JoinOptions,
-): Promise<Consent> {
-  const { genesisHash } = link;
-  const credentials = ofPhrase(phrase, options.force === true ? { genesisHash } : link, options.newcomer);
-  const [first, ...others] = otherMembers(link, options.self);
-  const helpers = others.map((member) => ({ ...member, admits: true }));
-  return await askMembers(
-    { genesisHash, inviter: first!.peer, addresses: first!.addresses, helpers },
-    credentials,
-    options,
-  );
-}
-
-/** Members come first, because they would not know a node that has admitted itself. Throws `error` if a copy does not help. */
-async function byCopy(
-  { genesisHash, heads = [] }: StoreLink & { genesisHash: Hash },
-  error: unknown,
-  options: JoinOptions,
-): Promise<JoinStep> {
-  const { catalog, people, phrase, clock, newcomer } = options;
-  const entry = catalog.byGenesis(genesisHash);
-  const isAlone = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
-  if (phrase === undefined || entry?.store === undefined || !isAlone) throw error;
-  const { history } = entry.store;
-  if (options.force !== true && !heads.every((id) => history.has(id as IntentionId)))
-    throw new LatticeError(
-      "unavailable",
-      reason`no member has let this node in, and its own copy does not help: ${LACKS_HEADS}`,
-      { cause: error },
-    );
-  if (!(await recoverFromCopy(entry.store, phrase, { ...newcomer, clock }))) throw error;
-  await expectKeys(entry.store, options)?.();
-  await arriveAsPerson(entry.store, { people, clock, phrase, isInvited: false });
-  const warning = reason`no member has answered, so this node has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
-  return {
-    stage: "done",
-    entry,
-    intentionCount: entry.store.history.local.summary().count,
-    warnings: [warning],
-  };
-}
-
-async function askMembers(
-  token: Contacts,
-  credentials: AskOptions["credentials"],
-  options: JoinOptions,
-): Promise<Consent> {
-  const { dialler, own, book } = options.reach;
-  const { channel, grant } = await askAdmins(token, {
-    ...options,
-    nodeName: options.newcomer.name,
-    credentials,
-    dialler,
-    addresses: own.list(),
-  });
-  for (const { peer, addresses } of grant.peers) book.learn(peer as PubKey, addresses, sourceOf(channel));
-  book.trust(token.inviter, token.addresses);
-  const isCreator = equalBytes(verifyGenesis(grant.genesis, token.genesisHash).author, options.self);
-  return { ...grant, contact: channel.peer, wasMember: grant.wasMember ?? isCreator };
-}
-
-async function byLink(link: StoreLink & { genesisHash: Hash }, options: JoinOptions): Promise<Consent> {
-  const { dialler, book } = options.reach;
-  const { genesis, genesisHash, members } = link;
-  if (parseGenesis(verifyGenesis(genesis, genesisHash)).parent.length > 0)
-    throw new LatticeError(
-      "invite-invalid",
-      reason`the link does not lead to a root store: ask any member to ${advice("make-link", "make a link")}`,
-    );
-  if (options.phrase !== undefined) return await byPhrase(link, options.phrase, options);
-  const contact = await followLink(link, { ...options, dialler });
-  for (const { peer, addresses } of members)
-    book.learn(peer, addresses, { reporter: options.self, scope: "machine" });
-  return { genesis, contact: contact.peer, wasMember: options.isNew !== true };
-}
-
 /** Creates the store if necessary. If an earlier attempt has left it without members, the new contact takes over. */
-async function begin(
-  { genesis, contact, wasMember }: Consent,
-  { stores, membership, returns }: JoinOptions,
-): Promise<Store> {
+async function begin({ genesis, contact, wasMember }: Consent, join: Join): Promise<Copy> {
+  const { stores, catalog, membership, returns } = join;
   const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
   const { store, problem, ...entry } = await stores.begin(genesis, origin);
   if (store === undefined)
@@ -287,57 +285,26 @@ async function begin(
     store.history.local.summary().count === 1 && store.system.admissionOf(store.author) !== undefined;
   if (wasMember === true && (isOnlyCreator || membership.unprovenContact(store) !== undefined))
     await stores.putRow(store, { ...row, ...origin }).finally(() => returns.attach(store));
-  return store;
+  return { row, problem, ...catalog.entryOf(store), store };
 }
 
-/** Also fetches the child stores, and asks all other members that are reachable. Returns warnings. */
-async function finishReturn(store: Store, contact: PubKey, options: JoinOptions): Promise<Reason[]> {
-  const { catalog, membership, rebuilds, returns, signal } = options;
-  await returns.fetchFrom(store, contact, signal);
-  await rebuilds.restoreBelow(catalog.entryOf(store)!);
-  const ask = async (peer: PubKey): Promise<void> => {
-    if ((await syncWithPeer(store, peer, options)).kind === "failed") return;
-    await Promise.all(catalog.below(store).map((child) => syncWithPeer(child, peer, options)));
-    await returns.fetchFrom(store, peer, signal);
-  };
-  await Promise.all(membership.peersOf(store).map(ask));
-  return returns.caveats(store);
-}
-
-/** Checks a token before anyone is asked. Throws `invite-expired`, `invite-invalid` or `failed-precondition`. */
-function assertCanRedeem(tokenText: string, { self, nowMs }: { self: PubKey; nowMs: number }): InviteToken {
-  const token = decodeInviteToken(tokenText);
-  if (token.expiresMs <= nowMs)
-    throw new LatticeError(
-      "invite-expired",
-      `the invite has expired, ${durationText(nowMs - token.expiresMs)} ago by this computer's clock: ask for a new one, or set the clock`,
-    );
-  if (equalBytes(token.inviter, self))
-    throw new LatticeError(
-      "failed-precondition",
-      "this node created the invite itself: join from another node",
-    );
-  return token;
-}
-
-/** Regularly reports the progress of the first sync. Throws `unavailable` if it fails. */
-async function* firstSync(
-  work: Promise<Reason | undefined>,
-  { clock, now, peer }: { peer: PubKey; clock: Clock; now: () => { entry: Entry; intentionCount: number } },
-): AsyncIterable<JoinStep> {
+/** Regularly reports the progress until `work` is done. */
+async function* withProgress<T>(work: Promise<T>, copy: Copy, join: Join): AsyncGenerator<JoinStep, T> {
   let isDone = false;
   // The error is thrown below, where `work` is awaited.
   void work.finally(() => (isDone = true)).catch(() => undefined);
   while (!isDone) {
-    yield { stage: "syncing", ...now() };
+    yield { stage: "syncing", ...progressOf(copy, join) };
     let cancel = () => {};
-    const pause = new Promise<void>((resolve) => (cancel = clock.after(FIRST_SYNC_PROGRESS_MS, resolve)));
+    const pause = new Promise<void>(
+      (resolve) => (cancel = join.clock.after(FIRST_SYNC_PROGRESS_MS, resolve)),
+    );
     await Promise.race([work, pause]).finally(cancel);
   }
-  const error = await work;
-  if (error !== undefined)
-    throw new LatticeError(
-      "unavailable",
-      reason`joined, but the first sync with ${toHex(peer).slice(0, 8)} failed: ${error}; it continues automatically`,
-    );
+  return await work;
+}
+
+function progressOf(copy: Copy, { catalog }: Join): Omit<JoinStep, "stage"> {
+  const { store } = copy;
+  return { entry: catalog.entryOf(store) ?? copy, intentionCount: store.history.local.summary().count };
 }
