@@ -1,7 +1,15 @@
-/** Removes a device from an account, and then from every team (accounts.md). Repeating it finishes what has failed. */
+/**
+ * Removes a device from an account, and then from every team (accounts.md).
+ *
+ *   in-account → out-of-account → in-teams → untold → done
+ *
+ * Each state has one function, which returns the next. A dry run only plans, and skips `out-of-account` and `untold`.
+ * No state is saved. Each function skips what the logs show as done, so repeating a removal finishes what has failed.
+ */
 import type { Store } from "@lattice/kernel";
 import {
   advice,
+  assert,
   bytesKey,
   coded,
   equalBytes,
@@ -54,14 +62,45 @@ interface TeamRemoval {
 /** The devices that the account keeps, and the request with its time. */
 type Step = RemovalRequest & { readonly kept: readonly PubKey[] };
 
-export async function removeDevice({ own, entry }: AccountParts, given: RemovalRequest): Promise<Removal> {
-  const { device, phrase, isDryRun, signal } = given;
-  const account = own.open();
+/** The account decides this, and each team follows it. */
+interface Plan extends Step {
+  /** The device, and then those that it has added. */
+  readonly devices: readonly PubKey[];
+  readonly nameOf: (device: PubKey) => string;
+  readonly warnings: readonly Reason[];
+}
+
+type RemovalState =
+  | { kind: "in-account"; request: RemovalRequest }
+  /** The account may still have strangers, and teams that are not on this device. */
+  | { kind: "out-of-account"; plan: Plan }
+  | { kind: "in-teams"; plan: Plan; failures: TeamFailure[] }
+  /** All is written, but keepers serve the device until they hear of it. */
+  | { kind: "untold"; removal: Removal }
+  | { kind: "done"; removal: Removal };
+
+type In<Kind> = Extract<RemovalState, { kind: Kind }>;
+type Parts = AccountParts & { readonly account: Store };
+
+export async function removeDevice(given: AccountParts, request: RemovalRequest): Promise<Removal> {
+  const parts = { ...given, account: given.own.open() };
+  let state: RemovalState = { kind: "in-account", request };
+  while (state.kind !== "done") state = await advance(state, parts);
+  return state.removal;
+}
+
+function advance(state: Exclude<RemovalState, In<"done">>, parts: Parts): Promise<RemovalState> {
+  if (state.kind === "in-account") return removeFromAccount(state, parts);
+  if (state.kind === "out-of-account") return prepareTeams(state, parts);
+  if (state.kind === "in-teams") return removeFromTeams(state, parts);
+  return tellKeepers(state, parts);
+}
+
+async function removeFromAccount({ request }: In<"in-account">, parts: Parts): Promise<RemovalState> {
+  const { own, account } = parts;
+  const { device, phrase, keep = [] } = request;
   if (phrase !== undefined) own.assertPhrase(phrase);
-  if (
-    account.system.admissionOf(device) === undefined ||
-    account.system.kindOf(device) !== KeyKind.UNSPECIFIED
-  )
+  if (!account.system.admissionOf(device) || account.system.kindOf(device) !== KeyKind.UNSPECIFIED)
     throw new LatticeError("not-found", "the account has never had this device");
   // Only what the thief has written can be undone, so this node should have all of it.
   await own.encryption.keepers.tell(account);
@@ -69,52 +108,54 @@ export async function removeDevice({ own, entry }: AccountParts, given: RemovalR
   const names = new Map(own.devices.map((key) => [bytesKey(key), own.nameOf(key)]));
   const nameOf = (key: PubKey): string => names.get(bytesKey(key)) ?? own.nameOf(key);
   const earlier = earlierSince(account, device);
-  const request = { ...given, sinceMs: given.sinceMs ?? earlier };
-  const isDone = isOut(account, device) && (request.sinceMs ?? Infinity) >= (earlier ?? Infinity);
-  const outcome = isDone ? undefined : await removeFrom(own, account, { ...request, kept: given.keep ?? [] });
+  const step = { ...request, sinceMs: request.sinceMs ?? earlier, kept: keep };
+  const isDone = isOut(account, device) && (step.sinceMs ?? Infinity) >= (earlier ?? Infinity);
+  const outcome = isDone ? undefined : await removeFrom(own, account, step);
   const kept = own.devices.filter((key) => !outcome?.devices.some((each) => equalBytes(each, key)));
   const devices = [device, ...addedBy(account, device, kept)];
-  if (isDryRun !== true) await removeStrangers(own, request);
-  const failures = isDryRun === true || phrase === undefined ? [] : await entry.enterAll({ phrase, signal });
-  const teams: TeamRemoval[] = [];
-  const roots = own.ports.catalog.open().filter((root) => root.parent === undefined && root !== account);
-  const removals = roots.map(async (root) => {
-    const team = teamName(root);
-    try {
-      teams.push(
-        ...(await removeFromTeam(own, root, devices, {
-          ...request,
-          kept: [...kept, ...(given.keep ?? [])],
-          nameOf,
-        })),
-      );
-    } catch (error) {
-      signal.throwIfAborted();
-      failures.push({ team, error: LatticeError.from(error) });
-    }
-  });
-  await Promise.all(removals);
-  if (phrase === undefined)
-    for (const { listings } of missingTeams(own))
-      failures.push({ team: listings[0]!.name, error: needsPhrase("it is not on this device") });
-  const untold =
-    isDryRun === true
-      ? []
-      : await untoldAmong(own, [...new Set([account, ...own.teams(), ...teams.map(({ root }) => root)])]);
-  return {
-    devices: devices.map(nameOf),
-    teams: teams.sort((a, b) => (a.team < b.team ? -1 : 1)),
-    failures,
-    warnings: [...(outcome?.warnings ?? []), ...untold],
-  };
+  const plan = { ...step, kept: [...kept, ...keep], devices, nameOf, warnings: outcome?.warnings ?? [] };
+  return plan.isDryRun ? { kind: "in-teams", plan, failures: [] } : { kind: "out-of-account", plan };
 }
 
-async function removeFromTeam(
-  own: OwnAccount,
-  root: Store,
-  devices: readonly PubKey[],
-  step: Step & { readonly nameOf: (device: PubKey) => string },
-): Promise<TeamRemoval[]> {
+async function prepareTeams({ plan }: In<"out-of-account">, { own, entry }: Parts): Promise<RemovalState> {
+  const { phrase, signal, isDryRun } = plan;
+  assert(isDryRun !== true, "a dry run removes no stranger and enters no team");
+  await removeStrangers(own, plan);
+  const failures = phrase === undefined ? [] : await entry.enterAll({ phrase, signal });
+  return { kind: "in-teams", plan, failures };
+}
+
+async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts): Promise<RemovalState> {
+  const { own, account } = parts;
+  const roots = own.ports.catalog.open().filter((root) => root.parent === undefined && root !== account);
+  const removals = roots.map((root) => {
+    const team = teamName(root);
+    return removeFromTeam(own, root, plan).catch((error: unknown) => {
+      plan.signal.throwIfAborted();
+      failures.push({ team, error: LatticeError.from(error) });
+      return [];
+    });
+  });
+  const teams = (await Promise.all(removals)).flat().sort((a, b) => (a.team < b.team ? -1 : 1));
+  if (plan.phrase === undefined)
+    for (const { listings } of missingTeams(own))
+      failures.push({ team: listings[0]!.name, error: needsPhrase("it is not on this device") });
+  const removal = { devices: plan.devices.map(plan.nameOf), teams, failures, warnings: plan.warnings };
+  return { kind: plan.isDryRun ? "done" : "untold", removal };
+}
+
+async function tellKeepers({ removal }: In<"untold">, { own, account }: Parts): Promise<RemovalState> {
+  const roots = [...new Set([account, ...own.teams(), ...removal.teams.map(({ root }) => root)])];
+  const told = await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
+  const untold = roots.flatMap((root, at) => {
+    const text = `a keeper of "${teamName(root)}" has not heard of the removal yet, and serves the device until this one reaches it`;
+    return told[at] ? [] : coded("keeper-unreachable", {}, text);
+  });
+  return { kind: "done", removal: { ...removal, warnings: [...removal.warnings, ...untold] } };
+}
+
+async function removeFromTeam(own: OwnAccount, root: Store, step: Plan): Promise<TeamRemoval[]> {
+  assert(step.devices[0] === step.device, "a device is removed before those that it has added");
   const { system, author } = root;
   const { people, departures } = own.ports;
   const { phraseKey } = own.notes;
@@ -125,34 +166,26 @@ async function removeFromTeam(
   )
     return [];
   const isCurrent = step.isDryRun === true || (await own.encryption.keepers.tell(root));
-  if (!isCurrent && own.isActive(root) && system.admissionOf(devices[0]!) === undefined)
-    throw new LatticeError(
-      "unavailable",
-      coded(
-        "keeper-unreachable",
-        {},
-        "a keeper is unreachable, and may know of the device's admission: try again later",
-      ),
-    );
+  if (!isCurrent && own.isActive(root) && system.admissionOf(step.device) === undefined) {
+    const text = "a keeper is unreachable, and may know of the device's admission: try again later";
+    throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
+  }
   const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
   const done: TeamRemoval[] = [];
-  for (const device of devices) {
+  for (const device of step.devices) {
     const isCutEnough = (step.sinceMs ?? Infinity) >= (earlierSince(root, device) ?? Infinity);
     const isPlanned = done.some(({ outcome }) => outcome.devices.some((key) => equalBytes(key, device)));
     const isDone = isOut(root, device) && (isCutEnough || !system.standingOf(device)?.terms.length);
     // A thief can write the key of another person into the account, but cannot make it a device of this one.
-    const isOwn = hasBelongedTo(root, device) || (device === devices[0] && hasBelongedTo(own.open(), device));
+    const isOwn =
+      hasBelongedTo(root, device) || (device === step.device && hasBelongedTo(own.open(), device));
     if (isDone || isPlanned || !isOwn) continue;
     const names = new Map(system.memberKeys().map((key) => [bytesKey(key), system.deviceName(key)]));
     const outcome = await removeFrom(own, root, { ...step, device });
-    const others = outcome.devices.filter((key) => !equalBytes(key, device));
-    done.push({
-      team: teamName(root),
-      root,
-      device,
-      names: [step.nameOf(device), ...others.map((key) => names.get(bytesKey(key)) || step.nameOf(key))],
-      outcome,
-    });
+    const others = outcome.devices
+      .filter((key) => !equalBytes(key, device))
+      .map((key) => names.get(bytesKey(key)) || step.nameOf(key));
+    done.push({ team: teamName(root), root, device, names: [step.nameOf(device), ...others], outcome });
   }
   if (step.isDryRun !== true && step.sinceMs !== undefined) await undoCheckpoints(own, root, step.signal);
   // The device may have added the account's phrase, which has gone with it.
@@ -230,14 +263,6 @@ function earlierSince({ system }: Store, device: PubKey): number | undefined {
     return op?.oneofKind === "revoke" && op.revoke.sinceMs > 0n ? Number(op.revoke.sinceMs) : [];
   });
   return times.length > 0 ? Math.min(...times) : undefined;
-}
-
-async function untoldAmong(own: OwnAccount, roots: readonly Store[]): Promise<Reason[]> {
-  const told = await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
-  return roots.flatMap((root, at) => {
-    const text = `a keeper of "${teamName(root)}" has not heard of the removal yet, and serves the device until this one reaches it`;
-    return told[at] ? [] : coded("keeper-unreachable", {}, text);
-  });
 }
 
 function needsPhrase(why: string): LatticeError {
