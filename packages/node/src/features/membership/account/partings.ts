@@ -1,7 +1,13 @@
-/** The ways out of a team and of an account (accounts.md). */
+/**
+ * The ways out of a team and of an account (accounts.md). Leaving a team starts in any of these states:
+ *
+ *   missing  --(enter with the phrase)--> member --(remove the other keys, then `Departures`)--> out
+ *   shut-out --(only with force)--> out --(note that in the account)--> off the list
+ */
 import type { Store } from "@lattice/kernel";
 import {
   advice,
+  assert,
   coded,
   codeIn,
   equalBytes,
@@ -16,6 +22,7 @@ import { RoleChanges } from "../members/role-changes.ts";
 import { presentKeys } from "../people/grants.ts";
 import { isCovered } from "../people/phrases.ts";
 import { copyOf, missingTeams, type AccountParts } from "./account-findings.ts";
+import type { ListedTeam } from "./ledger.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { setEntering } from "./team-listing.ts";
 
@@ -26,35 +33,49 @@ export interface PartingRequest {
   readonly signal: AbortSignal;
 }
 
+type Seat =
+  /** The account lists the team, but this device lacks it. */
+  | { kind: "missing"; listed: ListedTeam }
+  | { kind: "member"; root: Store }
+  /** This device was removed, and cannot tell whether its person's other keys have gone too. */
+  | { kind: "shut-out"; root: Store }
+  | { kind: "out" };
+
 /** Takes all devices and the phrase out of a team. For a team that has ended, it only takes that off the list. */
-export async function leaveTeam(
-  { own, entry }: AccountParts,
-  genesisHash: Hash,
-  request: PartingRequest,
-): Promise<Reason[]> {
-  const { catalog, departures } = own.ports;
+export async function leaveTeam(parts: AccountParts, team: Hash, request: PartingRequest): Promise<Reason[]> {
+  const { own } = parts;
   if (own.root !== undefined) own.active();
-  const listed = own.listed({ genesisHash });
-  if (listed?.isGone === false && copyOf(own, listed) === undefined) {
-    const phrase = own.needPhrase(request.phrase, "leaving a team");
-    const [failure] = await entry.enterAll({ phrase, signal: request.signal }, [listed]);
-    if (copyOf(own, listed) === undefined && request.force !== true)
-      throw unreachable(listed.listings[0]!.name, failure?.error);
-  }
-  const root = catalog.byGenesis(genesisHash)?.store;
-  if (root !== undefined && listed?.isGone === false && request.force !== true) assertNotOutside(own, root);
-  if (root !== undefined && own.isActive(root)) await leave(own, root, request);
-  await noteParting(own, genesisHash);
-  const state = root && departures.stateOf(root);
+  const listed = own.listed({ genesisHash: team });
+  const isMissing = listed?.isGone === false && copyOf(own, listed) === undefined;
+  let seat: Seat = isMissing ? { kind: "missing", listed } : seatInCopy(own, team);
+  if (seat.kind === "missing") seat = await enter(parts, seat.listed, request);
+  if (seat.kind === "shut-out" && request.force !== true) throw shutOut(seat.root);
+  if (seat.kind === "member") await leave(own, seat.root, request);
+  await noteParting(own, team);
+  const root = own.ports.catalog.byGenesis(team)?.store;
+  const state = root && own.ports.departures.stateOf(root);
   return state?.kind === "leaving" ? [coded("leaving", {}, state.text)] : [];
 }
 
-/** A removed device cannot tell whether its person's other keys have gone too. */
-function assertNotOutside({ ports }: OwnAccount, root: Store): void {
-  if (!ports.departures.isOutside(root) || root.system.recoveryKeyOf(root.author) === undefined) return;
+function seatInCopy(own: OwnAccount, genesisHash: Hash): Seat {
+  const root = own.ports.catalog.byGenesis(genesisHash)?.store;
+  if (root === undefined) return { kind: "out" };
+  if (own.isActive(root)) return { kind: "member", root };
+  const isOutside = own.listed(root)?.isGone === false && own.ports.departures.isOutside(root);
+  return isOutside && root.system.recoveryKeyOf(root.author) ? { kind: "shut-out", root } : { kind: "out" };
+}
+
+async function enter({ own, entry }: AccountParts, team: ListedTeam, request: PartingRequest): Promise<Seat> {
+  const phrase = own.needPhrase(request.phrase, "leaving a team");
+  const [failure] = await entry.enterAll({ phrase, signal: request.signal }, [team]);
+  if (copyOf(own, team) !== undefined || request.force === true) return seatInCopy(own, team.genesisHash);
+  throw unreachable(team.listings[0]!.name, failure?.error);
+}
+
+function shutOut(root: Store): LatticeError {
   const team = teamName(root);
   const text = reason`this device is out of "${team}": leave it on one that is still in, or ${advice("force", "force it")} off the list`;
-  throw new LatticeError("failed-precondition", coded("team-ended", { team }, text));
+  return new LatticeError("failed-precondition", coded("team-ended", { team }, text));
 }
 
 /** Destroys a team for all its members. Only an owner may do that. */
@@ -70,24 +91,15 @@ export async function destroyTeam(own: OwnAccount, genesisHash: Hash): Promise<R
 
 /** Leaves the shared teams, destroys the others and the account, and removes their copies. Repeating it finishes what has failed. */
 export async function deleteAccount(parts: AccountParts, request: PartingRequest): Promise<Reason[]> {
-  const { own, entry } = parts;
-  const { lifecycle, departures } = own.ports;
+  const { own } = parts;
   const account = own.open();
   const isRemoved = own.ending !== undefined && codeIn(own.ending)?.code === "device-removed";
-  if (own.ending === undefined) {
-    const phrase = own.needPhrase(request.phrase, "deleting an account");
-    await assertCurrent(own, account, request);
-    const [failure] = await entry.enterAll({ phrase, signal: request.signal });
-    const missing = missingTeams(own)[0]?.listings[0]!.name;
-    if (missing !== undefined && request.force !== true) throw unreachable(missing, failure?.error);
-    await endTeams(own, { ...request, phrase });
-    await lifecycle.setStatus(own.entry!, "destroyed");
-  }
+  if (own.ending === undefined) await endAccount(parts, request);
   const roots = [...own.notes.teams.values()].flatMap(
     ({ genesisHash }) => own.ports.catalog.byGenesis(genesisHash)?.store ?? [],
   );
   const ended = roots.filter((root) => !own.isActive(root));
-  for (const root of [...ended, account].filter((each) => !departures.isOutside(each)))
+  for (const root of [...ended, account].filter((each) => !own.ports.departures.isOutside(each)))
     await assertTold(own, root, request);
   for (const root of ended) await removeCopy(own, root);
   await own.discard();
@@ -100,6 +112,18 @@ export async function deleteAccount(parts: AccountParts, request: PartingRequest
       coded("team-not-left", { team }, `this device is still a member of "${team}", and keeps its copy`),
     ),
   ];
+}
+
+async function endAccount({ own, entry }: AccountParts, request: PartingRequest): Promise<void> {
+  const phrase = own.needPhrase(request.phrase, "deleting an account");
+  await assertCurrent(own, own.open(), request);
+  const [failure] = await entry.enterAll({ phrase, signal: request.signal });
+  const missing = missingTeams(own)[0]?.listings[0]!.name;
+  if (missing !== undefined && request.force !== true) throw unreachable(missing, failure?.error);
+  await endTeams(own, { ...request, phrase });
+  const account = own.ports.catalog.entryOf(own.open());
+  assert(account !== undefined, "an open account is in the catalog");
+  await own.ports.lifecycle.setStatus(account, "destroyed");
 }
 
 /** Who else is in a team decides its fate, so all are brought up to date before any is changed. */
@@ -180,11 +204,10 @@ async function assertTold(own: OwnAccount, root: Store, { force, signal }: Parti
   if (!isTold && force !== true) throw unreachable(teamName(root));
 }
 
-export async function removeCopy(
-  { ports: { catalog, stores, copyGuard } }: OwnAccount,
-  root: Store,
-): Promise<void> {
-  const entry = catalog.entryOf(root)!;
+export async function removeCopy({ ports }: OwnAccount, root: Store): Promise<void> {
+  const { catalog, stores, copyGuard } = ports;
+  const entry = catalog.entryOf(root);
+  if (entry === undefined) return;
   await copyGuard.release(entry, { force: true, letGo: () => stores.remove(catalog.subtree(entry)) });
 }
 

@@ -1,13 +1,15 @@
 /**
  * Lets this node leave a store, and writes down that a reader has left (weaver.md §7). Service.
  *
- *   member → leaving --(members hold all that it has)--> handed over, announced --(a member confirms)--> left --(30 days)--> deleted
+ *   handing-over → announcing → announced → confirmed → left --(30 days)--> the copy is deleted
+ *   any of these → staying
  *
- * It announces only after that confirmation, because members close their sessions at once. If it turns out to have a role
- * after all, as the last owner or after a readmission, it is a member again. A last owner is warned of that.
+ * The stage follows from the saved `Leaving`, the log and the sessions, so a departure continues after a restart.
+ * The node hands over before it announces, because members then close their sessions at once.
  */
 import {
   advice,
+  assert,
   coded,
   durationText,
   equalBytes,
@@ -61,6 +63,17 @@ export interface DeparturesOptions {
   readonly logged: Logged;
 }
 
+type Stage =
+  /** Members have yet to confirm that they hold all that this node has. */
+  | { kind: "handing-over" }
+  | { kind: "announcing" }
+  /** This node has no role any more, and waits until a member shows that it knows that. */
+  | { kind: "announced" }
+  | { kind: "confirmed" }
+  | { kind: "left"; isCopyDue: boolean }
+  /** It has a role after all: after a readmission, or as the last owner, who is warned of that. */
+  | { kind: "staying" };
+
 export class Departures implements NodeFeature {
   readonly #options: DeparturesOptions;
   readonly #offers = new WeakMap<Store, Promise<void>>();
@@ -80,7 +93,7 @@ export class Departures implements NodeFeature {
         reason`a child store has the same members as its root: leave the root, or ${advice("choose-children", "choose its children")} there`,
       );
     if (this.#leaving(root) === undefined) {
-      if (!root.roster.can(root.author, "read") || this.#isShutOut(root))
+      if (!catalog.entryOf(root) || !root.roster.can(root.author, "read") || this.#isShutOut(root))
         throw new LatticeError(
           "failed-precondition",
           reason`this node is not a member: ${advice("delete-copy", "deleting the store")} removes its copy`,
@@ -122,52 +135,64 @@ export class Departures implements NodeFeature {
   }
 
   async #advance(root: Store): Promise<void> {
-    const { catalog, connector, lifecycle, clock, signer } = this.#options;
-    const leaving = this.#leaving(root);
-    if (leaving === undefined) return;
-    const { nonce, leftMs, isHandedOver } = leaving;
-    const { roster, author } = root;
-    const isMember = roster.can(author, "read");
-    const isAnnounced = hasStepDown(root, author, nonce);
-    if ((isAnnounced && isMember) || roster.isLastOwner(author)) return await this.#save(root, undefined);
-    const sessions = connector.sessions(root);
+    const { catalog, lifecycle, clock } = this.#options;
+    const entry = catalog.entryOf(root);
+    if (entry?.row.leaving === undefined) return;
+    const { leaving } = entry.row;
+    const stage = this.#stageOf(root, leaving);
+    if (stage.kind === "handing-over") await this.#handOver(root, leaving);
+    else if (stage.kind === "announcing") await this.#announce(root, leaving);
+    else if (stage.kind === "confirmed") await this.#save(root, { ...leaving, leftMs: clock.now() });
+    else if (stage.kind === "left" && stage.isCopyDue) await lifecycle.delete(entry, { force: false });
+    else if (stage.kind === "staying") await this.#save(root, undefined);
+  }
+
+  #stageOf(root: Store, { nonce, leftMs, isHandedOver = false }: Leaving): Stage {
+    const { connector, clock } = this.#options;
+    const isMember = root.roster.can(root.author, "read");
+    const isAnnounced = hasStepDown(root, root.author, nonce);
+    if ((isAnnounced && isMember) || root.roster.isLastOwner(root.author)) return { kind: "staying" };
+    const isInSync = connector.sessions(root).some(({ isSame }) => isSame);
+    const isRefused = this.#refusedBy(root) !== undefined;
     if (leftMs !== undefined) {
       // A node that was removed before it could announce anything has no step down that a readmission would lift.
-      const isReadmitted = isMember && sessions.some(({ isSame }) => isSame);
-      if (isReadmitted && this.#refusedBy(root) === undefined) return await this.#save(root, undefined);
-      const isDue = isHandedOver === true && clock.now() - leftMs >= LEFT_KEEP_MS;
-      return isDue ? await lifecycle.delete(catalog.entryOf(root)!, { force: false }) : undefined;
+      if (isMember && isInSync && !isRefused) return { kind: "staying" };
+      return { kind: "left", isCopyDue: isHandedOver && clock.now() - leftMs >= LEFT_KEEP_MS };
     }
-    const isTold = isAnnounced ? this.#refusedBy(root) !== undefined : this.#isShutOut(root);
-    if (isTold || (isAnnounced && sessions.some(({ isSame }) => isSame)))
-      return await this.#save(root, { ...leaving, leftMs: clock.now() });
-    if (!isMember) return;
-    if (isHandedOver !== true) return sessions.length === 0 ? undefined : await this.#offer(root, leaving);
-    if (roster.can(author, "write")) return await writeStepDown(root, { role: Role.UNSPECIFIED, nonce });
+    if (isAnnounced ? isRefused || isInSync : this.#isShutOut(root)) return { kind: "confirmed" };
+    if (!isMember) return { kind: "announced" };
+    return { kind: isHandedOver ? "announcing" : "handing-over" };
+  }
+
+  /** A reader cannot write its step down, so it asks the members to do that. */
+  async #announce(root: Store, { nonce, isHandedOver }: Leaving): Promise<void> {
+    const { connector, signer } = this.#options;
+    assert(isHandedOver, "a node hands over before it announces that it leaves");
+    if (root.roster.can(root.author, "write"))
+      return await writeStepDown(root, { role: Role.UNSPECIFIED, nonce });
     const { signature } = signNotice(signer, root.genesisHash, nonce);
-    for (const session of sessions)
+    for (const session of connector.sessions(root))
       if (session.software !== undefined && !isRelease01(session.software))
         session.send({ oneofKind: "leave", leave: { nonce, signature } });
   }
 
   /** Callers share one attempt, which takes the next step too. */
-  #offer(root: Store, leaving: Leaving): Promise<void> {
-    const { catalog, copyGuard } = this.#options;
+  #handOver(root: Store, leaving: Leaving): Promise<void> | undefined {
+    const { catalog, copyGuard, connector } = this.#options;
+    if (connector.sessions(root).length === 0) return undefined;
     const letGo = async (): Promise<void> => {
       if (this.#leaving(root) === leaving) await this.#save(root, { ...leaving, isHandedOver: true });
     };
     const attempt = async (): Promise<void> => {
       const open = await copyGuard.offer(root);
-      const risks = open.length > 0 ? open : await copyGuard.release(catalog.entryOf(root)!, { letGo });
-      this.#risks.set(root, risks);
+      // The copy may have been deleted meanwhile.
+      const entry = catalog.entryOf(root);
+      this.#risks.set(root, open.length > 0 || !entry ? open : await copyGuard.release(entry, { letGo }));
       if (this.#leaving(root)?.isHandedOver === true) await this.#advance(root);
     };
-    if (!this.#offers.has(root))
-      this.#offers.set(
-        root,
-        attempt().finally(() => this.#offers.delete(root)),
-      );
-    return this.#offers.get(root)!;
+    const offer = this.#offers.get(root) ?? attempt().finally(() => this.#offers.delete(root));
+    this.#offers.set(root, offer);
+    return offer;
   }
 
   extend({ store, peer }: Pick<SessionPort, "store" | "peer">): SessionExtension {
@@ -284,7 +309,9 @@ export class Departures implements NodeFeature {
   async #save(root: Store, leaving: Leaving | undefined): Promise<void> {
     const { catalog, stores, receipts, clock } = this.#options;
     const stayedMs = root.roster.isLastOwner(root.author) ? clock.now() : undefined;
-    await stores.putRow(root, { ...catalog.entryOf(root)!.row, leaving, stayedMs });
+    const entry = catalog.entryOf(root);
+    assert(entry !== undefined && root.parent === undefined, "a node leaves only a root that it has");
+    await stores.putRow(root, { ...entry.row, leaving, stayedMs });
     receipts.announce([root, ...catalog.below(root)]);
   }
 }
