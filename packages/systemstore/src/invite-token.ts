@@ -1,5 +1,5 @@
 /** The token of an invite (weaver.md §7). */
-import { type Hash, isHash, isIdentityKey, LatticeError, type PubKey } from "@lattice/model";
+import { advice, type Hash, isHash, isIdentityKey, LatticeError, reason, type PubKey } from "@lattice/model";
 import { sync } from "@lattice/proto";
 import {
   EXPIRES_MS_MAX,
@@ -92,7 +92,7 @@ export function decodeInviteToken(text: string): InviteToken {
   }
   const damaged = new LatticeError(
     "invite-invalid",
-    "the invite is incomplete or damaged: copy all of it, or ask for a new one",
+    reason`the invite is incomplete or damaged: copy all of it, or ${advice("ask-invite", "ask for a new one", "for a new one")}`,
   );
   const message = tokenMessage(sync.InviteToken, body);
   if (message === undefined || (message.isEncrypted === true) !== (encrypted !== undefined)) throw damaged;

@@ -37,6 +37,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "quota-full":
       return "The team's space is full, so new changes stay on this device.";
     case "keeper-unreachable":
+    case "nobody-reachable":
       return advice.some(({ kind }) => kind === "stay-online")
         ? "The others get this change when the server answers again. Keep this page open."
         : "The server does not answer. Try again when you are online.";
@@ -50,6 +51,8 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "invite-used":
     case "invite-expired":
     case "invite-invalid":
+    case "invite-unknown":
+    case "invite-withdrawn":
       return "This link no longer works. Ask for a new one.";
     default:
       return text;

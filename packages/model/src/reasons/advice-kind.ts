@@ -52,6 +52,7 @@ export type AdviceKind =
   /** The subject is the name of the keeper that lacks a write. */
   | "stay-online"
   | "wait-longer"
+  | "retry"
   | "list-files"
   | "drop-files"
   | "free-files"
@@ -60,6 +61,8 @@ export type AdviceKind =
   | "list-members"
   | "list-invites"
   | "invite"
+  /** The subject is the words after "ask". */
+  | "ask-invite"
   | "make-link"
   | "change-role"
   | "name-owner"

@@ -15,6 +15,7 @@ export interface ProblemData {
   "device-still-in-account": { device: string; key: string; team: string };
   "device-still-in-team": { device: string; key: string; team: string };
   "link-for-account": Nothing;
+  "link-not-for-account": Nothing;
   "phrase-added-late": { teams: string };
   "phrase-invalid": Nothing;
   "phrase-needed": Nothing;
@@ -26,6 +27,22 @@ export interface ProblemData {
   "team-not-in-account": { team: string };
   "team-not-kept": { team: string };
   "team-not-left": { team: string };
+  // Joining and recovering.
+  "nobody-reachable": Nothing;
+  "admin-needed": Nothing;
+  "invite-withdrawn": Nothing;
+  "invite-unknown": Nothing;
+  "phrase-unknown": Nothing;
+  "invite-needed": Nothing;
+  "link-needed": Nothing;
+  "keeper-needed": Nothing;
+  "already-member": Nothing;
+  "member-behind": Nothing;
+  "member-outdated": Nothing;
+  "too-many-devices": Nothing;
+  "too-many-attempts": Nothing;
+  "join-refused": Nothing;
+  "join-unfinished": Nothing;
   // Teams.
   "only-owner": { team: string };
   "only-here": Nothing;

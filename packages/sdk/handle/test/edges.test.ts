@@ -170,7 +170,8 @@ const DOWN = {
     "keeper-unreachable",
   ),
   ...allWith("invite addDevice linkDevice createTeam deleteAccount", "throws keeper-unreachable"),
-  ...allWith("joinAccount recoverAccount", "throws unavailable"),
+  joinAccount: "throws nobody-reachable",
+  recoverAccount: "throws keeper-unreachable",
 };
 
 it.each([

@@ -10,10 +10,8 @@ export function linkOfTicket(token: string): string {
 /** Throws `invalid-argument` if the text is not a link. */
 export function ticketOfLink(link: string): string {
   if (HEAD.test(link)) return link.replace(HEAD, "lattice");
-  throw new LatticeError(
-    "invalid-argument",
-    reason`this is not the link of an account, which starts with "latticeaccount2"; with an invite, ${advice("join-team", "join the team")}`,
-  );
+  const said = reason`this is not the link of an account, which starts with "latticeaccount2"; with an invite, ${advice("join-team", "join the team")}`;
+  throw new LatticeError("invalid-argument", coded("link-not-for-account", {}, said));
 }
 
 export function assertNoAccountLink(text: string): void {

@@ -1,6 +1,6 @@
 /** Brings back an account and its teams with the phrase (accounts.md). */
 import type { Store } from "@lattice/kernel";
-import { coded, LatticeError } from "@lattice/model";
+import { coded, codeIn, LatticeError, reasonOf } from "@lattice/model";
 import { encodeStoreLink } from "@lattice/systemstore";
 import type { JoinChoices } from "../joining/joining.ts";
 import { findKeeper } from "../../secrecy/keepers/ask-keeper.ts";
@@ -35,7 +35,7 @@ export async function recover(
         isKeeper: true,
       }));
       const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
-      await enterAccount(upkeep, { genesisHash: hash, token }, { ...choices, phrase }).catch(withoutAccount);
+      await enterAccount(upkeep, { genesisHash: hash, token }, { ...choices, phrase }).catch(blameKeeper);
     }
     await own.ports.people.usePhrase(keysOfPhrase(phrase).publicKey);
     await own.confirmPhrase(phrase);
@@ -55,10 +55,13 @@ async function keepersToAsk(
 ): Promise<readonly NamedKeeper[]> {
   if (address !== undefined) return [await findKeeper({ address, signal }, ports)];
   if (copy !== undefined) return encryption.keepers.listOf(copy).present;
-  throw new LatticeError("invalid-argument", "give the address of a keeper that one of your teams is on");
+  const text = "give the address of a keeper that one of your teams is on";
+  throw new LatticeError("invalid-argument", coded("keeper-needed", {}, text));
 }
 
-function withoutAccount(cause: unknown): never {
+function blameKeeper(cause: unknown): never {
+  if (codeIn(reasonOf(cause))?.code === "nobody-reachable")
+    throw new LatticeError("unavailable", coded("keeper-unreachable", {}, reasonOf(cause)), { cause });
   if (LatticeError.from(cause).code !== "invite-invalid") throw cause;
   const text =
     "the keeper has no account with this phrase: check the phrase, or try the keeper of another team";

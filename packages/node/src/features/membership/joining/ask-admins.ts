@@ -1,6 +1,8 @@
 /** Finds a member that admits this node, admins first. Dials all that an invite names, but asks one at a time, so that only one admits. */
 import {
   advice,
+  coded,
+  codeIn,
   equalBytes,
   joinReasons,
   LatticeError,
@@ -10,12 +12,14 @@ import {
   type Clock,
   type Hash,
   type PubKey,
+  type Reason,
 } from "@lattice/model";
 import { attemptsText, UnreachableError, type Channel } from "@lattice/net";
 import { requestJoin, JOIN_PROTOCOL, type JoinGrant, type JoinRequestOptions } from "@lattice/sync";
 import type { InviteToken } from "@lattice/systemstore";
 import type { Dialler, Named } from "../../../reach/dialler.ts";
 import { INVITER_HEAD_START_MS } from "../../../reach/limits.ts";
+import { explainRefusal } from "./refusals.ts";
 
 export interface AskOptions {
   readonly self: PubKey;
@@ -65,17 +69,16 @@ export async function askAdmins(
       try {
         const channel = await dial;
         const credentials = options.credentials({ isAdmin: isAdmin(token, admin) });
-        return {
-          channel,
-          grant: await requestJoin(channel, { ...token, ...options, ...credentials, signal }),
-        };
-      } catch (error) {
+        const request = { ...token, ...options, ...credentials, signal };
+        return { channel, grant: await requestJoin(channel, request) };
+      } catch (thrown) {
+        const error = explainRefusal(thrown, token.inviteId === undefined ? "phrase" : "invite");
         const failure = LatticeError.from(error);
         if (signal.aborted || isFinal(failure, { isInviter: admin === token.inviter })) throw error;
         failures.set(admin, failure);
       }
     }
-    throw nobodyAdmits(token, failures);
+    throw new LatticeError("unavailable", whyNobodyAdmits(token, failures));
   } finally {
     over.abort();
     for (const dial of dials.values())
@@ -132,7 +135,7 @@ function dialAdmins(
   return dials;
 }
 
-function nobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeError>): LatticeError {
+function whyNobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeError>): Reason {
   const reasons = [...failures].map(([admin, failure]) => {
     const why = failure instanceof UnreachableError ? attemptsText(failure.attempts) : reasonOf(failure);
     const role = admin === token.inviter ? "inviter " : isAdmin(token, admin) ? "admin " : "member ";
@@ -146,19 +149,13 @@ function nobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeErro
     forbidden !== undefined &&
     attempts.every(({ failure }) => failure === "no-permission" || failure === "no-code")
   )
-    return new LatticeError(
-      "unavailable",
-      reason`cannot join: ${forbidden.text}. Tried ${forbidden.way as string}`,
-    );
+    return coded("cannot-sync", {}, reason`cannot join: ${forbidden.text}. Tried ${forbidden.way as string}`);
   const refusal = [...failures.values()].find(({ code }) => code === "invite-invalid");
   if (refusal !== undefined && token.inviteId === undefined)
-    return new LatticeError(
-      "unavailable",
-      reason`${reasonOf(refusal)}; if the phrase is new, try again when more members are online`,
-    );
-  const remedy = reason`try again when one is online; if it is behind a router, forward its port, or ${advice("connect-back", "let it connect to")} the address of this node`;
-  return new LatticeError(
-    "unavailable",
-    reason`cannot join, because no ${token.inviteId === undefined ? "member or keeper in the link" : "admin"} is available: ${remedy}. Tried ${joinReasons(reasons, "; ")}`,
-  );
+    return reason`${reasonOf(refusal)}; if the phrase is new, ${advice("retry", "try again")} when more members are online`;
+  const remedy = reason`${advice("retry", "try again")} when one is online; if it is behind a router, forward its port, or ${advice("connect-back", "let it connect to")} the address of this node`;
+  const text = reason`cannot join, because no ${token.inviteId === undefined ? "member or keeper in the link" : "admin"} is available: ${remedy}. Tried ${joinReasons(reasons, "; ")}`;
+  // A refusal says more than silence, except from a member that may not have received the invite yet.
+  const answer = reasons.map(codeIn).find((each) => each && each.code !== "invite-unknown");
+  return coded(answer?.code ?? "nobody-reachable", answer?.data ?? {}, text);
 }

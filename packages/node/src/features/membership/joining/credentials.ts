@@ -1,5 +1,5 @@
 /** What a newcomer shows to a member: an invite, or that it has a recovery phrase. */
-import { advice, equalBytes, LatticeError, reason, type Hash, type PubKey } from "@lattice/model";
+import { advice, coded, equalBytes, LatticeError, reason, type Hash, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import {
   inviteId,
@@ -17,7 +17,12 @@ import type { AskOptions, Credentials } from "./ask-admins.ts";
 import { enrolByInvite, enrolByRecoveryKey, enrolByTicket } from "./sign-enrolment.ts";
 
 const NOTHING = new Uint8Array(0);
-export const LACKS_HEADS = reason`it lacks changes of the members that the link knows, perhaps a removal: use a member that has them, or ${advice("force", "force it")} to accept its older state`;
+export const LACKS_HEADS = coded(
+  "member-behind",
+  {},
+  reason`it lacks changes of the members that the link knows, perhaps a removal: use a member that has them, or ${advice("force", "force it")} to accept its older state`,
+);
+const OUTDATED = "it runs an older Lattice, and must be updated before it can let you in";
 
 /** With the secret, a member could admit anybody. So only admins see it, and only if it is not the seed of a key. */
 export function ofInvite(token: InviteToken, newcomer: Newcomer): AskOptions["credentials"] {
@@ -29,10 +34,7 @@ export function ofInvite(token: InviteToken, newcomer: Newcomer): AskOptions["cr
     const enrol: Credentials["enrol"] = async (offer) => {
       const invite = inviteSigner(secret);
       if (token.uses !== undefined && offer.isTicket !== true)
-        throw new LatticeError(
-          "unavailable",
-          "it runs an older Lattice, and must be updated before it can let you in",
-        );
+        throw new LatticeError("unavailable", coded("member-outdated", {}, OUTDATED));
       // Every holder of the invite can sign its consent to another person.
       const { person = offer.person } = token;
       if (!equalBytes(offer.person, person.length > 0 ? person : invite.publicKey)) return undefined;

@@ -1,6 +1,7 @@
 /** Finds a member that knows this node, among those that a link names. It leaves no store behind if there is none. */
 import {
   advice,
+  coded,
   equalBytes,
   joinReasons,
   LatticeError,
@@ -61,12 +62,9 @@ export function otherMembers(link: StoreLink, self: PubKey): [Named, ...Named[]]
   const [first, ...others] = link.members
     .map((member, at): Named => (at === 0 ? { ...member, nameScope: "machine" } : member))
     .filter(({ peer }) => !equalBytes(peer, self));
-  if (first === undefined)
-    throw new LatticeError(
-      "failed-precondition",
-      reason`the link names no other member: ask one to ${advice("make-link", "make a link")}, or ${advice("import", "import an export")}`,
-    );
-  return [first, ...others];
+  if (first !== undefined) return [first, ...others];
+  const text = reason`the link names no other member: ask one to ${advice("make-link", "make a link")}, or ${advice("import", "import an export")}`;
+  throw new LatticeError("failed-precondition", coded("link-needed", {}, text));
 }
 
 function whyFailed(error: unknown): Reason {
@@ -79,13 +77,10 @@ function nobodyKnows(self: PubKey, members: readonly Named[], errors: readonly u
     members.map(({ peer }, at) => reason`${toHex(peer).slice(0, 8)}: ${whyFailed(errors[at])}`),
     "; ",
   );
-  return errors.some((error) => LatticeError.from(error).code === "permission-denied")
-    ? new LatticeError(
-        "permission-denied",
-        reason`a link works only for members, and this node is ${toHex(self).slice(0, 8)}: ${advice("import-identity", "import the identity of a member")} on an empty data directory, or ask for an invite. Tried ${tried}`,
-      )
-    : new LatticeError(
-        "unavailable",
-        reason`no member in the link is reachable: try again when one is online, or ask for a new link. Tried ${tried}`,
-      );
+  if (errors.some((error) => LatticeError.from(error).code === "permission-denied")) {
+    const text = reason`a link works only for members, and this node is ${toHex(self).slice(0, 8)}: ${advice("import-identity", "import the identity of a member")} on an empty data directory, or ${advice("ask-invite", "ask for an invite", "for an invite")}. Tried ${tried}`;
+    return new LatticeError("permission-denied", coded("invite-needed", {}, text));
+  }
+  const text = reason`no member in the link is reachable: ${advice("retry", "try again")} when one is online, or ask for a new link. Tried ${tried}`;
+  return new LatticeError("unavailable", coded("nobody-reachable", {}, text));
 }

@@ -15,7 +15,7 @@ import {
   type PubKey,
 } from "@lattice/model";
 import type { sync, weaver } from "@lattice/proto";
-import { INVITE_WITHDRAWN, type JoinGrant } from "@lattice/sync";
+import type { JoinGrant } from "@lattice/sync";
 import {
   inviteId,
   KeyKind,
@@ -33,6 +33,7 @@ import { assertMayDateChain, chainEndOf, ingestChain } from "../people/key-chain
 import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { conditionOf, type InviteCondition } from "./invites.ts";
+import { refusal } from "./refusals.ts";
 import { isWholeEnrolment } from "./whole-enrolment.ts";
 
 interface GrantPorts {
@@ -83,12 +84,7 @@ export async function grantJoin(
   const genesis = { body: intention.body, signature };
   if (enrol !== undefined) return { genesis, peers: [], enrol };
   if (store.system.isMember(peer)) return { genesis, peers: ports.peers(), wasMember };
-  throw new LatticeError(
-    "permission-denied",
-    store.roster.can(peer, "read")
-      ? "this person has too many devices: remove one first"
-      : "the inviter is no longer allowed to invite: ask an admin for an invite",
-  );
+  throw refusal(store.roster.can(peer, "read") ? "devices" : "demoted");
 }
 
 function findInvite(
@@ -118,26 +114,18 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
   const isRetry = [invite.usedBy, ...invite.users].some((user) => equalBytes(user, peer));
   if (!isRetry) assertAllowed(condition, invite?.uses);
   if (system.isFormerMember(peer) && (isRetry || isRevokedSince(system, invite, peer)))
-    throw new LatticeError(
-      "permission-denied",
-      "this node was removed after the invite was made: ask for a new one",
-    );
+    throw refusal("stale");
   if (isRetry || (request.sparesInvite === true && roster.can(peer, "read"))) return undefined;
   const isForGroup = (invite.uses ?? 1) > 1;
   if (isForGroup && roster.can(peer, "read")) return undefined;
-  if (isForGroup && system.admissionOf(peer) !== undefined)
-    throw new LatticeError(
-      "permission-denied",
-      "an invite for a group lets no former member back in: ask for one of your own",
-    );
+  if (isForGroup && system.admissionOf(peer) !== undefined) throw refusal("group");
   if (invite.key !== undefined && system.admissionOf(peer) === undefined)
     return await enrol(joining, invite.key as PubKey, consentOfInvite(system, invite.key as PubKey));
   if (isForDevice(system, invite)) return assertSamePerson(joining, invite.inviter as PubKey);
   if (store.gate.find("restored")) store.gate.assert("automatic-write");
   const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
   if (roster.canGrant(store.author, invite.role)) await admitAsAdmin(joining, invite, name);
-  else if (request.proof !== undefined && system.isFormerMember(peer))
-    throw new LatticeError("invite-invalid", "only an admin can let a former member back in");
+  else if (request.proof !== undefined && system.isFormerMember(peer)) throw refusal("former");
   else if (request.proof !== undefined && invite.key === undefined)
     await redeem(store, request.proof, { member: peer, name });
   return undefined;
@@ -186,7 +174,7 @@ async function enrol(
     return { person, consent, role: system.roleNow(key), end, sealed: NOTHING, after: NOTHING, ...flags };
   }
   if (!isWholeEnrolment(store, intentions, { key, person, peer, nowMs: clock.now() }))
-    throw new LatticeError("invite-invalid", "the enrolment is invalid");
+    throw refusal("enrolment");
   assertMayEnrol?.(store, key);
   await ingestChain(store, intentions);
   return undefined;
@@ -230,30 +218,19 @@ async function admitAsAdmin(
 
 function assertSamePerson({ store: { system }, peer }: Joining, other: PubKey): undefined {
   if (system.isMember(peer) && equalBytes(system.personOf(peer), system.personOf(other))) return undefined;
-  const state = system.isFormerMember(peer)
-    ? "was removed from this store"
-    : "is another member of this store";
-  throw new LatticeError(
-    "permission-denied",
-    `this node ${state}: join with a new identity, in an empty data directory`,
-  );
+  throw refusal(system.isFormerMember(peer) ? "removed" : "otherPerson");
 }
 
 function assertMayRedeem({ store, request: { proof } }: Joining, invite: InviteState): void {
   const isOwn = equalBytes(invite.inviter, store.author);
   const admins = [invite.inviter as PubKey, ...(proof === undefined ? [store.author] : [])];
   if ((!isOwn || proof !== undefined) && !admins.every((admin) => store.roster.canGrant(admin, invite.role)))
-    throw new LatticeError(
-      "invite-invalid",
-      "this member cannot admit you: try again when the inviter is online",
-    );
+    throw refusal("rank");
 }
 
 /** This does not use up the invite, which remains valid after an update. */
 function assertSupported({ store, request }: Joining, level: number): void {
-  // Release 0.1 prints this text.
-  if (request.level < level)
-    throw new LatticeError("permission-denied", "this store needs a newer Lattice: update, then join again");
+  if (request.level < level) throw refusal("level");
   assertBegun(store, request.timeMs);
 }
 
@@ -284,7 +261,7 @@ function assertAllowed(condition: InviteCondition, uses = 1): void {
     throw new LatticeError("invite-used", `all ${uses} places of the invite are used: ask for a new one`);
   if (condition === "used")
     throw new LatticeError("invite-used", "the invite was used by somebody else: ask for a new one");
-  if (condition === "revoked") throw new LatticeError("invite-invalid", INVITE_WITHDRAWN);
+  if (condition === "revoked") throw refusal("withdrawn");
   if (condition === "expired")
     throw new LatticeError("invite-expired", "the invite has expired: ask for a new one");
 }
@@ -295,7 +272,6 @@ async function redeem(
   proof: sync.InviteProof,
   newcomer: { member: PubKey; name: string },
 ): Promise<void> {
-  if (!root.roster.can(root.author, "write"))
-    throw new LatticeError("invite-invalid", "this member is a reader, and cannot admit you");
+  if (!root.roster.can(root.author, "write")) throw refusal("reader");
   await root.submitSystem({ oneofKind: "redeem", redeem: { ...proof, ...newcomer } });
 }

@@ -1,11 +1,12 @@
 /** Keeps peers from guessing invite secrets: five wrong ones in a minute block a peer for ten (weaver.md §7). */
-import { bytesKey, LatticeError, type Clock, type PubKey } from "@lattice/model";
+import { bytesKey, type Clock, type PubKey } from "@lattice/model";
 import {
   INVITES_BLOCKED_MS,
   LIMITED_PEERS_MAX,
   WRONG_SECRETS_MAX,
   WRONG_SECRETS_WITHIN_MS,
 } from "../../../limits.ts";
+import { refusal } from "./refusals.ts";
 
 interface Attempts {
   wrongMs: number[];
@@ -23,11 +24,7 @@ export class InviteRateLimiter {
   /** Throws `resource-exhausted` while the peer is blocked. */
   assertAllowed(peer: PubKey): void {
     const attempts = this.#attemptsByPeer.get(bytesKey(peer));
-    if (attempts === undefined || attempts.blockedUntilMs <= this.#clock.now()) return;
-    throw new LatticeError(
-      "resource-exhausted",
-      "too many wrong invites from this node: try again in ten minutes",
-    );
+    if (attempts !== undefined && attempts.blockedUntilMs > this.#clock.now()) throw refusal("guesses");
   }
 
   noteWrong(peer: PubKey): void {

@@ -12,6 +12,8 @@ import { cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
   assert,
+  coded,
+  codeIn,
   durationText,
   equalBytes,
   FUTURE_MS_MAX,
@@ -185,7 +187,7 @@ async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<Join
   const error = yield* withProgress(syncing, copy, join);
   if (error === undefined) return { ...state, kind: "synced" };
   const text = reason`joined, but the first sync with ${toHex(contact).slice(0, 8)} failed: ${error}; it continues automatically`;
-  throw new LatticeError("unavailable", text);
+  throw new LatticeError("unavailable", unfinished(text));
 }
 
 /** Checks that the sync has brought all that it should, and takes the keys. */
@@ -240,16 +242,16 @@ function readJoin(text: string, options: JoinOptions): Join {
 
 function assertCanRedeem({ expiresMs, inviter }: InviteToken, { self, clock, phrase }: JoinOptions): void {
   if (expiresMs <= clock.now()) {
-    const text = `the invite has expired, ${durationText(clock.now() - expiresMs)} ago by this computer's clock: ask for a new one, or set the clock`;
+    const text = reason`the invite has expired, ${durationText(clock.now() - expiresMs)} ago by this computer's clock: ${advice("ask-invite", "ask for a new one", "for a new one")}, or set the clock`;
     throw new LatticeError("invite-expired", text);
   }
   if (equalBytes(inviter, self)) {
     const text = "this node created the invite itself: join from another node";
-    throw new LatticeError("failed-precondition", text);
+    throw new LatticeError("failed-precondition", coded("already-member", {}, text));
   }
   if (phrase === undefined) return;
   const text = reason`a recovery phrase needs a link, and this is an invite: ask any member to ${advice("make-link", "make a link")}`;
-  throw new LatticeError("invalid-argument", text);
+  throw new LatticeError("invalid-argument", coded("link-needed", {}, text));
 }
 
 /** Without its own admission a node has no keys. It gets them by itself when the clock is right. */
@@ -257,8 +259,8 @@ function assertNotHeldBack(root: Store, { clocks, membership, self }: JoinParts)
   const difference = clocks.checkOf(root)?.difference();
   if (root.roster.wasAdmitted(self) || difference === undefined || difference.aheadMs > -FUTURE_MS_MAX)
     return;
-  const text = clockText(difference, (peer) => membership.labelOf(root, peer));
-  throw new LatticeError("failed-precondition", `cannot finish the join, because ${text}`);
+  const text = `cannot finish the join, because ${clockText(difference, (peer) => membership.labelOf(root, peer))}`;
+  throw new LatticeError("failed-precondition", coded("clock-wrong", { aheadMs: difference.aheadMs }, text));
 }
 
 /** A keeper must not see names, so a newcomer to an encrypted store names itself when it has the keys. */
@@ -278,7 +280,10 @@ async function begin({ genesis, contact, wasMember }: Consent, join: Join): Prom
   const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
   const { store, problem, ...entry } = await stores.begin(genesis, origin);
   if (store === undefined)
-    throw new LatticeError("failed-precondition", reason`joined, but the store is not open: ${problem}`);
+    throw new LatticeError(
+      "failed-precondition",
+      unfinished(reason`joined, but the store is not open: ${problem}`),
+    );
   const row = { ...entry.row, leaving: undefined };
   if (entry.row.leaving !== undefined) await stores.putRow(store, row);
   const isOnlyCreator =
@@ -286,6 +291,11 @@ async function begin({ genesis, contact, wasMember }: Consent, join: Join): Prom
   if (wasMember === true && (isOnlyCreator || membership.unprovenContact(store) !== undefined))
     await stores.putRow(store, { ...row, ...origin }).finally(() => returns.attach(store));
   return { row, problem, ...catalog.entryOf(store), store };
+}
+
+/** The code of a cause, such as a full disk, says more. */
+function unfinished(text: Reason): Reason {
+  return codeIn(text) ? text : coded("join-unfinished", {}, text);
 }
 
 /** Regularly reports the progress until `work` is done. */

@@ -1,0 +1,57 @@
+/**
+ * The reasons for which a member refuses a join. A refusal travels as a general code and a text, so the newcomer finds its
+ * problem and its advice by that text. Released members send these texts too, so they must not change.
+ */
+import { coded, codeIn, LatticeError, reasonOf, type Advice } from "@lattice/model";
+import { INVITE_WITHDRAWN } from "@lattice/sync";
+
+const [INVALID, DENIED] = ["invite-invalid", "permission-denied"] as const;
+const NEW_IDENTITY = "join with a new identity, in an empty data directory";
+
+const REFUSALS = {
+  withdrawn: [INVALID, "invite-withdrawn", INVITE_WITHDRAWN],
+  demoted: [
+    DENIED,
+    "invite-withdrawn",
+    "the inviter is no longer allowed to invite: ask an admin for an invite",
+  ],
+  stale: [DENIED, "removed", "this node was removed after the invite was made: ask for a new one"],
+  group: [DENIED, "removed", "an invite for a group lets no former member back in: ask for one of your own"],
+  removed: [DENIED, "removed", `this node was removed from this store: ${NEW_IDENTITY}`],
+  otherPerson: [DENIED, "already-member", `this node is another member of this store: ${NEW_IDENTITY}`],
+  former: [INVALID, "admin-needed", "only an admin can let a former member back in"],
+  rank: [INVALID, "admin-needed", "this member cannot admit you: try again when the inviter is online"],
+  reader: [INVALID, "admin-needed", "this member is a reader, and cannot admit you"],
+  enrolment: [INVALID, "join-refused", "the enrolment is invalid"],
+  devices: [DENIED, "too-many-devices", "this person has too many devices: remove one first"],
+  level: [DENIED, "update-needed", "this store needs a newer Lattice: update, then join again"],
+  guesses: [
+    "resource-exhausted",
+    "too-many-attempts",
+    "too many wrong invites from this node: try again in ten minutes",
+  ],
+} as const;
+
+export function refusal(name: keyof typeof REFUSALS): LatticeError {
+  const [code, , text] = REFUSALS[name];
+  return new LatticeError(code, text);
+}
+
+/** Adds the problem and the advice to a refusal that a newcomer has received. Other errors stay as they are. */
+export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unknown {
+  const { code, message: text, details } = LatticeError.from(error);
+  const isRefusal = code.startsWith("invite-") || code === DENIED || code === "resource-exhausted";
+  if (!isRefusal || codeIn(reasonOf(error))) return error;
+  const said = { text, advice: adviceOf(text) };
+  if (code === "invite-used" || code === "invite-expired") return new LatticeError(code, said, { details });
+  const known = Object.values(REFUSALS).find((each) => each[2] === text)?.[1];
+  const problem = known ?? (code === INVALID ? (`${shown}-unknown` as const) : "join-refused");
+  return new LatticeError(code, coded(problem, {}, said), { details });
+}
+
+function adviceOf(refused: string): Advice[] {
+  const [text, subject] =
+    /ask ((?:an admin )?for (?:a new \w+|an invite|one of your own))$/.exec(refused) ?? [];
+  if (text !== undefined) return [{ kind: "ask-invite", text, subject }];
+  return refused.includes("try again") ? [{ kind: "retry", text: "try again" }] : [];
+}
