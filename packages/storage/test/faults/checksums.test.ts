@@ -59,7 +59,10 @@ it("a flipped bit anywhere in a closed file is found at opening, or does no harm
     (at) => at % PAGE_BYTES < 200 || ![0, 0x2e, 7].includes(whole[at]!),
   );
   let foundCount = 0;
-  for (const [at, bit] of fc.sample(fc.noBias(fc.tuple(fc.nat(places.length - 1), fc.nat(7))), FLIP_COUNT)) {
+  const flips = fc.sample(fc.noBias(fc.tuple(fc.nat(places.length - 1), fc.nat(7))), 2 * FLIP_COUNT);
+  for (const [count, [at, bit]] of flips.entries()) {
+    // Larger pages have more unused bytes, so they can need more flips.
+    if (count >= FLIP_COUNT && foundCount > FLIP_COUNT / 5) break;
     const bytes = Buffer.from(whole);
     bytes[places[at]!]! ^= 1 << bit;
     writeFileSync(path, bytes);
