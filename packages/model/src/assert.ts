@@ -7,6 +7,12 @@ export function assert(condition: unknown, invariant: string): asserts condition
   if (!condition) throw new InvariantError(invariant);
 }
 
+/** Like `assert`, for a value that the invariant guarantees. Returns the value. */
+export function defined<T>(value: T | undefined, invariant: string): T {
+  assert(value !== undefined, invariant);
+  return value;
+}
+
 /** Thrown by `assert`. */
 export class InvariantError extends Error {
   override readonly name = "InvariantError";

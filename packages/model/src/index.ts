@@ -1,5 +1,5 @@
 import "./need-node.ts";
-export { assert, InvariantError } from "./assert.ts";
+export { assert, defined, InvariantError } from "./assert.ts";
 export { BoundedCache } from "./collections/bounded-cache.ts";
 export { Broadcast, type BroadcastOptions } from "./collections/broadcast.ts";
 export * from "./bytes.ts";

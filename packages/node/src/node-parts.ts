@@ -5,6 +5,7 @@
  * used in methods, but not in a constructor.
  */
 import {
+  InvariantError,
   LatticeError,
   type Clock,
   type Log,
@@ -267,7 +268,7 @@ function loggingClock(clock: Clock, logged: Logged): Clock {
     try {
       callback();
     } catch (error) {
-      if (!(error instanceof LatticeError)) throw error;
+      if (!(error instanceof LatticeError || error instanceof InvariantError)) throw error;
       logged("run a timer")(error);
     }
   };
