@@ -1,10 +1,23 @@
-/** Runs before each test file. It fixes the seed of properties; the rest only saves time. */
+/** Runs before each test file. It fixes the seed of properties and watches invariants; the rest only saves time. */
 import { flushCompileCache, setSourceMapsSupport } from "node:module";
 import fc from "fast-check";
-import { afterAll, chai, expect } from "vitest";
+import { afterAll, beforeEach, chai, expect } from "vitest";
+import { InvariantError } from "../packages/model/src/assert.ts";
 import { SEED } from "./harness/effort.ts";
 
 fc.configureGlobal({ seed: SEED });
+
+// No input may break an invariant, even if the code catches the error.
+beforeEach(({ task }) => {
+  if (!task.file.name.includes("test/fuzz/")) return undefined;
+  let first: Error | undefined;
+  const note = (error: Error): void => void (first ??= error);
+  InvariantError.watchers.add(note);
+  return () => {
+    InvariantError.watchers.delete(note);
+    if (first !== undefined) throw first;
+  };
+});
 
 // Failures need the lines of our own files only.
 setSourceMapsSupport(true, { nodeModules: false });

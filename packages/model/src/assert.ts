@@ -15,8 +15,11 @@ export function defined<T>(value: T | undefined, invariant: string): T {
 
 /** Thrown by `assert`. */
 export class InvariantError extends Error {
+  /** @internal Simulations and fuzz tests see each one here, even if the code catches it. */
+  static readonly watchers: Set<(error: InvariantError) => void> = new Set();
   override readonly name = "InvariantError";
   constructor(invariant: string) {
     super(`invariant broken: ${invariant}`);
+    for (const watcher of InvariantError.watchers) watcher(this);
   }
 }

@@ -7,6 +7,7 @@ import { perform } from "./plan/perform.ts";
 import { settled } from "./scheduler.ts";
 import type { TimelineEntry } from "./trace.ts";
 import { Violation } from "./violation.ts";
+import { watchForBugs } from "./watch-for-bugs.ts";
 import { World } from "./world.ts";
 import type { Workload } from "./workloads/workload.ts";
 
@@ -36,8 +37,12 @@ export async function simulate({
 }: SimulateOptions): Promise<Outcome> {
   const world = new World({ plan, workloads, keepsTimeline });
   const unhandled = (reason: unknown) =>
-    world.fail(new Violation("unhandled rejection", String((reason as Error)?.stack ?? reason)));
-  process.on("unhandledRejection", unhandled);
+    world.fail(
+      reason instanceof Violation
+        ? reason
+        : new Violation("unhandled rejection", String((reason as Error)?.stack ?? reason)),
+    );
+  const stopWatching = watchForBugs(unhandled);
   const forgetVerdicts = cacheSignatureVerdicts();
   let rounds = 0;
   try {
@@ -56,7 +61,7 @@ export async function simulate({
     for (const mirror of world.mirrors) mirror.stop();
     await settled();
     forgetVerdicts();
-    process.off("unhandledRejection", unhandled);
+    stopWatching();
   }
   if (world.violation !== undefined) world.tell("all", `VIOLATION ${world.violation.message}`);
   return {

@@ -1,3 +1,4 @@
+import { defined } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { findViolation, makePlan, simulate, type Plan, type Workload } from "../src/index.ts";
 import { seedOf } from "../src/seed.ts";
@@ -25,6 +26,13 @@ describe("a simulation", () => {
     for (const seed of [11n, 12n, 14n])
       hashes.add((await simulate({ plan: planOf(seed), workloads })).traceHash);
     expect(hashes.size).toBe(3);
+  });
+
+  it("finds a broken invariant that the node catches", async () => {
+    const apply = (): never => defined<never>(undefined, "a rule holds");
+    const broken = workloads.map((each) => ({ ...each, type: { ...each.type, apply } }));
+    const { violation } = await simulate({ plan: planOf(3n), workloads: broken });
+    expect(violation?.message).toMatch(/^invariant: .*a rule holds/);
   });
 
   it("finds a store type whose states do not converge, and explains it with a few actions", async () => {

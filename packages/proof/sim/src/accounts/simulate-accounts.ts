@@ -37,6 +37,7 @@ import {
 } from "./daily-life.ts";
 import { Household, type Turn } from "./household.ts";
 import { steal } from "./theft.ts";
+import { watchForBugs } from "../watch-for-bugs.ts";
 
 const ACTIONS: Readonly<Record<AccountActionKind, (turn: Turn) => unknown>> = {
   createTeam,
@@ -80,7 +81,7 @@ export async function simulateAccounts(
   const household = new Household(plan.seed, { keepsTimeline });
   const { world } = household;
   const fail = (error: unknown): void => world.fail(error);
-  process.on("unhandledRejection", fail);
+  const stopWatching = watchForBugs(fail);
   const forgetVerdicts = cacheSignatureVerdicts();
   try {
     await world.finish(world.owner.start());
@@ -97,7 +98,7 @@ export async function simulateAccounts(
   } finally {
     await settled();
     forgetVerdicts();
-    process.off("unhandledRejection", fail);
+    stopWatching();
   }
   return world.outcome();
 }

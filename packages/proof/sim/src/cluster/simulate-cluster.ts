@@ -13,6 +13,7 @@ import { KeyClients } from "./key-clients.ts";
 import { LastScene } from "./last-scene.ts";
 import { restoreUnseen } from "./restore-unseen.ts";
 import { wipeMajority } from "./wipe-majority.ts";
+import { watchForBugs } from "../watch-for-bugs.ts";
 
 export interface ClusterOutcome {
   readonly violation: Violation | undefined;
@@ -42,7 +43,7 @@ export async function simulateCluster(
     violation ??=
       error instanceof Violation ? error : new Violation("exception", String((error as Error).stack));
   };
-  process.on("unhandledRejection", fail);
+  const stopWatching = watchForBugs(fail);
   try {
     const isFine = (): boolean => violation === undefined;
     settledAfter = await run(world, isFine);
@@ -51,7 +52,7 @@ export async function simulateCluster(
   } catch (error) {
     fail(error);
   } finally {
-    process.off("unhandledRejection", fail);
+    stopWatching();
   }
   if (violation !== undefined) world.tell("all", `VIOLATION ${violation.message}`);
   for (const server of world.servers) server.crash();

@@ -20,6 +20,7 @@ import { adminsAt, cutAgain, duties, write, writeRoot } from "./deeds/writing.ts
 import { finale } from "./finale.ts";
 import { copyTeam, teamOf } from "./founding.ts";
 import type { Deed, DeedKind, KernelPlan } from "./kernel-plan.ts";
+import { watchForBugs } from "../watch-for-bugs.ts";
 
 const DEEDS: Readonly<Record<DeedKind, (turn: Turn) => unknown>> = {
   write,
@@ -83,7 +84,7 @@ export async function simulateKernel(plan: KernelPlan, { keepsTimeline = false }
         ? error
         : new Violation("exception", `${stack}\n${(cause as Error)?.stack ?? ""}`);
   };
-  process.on("unhandledRejection", fail);
+  const stopWatching = watchForBugs(fail);
   try {
     await cast.finish(copyTeam(cast, await teamOf(plan)));
     for (const deed of plan.actions) await cast.finish(perform(cast, deed));
@@ -93,7 +94,7 @@ export async function simulateKernel(plan: KernelPlan, { keepsTimeline = false }
   } finally {
     await settled();
     forgetVerdicts();
-    process.off("unhandledRejection", fail);
+    stopWatching();
   }
   if (violation !== undefined) cast.tell(undefined, `VIOLATION ${violation.message}`);
   const { trace, queue } = cast;

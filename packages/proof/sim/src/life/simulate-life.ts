@@ -34,13 +34,14 @@ import { repair } from "./commands/repairs.ts";
 import { assertRulesHold } from "./commands/rules.ts";
 import { about, allOf, rootOf, rootOn } from "./step.ts";
 import { Team, type LifeOutcome } from "./team.ts";
+import { watchForBugs } from "../watch-for-bugs.ts";
 
 const REPAIRS_MAX = 2;
 
 export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {}): Promise<LifeOutcome> {
   const team = new Team(plan, { keepsTimeline });
   const fail = (error: unknown): void => team.fail(error);
-  process.on("unhandledRejection", fail);
+  const stopWatching = watchForBugs(fail);
   const forgetVerdicts = cacheSignatureVerdicts();
   try {
     await drawPhrases(team, plan);
@@ -64,7 +65,7 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
   } finally {
     await settled();
     forgetVerdicts();
-    process.off("unhandledRejection", fail);
+    stopWatching();
   }
   return team.outcome();
 }
