@@ -11,6 +11,7 @@ import { memoryLog, memoryState, START_MS, World } from "../../../test/harness/s
 import { type Store, toBatches, type PipelinedCall, type StoreListener } from "../src/index.ts";
 import { OWN_CHAIN_CLAIM_MS_MAX, PIPELINE_STEP_COUNT } from "../src/base/limits.ts";
 import { kvstore1, kvstore3 } from "./oracle.ts";
+import { encodeLogHead, HEAD_KEY } from "../src/log/records.ts";
 
 const world = new World();
 const { owner, first } = world;
@@ -303,6 +304,14 @@ describe("an unexpected error", () => {
     await expect(put1(store, "one")).rejects.toMatchObject({ code: "internal" });
     await expect(put1(store, "two")).rejects.toMatchObject({ code: "internal" });
     expect(told).toEqual(["failed internal"]);
+  });
+
+  it("in the head of the log is damage if a rollback reads it", async () => {
+    const { store } = await open();
+    const stale = encodeLogHead(store.log.head);
+    await put1(store, "one");
+    store.log.write((writer) => writer.table("meta").put(HEAD_KEY, stale));
+    expect(() => store.replica.reload()).toThrow(expect.objectContaining({ code: "corrupt" }));
   });
 
   it("of the state closes the store, but keeps acknowledged writes", async () => {

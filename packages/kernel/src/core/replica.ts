@@ -332,6 +332,7 @@ export class Replica extends ReplicaOf02 {
   /** Must be called after the storage was rolled back. Forgets everything that was not durable. */
   reload(): void {
     this.log.reload();
+    checkTail(this.log);
     this.floating.reload();
     this.offered.reload();
     this.projection.reload();

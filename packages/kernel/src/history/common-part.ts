@@ -80,7 +80,7 @@ export function descendsFrom(log: WitnessLog, tip: Tip, earlier: Tip): boolean {
   if (next?.seq !== earlier.seq) return true;
   if (tip.seq - earlier.seq > BRANCH_READS_MAX) return false;
   let { id } = tip;
-  for (let { seq } = tip; seq > earlier.seq; seq--) id = log.get(id)!.intention.storePrev;
+  for (let { seq } = tip; seq > earlier.seq; seq--) id = log.at(log.wseqOfHeld(id)).intention.storePrev;
   return equalBytes(id, earlier.id);
 }
 

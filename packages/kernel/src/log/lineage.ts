@@ -151,7 +151,7 @@ export class Lineage implements Ancestry {
     for (; from > seq; from--) {
       const prev = prevOf(this.#log.at(wseq).intention);
       if (this.#covers(prev)) return undefined;
-      wseq = this.#log.wseqOf(prev.id)!;
+      wseq = this.#log.wseqOfHeld(prev.id);
       wseqBySeq.set(from - 1, wseq);
     }
     return wseq;

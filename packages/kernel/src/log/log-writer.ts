@@ -25,7 +25,6 @@ import { isAtCovered, type Coverage } from "./coverage.ts";
 import {
   chainHashAfter,
   corrupt,
-  decodeWitness,
   encodeLogHead,
   encodeWitness,
   HEAD_KEY,
@@ -133,9 +132,8 @@ export class LogWriter {
   sign(witnessed: Witnessed, signature: Uint8Array): void {
     const key = u64be(witnessed.wseq);
     this.hasSigned = true;
-    const record = decodeWitness(this.#table("witness").get(key)!);
-    assert(record !== undefined, "log 1: a record that was just read is there");
-    this.#table("witness").put(key, encodeWitness({ ...record, signature }));
+    const { wallMs, chainHash, intention } = this.#read(key);
+    this.#table("witness").put(key, encodeWitness({ wallMs, chainHash, body: intention.body, signature }));
   }
 
   /** Returns an intention of this or an earlier transaction. */

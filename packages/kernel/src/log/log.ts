@@ -159,6 +159,13 @@ export class WitnessLog {
     return witnessed;
   }
 
+  /** Like `wseqOf`, for an id that the log itself names, such as a tip or a parent. Throws `corrupt` if the index lacks it. */
+  wseqOfHeld(id: IntentionId): number {
+    const wseq = this.wseqOf(id);
+    if (wseq === undefined) throw corrupt("index", id, "the row is missing");
+    return wseq;
+  }
+
   /** Throws `corrupt` if the record is damaged or missing. */
   at(wseq: number): Witnessed {
     const back = this.#head.wseq - wseq;

@@ -56,7 +56,7 @@ export function replaceInLog(
       if (equalBytes(intention.id, record.intention.id)) continue;
       setSum.remove(record.intention.hash);
       setSum.add(intention.hash);
-      rename(table, record.intention, intention.id);
+      rename(table, record, intention.id);
       replaced.push({ before: record.intention, after: intention });
     }
     const maxTimestamp = idTimestamp(lastKey(table("index")));
@@ -65,9 +65,10 @@ export function replaceInLog(
   });
 }
 
-function rename(table: (name: string) => Table, { id, author }: Intention, newId: IntentionId): void {
+function rename(table: (name: string) => Table, record: Witnessed, newId: IntentionId): void {
+  const { id, author } = record.intention;
   const [index, heads, tips] = [table("index"), table("heads"), table("tips")];
-  index.put(newId, index.get(id)!);
+  index.put(newId, u64be(record.wseq));
   index.delete(id);
   if (heads.delete(id)) heads.put(newId, new Uint8Array(0));
   const main = tips.get(author);

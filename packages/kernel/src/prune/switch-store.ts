@@ -93,13 +93,13 @@ class Switch implements RebuildPlan {
   async begin({ copy, old, pause, take, project }: NewLog): Promise<void> {
     if (this.#options.live !== undefined) assertNotAhead(this.#options.live.store);
     try {
-      await copy.beginAt(this.#options.source, pause);
-      if (hlcToMs(copy.log.coverage!.latest) > this.#nowMs + FUTURE_MS_MAX)
+      const snapshot = await copy.beginAt(this.#options.source, pause);
+      if (hlcToMs(snapshot.coverage.latest) > this.#nowMs + FUTURE_MS_MAX)
         throw new LatticeError(
           "failed-precondition",
           "the snapshot is dated ahead of this node's clock: check the clock",
         );
-      if (this.#options.type !== undefined) assertReadable(copy.log.snapshot!, this.#options.type);
+      if (this.#options.type !== undefined) assertReadable(snapshot, this.#options.type);
       await project();
     } catch (cause) {
       const { code, details } = LatticeError.from(cause);

@@ -10,6 +10,7 @@ import {
   decodeIntention,
   equalBytes,
   ID_BYTES,
+  LatticeError,
   storeIdOf,
   toHex,
   u64be,
@@ -25,7 +26,7 @@ import { WitnessLog } from "../log/log.ts";
 import { lostLog } from "../log/lost-log.ts";
 import { begin } from "../driver/open-store.ts";
 import { decodeFloating, decodeWitness } from "../log/records.ts";
-import { putCheckpointRef } from "../log/snapshot.ts";
+import { putCheckpointRef, type Snapshot } from "../log/snapshot.ts";
 import type { SnapshotSource } from "../prune/snapshot-source.ts";
 import { SoundRecords, type LogRows, type SoundRecord } from "./sound-records.ts";
 import { copyExportNote } from "../unsent/withheld.ts";
@@ -68,7 +69,7 @@ export class LogCopy {
   }
 
   /** Makes the new log begin at a snapshot. Must be called before the first batch. */
-  async beginAt(source: SnapshotSource, pause: () => Promise<void>): Promise<void> {
+  async beginAt(source: SnapshotSource, pause: () => Promise<void>): Promise<Snapshot> {
     const target = this.#target;
     const ref = await source(async (index, part) => {
       target.transaction((table) => table("snapshot").put(u64be(index), part));
@@ -77,8 +78,11 @@ export class LogCopy {
     });
     putCheckpointRef(target, ref);
     const log = new WitnessLog(target);
-    log.write((writer) => writer.beginAt(log.coverage!, log.at(1).intention.id));
+    const { snapshot } = log;
+    if (snapshot === undefined) throw new LatticeError("corrupt", "a store without a window has no snapshot");
+    log.write((writer) => writer.beginAt(snapshot.coverage, log.at(1).intention.id));
     this.log = log;
+    return snapshot;
   }
 
   /** Returns a reader for one old log. It leaves out what the new log's snapshot covers. */

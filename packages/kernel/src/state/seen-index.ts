@@ -91,7 +91,7 @@ export class SeenIndex {
 
   #chainOf({ wseq, intention: { author, storePrev } }: Witnessed): number {
     if (this.#log.isForkedAt(author, storePrev)) return wseq;
-    return this.#pastOf(this.#log.wseqOf(storePrev)!)?.chain ?? wseq;
+    return this.#pastOf(this.#log.wseqOfHeld(storePrev))?.chain ?? wseq;
   }
 
   #parentsOf({ intention }: Witnessed): number[] {

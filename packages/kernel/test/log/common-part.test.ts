@@ -12,6 +12,7 @@ import {
 import { MemoryStorage } from "@lattice/storage";
 import { describe, expect, it, vi } from "vitest";
 import { commonPart, descendsFrom } from "../../src/history/common-part.ts";
+import { Lineage } from "../../src/log/lineage.ts";
 
 const author = new Uint8Array(32).fill(1) as PubKey;
 
@@ -60,6 +61,17 @@ describe("the common part of a chain", () => {
       expect(ancestors).toEqual([0, ...past(tip).reverse()]);
     });
     fc.assert(property, { numRuns: 200 });
+  });
+
+  it("reports damage if the index has lost a write that it walks through", () => {
+    const { log, all } = treeOf([0, 1, 2, 0, 4, 5]);
+    log.write((writer) => writer.table("index").delete(all[2]!.id));
+    const corrupt = expect.objectContaining({
+      code: "corrupt",
+      details: expect.objectContaining({ table: "index" }),
+    });
+    expect(() => descendsFrom(log, all[3]!, all[1]!)).toThrow(corrupt);
+    expect(() => new Lineage(log).precedes(all[1]!, all[3]!)).toThrow(corrupt);
   });
 
   it("is found without a scan, also after a fork", () => {

@@ -81,6 +81,13 @@ describe("a switch", () => {
     ]);
   });
 
+  it("refuses a snapshot for a store without a window", async () => {
+    const ann = await Copy.create("a");
+    const parts = await ann.snapshot();
+    ann.store = await ann.device.createChild(ann.store.type);
+    await expect(ann.switchTo(parts)).rejects.toMatchObject({ code: "invalid-argument" });
+  });
+
   it("refuses a snapshot that it cannot use, and changes nothing", async () => {
     const ann = await Copy.create("a");
     const parts = await ann.snapshot();

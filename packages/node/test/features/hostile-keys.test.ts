@@ -1,3 +1,4 @@
+import type { Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
 import type { PubKey, Signer } from "@lattice/model";
 import type { sync } from "@lattice/proto";
@@ -13,9 +14,12 @@ import {
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createRoot, share } from "../../../../test/harness/nodes/steps.ts";
+import { keyOf, SystemScript } from "../../../../test/harness/system-script.ts";
 import { ofInvite } from "../../src/features/membership/joining/credentials.ts";
+import { admissionCuts } from "../../src/features/membership/members/revocations.ts";
 import { ownActor } from "../../src/features/membership/people/actor.ts";
 import { recoveryKeysOf } from "../../src/features/membership/people/boxes.ts";
+import { closingSteps } from "../../src/features/membership/people/closings.ts";
 import { admission } from "../../src/features/membership/people/enrolment.ts";
 import {
   chainEndOf,
@@ -92,6 +96,28 @@ it("an invite admits no further invite and no stranger, and revokes nobody", asy
     NONE,
     Role.READER,
   ]);
+});
+
+it("finds the cut of an admission by a creator that hides as an invite", () => {
+  const { system, context } = new SystemScript({ kind: "recovery" }).play(`
+    ann raise 3; ann admit bob owner; s: ann step-down none
+    bob admit ann writer person=bob kind=invite after=s
+    bob revoke ann none after=s; ann admit eve writer`);
+  const root = { system, replica: { projection: { lineage: context.ancestry } } } as Store;
+  expect(system.kindOf(keyOf("ann"))).toBe(KeyKind.INVITE);
+  expect(admissionCuts(root, keyOf("eve"))).toMatchObject([{ by: keyOf("bob") }]);
+});
+
+it("reports damage if the log has lost the use of an invite that it closes", async () => {
+  await using mesh = new Mesh();
+  const { root, ben, seatOf, write } = await team(mesh);
+  const [invite, tablet] = [mesh.signer("invite"), mesh.signer("tablet")];
+  await write(ben, admission(invite, seatOf(ben), INVITE));
+  const name = systemStep({ oneofKind: "setMemberName", setMemberName: { name: "x" } });
+  const [use] = await write(invite, admission(tablet, seatOf(ben), {}), name);
+  root.log.write((writer) => writer.table("index").delete(use!));
+  const close = () => closingSteps(root, invite.publicKey, mesh.random, [tablet.publicKey]);
+  expect(close).toThrow(expect.objectContaining({ code: "corrupt" }));
 });
 
 it("a key cannot give two revocations one name", async () => {

@@ -8,7 +8,6 @@ import {
   reason,
   toHex,
   type Clock,
-  type IntentionId,
   type PubKey,
   type Reason,
 } from "@lattice/model";
@@ -20,6 +19,7 @@ import type { Membership } from "../../../stores/membership.ts";
 import { blindGrants } from "./blind-grants.ts";
 import { missedRemovals } from "./missed-removals.ts";
 import { recentlyMissed } from "./missed-writes.ts";
+import { writeOf } from "../people/write-of.ts";
 
 interface CutSummary {
   /** See `State.cutWrites`. */
@@ -109,7 +109,7 @@ export class CutWork implements NodeFeature {
   #missedRemovalsOf(root: Store): Reason[] {
     if (!root.roster.can(root.author, "admin")) return [];
     return missedRemovals(root).flatMap(({ id, member }) => {
-      if (this.#clock.now() - root.history.local.get(id)!.wallMs >= CUT_WARNING_MS) return [];
+      if (this.#clock.now() - writeOf(root, id).wallMs >= CUT_WARNING_MS) return [];
       const name = this.#membership.labelOf(root, member);
       return coded(
         "member-doubtful",
@@ -120,9 +120,9 @@ export class CutWork implements NodeFeature {
   }
 
   #blindGrantsOf(root: Store): Reason[] {
-    const { system, roster, history } = root;
+    const { system, roster } = root;
     return blindGrants(root).flatMap(({ key, term, isOfDevice }) => {
-      const isRecent = this.#clock.now() - history.local.get(term.id as IntentionId)!.wallMs < CUT_WARNING_MS;
+      const isRecent = this.#clock.now() - writeOf(root, term.id).wallMs < CUT_WARNING_MS;
       if (!system.isMember(key) || !(isOfDevice || (isRecent && roster.can(root.author, "admin")))) return [];
       const [name, admin] = [
         this.#membership.labelOf(root, key),

@@ -60,7 +60,8 @@ export function endedTerms(members: SystemState): EndedTerm[] {
  */
 export function admissionCuts(root: Store, key: PubKey): weaver.Revocation[] {
   const { system } = root;
-  const admitterOf = (member: PubKey): PubKey => system.op(system.admissionOf(member)!)!.author as PubKey;
+  // No op has admitted the creator.
+  const admitterOf = (member: PubKey) => (system.op(system.admissionOf(member)!)?.author ?? member) as PubKey;
   const id = system.admissionOf(key);
   if (id === undefined || (system.voidReason(id) ?? "") === "") return [];
   const admitter = admitterOf(key);

@@ -1,18 +1,12 @@
 /** Makes the step down of a replaced phrase binding (people.md §4). */
 import type { Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
-import {
-  bytesKey,
-  compareBytes,
-  equalBytes,
-  type IntentionId,
-  type PubKey,
-  type Random,
-} from "@lattice/model";
+import { bytesKey, compareBytes, equalBytes, type PubKey, type Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { CUT_TIPS_MAX, KeyKind, mayEndGrant, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { ownActor } from "./actor.ts";
 import { systemStep, type Step } from "./key-chain.ts";
+import { writeOf } from "./write-of.ts";
 
 /** A recovery key that has given up its role could still date an enrolment back. So any key that outranks it cuts it there. */
 export async function bindRetiredPhrases(root: Store, random: Random): Promise<void> {
@@ -40,15 +34,15 @@ function endingsOf({ revocations }: weaver.Term): weaver.Revocation[] {
 
 /** Keeps what counts now, and has arrived up to its end. Any other op is a thief's, whose date could be false. */
 function binding(root: Store, member: PubKey, random: Random): Step {
-  const [{ system }, { local }, terms] = [root, root.history, unboundTerms(root, member)];
+  const [{ system }, terms] = [root, unboundTerms(root, member)];
   // A readmission begins anew. A grant from its own person could be a thief's, to move the end.
   const isReadmission = ({ by }: weaver.Term): boolean =>
     !equalBytes(system.personOf(by as PubKey), system.personOf(member));
   const last = terms.findLast(isReadmission) ?? terms[0]!;
-  const end = Math.min(...endingsOf(last).map(({ id }) => local.get(id as IntentionId)!.ordinal));
+  const end = Math.min(...endingsOf(last).map(({ id }) => writeOf(root, id).ordinal));
   const kept = [...system.ops()]
     .filter(({ author, void: reason }) => equalBytes(author, member) && reason === "")
-    .map(({ id }) => local.get(id)!)
+    .map(({ id }) => writeOf(root, id))
     .filter(({ ordinal }) => ordinal <= end)
     .map(({ intention }) => intention);
   const inner = new Set(kept.map(({ storePrev }) => bytesKey(storePrev)));

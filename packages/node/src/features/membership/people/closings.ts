@@ -24,6 +24,7 @@ import { INVITE_CLOSING_WAIT_MS } from "../../../limits.ts";
 import { ownActor } from "./actor.ts";
 import { systemStep, type Step } from "./key-chain.ts";
 import { owesClosing, ticketClosing, ticketTermsOf } from "./tickets.ts";
+import { writeOf } from "./write-of.ts";
 
 /** The revocations that have closed an invite. */
 export function closingsOf(system: SystemState, key: PubKey): { id: IntentionId; by: PubKey }[] {
@@ -136,19 +137,19 @@ export async function withdrawInvite(root: Store, key: PubKey, random: Random): 
  * and put that after other admissions.
  */
 function loneAdmission(
-  { roster, history }: Store,
+  root: Store,
   { invite, device }: { invite: PubKey; device: PubKey },
 ): IntentionId | undefined {
-  const grants = roster.grantsOf(device);
+  const grants = root.roster.grantsOf(device);
   if (!grants.every(({ by }) => equalBytes(by, invite))) return undefined;
   const isFirst = (id: IntentionId): boolean =>
-    equalBytes(history.local.get(id)!.intention.storePrev, history.genesis.intention.id);
+    equalBytes(writeOf(root, id).intention.storePrev, root.history.genesis.intention.id);
   return grants.map(({ id }) => id.slice() as IntentionId).find(isFirst);
 }
 
 /** The use that an earlier closing has kept, or else the first that has arrived here. Its dates could be false. */
 function keptUse(root: Store, key: PubKey): IntentionId[] {
-  const { system, history } = root;
+  const { system } = root;
   const cuts = system
     .standingOf(key)!
     .terms.flatMap(({ revocations }) => revocations.flatMap(({ cut }) => cut ?? []));
@@ -164,6 +165,6 @@ function keptUse(root: Store, key: PubKey): IntentionId[] {
     )
     .map(({ id }) => id.slice() as IntentionId);
   const all = ends.length > 0 ? ends : tips;
-  const arrival = (id: IntentionId): number => history.local.get(id)!.ordinal;
+  const arrival = (id: IntentionId): number => writeOf(root, id).ordinal;
   return all.sort((a, b) => arrival(a) - arrival(b)).slice(0, 1);
 }

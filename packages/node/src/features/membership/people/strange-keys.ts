@@ -13,6 +13,7 @@ import {
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, type SystemState } from "@lattice/systemstore";
+import { writeOf } from "./write-of.ts";
 
 export function strangeKeys(root: Store): Reason[] {
   const { system } = root;
@@ -32,12 +33,13 @@ export function strangeKeys(root: Store): Reason[] {
 }
 
 /** In a whole enrolment, the device follows its recovery key directly, and by one tick. */
-function isPlanted({ system, history }: Store, key: PubKey): boolean {
+function isPlanted(root: Store, key: PubKey): boolean {
+  const { system } = root;
   const { id, by } = system.standingOf(key)!.terms[0]!;
   const invite = olderInviteOf(system, key);
   if (invite === undefined || !equalBytes(by, invite)) return false;
   const isNext = (term: weaver.Term): boolean => {
-    const { storePrev, timestamp } = history.local.get(term.id as IntentionId)!.intention;
+    const { storePrev, timestamp } = writeOf(root, term.id).intention;
     return equalBytes(storePrev, id) && timestamp === idTimestamp(id as IntentionId) + 1n;
   };
   const follows = (device: PubKey): boolean =>

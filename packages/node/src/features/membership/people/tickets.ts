@@ -19,6 +19,7 @@ import {
   type SystemState,
 } from "@lattice/systemstore";
 import { systemStep, type Step } from "./key-chain.ts";
+import { writeOf } from "./write-of.ts";
 
 interface Use {
   readonly id: IntentionId;
@@ -33,8 +34,8 @@ export function ticketClosing(
   ticket: PubKey,
   { random, spared }: { random: Random; spared: readonly PubKey[] },
 ): Step[] {
-  const { system, history } = root;
-  const arrival = ({ id }: Use): number => history.local.get(id)!.ordinal;
+  const { system } = root;
+  const arrival = ({ id }: Use): number => writeOf(root, id).ordinal;
   const all = usesOf(system, ticket).sort((a, b) => arrival(a) - arrival(b));
   const kept = ticketTermsOf(system, ticket).flatMap((term) => {
     const uses = all.filter((use) => isUnder(use, term));
