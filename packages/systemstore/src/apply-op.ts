@@ -7,6 +7,7 @@
 import {
   concatBytes,
   decodeIntention,
+  defined,
   equalBytes,
   HASH_BYTES,
   isGenesis,
@@ -169,7 +170,7 @@ function putKeyInvite(
   const { member, role, expiresMs = 0n } = admit;
   const key = concatBytes(INVITE, keyInviteId(member));
   const row = { role, expiresMs, inviter: author, usedBy: new Uint8Array(), revoked: false, key: member };
-  const uses = isTicket === true && { uses: admit.uses! };
+  const uses = isTicket === true && { uses: defined(admit.uses, "a ticket has a number of uses") };
   if (!isRival && !table.has(key)) table.put(key, weaver.InviteRow.toBinary({ ...row, ...uses, users: [] }));
 }
 

@@ -4,7 +4,7 @@
  * A revoker cuts what it has not seen, also writes that it would have kept. From level 4 on, any admin can keep them later, with the
  * same op as in a child store. That brings back no system op, so it cannot change who is a member or an admin.
  */
-import { bytesKey } from "@lattice/model";
+import { bytesKey, defined } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { agreedNow, TICKET_LEVEL, LEVEL_BASE } from "./agreed.ts";
 import type { Ancestry } from "./ancestry.ts";
@@ -27,7 +27,7 @@ export class KeptWrites {
   /** Returns whether the op is a cut that counts. `table` must have the ops before it. */
   take({ id, author, op: { op } }: SystemOpAt, table: Rows): boolean {
     if (op.oneofKind !== "cut") return false;
-    const { raises } = parse(weaver.SchemaRow, table.get(SCHEMA_KEY)!);
+    const { raises } = parse(weaver.SchemaRow, defined(table.get(SCHEMA_KEY), "the genesis is folded first"));
     if (agreedNow(raises, LEVEL_BASE) < LEVEL_BASE + TICKET_LEVEL) return false;
     if (!countsAsCut({ ...op.cut, id }, this.#standingOf(author), this.#ancestry)) return false;
     const name = bytesKey(op.cut.revocation);

@@ -21,8 +21,10 @@
  *  4. There is always an owner.
  */
 import {
+  assert,
   bytesKey,
   compareBytes,
+  defined,
   equalBytes,
   idHash,
   isIdentityKey,
@@ -82,6 +84,7 @@ export function settleMembers(
     const settlement = new Settlement({ ...context, creator, ops, steps, ignored });
     const lastOwner = settlement.ownerThatMustStay();
     if (lastOwner === undefined) return settlement;
+    assert(!ignored.has(bytesKey(lastOwner[0]!.id)), "each round voids another step down");
     for (const { id } of lastOwner) ignored.add(bytesKey(id));
   }
 }
@@ -159,7 +162,7 @@ class Settlement implements SettledMembers {
     const isRival =
       grant?.kind === KeyKind.INVITE &&
       this.#people!.ticketsSinceId !== undefined &&
-      !equalBytes(inviteTerm(this.standingOf(grant.member))!.id, id);
+      !equalBytes(defined(inviteTerm(this.standingOf(grant.member)), "a grant shows in its standing").id, id);
     return consent && { kind: consent.kind, counts: grant !== undefined, isTicket, isUse, isRival };
   }
 
@@ -178,11 +181,11 @@ class Settlement implements SettledMembers {
       .filter(({ role, id }) => role === Role.OWNER && this.#people?.isTicket(id) !== true)
       .map((each) => this.#termOf(each));
     if (terms.some((term) => remainingRole(term) === Role.OWNER)) return undefined;
-    // Nobody outranks the creator, so there is at least one.
-    return terms
+    const steps = terms
       .map(({ revocations }) => revocations.filter(({ top }) => top === Role.OWNER))
-      .filter((ending) => ending.every(({ kind }) => kind !== RevocationKind.UNSPECIFIED))
-      .reduce((latest, each) => (compareBytes(each[0]!.id, latest[0]!.id) > 0 ? each : latest));
+      .filter((ending) => ending.every(({ kind }) => kind !== RevocationKind.UNSPECIFIED));
+    assert(steps.length > 0, "nobody outranks the creator");
+    return steps.reduce((latest, each) => (compareBytes(each[0]!.id, latest[0]!.id) > 0 ? each : latest));
   }
 
   #judgeOpsUnder(grant: Grant, role: Role): void {
@@ -209,7 +212,8 @@ class Settlement implements SettledMembers {
       op: { op },
     } of ops) {
       if (op.oneofKind !== "admit" || !this.#people!.isUse(id) || this.#grants.has(bytesKey(id))) continue;
-      const [{ member, role }, { person, kind }] = [op.admit, this.#people!.consentIn(id)!];
+      const { member, role } = op.admit;
+      const { person, kind } = defined(this.#people?.consentIn(id), "the use of a ticket has a consent");
       const isRight = equalBytes(person, equalBytes(under.person, author) ? member : under.person);
       if (isRight && compareBytes(id, under.id) > 0 && keepsUse(ticket, under.role, id))
         this.#addGrant({
@@ -239,6 +243,7 @@ class Settlement implements SettledMembers {
     if (!isByOwn && faultOfAdmit(admit, under.role) !== "") return;
     // The author may be an admin that has got into the person only by a use that is cut.
     if (!isByOwn && this.#people?.isConfirmed(member, person) === false) return;
+    assert(compareBytes(id, under.id) > 0, "a grant ranks below the one that it is made under");
     // Only admins lift revocations.
     const after = (mayAdminister(under.role) && admit.after) || NOTHING;
     this.#addGrant({ id, role: Math.min(admit.role, under.role), by: author, member, after, person, kind });
@@ -315,6 +320,7 @@ class Settlement implements SettledMembers {
     for (const ending of isTicket ? closingsOf(grant, all) : all) {
       if (isNamedIn(grant.after, ending.name)) continue;
       const top = ending.kind === RevocationKind.UNSPECIFIED ? topOf(ending, grant, revocations) : grant.role;
+      assert(top === undefined || top <= grant.role, "a revocation ends only roles that the grant gives");
       const { kind, name, id, by, role, cut } = ending;
       if (top !== undefined && top > role)
         revocations.push({ kind, name, id, by, role, top, ...(cut && { cut }) });
@@ -345,11 +351,15 @@ class Settlement implements SettledMembers {
   }
 
   #addGrant(grant: Grant): void {
-    this.#grants.set(bytesKey(grant.id), grant);
+    const key = bytesKey(grant.id);
+    assert(!this.#grants.has(key), "an op makes at most one grant");
+    assert(grant.role >= Role.READER && grant.role <= Role.OWNER, "a grant gives a valid role");
+    this.#grants.set(key, grant);
     append(this.#grantsByMember, grant);
   }
 
   #addEnding(ending: Ending): void {
+    assert(ending.role < Role.OWNER, "a revocation lowers a role");
     this.#endings.set(bytesKey(ending.id), ending);
     this.verdicts.set(bytesKey(ending.id), "");
     append(this.#endingsByMember, ending);

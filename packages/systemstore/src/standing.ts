@@ -11,7 +11,7 @@
  * A grant includes all lower roles, and each of them can end on its own: an admin can be lowered to a writer and removed
  * later. An op has the highest role that any grant still gives it. The stored form of a grant is `weaver.Term`.
  */
-import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
+import { compareBytes, defined, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { mayWrite, Role } from "./roles.ts";
 
@@ -111,7 +111,8 @@ export function inviteTerm({ terms }: Standing): weaver.Term | undefined {
 /** Whether a ticket gives a use this role. Its closings keep exactly the uses that they name, and add up. */
 export function keepsUse(ticket: weaver.Term, role: Role, id: Uint8Array): boolean {
   const closings = ticket.revocations.filter((each) => ends(each, role));
-  return closings.length === 0 || closings.some(({ cut }) => cut!.tips.some((tip) => equalBytes(tip, id)));
+  const cuts = closings.map(({ cut }) => defined(cut, "no step down ends a ticket"));
+  return cuts.length === 0 || cuts.some(({ tips }) => tips.some((tip) => equalBytes(tip, id)));
 }
 
 /**

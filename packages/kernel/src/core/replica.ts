@@ -6,6 +6,7 @@
  * change.
  */
 import {
+  assert,
   compareBytes,
   CONDITION_COUNT_MAX,
   encodeIntention,
@@ -348,6 +349,7 @@ export class Replica extends ReplicaOf02 {
     op: Uint8Array,
     { listsSeen = false } = {},
   ): Intention {
+    assert(condition.length <= CONDITION_COUNT_MAX, "merges take the heads that do not fit into one write");
     const ops = this.log.coverage ? withCitations(cite(this.log, { prev, condition, listsSeen }), op) : op;
     assertFits(ops);
     return encodeIntention({

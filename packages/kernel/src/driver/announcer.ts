@@ -1,5 +1,5 @@
 /** Tells the listeners and streams of one store what has happened to it, once that is durable. */
-import type { Broadcast, LatticeError, PubKey } from "@lattice/model";
+import { assert, type Broadcast, type LatticeError, type PubKey } from "@lattice/model";
 import type { Change, Gap } from "@lattice/store";
 import type { Projected } from "../state/projection.ts";
 import type { Outcome, Replica } from "../core/replica.ts";
@@ -50,6 +50,7 @@ export class Announcer {
     for (const { report, projected } of outcomes) {
       for (const author of report.forkers) this.#tell((listener) => listener.forked?.(author));
       for (const step of projected) {
+        assert(step.wseq <= wseq, "a write is on disk before it is reported");
         systemChanged ||= step.systemChanged;
         this.#publish(step);
       }

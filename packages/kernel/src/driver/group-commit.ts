@@ -11,7 +11,7 @@
  *  1. No intention is reported to its writer, a stream or a peer before it is on disk.
  *  2. If the disk is full, the failed writes are taken back completely. Acknowledged writes stay.
  */
-import { LatticeError } from "@lattice/model";
+import { assert, LatticeError } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import type { Announcer } from "./announcer.ts";
 import type { DiskHealth } from "./disk-health.ts";
@@ -118,6 +118,7 @@ export class GroupCommit {
         const { log, offered } = this.#options.replica;
         const { unoffered } = offered;
         const { wseq } = log.head;
+        assert(wseq >= this.#durableWseq, "a write that is on disk is never taken back");
         await this.#options.log.flush();
         this.#durableWseq = wseq;
         const released = offered.settle(unoffered);

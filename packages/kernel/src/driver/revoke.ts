@@ -1,5 +1,6 @@
 /** Writes the ops that take a role away: revocations, their cuts in child stores, and steps down (weaver.md §7). */
 import {
+  assert,
   bytesKey,
   equalBytes,
   hlcFromMs,
@@ -151,6 +152,7 @@ export function cutTipIds(child: Store, member: PubKey, sinceMs: number | undefi
     if (tips.length >= CUT_TIPS_MAX || hlcToMs(idTimestamp(last.id)) >= (sinceMs ?? Infinity)) continue;
     if (!tips.some((tip) => equalBytes(tip.id, last.id) || lineage.precedes(last, tip))) tips.push(last);
   }
+  assert(tips.length <= CUT_TIPS_MAX, "a new cut has few enough tips to count");
   return tips.map(({ id }) => id);
 }
 

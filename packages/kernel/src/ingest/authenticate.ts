@@ -13,6 +13,7 @@ import {
   bytesKey,
   compareBytes,
   decodeIntention,
+  defined,
   equalBytes,
   idTimestamp,
   isGenesis,
@@ -87,7 +88,7 @@ export function authenticate(
       prevKey,
       authentication:
         voucher === undefined
-          ? { kind: "signature", signature: signature! }
+          ? { kind: "signature", signature: defined(signature, "a write without a voucher is signed") }
           : { kind: "voucher", id: voucher },
       spare: voucher === undefined ? undefined : signature,
       receivedMs: context.nowMs,
@@ -158,7 +159,8 @@ function isKnownFloat(
   const { authentication } = known;
   return (
     authentication.kind === "signature" ||
-    (signature === undefined && equalBytes(authentication.id, voucher!))
+    (signature === undefined &&
+      equalBytes(authentication.id, defined(voucher, "an unsigned write has a voucher")))
   );
 }
 

@@ -6,7 +6,7 @@
  * node until they were too large to send. Merging therefore stops at the size that an author may leave
  * unsigned.
  */
-import { vouchesForPrev, type Intention, type IntentionId } from "@lattice/model";
+import { assert, vouchesForPrev, type Intention, type IntentionId } from "@lattice/model";
 import { GROUP_BYTES_MAX, GROUP_COUNT_MAX } from "../base/limits.ts";
 
 /** The author, the id and the `storePrev` of an intention as keys of maps. Each is looked up several times. */
@@ -63,6 +63,10 @@ export class Groups {
     const group = (voucher && open.get(key)) ?? { voucher: intention.id, count: 0, bytes: 0 };
     group.count += 1;
     group.bytes += intention.body.length;
+    assert(
+      group.count <= GROUP_COUNT_MAX && group.bytes <= GROUP_BYTES_MAX,
+      "a group is small enough to send",
+    );
     if (vouchesForPrev(intention)) open.set(prevKey, group);
   }
 }

@@ -20,6 +20,7 @@
  *  3. No input makes this throw. Only a damaged disk does.
  */
 import {
+  assert,
   bytesKey,
   compareBytes,
   equalBytes,
@@ -149,6 +150,8 @@ function judge(
   while (pending.length > 0) {
     pending.sort((a, b) => compareBytes(a.intention.id, b.intention.id));
     const judged = settle(writer, context, pending);
+    const verdictCount = judged.accepted.size + judged.heldIds.size + judged.rejected.size;
+    assert(verdictCount === pending.length, "each intention gets exactly one verdict");
     for (const candidate of judged.accepted.values()) witness(writer, context, candidate, report);
     for (const [candidate, reason] of judged.rejected) {
       count(report.rejectedByReason, reason);
@@ -172,6 +175,7 @@ function witness(
   report: IngestReport,
 ): void {
   const { intention, authentication } = candidate;
+  assert(!candidate.unsigned, "an unsigned intention is witnessed only with its voucher");
   if (candidate.floats) context.floating.remove((name) => writer.table(name), intention.id);
   const signature = authentication.kind === "signature" ? authentication.signature : undefined;
   const wallMs = context.wallMsOf?.(intention) ?? context.nowMs;

@@ -10,6 +10,7 @@ import {
   bytesFromKey,
   bytesKey,
   concatBytes,
+  defined,
   equalBytes,
   u64be,
   writeU64be,
@@ -88,6 +89,7 @@ export class LogWriter {
     options: { wallMs: number; signature: Uint8Array | undefined },
   ): { forked: boolean } {
     const { author, seq, id, hash } = intention;
+    assert(seq === 0 || this.#wseq > 0, "a log begins with its genesis");
     const { storePrev, condition } = this.coverage?.linksOf(intention) ?? intention;
     const forked = this.#noteFork(intention);
     this.#wseq += 1;
@@ -119,6 +121,7 @@ export class LogWriter {
 
   /** Makes the last covered writes the tips and heads of a log that has only its genesis. */
   beginAt(coverage: Coverage, genesis: IntentionId): void {
+    assert(this.#wseq === 1, "a snapshot comes before all records except the genesis");
     for (const tip of coverage.tips()) {
       this.#moveTip(tip, genesis);
       this.#table("heads").delete(genesis);
@@ -138,9 +141,7 @@ export class LogWriter {
 
   /** Returns an intention of this or an earlier transaction. */
   intention(id: IntentionId): Intention {
-    const key = this.#table("index").get(id);
-    assert(key !== undefined, "log 2: a parent is in the log");
-    return this.#read(key).intention;
+    return this.#read(defined(this.#index.get(id), "an intention is judged after its parents")).intention;
   }
 
   #read(key: Uint8Array): Witnessed {

@@ -20,6 +20,7 @@
  *     for it. This node's own records are an exception until `seal`, which always precedes a flush.
  */
 import {
+  assert,
   bytesKey,
   compareBytes,
   concatBytes,
@@ -347,10 +348,12 @@ export class WitnessLog {
 
   /** Runs `body` in one storage transaction. If it throws, the log is unchanged. */
   write<T>(body: (writer: LogWriter) => T): T {
-    const { coverage } = this;
+    const { coverage, head } = this;
     const { value, appended, hasSigned } = this.#storage.transaction((table) => {
-      const writer = new LogWriter(table, this.#head, coverage);
-      return { value: body(writer), appended: writer.finish(), hasSigned: writer.hasSigned };
+      const writer = new LogWriter(table, head, coverage);
+      const result = body(writer);
+      assert(this.#head === head, "a log has one writer at a time");
+      return { value: result, appended: writer.finish(), hasSigned: writer.hasSigned };
     });
     if (appended !== undefined) {
       this.#head = appended.head;

@@ -9,6 +9,7 @@
  *  2. A batch is within its limits or is a single group. Groups are bounded when they are written and when
  *     they are received.
  */
+import { assert } from "@lattice/model";
 import type { Offered } from "../ingest/ingest-context.ts";
 import { SENT_BYTES_MAX, SENT_COUNT_MAX } from "../base/limits.ts";
 import type { WitnessLog } from "./log.ts";
@@ -33,6 +34,7 @@ export function* toBatches(
   let bytes = 0;
   let lastWseq = 0;
   for (const { group, fromWseq, toWseq } of wholeGroups(log, records)) {
+    assert(group.at(-1)?.signature !== undefined, "a group ends with its signature");
     const groupBytes = group.reduce((sum, { intention }) => sum + intention.body.length, 0);
     const isFull = items.length + group.length > SENT_COUNT_MAX || bytes + groupBytes > SENT_BYTES_MAX;
     if (isFull && items.length > 0) {

@@ -6,6 +6,7 @@
  * other node may ever have received the originals.
  */
 import {
+  assert,
   concatBytes,
   equalBytes,
   idTimestamp,
@@ -54,6 +55,8 @@ export function replaceInLog(
       const { body } = intention;
       table("witness").put(u64be(wseq), encodeWitness({ wallMs, signature, chainHash, body }));
       if (equalBytes(intention.id, record.intention.id)) continue;
+      assert(intention.seq === record.intention.seq, "a replacement keeps its sequence number");
+      assert(equalBytes(intention.author, record.intention.author), "a replacement keeps its author");
       setSum.remove(record.intention.hash);
       setSum.add(intention.hash);
       rename(table, record, intention.id);

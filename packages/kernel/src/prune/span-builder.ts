@@ -4,7 +4,7 @@
  * Each write starts as its own span, which covers nothing else. If there are too many, the neighbours with the shortest pause
  * between them are joined, because a write of another branch most likely lies in a long pause.
  */
-import { idTimestamp, type Intention } from "@lattice/model";
+import { defined, idTimestamp, type Intention } from "@lattice/model";
 import type { Tip } from "../base/tips.ts";
 import type { Span } from "../log/coverage.ts";
 
@@ -47,7 +47,8 @@ export class SpanBuilder {
     const joined = new Map<Span, Span>();
     for (const span of spans) {
       const before = predecessors.get(span);
-      const whole = before && { ...joined.get(before)!, last: span.last };
+      const start = before && defined(joined.get(before), "only one span is joined to the end of another");
+      const whole = start && { ...start, last: span.last };
       const isJoined = whole !== undefined && !this.#options.spared.some((write) => contains(whole, write));
       if (isJoined) joined.delete(before!);
       joined.set(span, isJoined ? whole : span);

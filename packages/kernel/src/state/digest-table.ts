@@ -2,7 +2,7 @@
  * A table of the state that maintains a digest of its rows: the sum of SHA-256(key length ‖ key ‖ value
  * length ‖ value) (weaver.md §8). The digest does not depend on the order of writes.
  */
-import { copyBytes, equalBytes, sha256, type Hash, type SetSum } from "@lattice/model";
+import { copyBytes, defined, equalBytes, sha256, type Hash, type SetSum } from "@lattice/model";
 import type { StateRange, StateTable } from "@lattice/store";
 import type { Table } from "@lattice/storage";
 
@@ -81,7 +81,7 @@ export class DigestTable implements StateTable {
   protected onChange(_key: Uint8Array, _before: Uint8Array | undefined): void {}
 
   #noteChange(): void {
-    this.onChange(this.#lastKey!, this.#lastValue);
+    this.onChange(defined(this.#lastKey, "a row is read before it changes"), this.#lastValue);
     this.#lastKey = undefined;
   }
 }

@@ -1,4 +1,4 @@
-import { SetSum, utf8 } from "@lattice/model";
+import { defined, SetSum, utf8 } from "@lattice/model";
 import type { Table } from "@lattice/storage";
 
 const sumKeys = new Map<string, Uint8Array>();
@@ -22,7 +22,7 @@ export class PendingSums {
   of(name: string): SetSum {
     let sum = this.#pending.get(name);
     if (sum === undefined) {
-      sum = this.#kept.get(name)!.clone();
+      sum = defined(this.#kept.get(name), "each declared table has a sum").clone();
       this.#pending.set(name, sum);
     }
     return sum;

@@ -2,7 +2,14 @@
  * Projects intentions within one transaction: folds each into the tables of the system or the store type, or
  * marks it as poison. See `Projection` for the invariants.
  */
-import { compareBytes, isGenesis, type Intention, type IntentionId, type PubKey } from "@lattice/model";
+import {
+  assert,
+  compareBytes,
+  isGenesis,
+  type Intention,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Table } from "@lattice/storage";
 import type { StateTx, StoreType } from "@lattice/store";
@@ -106,6 +113,8 @@ export class ProjectionStep {
 
   /** Projects the next intention, unless the projection must pause before it. */
   project(record: Witnessed): void {
+    assert(record.wseq === this.wseq + 1, "records are projected in the order of the log");
+    assert(!this.#standings.isReapplying, "nothing is projected while writes are reapplied");
     if (this.#project(record)) this.wseq = record.wseq;
     this.reapply();
   }
@@ -151,6 +160,7 @@ export class ProjectionStep {
 
   /** Folds only system ops, while the store type's part waits. */
   projectSystem({ intention, wseq }: Witnessed): void {
+    assert(wseq === this.systemWseq + 1, "the fold skips no record of the log");
     this.systemWseq = wseq;
     const ops = decodeOps(intention);
     if (ops?.op.oneofKind === "system") this.#systemOp(intention, { op: ops.op.system, wseq });
@@ -196,6 +206,7 @@ export class ProjectionStep {
     }
     foldLateSystemOps(this.#system, late, this.#context);
     this.#standings.reviewAll(this.#meta, this.wseq);
+    assert(this.until >= this.systemWseq, "the fold never moves back within a step");
     this.systemWseq = this.until;
     this.#noteRaises(before);
     return true;

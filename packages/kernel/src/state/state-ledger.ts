@@ -1,5 +1,5 @@
 /** The rows of `meta` that describe a state: its cursor, the sums of its tables, and whether its indexes are complete. Core. */
-import { SetSum, sha256Parts, utf8, versioned, ZERO_ID, type Hash } from "@lattice/model";
+import { assert, defined, SetSum, sha256Parts, utf8, versioned, ZERO_ID, type Hash } from "@lattice/model";
 import type { Storage, Table } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { SYSTEM_LAYOUT } from "@lattice/systemstore";
@@ -64,7 +64,7 @@ export class StateLedger {
   }
 
   sumOf(name: string): SetSum {
-    return this.#sums.get(name)!;
+    return defined(this.#sums.get(name), "each declared table has a sum");
   }
 
   tableSums(tables: readonly string[] = digestedTables(this.#options.type)): TableSum[] {
@@ -78,6 +78,7 @@ export class StateLedger {
 
   /** Stores the sums and a position. Pass the result to `keep` after the commit. */
   write(table: (name: string) => Table, sums: PendingSums, at: Position): Cursor {
+    assert(at.wseq <= at.systemWseq, "the store type's part is never ahead of the system table");
     const cursor = this.#cursorAt(at);
     const meta = table(META_TABLE);
     const row = encodeCursor(cursor);

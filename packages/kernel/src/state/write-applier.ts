@@ -5,7 +5,7 @@
  * which happens alike on every node. A failure of the disk must not do that, because it hits only this node, so it ends the
  * whole transaction. A write whose author's role changes later is undone and applied again, if the type has an `undo`.
  */
-import { ID_BYTES, LatticeError, utf8, type IntentionId } from "@lattice/model";
+import { assert, ID_BYTES, LatticeError, utf8, type IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Table } from "@lattice/storage";
 import { Refusal, type AppliedOp, type AuthorRole, type Seeing } from "@lattice/store";
@@ -89,6 +89,7 @@ export class WriteApplier {
 
   /** Undoes a projected intention and applies it with other rights. The state has the log up to `lastWseq`. */
   applyAgain(record: Witnessed, rights: Rights, lastWseq: number): "same" | "changed" | "impossible" {
+    assert(record.wseq <= lastWseq, "only a projected write is undone");
     const { intention } = record;
     const { type } = this.#options;
     const ops = decodeOps(intention)?.op;

@@ -4,7 +4,15 @@
  * This ignores revocations, so more ops never take anything away. It therefore decides whose intentions are witnessed.
  * settle-members.ts decides which of these admissions count.
  */
-import { bytesKey, compareBytes, equalBytes, idHash, type IntentionId, type PubKey } from "@lattice/model";
+import {
+  assert,
+  bytesKey,
+  compareBytes,
+  equalBytes,
+  idHash,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { isPeopleRaise, TICKET_LEVEL } from "../agreed.ts";
 import { faultOfAdmit, type SystemOpAt } from "../apply-op.ts";
@@ -31,6 +39,7 @@ export class Affiliations {
   /** The first raise to the level of people. It need not count, or a revocation could undo who is witnessed. */
   #sinceId: IntentionId | undefined;
   #ticketsSinceId: IntentionId | undefined;
+  #lastId: IntentionId | undefined;
 
   /** `ops` must be in the order of their ids. */
   constructor(creator: { readonly id: IntentionId; readonly author: PubKey }, ops: readonly SystemOpAt[]) {
@@ -39,8 +48,9 @@ export class Affiliations {
     for (const at of ops) this.add(at);
   }
 
-  /** Its id must be greater than those before. */
   add(at: SystemOpAt): void {
+    assert(compareBytes(at.id, this.#lastId ?? at.id) >= 0, "ops are folded in the order of their ids");
+    this.#lastId = at.id;
     const { op } = at.op;
     const role = this.#roleOf(at.author);
     if (isPeopleRaise(at.op) && mayAdminister(role)) {

@@ -1,5 +1,5 @@
 /** Groups the keys of a root store by person, and names them (people.md §1). Core. */
-import { bytesKey, compareBytes, equalBytes, toHex, type PubKey } from "@lattice/model";
+import { assert, bytesKey, compareBytes, equalBytes, toHex, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { DEVICES_MAX } from "../limits.ts";
 import { Role } from "../roles.ts";
@@ -172,7 +172,8 @@ export class People {
 function shownPlace(places: readonly Place[], { ticketsSinceId }: PeopleSource): Place {
   const { standing, key } = places[0]!.known;
   const person = leadingTerm(standing)?.person ?? key;
-  const leading = places.find((each) => equalBytes(each.person, person))!;
+  const leading = places.find((each) => equalBytes(each.person, person));
+  assert(leading !== undefined, "a key has a place in the person of each of its grants");
   const mayHide = ticketsSinceId !== undefined && leading.kind === KeyKind.INVITE;
   return (
     places.find((each) => isDevice(each) && each.isPresent) ??

@@ -3,6 +3,7 @@ import { STORE_LEVEL, type Store } from "@lattice/kernel";
 import { blockReason } from "@lattice/kernel/internal";
 import {
   advice,
+  assert,
   compareBytes,
   durationText,
   equalBytes,
@@ -238,7 +239,8 @@ function assertSupported({ store, request }: Joining, level: number): void {
 function isRevokedSince(system: SystemState, { secretHash, key }: InviteState, member: PubKey): boolean {
   const ids = system.standingOf(member)?.terms.flatMap((term) => term.revocations.map(({ id }) => id)) ?? [];
   if (ids.length === 0) return false;
-  const inviteId = key === undefined ? system.inviteOp(secretHash)!.id : system.admissionOf(key as PubKey)!;
+  const inviteId = key === undefined ? system.inviteOp(secretHash)?.id : system.admissionOf(key as PubKey);
+  assert(inviteId !== undefined, "a listed invite has an op that made it");
   return ids.some((id) => compareBytes(id, inviteId) > 0);
 }
 

@@ -1,6 +1,7 @@
 /** The ops with which a newcomer enrols: with a ticket, an older invite, or a recovery key (people.md §3, §4). */
 import type { Offered } from "@lattice/kernel";
 import {
+  assert,
   equalBytes,
   decodeIntention,
   idHash,
@@ -26,9 +27,8 @@ export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer):
   const storeId = storeIdOf(seat.genesisHash);
   const use = (member: Signer, { op }: Step): Offered[] => {
     const place = { genesisHash: seat.genesisHash, ticket: ticket.publicKey, timestamp: end.timestamp };
-    const given =
-      op.oneofKind === "system" && op.system.op.oneofKind === "admit" ? op.system.op.admit : undefined;
-    const step = systemStep({ oneofKind: "admit", admit: signUse(member, given!, place) });
+    assert(op.oneofKind === "system" && op.system.op.oneofKind === "admit", "a ticket signs only admissions");
+    const step = systemStep({ oneofKind: "admit", admit: signUse(member, op.system.op.admit, place) });
     return signChain(ticket, [step], { storeId, end });
   };
   if (!equalBytes(seat.person, ticket.publicKey)) return use(device, admission(device, seat, { name }));

@@ -4,6 +4,7 @@
  */
 import { decodeOps, type Store } from "@lattice/kernel";
 import {
+  assert,
   bytesKey,
   compareBytes,
   decodeIntention,
@@ -67,7 +68,8 @@ export function isWholeEnrolment(
       : SHAPES.recovery;
   const { op: first, intention } = steps[0]!;
   // It would have no effect before the grant, and a closing would keep what is before it in the chain.
-  const grant = system.inviteTermOf(key) ?? system.standingOf(key)!.terms[0]!;
+  const grant = system.inviteTermOf(key) ?? system.standingOf(key)?.terms[0];
+  assert(grant !== undefined, "only a key with a grant enrols a newcomer");
   const isOlder = shape === SHAPES.invite || shape === SHAPES.deviceInvite;
   if (compareBytes(intention.id, grant.id) < 0 || (isOlder && intention.seq !== 1)) return false;
   const founder = shape === SHAPES.ticket && first.oneofKind === "admit" ? first.admit.member : undefined;

@@ -1,6 +1,7 @@
 /** Finishes what changes of membership have left open: admissions, removals, cuts and this node's own leaving. Each is repeated until it succeeds. */
 import type { Store } from "@lattice/kernel";
 import {
+  defined,
   equalBytes,
   hlcToMs,
   idTimestamp,
@@ -69,7 +70,7 @@ async function completeAdmissions(root: Store): Promise<void> {
 /** The second user of one token stays a reader, and so does one whose invite has become invalid. An admin decides about them. */
 function dueAdmit({ system, roster }: Store, member: PubKey): weaver.Admit | undefined {
   const { terms, revocations } = system.standingOf(member)!;
-  const id = terms[0]!.id as IntentionId;
+  const id = defined(terms[0], "a member has a grant").id as IntentionId;
   const op = revocations.length === 0 ? system.op(id)?.op?.op : undefined;
   if (op?.oneofKind !== "redeem") return undefined;
   const { secretHash } = op.redeem;

@@ -1,6 +1,7 @@
 /** Gives a former member a role again. */
 import {
   advice,
+  defined,
   equalBytes,
   LatticeError,
   reason,
@@ -77,15 +78,11 @@ async function keepUse(
 ): Promise<boolean> {
   const { system, author } = root;
   const use = cutUseOf(system, member);
-  const ticket = use && system.inviteTermOf(use.ticket);
-  if (
-    use === undefined ||
-    (role ?? ticket!.role) !== ticket!.role ||
-    !mayEndGrant(system, author, use.ticket, ticket!)
-  )
-    return false;
+  if (use === undefined) return false;
+  const ticket = defined(system.inviteTermOf(use.ticket), "a ticket has a grant");
+  if ((role ?? ticket.role) !== ticket.role || !mayEndGrant(system, author, use.ticket, ticket)) return false;
   const isOwn =
-    ticket!.person === undefined || isOwnPerson(root, use.ticket) || lacksOwnClosing(system, ticket!);
+    ticket.person === undefined || isOwnPerson(root, use.ticket) || lacksOwnClosing(system, ticket);
   if (isOwn) await ownActor(root).write(closingThatKeeps(root, use.ticket, { ids: [use.id], random }));
   return system.isMember(member);
 }

@@ -4,6 +4,7 @@ import { isWithinCut, revocationOp } from "@lattice/kernel/internal";
 import {
   bytesKey,
   compareBytes,
+  defined,
   equalBytes,
   type IntentionId,
   type PubKey,
@@ -113,7 +114,7 @@ export class RevocationPlan {
     const { actor, targets, role, sinceMs, isOfDevice } = this.#request;
     const nonces = targets.map(() => random.bytes(NONCE_BYTES));
     const revocations = targets.map((member, at) => {
-      const tips = this.#tips.get(bytesKey(member))!;
+      const tips = defined(this.#tips.get(bytesKey(member)), "a plan has a cut for each target");
       const revocation = { member, role, sinceMs, nonce: nonces[at]!, ...childrenOf(member) };
       return systemStep(revocationOp(root, { ...revocation, ...(isOfDevice && { isOfDevice }) }, tips), tips);
     });

@@ -8,6 +8,7 @@ import { assertEffect, assertOutranks, writeCut, type Store } from "@lattice/ker
 import { cutTipIds } from "@lattice/kernel/internal";
 import {
   advice,
+  assert,
   coded,
   compareBytes,
   equalBytes,
@@ -183,6 +184,7 @@ export class Revoker {
       return { children: childrenOf(member).map(({ id }) => id), ...(seen && { seen }), ...time };
     });
     const { confirmations, revocations, closings, names } = steps;
+    assert(names.length === targets.length, "a plan has one revocation for each target");
     const [ids] = await Promise.all([
       actor.write([...confirmations, ...revocations, ...closings]),
       ...targets.flatMap((member, at) =>

@@ -1,6 +1,6 @@
 /** The key with which this node changes the members: its own, or the recovery key of its person. */
 import type { Store } from "@lattice/kernel";
-import { LatticeError, type Clock, type IntentionId, type PubKey, type Signer } from "@lattice/model";
+import { assert, type Clock, type IntentionId, type PubKey, type Signer } from "@lattice/model";
 import { assertMayDateChain, chainEndOf, ingestChain, signChain, type Step } from "./key-chain.ts";
 
 export interface Actor {
@@ -11,7 +11,7 @@ export interface Actor {
 
 export function ownActor(root: Store): Actor {
   const write = async ({ op, cites }: Step): Promise<IntentionId> => {
-    if (op.oneofKind !== "system") throw new LatticeError("internal", "a step is not a system op");
+    assert(op.oneofKind === "system", "a node changes members only with system ops");
     return (await root.submitSystem(op.system.op, { cites })).id;
   };
   return { key: root.author, write: (steps) => Promise.all(steps.map(write)) };

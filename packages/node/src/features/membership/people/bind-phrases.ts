@@ -1,7 +1,7 @@
 /** Makes the step down of a replaced phrase binding (people.md §4). */
 import type { Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
-import { bytesKey, compareBytes, equalBytes, type PubKey, type Random } from "@lattice/model";
+import { bytesKey, compareBytes, defined, equalBytes, type PubKey, type Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { CUT_TIPS_MAX, KeyKind, mayEndGrant, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { ownActor } from "./actor.ts";
@@ -38,7 +38,7 @@ function binding(root: Store, member: PubKey, random: Random): Step {
   // A readmission begins anew. A grant from its own person could be a thief's, to move the end.
   const isReadmission = ({ by }: weaver.Term): boolean =>
     !equalBytes(system.personOf(by as PubKey), system.personOf(member));
-  const last = terms.findLast(isReadmission) ?? terms[0]!;
+  const last = terms.findLast(isReadmission) ?? defined(terms[0], "only an unbound phrase is bound");
   const end = Math.min(...endingsOf(last).map(({ id }) => writeOf(root, id).ordinal));
   const kept = [...system.ops()]
     .filter(({ author, void: reason }) => equalBytes(author, member) && reason === "")

@@ -2,6 +2,7 @@
 import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut, revocationOp } from "@lattice/kernel/internal";
 import {
+  defined,
   LatticeError,
   compareBytes,
   equalBytes,
@@ -114,7 +115,8 @@ function hasLostMaker(system: SystemState, invite: PubKey): boolean {
   if (first === undefined) return false;
   const maker = first.by as PubKey;
   if (system.roleNow(maker) < first.role) return true;
-  const isOlder = compareBytes(system.standingOf(maker)!.terms[0]!.id, first.id) < 0;
+  const { id } = defined(system.standingOf(maker)?.terms[0], "a key with a role has a grant");
+  const isOlder = compareBytes(id, first.id) < 0;
   return isOlder && system.kindOf(maker) === KeyKind.INVITE && hasLostMaker(system, maker);
 }
 

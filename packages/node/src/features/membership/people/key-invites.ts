@@ -1,6 +1,6 @@
 /** Makes the invites that are keys (people.md §3). */
 import type { Store } from "@lattice/kernel";
-import { assert, type IntentionId, type PubKey } from "@lattice/model";
+import { assert, defined, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { inviteSigner, KeyKind, type Role, type InviteState, type SystemState } from "@lattice/systemstore";
 import { admission } from "./enrolment.ts";
@@ -28,10 +28,10 @@ export function inviteStep(
 
 /** The key must be that of an invite which counts. */
 export function consentOfInvite(system: SystemState, key: PubKey): weaver.Consent {
-  const { id } = system.inviteTermOf(key)!;
-  const { op } = system.op(id as IntentionId)!.op!;
-  assert(op.oneofKind === "admit", "an invite has no admission");
-  return op.admit.consent!;
+  const { id } = defined(system.inviteTermOf(key), "a listed invite has a grant");
+  const { op } = defined(system.op(id as IntentionId)?.op, "the op of a grant is kept");
+  assert(op.oneofKind === "admit", "only an admission makes a key an invite");
+  return defined(op.admit.consent, "a key becomes an invite only with its consent");
 }
 
 export function isForDevice(system: SystemState, { key }: Pick<InviteState, "key">): boolean {

@@ -3,6 +3,7 @@ import type { Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
 import {
   advice,
+  defined,
   equalBytes,
   idTimestamp,
   reason,
@@ -35,7 +36,7 @@ export function strangeKeys(root: Store): Reason[] {
 /** In a whole enrolment, the device follows its recovery key directly, and by one tick. */
 function isPlanted(root: Store, key: PubKey): boolean {
   const { system } = root;
-  const { id, by } = system.standingOf(key)!.terms[0]!;
+  const { id, by } = defined(system.standingOf(key)?.terms[0], "a present recovery key has a grant");
   const invite = olderInviteOf(system, key);
   if (invite === undefined || !equalBytes(by, invite)) return false;
   const isNext = (term: weaver.Term): boolean => {

@@ -4,6 +4,7 @@ import { revocationOp } from "@lattice/kernel/internal";
 import {
   bytesKey,
   compareBytes,
+  defined,
   equalBytes,
   type IntentionId,
   type PubKey,
@@ -58,12 +59,13 @@ function allowedUses(
 ): Use[] {
   const { system, genesisHash } = root;
   const closings = term.revocations.filter(({ role }) => role === Role.UNSPECIFIED);
-  if (closings.length === 0)
-    return firsts.slice(0, term.person ? 1 : system.invite(keyInviteId(ticket))!.uses);
+  const { uses: limit } = defined(system.invite(keyInviteId(ticket)), "a ticket is listed as an invite");
+  if (closings.length === 0) return firsts.slice(0, term.person ? 1 : limit);
   if (!owesClosing(root, term)) return firsts;
   // This closing confirms the device, so no single admin may have chosen it.
   const first = uses.find(({ id, admit }) => verifyUse(admit, { genesisHash, ticket, id }));
-  const keeps = ({ cut }: weaver.Revocation): boolean => cut!.tips.some((tip) => equalBytes(tip, first!.id));
+  const keeps = ({ cut }: weaver.Revocation): boolean =>
+    defined(cut, "no step down ends a ticket").tips.some((tip) => equalBytes(tip, first!.id));
   return first && closings.every(keeps) ? [first] : [];
 }
 
