@@ -1564,6 +1564,9 @@ importers:
       '@lattice/logstore':
         specifier: workspace:*
         version: link:../../logstore
+      '@lattice/proto':
+        specifier: workspace:*
+        version: link:../../proto
 
   packages/sdk/react:
     dependencies:

@@ -1,11 +1,12 @@
 /** One story has every operation. Each edge tells it, and all must find the same facts. */
+/* oxlint-disable no-explicit-any -- The story calls each edge by name. */
 import { OPERATIONS } from "@lattice/api/internal";
 import { kvstore } from "@lattice/kvstore";
 import { idText, LatticeError, say, toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { allOf } from "../../../proof/sim/src/life/step.ts";
-import { NodeService, StoreService } from "../../../proto/src/index.ts";
+import { allOf } from "../../../../test/harness/nodes/steps.ts";
+import { NodeService, StoreService } from "@lattice/proto";
 import { LocalDevice } from "../src/host/index.ts";
 import { problemOf, type Problem } from "../src/index.ts";
 import { NOTICE_MS } from "../src/limits.ts";

@@ -66,8 +66,7 @@ export function handlersOf(host: Host): Handlers {
     });
   const operate = operateOn(host);
   return {
-    operate: ({ name, store, request }, signal) =>
-      operate(name as never, { ...request, store } as never, signal),
+    operate: ({ name, store, request }, signal) => operate(name as never, { ...request, store }, signal),
     ...memberHandlers(host, operate),
     ...accountHandlers(host, operate),
     joinAccountTeam: (request, signal) => joinOnce(host, request, { signal, isForAccount: true }),
