@@ -51,8 +51,6 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "invite-used":
     case "invite-expired":
     case "invite-invalid":
-    case "invite-unknown":
-    case "invite-withdrawn":
       return "This link no longer works. Ask for a new one.";
     default:
       return text;

@@ -30,9 +30,7 @@ export interface ProblemData {
   // Joining and recovering.
   "nobody-reachable": Nothing;
   "admin-needed": Nothing;
-  "invite-withdrawn": Nothing;
-  "invite-unknown": Nothing;
-  "phrase-unknown": Nothing;
+  "invite-invalid": { cause?: "withdrawn" | "unknown-invite" | "unknown-phrase" };
   "invite-needed": Nothing;
   "link-needed": Nothing;
   "keeper-needed": Nothing;

@@ -33,10 +33,15 @@ it("a failed join or recovery says why, as a code with advice, and keeps its gen
     ["invite-invalid", "invite-invalid", "make-link", () => join(link.slice(0, -3))],
     ["invite-expired", "invite-expired", "ask-invite", () => join(alteredInvite(open, { expiresMs: 1 }))],
     ["invite-used", "invite-used", "ask-invite", () => join(used)],
-    ["invite-withdrawn", "invite-invalid", "ask-invite", () => join(withdrawn)],
-    ["invite-unknown", "invite-invalid", "ask-invite", guess],
+    ["invite-invalid withdrawn", "invite-invalid", "ask-invite", () => join(withdrawn)],
+    ["invite-invalid unknown-invite", "invite-invalid", "ask-invite", guess],
     ["invite-needed", "permission-denied", "import-identity,ask-invite", () => join(link)],
-    ["phrase-unknown", "invite-invalid", "ask-invite", () => tracker.join(link, { device: cara, phrase })],
+    [
+      "invite-invalid unknown-phrase",
+      "invite-invalid",
+      "ask-invite",
+      () => tracker.join(link, { device: cara, phrase }),
+    ],
     ["removed", "permission-denied", "ask-invite", () => join(open, ben)],
     [
       "too-many-attempts",
@@ -53,9 +58,8 @@ it("a failed join or recovery says why, as a code with advice, and keeps its gen
   for (const [problem, code, advice, act] of failures) {
     const error = await failureOf(act());
     const kinds = problemOf(error).advice.map(({ kind }) => kind);
-    expect
-      .soft([problemOf(error).code, error.code, kinds.join()], error.message)
-      .toEqual([problem, code, advice]);
+    const found = [problemOf(error).code, ...Object.values(problemOf(error).data)].join(" ");
+    expect.soft([found, error.code, kinds.join()], error.message).toEqual([problem, code, advice]);
   }
   await Promise.all(teams.map((team) => team.close()));
 });

@@ -156,6 +156,6 @@ function whyNobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeE
   const remedy = reason`${advice("retry", "try again")} when one is online; if it is behind a router, forward its port, or ${advice("connect-back", "let it connect to")} the address of this node`;
   const text = reason`cannot join, because no ${token.inviteId === undefined ? "member or keeper in the link" : "admin"} is available: ${remedy}. Tried ${joinReasons(reasons, "; ")}`;
   // A refusal says more than silence, except from a member that may not have received the invite yet.
-  const answer = reasons.map(codeIn).find((each) => each && each.code !== "invite-unknown");
+  const answer = reasons.map(codeIn).find((each) => each && each.data["cause"] !== "unknown-invite");
   return coded(answer?.code ?? "nobody-reachable", answer?.data ?? {}, text);
 }

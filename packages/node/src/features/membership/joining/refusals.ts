@@ -9,12 +9,8 @@ const [INVALID, DENIED] = ["invite-invalid", "permission-denied"] as const;
 const NEW_IDENTITY = "join with a new identity, in an empty data directory";
 
 const REFUSALS = {
-  withdrawn: [INVALID, "invite-withdrawn", INVITE_WITHDRAWN],
-  demoted: [
-    DENIED,
-    "invite-withdrawn",
-    "the inviter is no longer allowed to invite: ask an admin for an invite",
-  ],
+  withdrawn: [INVALID, INVALID, INVITE_WITHDRAWN],
+  demoted: [DENIED, INVALID, "the inviter is no longer allowed to invite: ask an admin for an invite"],
   stale: [DENIED, "removed", "this node was removed after the invite was made: ask for a new one"],
   group: [DENIED, "removed", "an invite for a group lets no former member back in: ask for one of your own"],
   removed: [DENIED, "removed", `this node was removed from this store: ${NEW_IDENTITY}`],
@@ -45,8 +41,9 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unkn
   const said = { text, advice: adviceOf(text) };
   if (code === "invite-used" || code === "invite-expired") return new LatticeError(code, said, { details });
   const known = Object.values(REFUSALS).find((each) => each[2] === text)?.[1];
-  const problem = known ?? (code === INVALID ? (`${shown}-unknown` as const) : "join-refused");
-  return new LatticeError(code, coded(problem, {}, said), { details });
+  const problem = known ?? (code === INVALID ? INVALID : "join-refused");
+  const data = problem === INVALID ? { cause: known ? "withdrawn" : `unknown-${shown}` } : {};
+  return new LatticeError(code, coded(problem, data, said), { details });
 }
 
 function adviceOf(refused: string): Advice[] {
