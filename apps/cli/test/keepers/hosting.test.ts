@@ -31,7 +31,7 @@ test("a keeper runs in its own directory until a signal, and its tokens have the
     expect(keeper.output.text, keeper.errors.text).toContain(
       `ready, data ${env.LATTICE_KEEPER_DATA}\nlattice: address /ip4/`,
     );
-    expect((await run(["keeper", ...LOCAL], { env })).err).toContain("stop it first");
+    expect((await run(["keeper", ...LOCAL], { env })).err).toContain("close that first");
     const token = (await operator("keeper token acme --quota 1.5MiB --teams 1 --expires 1h")).out.trim();
     const ann = await RealNode.serving("ann");
     for (const name of ["one", "two"]) await ann.answer(`store create ${name} --root --encrypt`);

@@ -62,8 +62,11 @@ it("an admin is told of rows that a removal has missed, and keeps them", async (
   await ben.confirmed();
   await ann.remove(member, { force: true });
   await team.join();
-  const { warnings } = await valueWhen(ann.status, (status) => status.warnings.length > 0);
-  expect(warnings).toEqual([expect.stringContaining("has cut 1 earlier write of ben")]);
+  const { warnings } = await valueWhen(ann.status, (status) => status.warnings.length > 1);
+  expect(warnings).toEqual([
+    expect.stringContaining("not connected: cara"),
+    expect.stringContaining("has cut 1 earlier write of ben"),
+  ]);
   expect(await ann.keepWrites(member)).toBe(1);
   await team.settled();
   expect(titles(await cara.tables.issues.list())).toEqual(["confirmed"]);

@@ -14,7 +14,7 @@ export function memberHandlers(host: Host, operate: Operate) {
     const root = node.rootOf(openedStore(host, request.store ?? ""));
     assertMember(node, root);
     const reply = await operate(name, request, signal);
-    if (root.isOpen) node.service(Notices).add(node, root, (reply as { warnings: Problem[] }).warnings);
+    if (root.isOpen) node.service(Notices).set(node, root, (reply as { warnings: Problem[] }).warnings);
     return reply;
   };
   const invite: Handlers["invite"] = async ({ expiresMs: expiresInMs, ...request }, signal) =>

@@ -1,4 +1,4 @@
-/** Keeps the warnings of the calls that return none, for the status of their team. */
+/** Keeps the warnings of the last change of members for the status of its team, because the named calls return none. */
 import type { Store } from "@lattice/kernel";
 import { Broadcast, bytesKey } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
@@ -9,9 +9,9 @@ export class Notices {
   readonly #byRoot = new WeakMap<Store, { problem: Problem; atMs: number }[]>();
   readonly changes = new Broadcast<"change">({ pendingMax: 1, gap: () => "change" });
 
-  add(node: NodeCore, root: Store, problems: readonly Problem[]): void {
+  set(node: NodeCore, root: Store, problems: readonly Problem[]): void {
     const added = problems.map((problem) => ({ problem, atMs: node.nowMs }));
-    this.#byRoot.set(root, [...added, ...(this.#byRoot.get(root) ?? [])]);
+    this.#byRoot.set(root, added);
     this.changes.publish("change");
   }
 
