@@ -1,22 +1,14 @@
 /** Brings this node's copies up to date, across switches to other checkpoints. */
 import type { Store } from "@lattice/kernel";
-import { bytesKey, type Clock, type PubKey } from "@lattice/model";
-import type { Connector } from "../../../sessions/connector.ts";
+import { bytesKey, type PubKey } from "@lattice/model";
 import { syncWithPeer, type SyncOutcome } from "../../../sessions/peer-sync.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
-import type { Membership } from "../../../stores/membership.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Pruning } from "../../history/pruning/pruning.ts";
-import type { Receipts } from "../receipts/receipts.ts";
 import { familyOf } from "./family.ts";
+import type { MemberPorts } from "../receipts/member-ports.ts";
 
-export interface CatchUpPorts {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
+export interface CatchUpPorts extends MemberPorts {
   readonly adoption: Adoption;
-  readonly membership: Membership;
-  readonly connector: Connector;
-  readonly receipts: Receipts;
   readonly pruning: Pruning;
 }
 

@@ -9,28 +9,21 @@
  */
 import type { Files } from "@lattice/files";
 import type { Store, Tip } from "@lattice/kernel";
-import { bytesKey, nextAbort, withTimeout, type Clock, type PubKey } from "@lattice/model";
+import { bytesKey, nextAbort, withTimeout, type PubKey } from "@lattice/model";
 import { fitTips, isWithdrawal, peerDigest, type SyncSession } from "@lattice/sync";
 import { isRelease01 } from "../../../compat/old-releases.ts";
-import type { Connector } from "../../../sessions/connector.ts";
 import type { Inventory } from "../../../stores/inventory.ts";
 import { CONFIRM_MS, FILES_OFFER_MS } from "../../../limits.ts";
-import type { Membership } from "../../../stores/membership.ts";
 import { confirms } from "../receipts/receipt-counts.ts";
-import type { Receipts } from "../receipts/receipts.ts";
 import type { Pruning } from "../../history/pruning/pruning.ts";
 import type { Repairs } from "../../../stores/repairs.ts";
-import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
+import type { Entry } from "../../../stores/store-catalog.ts";
 import { familyOf, type OpenPart } from "./family.ts";
 import type { Risk } from "./risk.ts";
+import type { MemberPorts } from "../receipts/member-ports.ts";
 
-export interface CopyGuardOptions {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
+export interface CopyGuardOptions extends MemberPorts {
   readonly inventory: Inventory;
-  readonly membership: Membership;
-  readonly connector: Connector;
-  readonly receipts: Receipts;
   readonly repairs: Repairs;
   readonly pruning: Pruning;
   readonly files?: Files | undefined;

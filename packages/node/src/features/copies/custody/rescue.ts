@@ -7,32 +7,20 @@
  */
 import type { Files, Reference } from "@lattice/files";
 import type { Store, Tip } from "@lattice/kernel";
-import { bytesKey, equalBytes, withTimeout, type Clock, type PubKey } from "@lattice/model";
-import type { Connector } from "../../../sessions/connector.ts";
+import { bytesKey, equalBytes, withTimeout, type PubKey } from "@lattice/model";
 import { CONFIRM_MS } from "../../../limits.ts";
-import type { Membership } from "../../../stores/membership.ts";
-import type { Pruning } from "../../history/pruning/pruning.ts";
 import type { Holdings } from "../receipts/holdings.ts";
-import type { Receipts } from "../receipts/receipts.ts";
-import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
-import type { Adoption } from "../../../stores/adoption.ts";
+import type { Entry } from "../../../stores/store-catalog.ts";
 import type { Stores } from "../../../stores/stores.ts";
-import { syncAcrossSwitches } from "./catch-up.ts";
+import { syncAcrossSwitches, type CatchUpPorts } from "./catch-up.ts";
 import { familyOf, type AbsentPart, type OpenPart } from "./family.ts";
 import type { CopyGuard } from "./copy-guard.ts";
 import type { Risk } from "./risk.ts";
 
-export interface RescueOptions {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
+export interface RescueOptions extends CatchUpPorts {
   readonly stores: Stores;
-  readonly adoption: Adoption;
   readonly holdings: Holdings;
-  readonly membership: Membership;
-  readonly connector: Connector;
-  readonly receipts: Receipts;
   readonly copyGuard: CopyGuard;
-  readonly pruning: Pruning;
   readonly files?: Files | undefined;
 }
 

@@ -12,30 +12,22 @@ import {
   hlcToMs,
   idTimestamp,
   u64be,
-  type Clock,
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
 import type { Store, Tip } from "@lattice/kernel";
 import { fitTips, type Receipt } from "@lattice/sync";
 import type { Member } from "@lattice/systemstore";
-import type { Connector } from "../../../sessions/connector.ts";
 import type { Inventory } from "../../../stores/inventory.ts";
 import { AWAY_MS, RECEIPT_LAG_MS, RECEIPTS_REFRESH_MS } from "../../../limits.ts";
-import type { Membership } from "../../../stores/membership.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import { commonFrontier, confirmedSeqs, confirms, lackedCount, unconfirmedCount } from "./receipt-counts.ts";
-import type { Receipts, WaitLimit } from "./receipts.ts";
+import type { WaitLimit } from "./receipts.ts";
 import { isRelease01 } from "../../../compat/old-releases.ts";
 import type { LastSeen } from "../../../sessions/last-seen.ts";
+import type { MemberPorts } from "./member-ports.ts";
 
-export interface HoldingsOptions {
-  readonly clock: Clock;
-  readonly receipts: Receipts;
-  readonly catalog: StoreCatalog;
-  readonly membership: Membership;
+export interface HoldingsOptions extends MemberPorts {
   readonly inventory: Inventory;
-  readonly connector: Connector;
   readonly lastSeen: LastSeen;
 }
 

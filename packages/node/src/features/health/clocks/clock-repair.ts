@@ -6,22 +6,18 @@
  * writes are redated and sent. A root store and all stores below it are redated together. The plan is stored
  * in the inventory first, so after a crash the next start completes it.
  */
-import { hlcFromMs, type Clock } from "@lattice/model";
+import { hlcFromMs } from "@lattice/model";
 import { latestAccepted, type Redating, type Store, type Tail } from "@lattice/kernel";
 import type { SyncSession } from "@lattice/sync";
 import type { Inventory } from "../../../stores/inventory.ts";
 import { CLOCK_ANSWER_MS, CLOCK_SET_MS } from "../../../limits.ts";
 import type { RootClock, RootClocks } from "./root-clocks.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { NodeFeature } from "../../../feature.ts";
-import type { Connector } from "../../../sessions/connector.ts";
+import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
-export interface ClockRepairOptions {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
+export interface ClockRepairOptions extends SessionPorts {
   readonly clocks: RootClocks;
   readonly inventory: Inventory;
-  readonly connector: Connector;
   /** A plan needs all stores of a root. */
   readonly startup: { readonly isDone: boolean; whenDone(): Promise<void> | undefined };
 }

@@ -1,16 +1,12 @@
 /** Finds the step at which sync with a member fails. All interfaces show these texts. Service. */
-import { nextAbort, reason, withTimeout, type Clock, type PubKey } from "@lattice/model";
+import { nextAbort, reason, withTimeout, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { parseEndpoint, type Transport } from "@lattice/net";
 import type { SyncSession } from "@lattice/sync";
-import type { Connector } from "../../../sessions/connector.ts";
 import { DIAL_WAIT_MS, WHY_WAIT_MS } from "../../../limits.ts";
 import type { Departures } from "../../membership/members/departures.ts";
-import type { Membership } from "../../../stores/membership.ts";
 import type { PeerStates } from "./peer-states.ts";
 import type { Reach } from "../../../reach/reach.ts";
-import type { Receipts } from "../../copies/receipts/receipts.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { RootClocks } from "../clocks/root-clocks.ts";
 import type { ClockWarnings } from "../clocks/clock-warnings.ts";
 import type { Returns } from "../../history/recovery/returns.ts";
@@ -18,15 +14,11 @@ import { familyOf } from "../../copies/custody/family.ts";
 import { connectionSteps, routeText, type ConnectionFacts } from "./connection-steps.ts";
 import { ok, problem, type WholeFinding } from "@lattice/model/internal/finding";
 import { frontierStep, ownSteps, parentsStep, peerClockStep, type Compared } from "./sync-steps.ts";
+import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
 
-export interface DiagnosisOptions {
+export interface DiagnosisOptions extends MemberPorts {
   readonly transport: Transport;
-  readonly clock: Clock;
-  readonly connector: Connector;
   readonly reach: Reach;
-  readonly catalog: StoreCatalog;
-  readonly receipts: Receipts;
-  readonly membership: Membership;
   readonly departures: Departures;
   readonly clocks: RootClocks;
   readonly peerStates: PeerStates;

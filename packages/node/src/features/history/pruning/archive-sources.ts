@@ -10,22 +10,18 @@ import {
   type Checkpoint,
   type SnapshotSource,
 } from "@lattice/kernel/internal/pruning";
-import { equalBytes, withTimeout, type Clock, type Hash, type PubKey } from "@lattice/model";
+import { equalBytes, withTimeout, type Hash, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import type { SessionPort } from "@lattice/sync";
 import { ARCHIVE_WAIT_MS } from "../../../limits.ts";
-import type { Connector } from "../../../sessions/connector.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Archive, ArchiveRetention } from "./archive-retention.ts";
 import type { Disputes } from "./disputes.ts";
 import { snapshotsOf } from "./snapshot-extensions.ts";
 import { fetchPart, untilAborted } from "./switches.ts";
+import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
-interface ArchiveSourcesOptions {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
-  readonly connector: Connector;
+interface ArchiveSourcesOptions extends SessionPorts {
   readonly archives: ArchiveRetention;
   readonly disputes: Disputes;
 }

@@ -11,7 +11,6 @@ import {
   reason,
   toHex,
   withTimeout,
-  type Clock,
   type Hash,
   type PubKey,
   type Random,
@@ -30,9 +29,7 @@ import {
 } from "@lattice/kernel/internal/pruning";
 import { compareRanks, rankOf, type Rank } from "@lattice/systemstore";
 import { CHECKPOINT_BYTES_MIN, FIRST_SYNCS_MAX, SYNC_WAIT_MS } from "../../../limits.ts";
-import type { Connector } from "../../../sessions/connector.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { ChildCuts } from "../../membership/members/child-cuts.ts";
 import { recentlyMissed } from "../../membership/members/missed-writes.ts";
 import { revocationsIn } from "../../membership/members/revocations.ts";
@@ -40,12 +37,10 @@ import { disputeText, mustEraseAgain, type Disputes } from "./disputes.ts";
 import { isOnlyHolder, type HolderSources } from "./is-only-holder.ts";
 import type { KnownCheckpoints } from "./known-checkpoints.ts";
 import type { Switches } from "./switches.ts";
+import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
-export interface CheckpointerOptions extends HolderSources {
-  readonly clock: Clock;
+export interface CheckpointerOptions extends SessionPorts, HolderSources {
   readonly random: Random;
-  readonly catalog: StoreCatalog;
-  readonly connector: Connector;
   readonly childCuts: ChildCuts;
   readonly known: KnownCheckpoints;
   readonly switches: Switches;

@@ -6,10 +6,8 @@
  */
 import type { Store } from "@lattice/kernel";
 import { lineOf, type Checkpoint } from "@lattice/kernel/internal/pruning";
-import { advice, bytesKey, LatticeError, reason, type Clock, type StoreId } from "@lattice/model";
-import type { Connector } from "../../../sessions/connector.ts";
+import { advice, bytesKey, LatticeError, reason, type StoreId } from "@lattice/model";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Turns } from "../../../turns.ts";
 import type { ChildCuts } from "../../membership/members/child-cuts.ts";
 import type { ArchiveRetention } from "./archive-retention.ts";
@@ -17,11 +15,9 @@ import type { ArchiveSources, Offer } from "./archive-sources.ts";
 import type { Checkpointer } from "./checkpointer.ts";
 import { mustEraseAgain, type Disputes } from "./disputes.ts";
 import { shortName, type KnownCheckpoints } from "./known-checkpoints.ts";
+import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
-interface GoingBackOptions {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
-  readonly connector: Connector;
+interface GoingBackOptions extends SessionPorts {
   readonly childCuts: ChildCuts;
   readonly known: KnownCheckpoints;
   readonly archives: ArchiveRetention;

@@ -1,22 +1,18 @@
 /** Says what keeps a store with a window from being pruned, synced or erased, and what a person can do about it. */
-import { advice, counted, equalBytes, reason, type Clock, type Reason } from "@lattice/model";
+import { advice, counted, equalBytes, reason, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { isBetter, lineOf, type Checkpoint } from "@lattice/kernel/internal/pruning";
 import { SYNC_WAIT_MS } from "../../../limits.ts";
-import type { Connector } from "../../../sessions/connector.ts";
 import type { Membership } from "../../../stores/membership.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { ArchiveRetention } from "./archive-retention.ts";
 import type { Checkpointer } from "./checkpointer.ts";
 import { disputeText, mustEraseAgain, trustedBefore, type Disputes } from "./disputes.ts";
 import { shortName, type KnownCheckpoints } from "./known-checkpoints.ts";
 import type { Switches } from "./switches.ts";
+import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
-export interface FindingSources {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
+export interface FindingSources extends SessionPorts {
   readonly membership: Membership;
-  readonly connector: Connector;
   readonly known: KnownCheckpoints;
   readonly switches: Switches;
   readonly archives: ArchiveRetention;

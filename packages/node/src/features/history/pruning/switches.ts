@@ -27,20 +27,16 @@ import {
 import type { SessionPort } from "@lattice/sync";
 import { REFUSED_SWITCH_MS, SWITCH_RETRY_MS, SYNC_WAIT_MS } from "../../../limits.ts";
 import type { Keeping } from "../../../keeping.ts";
-import type { Connector } from "../../../sessions/connector.ts";
 import type { Repairs } from "../../../stores/repairs.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Upkeep } from "../../../stores/upkeep.ts";
 import type { Rebuilds } from "../recovery/rebuilds.ts";
 import type { KnownCheckpoints } from "./known-checkpoints.ts";
 import { snapshotsOf } from "./snapshot-extensions.ts";
 import type { Turns } from "../../../turns.ts";
+import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
-export interface SwitchesOptions {
+export interface SwitchesOptions extends SessionPorts {
   readonly self: PubKey;
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
-  readonly connector: Connector;
   readonly rebuilds: Rebuilds;
   readonly repairs: Repairs;
   readonly upkeep: Upkeep;

@@ -9,27 +9,19 @@
  *  3. if it is a child, for its first sync with a member that has just connected. The data directory may be an old copy,
  *     and news in the root must not overtake this node's own writes in the child.
  */
-import { bytesKey, steadyNow, type Clock, type PubKey, type Reason } from "@lattice/model";
+import { bytesKey, steadyNow, type PubKey, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { listNames } from "@lattice/kernel/internal";
 import type { SyncSession } from "@lattice/sync";
 import type { Features, NodeFeature } from "../../../feature.ts";
 import { CHILD_SYNC_WAIT_MS, IMPORT_PAUSE_MS } from "../../../limits.ts";
-import type { Connector } from "../../../sessions/connector.ts";
 import type { Restore } from "../../../stores/inventory.ts";
-import type { Membership } from "../../../stores/membership.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Stores } from "../../../stores/stores.ts";
-import type { Receipts } from "../../copies/receipts/receipts.ts";
 import type { Returns } from "./returns.ts";
+import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
 
-interface RestoresOptions {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
+interface RestoresOptions extends MemberPorts {
   readonly stores: Stores;
-  readonly membership: Membership;
-  readonly connector: Connector;
-  readonly receipts: Receipts;
   readonly returns: Returns;
   readonly features: Features;
 }

@@ -8,30 +8,22 @@
  *
  * The wait has no time limit. Only the user can end it early.
  */
-import { reason, equalBytes, LatticeError, type Clock, type PubKey, type Reason } from "@lattice/model";
+import { reason, equalBytes, LatticeError, type PubKey, type Reason } from "@lattice/model";
 import type { Store, Tip } from "@lattice/kernel";
 import { blockReason, listNames, type BlockOf } from "@lattice/kernel/internal";
 import type { SyncSession } from "@lattice/sync";
-import type { Connector } from "../../../sessions/connector.ts";
-import type { Membership } from "../../../stores/membership.ts";
 import type { NodeName } from "../../../node-name.ts";
 import { askDigest, syncWithPeer } from "../../../sessions/peer-sync.ts";
-import type { Receipts } from "../../copies/receipts/receipts.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
 import type { Stores } from "../../../stores/stores.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import type { RebuildHolds } from "./rebuild-holds.ts";
 import type { Logged } from "../../../error-log.ts";
+import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
 
-export interface ReturnsOptions {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
+export interface ReturnsOptions extends MemberPorts {
   readonly stores: Stores;
   readonly adoption: Adoption;
-  readonly membership: Membership;
-  readonly connector: Connector;
-  readonly receipts: Receipts;
   readonly rebuildHolds: RebuildHolds;
   readonly name: NodeName;
   readonly logged: Logged;

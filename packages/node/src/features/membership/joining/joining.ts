@@ -21,7 +21,6 @@ import {
   reason,
   sha256,
   toHex,
-  type Clock,
   type IntentionId,
   type PubKey,
   type Reason,
@@ -33,7 +32,6 @@ import { askConsent, type Asker, type Consent } from "./consent.ts";
 import { LACKS_HEADS } from "./credentials.ts";
 import { recoverFromCopy } from "../people/recover-from-copy.ts";
 import type { People } from "../people/people.ts";
-import type { Connector } from "../../../sessions/connector.ts";
 import { whyInviteAdmitsNobody } from "./invites.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
@@ -43,11 +41,12 @@ import type { Rebuilds } from "../../history/recovery/rebuilds.ts";
 import type { Returns } from "../../history/recovery/returns.ts";
 import { clockText } from "../../health/clocks/clock-check.ts";
 import type { RootClocks } from "../../health/clocks/root-clocks.ts";
-import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
+import type { Entry } from "../../../stores/store-catalog.ts";
 import { typeOfRow } from "../../../stores/inventory.ts";
 import { parseOffered, type Stores } from "../../../stores/stores.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import type { Newcomer } from "../people/enrolment.ts";
+import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
 /** A stage of joining a store, with the number of intentions received so far. */
 export interface JoinStep {
@@ -72,14 +71,11 @@ export interface JoinChoices {
   readonly isNew?: boolean | undefined;
 }
 
-export interface JoinParts {
+export interface JoinParts extends SessionPorts {
   readonly self: PubKey;
-  readonly clock: Clock;
   readonly reach: Reach;
   readonly stores: Stores;
-  readonly catalog: StoreCatalog;
   readonly clocks: RootClocks;
-  readonly connector: Connector;
   readonly membership: Membership;
   readonly rebuilds: Rebuilds;
   readonly returns: Returns;

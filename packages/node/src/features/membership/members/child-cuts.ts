@@ -2,26 +2,18 @@
  * Writes the cuts that revocations still lack in child stores (weaver.md §7). Every admin's node does this, because the
  * revoker may not hold a child, and children are created later too. Service.
  */
-import { bytesKey, equalBytes, type Clock, type IntentionId, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import { writeCut, type Store } from "@lattice/kernel";
 import { cutTipIds } from "@lattice/kernel/internal";
 import { CUT_TIPS_MAX, mayAdminister } from "@lattice/systemstore";
-import type { Connector } from "../../../sessions/connector.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
-import type { Membership } from "../../../stores/membership.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
-import type { Receipts } from "../../copies/receipts/receipts.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import { revocationsIn, timeOf, type Revocation } from "./revocations.ts";
 import { unkeptTips } from "./seen-writes.ts";
+import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
 
-export interface ChildCutsOptions {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
-  readonly membership: Membership;
-  readonly connector: Connector;
-  readonly receipts: Receipts;
+export interface ChildCutsOptions extends MemberPorts {
   readonly holdings: Holdings;
   readonly upgrades: Upgrades;
   readonly pruning: CheckpointSource;

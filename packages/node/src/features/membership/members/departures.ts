@@ -17,7 +17,6 @@ import {
   reason,
   SIGNATURE_BYTES,
   withTimeout,
-  type Clock,
   type PubKey,
   type Random,
   type Reason,
@@ -33,31 +32,23 @@ import {
   type SyncSession,
 } from "@lattice/sync";
 import { NONCE_BYTES, revocationName, Role, signNotice, verifyNotice } from "@lattice/systemstore";
-import type { Connector } from "../../../sessions/connector.ts";
 import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
 import { risksText, type Risk } from "../../copies/custody/risk.ts";
 import { isRelease01 } from "../../../compat/old-releases.ts";
 import type { Leaving } from "../../../stores/inventory.ts";
 import type { Lifecycle } from "../lifecycle/lifecycle.ts";
 import { LEAVE_WAIT_MS, LEFT_KEEP_MS, STAY_WARNING_MS } from "../../../limits.ts";
-import type { Membership } from "../../../stores/membership.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
-import type { Receipts } from "../../copies/receipts/receipts.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Stores } from "../../../stores/stores.ts";
 import { assertNotLastOwner, stayWarning } from "./last-owner.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import type { Logged } from "../../../error-log.ts";
+import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
 
-export interface DeparturesOptions {
-  readonly clock: Clock;
+export interface DeparturesOptions extends MemberPorts {
   readonly random: Random;
   readonly signer: Signer;
-  readonly catalog: StoreCatalog;
   readonly stores: Stores;
-  readonly membership: Membership;
-  readonly connector: Connector;
-  readonly receipts: Receipts;
   readonly copyGuard: CopyGuard;
   readonly lifecycle: Lifecycle;
   readonly logged: Logged;

@@ -5,19 +5,12 @@
 import { decodeOps } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import { keyIdIn } from "@lattice/keyring";
-import { bytesKey, decodeIntention, nextAbort, withTimeout, type Clock } from "@lattice/model";
+import { bytesKey, decodeIntention, nextAbort, withTimeout } from "@lattice/model";
 import type { SessionExtension, SessionPort } from "@lattice/sync";
 import { KEY_WAIT_MS, SCREENED_KEYS_MAX } from "../../../limits.ts";
-import type { Connector } from "../../../sessions/connector.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
+import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
-interface Ports {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
-  readonly connector: Connector;
-}
-
-export function keyScreen({ store, peer }: SessionPort, ports: Ports): SessionExtension[] {
+export function keyScreen({ store, peer }: SessionPort, ports: SessionPorts): SessionExtension[] {
   const cipher = store.parent && cipherOf(store);
   if (cipher === undefined) return [];
   const screened = new Set<string>();

@@ -1,13 +1,12 @@
 /** Asks the keepers what they hold of a root and all stores below it. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, withTimeout, type Clock, type PubKey } from "@lattice/model";
+import { equalBytes, withTimeout, type PubKey } from "@lattice/model";
 import { KEEPER_WAIT_MS } from "../../../limits.ts";
-import type { Connector } from "../../../sessions/connector.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Custody } from "../../copies/custody/custody.ts";
 import type { Standing } from "../../copies/custody/standing.ts";
 import type { NamedKeeper } from "./keeper-list.ts";
 import type { Quotas } from "./quotas.ts";
+import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
 export interface KeeperStatus extends NamedKeeper {
   readonly isOnline: boolean;
@@ -22,10 +21,7 @@ export interface KeeperStatus extends NamedKeeper {
   readonly lackedFileCount: number;
 }
 
-export interface KeeperStatusPorts {
-  readonly clock: Clock;
-  readonly catalog: StoreCatalog;
-  readonly connector: Connector;
+export interface KeeperStatusPorts extends SessionPorts {
   readonly custody: Custody;
 }
 
