@@ -4,8 +4,7 @@ export { InviteRateLimiter } from "./features/membership/joining/invite-rate-lim
 export { ChildCuts, type ChildCutsOptions } from "./features/membership/members/child-cuts.ts";
 export { RoleChanges, type RoleChangesOptions } from "./features/membership/members/role-changes.ts";
 export type { RoleRequest } from "./features/membership/members/role-steps.ts";
-export { actorOf } from "./features/membership/people/actor-of.ts";
-export { keyActor, ownActor } from "./features/membership/people/actor.ts";
+export { actorOf, keyActor, ownActor } from "./features/membership/people/actor.ts";
 export { boxTag } from "./features/membership/people/boxes.ts";
 export { admission, foundWithPhrase, type Newcomer } from "./features/membership/people/enrolment.ts";
 export { chainEndOf, signChain, systemStep, type Step } from "./features/membership/people/key-chain.ts";

@@ -1,7 +1,15 @@
 /** Implements `StoreService.Holders`. `Custody` judges; this finds the write and names the members. */
 import type { Store } from "@lattice/kernel";
-import { concatBytes, equalBytes, idHash, isFileRef, LatticeError, u64be } from "@lattice/model";
-import type { Intention, IntentionId } from "@lattice/model";
+import {
+  concatBytes,
+  equalBytes,
+  idHash,
+  isFileRef,
+  LatticeError,
+  u64be,
+  type Intention,
+  type IntentionId,
+} from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { memberLabel } from "../members/find-member.ts";

@@ -16,8 +16,7 @@ import {
   share,
   syncStoresOf,
 } from "../../../../test/harness/nodes/steps.ts";
-import { actorOf } from "../../src/features/membership/people/actor-of.ts";
-import { ownActor } from "../../src/features/membership/people/actor.ts";
+import { actorOf, ownActor } from "../../src/features/membership/people/actor.ts";
 import { admission } from "../../src/features/membership/people/enrolment.ts";
 import { systemStep } from "../../src/features/membership/people/key-chain.ts";
 import { closingsOf, dueInvites } from "../../src/features/membership/people/closings.ts";

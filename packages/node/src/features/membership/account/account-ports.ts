@@ -8,7 +8,7 @@ import type { StoreFactory } from "../../../stores/store-factory.ts";
 import type { Custody } from "../../copies/custody/custody.ts";
 import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
 import type { Admissions } from "../joining/admissions.ts";
-import type { JoinPorts } from "../joining/start-join.ts";
+import type { JoinPorts } from "../joining/joining.ts";
 import type { AskPorts } from "../../secrecy/keepers/ask-keeper.ts";
 import type { Lifecycle } from "../lifecycle/lifecycle.ts";
 import type { Departures } from "../members/departures.ts";

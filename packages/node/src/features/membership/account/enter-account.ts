@@ -1,6 +1,5 @@
 import type { Hash } from "@lattice/model";
-import type { JoinChoices } from "../joining/joining.ts";
-import { startJoin } from "../joining/start-join.ts";
+import { startJoin, type JoinChoices } from "../joining/joining.ts";
 import { lastOf } from "./team-entry.ts";
 import type { Upkeep } from "./upkeep.ts";
 

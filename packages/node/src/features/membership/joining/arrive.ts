@@ -2,7 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import { reason, type Clock, type Reason } from "@lattice/model";
 import { NODE_NAME_CHARS_MAX } from "../../../limits.ts";
-import { actorOf } from "../people/actor-of.ts";
+import { actorOf } from "../people/actor.ts";
 import { admission } from "../people/enrolment.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import type { People } from "../people/people.ts";

@@ -47,6 +47,7 @@ import { parseOffered, type Stores } from "../../../stores/stores.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import type { Newcomer } from "../people/enrolment.ts";
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
+import { checkName, type NodeName } from "../../../node-name.ts";
 
 /** A stage of joining a store, with the number of intentions received so far. */
 export interface JoinStep {
@@ -71,8 +72,9 @@ export interface JoinChoices {
   readonly isNew?: boolean | undefined;
 }
 
-export interface JoinParts extends SessionPorts {
+export interface JoinPorts extends SessionPorts {
   readonly self: PubKey;
+  readonly name: NodeName;
   readonly reach: Reach;
   readonly stores: Stores;
   readonly clocks: RootClocks;
@@ -83,7 +85,7 @@ export interface JoinParts extends SessionPorts {
   readonly encryption: Encryption;
 }
 
-type JoinOptions = JoinParts &
+type JoinOptions = JoinPorts &
   Omit<JoinChoices, "name" | "signal"> & {
     readonly nodeName: string;
     readonly signal: AbortSignal | undefined;
@@ -111,8 +113,18 @@ type In<Kind> = Extract<JoinState, { kind: Kind }>;
 type TakeKeys = (() => Promise<void>) | undefined;
 type Copy = Entry & { readonly store: Store };
 
-/** See `Node.join`. */
-export async function* joinStore(text: string, options: JoinOptions): AsyncIterable<JoinStep> {
+/** See `Node.join`. Throws at once if the name is invalid. */
+export function startJoin(
+  tokenText: string,
+  { signal, name, sparesInvite, phrase, force, isNew }: JoinChoices,
+  ports: JoinPorts,
+): AsyncIterable<JoinStep> {
+  if (name !== undefined) checkName(name, "node");
+  const nodeName = name ?? ports.name.value;
+  return joinStore(tokenText, { ...ports, nodeName, sparesInvite, phrase, force, isNew, signal });
+}
+
+async function* joinStore(text: string, options: JoinOptions): AsyncIterable<JoinStep> {
   const join = readJoin(text, options);
   yield { stage: "connecting", intentionCount: 0 };
   let state: JoinState = { kind: "asking" };
@@ -251,7 +263,7 @@ function assertCanRedeem({ expiresMs, inviter }: InviteToken, { self, clock, phr
 }
 
 /** Without its own admission a node has no keys. It gets them by itself when the clock is right. */
-function assertNotHeldBack(root: Store, { clocks, membership, self }: JoinParts): void {
+function assertNotHeldBack(root: Store, { clocks, membership, self }: JoinPorts): void {
   const difference = clocks.checkOf(root)?.difference();
   if (root.roster.wasAdmitted(self) || difference === undefined || difference.aheadMs > -FUTURE_MS_MAX)
     return;

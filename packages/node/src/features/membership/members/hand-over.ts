@@ -2,8 +2,7 @@
 import { equalBytes, LatticeError, type Clock, type PubKey, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { KeyKind, Role } from "@lattice/systemstore";
-import { actorOf } from "../people/actor-of.ts";
-import type { Actor } from "../people/actor.ts";
+import { actorOf, type Actor } from "../people/actor.ts";
 import { isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { closingSteps } from "../people/closings.ts";
 import type { Revoker } from "./revoker.ts";

@@ -12,8 +12,7 @@ import {
 import type { Store } from "@lattice/kernel";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, mayEndGrant, Role, type SystemState } from "@lattice/systemstore";
-import { actorOf } from "../people/actor-of.ts";
-import { ownActor } from "../people/actor.ts";
+import { actorOf, ownActor } from "../people/actor.ts";
 import { isUnconfirmed, keysToReadmit } from "../people/grants.ts";
 import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/tickets.ts";
 import { grantRole, isOwnPerson, NO_REVOCATION, roleOfPerson, type RoleOutcome } from "./role-steps.ts";

@@ -28,7 +28,7 @@ import {
 import type { Features } from "../../../feature.ts";
 import { Rescue, type Rescued, type RescueOptions } from "../../copies/custody/rescue.ts";
 import { risksText } from "../../copies/custody/risk.ts";
-import { actorOf } from "../people/actor-of.ts";
+import { actorOf } from "../people/actor.ts";
 import { isUnconfirmed, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
 import { withdrawInvite } from "../people/closings.ts";
 import { handOver } from "./hand-over.ts";

@@ -13,7 +13,7 @@ import {
 } from "@lattice/model";
 import { NONCE_BYTES, Role } from "@lattice/systemstore";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
-import { actorOf } from "./actor-of.ts";
+import { actorOf } from "./actor.ts";
 import { systemStep } from "./key-chain.ts";
 import { keysOfPhrase } from "./phrase/phrase.ts";
 import type { People } from "./people.ts";
