@@ -9,7 +9,7 @@ import { lineFlagsOf, type Command } from "../commands/command.ts";
 import { positionalFields } from "../fields/arguments.ts";
 import { pairsFieldOf } from "../fields/json-words.ts";
 import { isBool } from "../fields/message.ts";
-import { fieldSpellings, kebabCase, valuesOptionOf } from "../fields/names.ts";
+import { kebabCase, valuesOptionOf } from "../fields/names.ts";
 import { takeFlags, type Completes, type Flag } from "../line/flags.ts";
 import { LINE_FLAGS } from "../line/invocation.ts";
 import type { Candidate } from "./candidate.ts";
@@ -23,7 +23,7 @@ import { SHELLS } from "./shell-scripts.ts";
 import { ancestry } from "../session/store-family.ts";
 import { storeKey } from "../session/store-key.ts";
 import { methodSummary, type StoreMethod } from "../session/store-methods.ts";
-import { methodFlagsOf, variantFlagsOf } from "../line/method-flags.ts";
+import { fieldNamed, methodFlagsOf, variantFlagsOf } from "../line/method-flags.ts";
 import { quoteWord } from "../line/quote.ts";
 import { splitWords } from "../line/tokenizer.ts";
 
@@ -285,10 +285,6 @@ function placeOf(
 
 function assignedField(method: StoreMethod, word: string): FieldInfo | undefined {
   return fieldNamed(method, word.slice(0, Math.max(0, word.indexOf("="))));
-}
-
-function fieldNamed({ request }: StoreMethod, name: string): FieldInfo | undefined {
-  return request.fields.find((field) => fieldSpellings(field).includes(name));
 }
 
 /** Returns the words that can follow in the name of a command. */

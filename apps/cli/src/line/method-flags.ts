@@ -19,11 +19,11 @@ export function methodFlagsOf(method: StoreMethod): readonly Flag[] {
 /** Fields and other flags of the method keep their names. */
 export function variantFlagsOf(method: StoreMethod): readonly Flag[] {
   const isTaken = (name: string): boolean =>
-    fieldOf(method, name) !== undefined || methodFlagsOf(method).some((flag) => flag.name === name);
+    fieldNamed(method, name) !== undefined || methodFlagsOf(method).some((flag) => flag.name === name);
   return [...method.variants]
     .filter(([name]) => !isTaken(name))
     .map(([name, variant]) => {
-      const field = fieldOf(variant, name);
+      const field = fieldNamed(variant, name);
       const help = `the same as ${variant.name}: ${variant.summary}`;
       return field === undefined || isBool(field)
         ? { name, help }
@@ -43,12 +43,12 @@ export function chooseVariant(
     const variant = method.variants.get(name)!;
     return {
       method: variant,
-      words: fieldOf(variant, name) === undefined ? words.filter((word) => !isFlag(word)) : words,
+      words: fieldNamed(variant, name) === undefined ? words.filter((word) => !isFlag(word)) : words,
     };
   }
   return { method, words };
 }
 
-function fieldOf({ request }: StoreMethod, name: string): FieldInfo | undefined {
+export function fieldNamed({ request }: StoreMethod, name: string): FieldInfo | undefined {
   return request.fields.find((field) => fieldSpellings(field).includes(name));
 }

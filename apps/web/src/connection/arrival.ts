@@ -1,8 +1,9 @@
 /** Handles the links that sign in, before the page is drawn. */
 import { useSyncExternalStore } from "react";
+import { Listeners } from "../data/listeners.ts";
 
 const PLACE = "lattice.place";
-const listeners = new Set<() => void>();
+const listeners = new Listeners();
 let pairingCode = "";
 
 /** A link leads to `/`. If this tab showed the page before, it returns to where it was. */
@@ -22,7 +23,7 @@ export function handleArrival(): void {
 
 /** The code of the QR code that opened the page; empty if there was none. */
 export function usePairingCode(): string {
-  return useSyncExternalStore(subscribe, () => pairingCode);
+  return useSyncExternalStore(listeners.subscribe, () => pairingCode);
 }
 
 export function forgetPairingCode(): void {
@@ -34,10 +35,5 @@ function takePairingCode(): void {
   if (code === undefined) return;
   pairingCode = code;
   history.replaceState(null, "", location.pathname + location.search);
-  for (const listener of listeners) listener();
-}
-
-function subscribe(onChange: () => void): () => void {
-  listeners.add(onChange);
-  return () => listeners.delete(onChange);
+  listeners.notify();
 }

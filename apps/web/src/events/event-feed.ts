@@ -9,6 +9,7 @@ import { useStream } from "../connection/use-stream.ts";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { toHex } from "../text/hex.ts";
+import { Listeners } from "../data/listeners.ts";
 
 const EVENT_COUNT_MAX = 1_000;
 
@@ -21,12 +22,12 @@ export interface FeedEvent {
 let events: readonly FeedEvent[] = [];
 let count = 0;
 let resume: Uint8Array = new Uint8Array(0);
-const listeners = new Set<() => void>();
+const listeners = new Listeners();
 
 function add(event: daemon.NodeEvent): void {
   if (event.resume.length > 0) resume = event.resume;
   events = [{ number: count++, event }, ...events].slice(0, EVENT_COUNT_MAX);
-  for (const listener of listeners) listener();
+  listeners.notify();
   void queryClient.invalidateQueries({ queryKey: keys.stores });
   if (event.storeId.length > 0)
     void queryClient.invalidateQueries({ queryKey: keys.store(toHex(event.storeId)) });
@@ -44,11 +45,5 @@ export function useEventStream(isSignedIn: boolean): StreamState {
 
 /** Returns the latest event first. */
 export function useEvents(): readonly FeedEvent[] {
-  return useSyncExternalStore(
-    (onChange) => {
-      listeners.add(onChange);
-      return () => listeners.delete(onChange);
-    },
-    () => events,
-  );
+  return useSyncExternalStore(listeners.subscribe, () => events);
 }

@@ -2,10 +2,11 @@
  * Keeps the user's input while the tab is open, even across errors, navigation, lost connections and reloads.
  */
 import { useCallback, useSyncExternalStore } from "react";
+import { Listeners } from "../data/listeners.ts";
 
 const PREFIX = "lattice.kept.";
 const values = new Map<string, unknown>();
-const listeners = new Set<() => void>();
+const listeners = new Listeners();
 
 function read(key: string): unknown {
   if (values.has(key)) return values.get(key);
@@ -33,7 +34,7 @@ function keep(key: string, value: unknown): void {
   } catch {
     // Without storage, the value lasts until the page is reloaded.
   }
-  for (const listener of listeners) listener();
+  listeners.notify();
 }
 
 /** Changes a value from what it is now, which after a call may differ from what a component last saw. */
@@ -42,17 +43,12 @@ export function changeKept<T>(key: string, change: (value: T) => T | undefined):
   if (value !== undefined && value !== null) keep(key, change(value as T));
 }
 
-function subscribe(onChange: () => void): () => void {
-  listeners.add(onChange);
-  return () => listeners.delete(onChange);
-}
-
 /**
  * Like `useState`, but keeps the value under `key`. The third result resets it to `start`. The value must be
  * plain data.
  */
 export function useKept<T>(key: string, start: T): [value: T, set: (value: T) => void, forget: () => void] {
-  const kept = useSyncExternalStore(subscribe, () => read(key));
+  const kept = useSyncExternalStore(listeners.subscribe, () => read(key));
   const set = useCallback((value: T) => keep(key, value), [key]);
   const forget = useCallback(() => keep(key, undefined), [key]);
   return [kept === undefined ? start : (kept as T), set, forget];

@@ -7,6 +7,7 @@ import { countOf } from "../text/numbers.ts";
 import { inPlainWords, restoreBefore } from "../value/restore.ts";
 import { keyLabel } from "./key-label.ts";
 import { upload } from "./upload.ts";
+import { Listeners } from "../data/listeners.ts";
 
 export interface ChosenFile {
   readonly key: Uint8Array;
@@ -29,10 +30,10 @@ type Written = Parameters<typeof restoreBefore>[0] & { readonly hasReplaced: boo
 
 let uploads: readonly Upload[] = [];
 let isRunning = false;
-const listeners = new Set<() => void>();
+const listeners = new Listeners();
 
 export function useUploads(): readonly Upload[] {
-  return useSyncExternalStore(subscribe, () => uploads);
+  return useSyncExternalStore(listeners.subscribe, () => uploads);
 }
 
 export function startUploads(
@@ -116,10 +117,5 @@ function askBeforeLeaving(event: Event): void {
 
 function publish(next: readonly Upload[]): void {
   uploads = next;
-  for (const listener of listeners) listener();
-}
-
-function subscribe(onChange: () => void): () => void {
-  listeners.add(onChange);
-  return () => listeners.delete(onChange);
+  listeners.notify();
 }

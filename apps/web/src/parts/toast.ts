@@ -5,6 +5,7 @@
 import { useSyncExternalStore } from "react";
 import { problemText } from "../connection/call-problem.ts";
 import { sentence } from "../text/sentence.ts";
+import { Listeners } from "../data/listeners.ts";
 
 export interface Toast {
   readonly text: string;
@@ -17,11 +18,11 @@ export interface Toast {
 
 let shown: (Toast & { readonly id: number }) | undefined;
 let count = 0;
-const listeners = new Set<() => void>();
+const listeners = new Listeners();
 
 export function toast(next: Toast): void {
   shown = { ...next, id: ++count };
-  for (const listener of listeners) listener();
+  listeners.notify();
 }
 
 /** Says what a call has done, followed by its warnings. */
@@ -37,14 +38,9 @@ export function toastProblem(what: string, error: unknown): void {
 export function closeToast(id: number): void {
   if (shown?.id !== id) return;
   shown = undefined;
-  for (const listener of listeners) listener();
+  listeners.notify();
 }
 
 export function useToast(): typeof shown {
-  return useSyncExternalStore(subscribe, () => shown);
-}
-
-function subscribe(onChange: () => void): () => void {
-  listeners.add(onChange);
-  return () => listeners.delete(onChange);
+  return useSyncExternalStore(listeners.subscribe, () => shown);
 }
