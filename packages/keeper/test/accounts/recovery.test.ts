@@ -31,6 +31,26 @@ it("brings back all teams with the phrase and the keeper's address, also one tha
   expect(await accountOf(again)).toMatchObject({ saved: true, teams: [{ name: "flat", role: "writer" }] });
 });
 
+it("ends a page's first join before the keeper has the account, but not the confirmation of its phrase", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const ben = await started(mesh, "ben");
+  class AsPage {
+    readonly transport: object;
+    constructor({ transport }: { transport: object }) {
+      this.transport = Object.assign(transport, { isPage: true });
+    }
+  }
+  ben.node.service(AsPage);
+  await invited(mesh, laptop, "flat", ben);
+  expect(ben.node.livePeers((await ben.node.account()).open())).toEqual([]);
+  const phrase = await savePhrase(ben);
+  ben.loseDisk();
+  const again = await started(mesh, "ben again");
+  await again.client.node.recoverAccount({ phrase, keeper: mesh.keeper().address() });
+  expect(await read(again, "flat", "of")).toBe("flat");
+});
+
 it("says that a keeper has no account for a phrase, and keeps nothing of the attempt", async () => {
   await using mesh = new Mesh();
   const { recover } = await founder(mesh);

@@ -1,4 +1,5 @@
 import type { Signer } from "@lattice/model";
+import type { Transport } from "@lattice/net";
 import type { Logged } from "../../../error-log.ts";
 import type { Features } from "../../../feature.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
@@ -20,6 +21,7 @@ export type AccountPorts = JoinPorts &
   RoleChangesOptions &
   AskPorts & {
     readonly signer: Signer;
+    readonly transport: Transport;
     readonly inventory: Inventory;
     readonly features: Features;
     readonly startup: Startup;

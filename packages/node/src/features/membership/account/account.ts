@@ -52,6 +52,8 @@ export class Account {
   readonly #own: OwnAccount;
   readonly #parts: AccountParts;
   readonly #upkeep: Upkeep;
+  /** What a join has left to the background. Never rejects. */
+  #settling: Promise<void> | undefined;
   readonly feature: NodeFeature;
 
   constructor(ports: AccountPorts) {
@@ -134,6 +136,7 @@ export class Account {
   }
 
   async confirmPhrase(phrase: string): Promise<void> {
+    await this.#settling;
     await this.#own.confirmPhrase(phrase);
     this.#upkeep.noteChange();
   }
@@ -168,9 +171,22 @@ export class Account {
     await this.#prepare(phrase);
     await setEntering(own, token.genesisHash, true);
     for await (const step of startJoin(invite, choices, own.ports)) {
-      if (step.stage === "done") await this.settle(step.entry?.store);
+      if (step.stage === "done") await this.#settleJoin(step.entry?.store);
       yield step;
     }
+  }
+
+  /**
+   * Giving a new account to a keeper takes many round trips, and serves nobody until the phrase is saved. A page runs on, so it
+   * shows the team first, and `confirmPhrase` waits instead.
+   */
+  async #settleJoin(team: Store | undefined): Promise<void> {
+    const { ports, encryption, unsavedPhrase } = this.#own;
+    if (ports.transport.isPage !== true || unsavedPhrase === undefined) return await this.settle(team);
+    await this.#upkeep.chores.duties.run();
+    if (team?.isOpen === true) await encryption.keepers.tell(team);
+    // The chores report and repeat what fails.
+    this.#settling = this.settle().catch(() => undefined);
   }
 
   /** The new team gets the devices that the account has now, so this node first hears of those. */
