@@ -5,6 +5,7 @@ import type { Plugin } from "vite";
 import { keeperPlugin } from "./keeper-plugin.ts";
 import { nodePlugin } from "./node-plugin.ts";
 import { offlinePlugin } from "./offline-plugin.ts";
+import { workerPlugin } from "./worker-plugin.ts";
 
 export interface LatticeOptions {
   /**
@@ -39,14 +40,9 @@ export function lattice(options: LatticeOptions = {}): Plugin[] {
     offline: "boolean?",
   });
   return [
-    bundlingPlugin(),
+    workerPlugin(),
     ...(node === false ? [] : [nodePlugin({ folder, team, node })]),
     ...(keeper === false ? [] : [keeperPlugin({ folder, keeper: given.keeper ?? {} })]),
     ...(offline ? [offlinePlugin()] : []),
   ];
-}
-
-function bundlingPlugin(): Plugin {
-  // Only a worker that is a module can load its code for the network later.
-  return { name: "lattice:bundling", config: () => ({ worker: { format: "es" } }) };
 }

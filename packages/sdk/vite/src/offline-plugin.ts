@@ -1,8 +1,9 @@
 /** Adds a service worker that keeps all files of a build, also those that the page loads later. */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { join, posix } from "node:path";
+import { join } from "node:path";
 import { normalizePath, type Plugin } from "vite";
+import { fileUrl } from "./file-url.ts";
 import { serviceWorker, type Build } from "./service-worker.ts";
 
 const WORKER = "service-worker.js";
@@ -20,8 +21,7 @@ export function offlinePlugin(): Plugin {
     applyToEnvironment: ({ config }) => config.consumer === "client",
     configResolved: (config) => void ({ base } = config),
     transformIndexHtml(_html, { path }) {
-      const src =
-        base === "./" ? posix.relative(posix.dirname(path), `/${REGISTRATION}`) : base + REGISTRATION;
+      const src = fileUrl(REGISTRATION, base, path);
       return [{ tag: "script", attrs: { src, defer: true }, injectTo: "head" }];
     },
     generateBundle() {
