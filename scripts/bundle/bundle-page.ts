@@ -5,11 +5,7 @@ import { lazyCode } from "./lazy-code.ts";
 import { narrowBarrels } from "./narrow-barrels.ts";
 import { slimPage } from "./slim-page.ts";
 
-/**
- * Nobody imports `identity-text` directly. As an entry it gets a file of its own, which a page's bundler can drop. Inside `index`, it
- * would make every page load the cipher at once that otherwise comes with the first connection.
- */
-const ENTRIES = ["index", "device", "worker", "identity-text"];
+const ENTRIES = ["index", "device", "worker"];
 
 /**
  * Safari lacks the symbols of `using`. These stand-ins are the ones that esbuild and Babel fall back on, so

@@ -13,8 +13,7 @@ const MEMBER = inPackages("sdk/browser/src/tabs/lead-here.ts");
 
 /** The files of each part, by its name. Only the member may load them: a tab that only calls it must stay small. */
 const PARTS: Readonly<Record<string, readonly string[]>> = {
-  "history-code": ["sdk/handle/src/host/past-calls.ts"],
-  "page-transport": ["net/src/page/page-transport.ts"],
+  past: ["sdk/handle/src/host/past-calls.ts"],
   files: ["sdk/browser/src/files/index.ts"],
   webrtc: ["net/src/page/webrtc.ts"],
   webtransport: ["net/src/page/webtransport.ts"],
@@ -27,11 +26,6 @@ export const lazyCode: Plugin = {
       const isIt = (file: string): boolean => inPackages(file) === join(resolveDir, path);
       const part = kind === "dynamic-import" && Object.keys(PARTS).find((name) => PARTS[name]!.some(isIt));
       return part ? { path: part, namespace: "lazy-code" } : undefined;
-    });
-    // A bundler never splits a module. So the code that compresses gets a copy of its own, and only that which expands loads at once.
-    bundler.onResolve({ filter: /^fflate$/ }, async ({ importer, kind, path, resolveDir }) => {
-      if (importer !== inPackages("kernel/src/prune/compress-part.ts")) return undefined;
-      return { ...(await bundler.resolve(path, { kind, resolveDir })), suffix: "?compress" };
     });
     bundler.onLoad({ filter: /./, namespace: "lazy-code" }, ({ path }) => ({
       contents: [...PARTS[path]!.map(inPackages), MEMBER]

@@ -60,21 +60,6 @@ describeInEngines("the main jobs", ({ home, open }) => {
     expect(await onNode("get", "offline")).toBe("3");
   });
 
-  it("a page works without its code for connections, says so, and loads it later", async () => {
-    site.blocked = /page-transport/;
-    await tab.goto(site.url());
-    await run(tab, `notes = await lattice.open(); await notes.put("late", await notes.get("offline"))`);
-    await until(async () =>
-      expect(await run(tab, "return (await notes.status()).warnings")).toEqual([
-        expect.stringContaining("cannot load its code for connections"),
-      ]),
-    );
-    site.blocked = undefined;
-    await run(tab, `dispatchEvent(new Event("online")); await notes.confirmed()`);
-    expect(await onNode("get", "late")).toBe("3");
-    expect(await run(tab, "return notes.status()")).toMatchObject({ isOnline: true, warnings: [] });
-  });
-
   it("a second tab writes through the first, and takes over when that closes", async () => {
     const second = await open(site.url());
     await run(second, `notes = await lattice.open(); await notes.put("tab", "4")`);

@@ -1,4 +1,4 @@
-/** What a node needs to write and follow checkpoints. This entry is not published. It is separate so that a page can load it later. */
+/** What a node needs to write and follow checkpoints. This entry is not published. */
 export type { Archives } from "./base/place.ts";
 export type { Span } from "./log/coverage.ts";
 export type { CheckpointRef } from "./log/snapshot.ts";

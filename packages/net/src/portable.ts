@@ -21,7 +21,6 @@ export { continueChannel } from "./continue-channel.ts";
 export { FrameInbox } from "./frame-inbox.ts";
 export { checkFrameLength, encodeFrame, FrameDecoder, type FrameViolation } from "./frames.ts";
 export { SEND_QUEUE_BYTES_MAX, UNREAD_BYTES_MAX } from "./limits.ts";
-export { awaitCode } from "./page/await-code.ts";
 export { retryableImport } from "./page/retryable-import.ts";
 export { Room } from "./room.ts";
 export type { OpenOptions, Transport, Tunnel } from "./transport.ts";

@@ -12,8 +12,6 @@ const FAILURE_TEXTS = {
   "not-for-pages": reason`this page can dial none of its addresses; ${advice("admit-pages", "let the node listen for pages")}`,
   "no-permission":
     "no answer, and this site may not reach the local network; allow that in the browser's settings for the site",
-  "no-code":
-    "this page cannot load its code for connections; it tries again when it is online, or after a reload",
   "relay-quota": "the quota of the relay is used up",
   broken: "the connection broke during the handshake",
 } as const;

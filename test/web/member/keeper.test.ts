@@ -37,7 +37,6 @@ describeInBrowser("a team of pages with only a keeper", () => {
   it("leaves nothing of a team that the keeper refuses, or whose page is reloaded before it answers", async () => {
     page = await ann.open(site.url());
     expect(await run(page, "return lattice.listStores()")).toEqual([]);
-    expect(site.requests.join()).not.toMatch(/encryption|history-code/);
     const expired = keeper.token({ expiresInMs: 1 });
     expect(await failure(page, `lattice.create({ name: "secret-team", token: "${expired}" })`)).toMatch(
       /^permission-denied: the keeper refuses: the token has expired/,

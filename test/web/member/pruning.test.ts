@@ -57,12 +57,11 @@ describeInBrowser("a store with a window", () => {
     return page;
   }
 
-  it("makes a page load the code for checkpoints, which it does not need before", async () => {
+  it("can be created by a page", async () => {
     await node.answer("store", "create", "team", "--root");
     leader = await openTab(await node.answer("peer", "invite", "--role", "admin", "--store", "team"));
-    expect(site.requests.join()).not.toContain("history-code");
     await run(leader, `await team.child("docs", { create: true, window: "2s" }); await team.confirmed()`);
-    await until(() => expect(site.requests.join()).toContain("history-code"));
+    expect(await node.answer("store", "list")).toContain("docs");
   });
 
   it("loses an erased value in all tabs and on disk, and keeps what the page wrote offline", async () => {
@@ -120,21 +119,11 @@ describeInBrowser("a store with a window", () => {
     await run(leader, `await docs.delete("count")`);
   });
 
-  it("opens after a crash without that code, and says that it cannot follow checkpoints until it loads", async () => {
+  it("opens after a crash and follows the next erasure", async () => {
     await browser.kill();
-    site.blocked = /history-code/;
     const page = await openTab();
     await run(page, WATCH);
     expect(await entriesOf(page)).toEqual({ kept: "1", offline: "2" });
-    await until(async () =>
-      expect(await run(page, "return (await team.status()).warnings.join()")).toContain(
-        "docs: cannot load the code for stores with a window",
-      ),
-    );
-    expect(await failure(page, `team.remove("nobody")`)).toMatch(/^unavailable: cannot load the code/);
-    site.blocked = undefined;
-    // The code for roles is in the same file, and loads although the browser remembers the failure.
-    await run(page, `await team.setRole((await team.members()).find(({ isMe }) => isMe).key, "admin")`);
     await onNode("store", "erase", "kept", "--yes", "--force");
     await until(async () => expect(await entriesOf(page)).toEqual({ offline: "2" }));
     expect(browser.errors).toEqual([]);

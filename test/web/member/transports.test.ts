@@ -145,8 +145,7 @@ describeInBrowser("the transport of a page", () => {
     )?.carrier;
 
   test("loads at most 85 kB gzipped before it needs WebTransport or WebRTC", () => {
-    const network = Object.keys(metafile.outputs).find((path) => path.startsWith("page-transport"))!;
-    const needed = new Set(["page.js", network]);
+    const needed = new Set(["page.js"]);
     for (const file of needed)
       for (const { path, kind } of metafile.outputs[file]!.imports)
         if (kind === "import-statement") needed.add(path);

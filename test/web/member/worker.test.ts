@@ -45,19 +45,19 @@ describeInEngines("a worker", ({ engine, open }) => {
   });
 
   it("reads and writes after a reload without a network, and syncs when it is back", async () => {
-    site.blocked = /session-code/;
+    await host.stop();
+    site.blocked = /files-/;
     await load(tab);
     await run(
       tab,
       `notes = await lattice.open(undefined, { worker }); await notes.put("b", await notes.get("a"))`,
     );
-    expect(await run(tab, `return (await notes.getFile("file")).size`)).toBe(600_000);
-    await until(async () =>
-      expect(await run(tab, "return (await notes.status()).warnings")).toEqual([
-        expect.stringContaining("cannot load its code for connections"),
-      ]),
+    await expect(run(tab, `await notes.putFile("b", new Blob(["b"]))`)).rejects.toThrow(
+      "cannot load the code for files",
     );
     site.blocked = undefined;
+    expect(await run(tab, `return (await notes.getFile("file")).size`)).toBe(600_000);
+    await host.start();
     await run(tab, `dispatchEvent(new Event("online")); await notes.confirmed()`);
     expect(await onNode("get", "b")).toBe("1");
   });

@@ -1,12 +1,12 @@
 /** The transport of a page. It only dials. */
-import { signerFromSeed } from "@lattice/model";
 import { BROWSER_CARRIERS, type BrowserCarrier } from "../browser-address.ts";
 import { checkSeed } from "../check-seed.ts";
+import { Libp2pTransport } from "../libp2p/libp2p-transport.ts";
 import type { Transport } from "../transport.ts";
 import type { BorrowWebRtc } from "./byte-port.ts";
-import { LateTransport } from "./late-transport.ts";
-import { canDialWith, carriersHere } from "./page-carriers.ts";
-import { retryableImport } from "./retryable-import.ts";
+import { carriersHere } from "./page-carriers.ts";
+import { PageDialling } from "./page-dialling.ts";
+import { PageHost } from "./page-host.ts";
 
 export interface BrowserTransportOptions {
   /** The Ed25519 seed of the page's identity, 32 bytes. */
@@ -19,19 +19,14 @@ export interface BrowserTransportOptions {
   readonly borrowWebRtc?: BorrowWebRtc | undefined;
 }
 
-const loadNetwork = retryableImport(() => import("./page-transport.ts"));
-
-/** Rejects with `invalid-argument` for an invalid seed. The code for connections loads with the first dial. */
+/** Rejects with `invalid-argument` for an invalid seed. */
 export function openBrowserTransport(options: BrowserTransportOptions): Promise<Transport> {
   return new Promise((resolve) => {
     const { seed, dialTimeoutMs, borrowWebRtc } = options;
     checkSeed(seed);
     const carriers = carriersHere(options.carriers ?? BROWSER_CARRIERS, borrowWebRtc !== undefined);
-    const load = async (): Promise<() => Transport> => {
-      const { pageTransport } = await loadNetwork();
-      return () => pageTransport({ seed, carriers, dialTimeoutMs, borrowWebRtc });
-    };
-    const self = signerFromSeed(seed).publicKey;
-    resolve(new LateTransport({ self, canDial: (address) => canDialWith(carriers, address), load }));
+    const host = new PageHost(seed);
+    const dialling = new PageDialling(host, carriers, borrowWebRtc);
+    resolve(new Libp2pTransport({ node: { libp2p: host, upgrader: host }, dialling, dialTimeoutMs }));
   });
 }

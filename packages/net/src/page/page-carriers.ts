@@ -1,4 +1,4 @@
-/** Which addresses a page can dial. It needs no libp2p, so a page knows it before the network has loaded. */
+/** Which addresses a page can dial. */
 import { isLoopback } from "../address.ts";
 import {
   BROWSER_CARRIERS,

@@ -10,7 +10,7 @@ import {
 import { checkOptions, LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import type { WithAccount } from "./account/account.ts";
-import { lazyAccount } from "./account/lazy-account.ts";
+import { appAccount } from "./account/app-account.ts";
 import type { PlaceOptions } from "./devices/place-options.ts";
 import { openTeam, previewTeam, type TeamOptions } from "./open-team.ts";
 import { rowsService } from "./rows-service.ts";
@@ -99,7 +99,7 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
     const given = await teamOptions(options);
     return (await openTeam(await storeOf(given.device), { ...given, join })) as unknown as Team<Schema>;
   };
-  const { firstTeam, ...withAccount } = lazyAccount({ schema, teamOptions });
+  const { firstTeam, ...withAccount } = appAccount({ schema, teamOptions });
   const app: App<Schema> = {
     // Only the types know the tables of this schema.
     ...(withAccount as unknown as WithAccount<Schema>),

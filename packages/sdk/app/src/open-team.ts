@@ -4,6 +4,7 @@ import { didYouMean, LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { destroy, leave } from "./account/end-team.ts";
 import { storedFileOf } from "./content/stored-file.ts";
 import { pageAddress } from "./devices/page-address.ts";
 import { PREVIEW_HEAD_START_MS } from "./limits.ts";
@@ -173,8 +174,8 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema, previews 
       await store.removeDevice(keyOf(removed), { ...options, keep: options?.keep?.map(keyOf) }),
     keepWrites: (member) => store.keepWrites(keyOf(member)),
     link: () => store.link(),
-    leave: async (options) => await (await accountCalls()).leave({ device, parts, previews }, options),
-    destroy: async () => await (await accountCalls()).destroy({ device, parts, previews }),
+    leave: async (options) => await leave({ device, parts, previews }, options),
+    destroy: async () => await destroy({ device, parts, previews }),
     status: live([status, own], () => parts.teamStatus),
     flush: () => parts.flush(),
     async confirmed(options) {
@@ -196,8 +197,6 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema, previews 
     close: () => parts.close(),
   });
 }
-
-const accountCalls = () => import("./account/end-team.ts");
 
 /** The functions of a table that the app lacks throw, and say more than "undefined has no property insert" would. */
 function tablesByName(tables: readonly Table[]): Readonly<Record<string, Table>> {

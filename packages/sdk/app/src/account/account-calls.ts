@@ -33,8 +33,15 @@ type AccountCalls = Omit<Account, "status" | "isSaved"> &
 
 const FORCED = { phrase: "string?", force: "boolean?" } as const;
 
-export function accountCalls({ schema: { account }, teamOptions }: AccountPlace): AccountCalls {
-  if (account === undefined) throw invalid("the app has no accounts: give defineApp the option account");
+export function accountCalls(place: AccountPlace): AccountCalls {
+  const account = (): NonNullable<AppSchema["account"]> => {
+    if (place.schema.account !== undefined) return place.schema.account;
+    throw invalid("the app has no accounts: give defineApp the option account");
+  };
+  const teamOptions = (): Promise<TeamOptions> => {
+    account();
+    return place.teamOptions();
+  };
   const device = async () => (await teamOptions()).device;
   const request = async <Name extends CallName>(
     name: Name,
@@ -69,17 +76,17 @@ export function accountCalls({ schema: { account }, teamOptions }: AccountPlace)
         return teams.find(({ state }) => state === "member")?.id;
       return undefined;
     },
-    open: async () => await openPrivate(account.tables ?? {}, await teamOptions()),
-    rename: (name) => request("renameAccount", text("the name", name)),
+    open: async () => await openPrivate(account().tables ?? {}, await teamOptions()),
+    rename: async (name) => await request("renameAccount", text("the name", name)),
     showPhrase: () => request("showPhrase", undefined),
-    confirmPhrase: (words) => request("confirmPhrase", text("the phrase", words)),
+    confirmPhrase: async (words) => await request("confirmPhrase", text("the phrase", words)),
     async link(options = {}) {
       checkOptions("link", options, { page: "string?" });
       const { page, signal } = { page: pageAddress(), ...options };
       const start = page === undefined ? "" : linkStart(page);
       return start + (await request("linkDevice", { isForPage: page !== undefined }, signal));
     },
-    linked: (link, { signal } = {}) => request("awaitLink", text("the link", link), signal),
+    linked: async (link, { signal } = {}) => await request("awaitLink", text("the link", link), signal),
     async joinAccount(link, options = {}) {
       checkOptions("joinAccount", options, { name: "string?" });
       return await request(
@@ -91,8 +98,8 @@ export function accountCalls({ schema: { account }, teamOptions }: AccountPlace)
     async recover(options) {
       checkOptions("recover", options, { ...FORCED, phrase: "string", keeper: "string?", name: "string?" });
       const { phrase, name, force = false, signal } = options;
-      const keeper =
-        options.keeper ?? (typeof account.keeper === "function" ? await account.keeper() : account.keeper);
+      const given = options.keeper ?? account().keeper;
+      const keeper = typeof given === "function" ? await given() : given;
       return await request("recoverAccount", { phrase, keeper, name, force }, signal);
     },
     async removeDevice(removed, options = {}) {

@@ -88,9 +88,7 @@ function whyOffline(node: NodeCore, store: Store): Reason[] {
     const attempts = node.failedDials(store, peer);
     if (attempts.some(({ failure }) => failure === "other-identity"))
       return `cannot sync: another node answers at the address of "${name}"; ask a member for a new link`;
-    const isPagesFault = attempts.every(
-      ({ failure }) => failure === "no-permission" || failure === "no-code",
-    );
+    const isPagesFault = attempts.every(({ failure }) => failure === "no-permission");
     return isPagesFault ? attempts.map(({ text }) => reason`cannot sync: ${text}`) : [];
   });
 }

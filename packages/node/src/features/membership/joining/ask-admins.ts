@@ -145,10 +145,7 @@ function whyNobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeE
     each instanceof UnreachableError ? each.attempts : [],
   );
   const [forbidden] = attempts;
-  if (
-    forbidden !== undefined &&
-    attempts.every(({ failure }) => failure === "no-permission" || failure === "no-code")
-  )
+  if (forbidden !== undefined && attempts.every(({ failure }) => failure === "no-permission"))
     return coded("cannot-sync", {}, reason`cannot join: ${forbidden.text}. Tried ${forbidden.way as string}`);
   const refusal = [...failures.values()].find(({ code }) => code === "invite-invalid");
   if (refusal !== undefined && token.inviteId === undefined)

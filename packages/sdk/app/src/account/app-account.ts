@@ -2,21 +2,14 @@ import type { AccountStatus } from "@lattice/handle";
 import { liveOf } from "@lattice/store/live";
 import { derived, Watched } from "../people/watched.ts";
 import { afterWrites } from "../writing/after-writes.ts";
-import type { Account, WithAccount } from "./account.ts";
-import type { AccountPlace, accountCalls } from "./account-calls.ts";
+import type { WithAccount } from "./account.ts";
+import { accountCalls, type AccountPlace } from "./account-calls.ts";
 
 type Calls = ReturnType<typeof accountCalls>;
 
-const METHODS =
-  "open rename showPhrase confirmPhrase link linked removeDevice leave save export signOut delete";
-
-/** This file is in the first script of every app, so it only forwards. */
-export function lazyAccount(place: AccountPlace): WithAccount & Pick<Calls, "firstTeam"> {
-  const load = async (): Promise<Calls> => (await import("./account-calls.ts")).accountCalls(place);
-  const method =
-    (name: string) =>
-    async (...given: unknown[]): Promise<never> =>
-      await (Reflect.get(await load(), name) as (...all: unknown[]) => Promise<never>)(...given);
+/** The calls of an account, together with its live values. */
+export function appAccount(place: AccountPlace): WithAccount & Pick<Calls, "firstTeam"> {
+  const { watch, joinAccount, recover, firstTeam, ...methods } = accountCalls(place);
   const status = new Watched<AccountStatus>({
     empty: {
       state: "none",
@@ -30,7 +23,7 @@ export function lazyAccount(place: AccountPlace): WithAccount & Pick<Calls, "fir
     async *stream(signal) {
       afterWrites.add(onWrite);
       signal.addEventListener("abort", () => afterWrites.delete(onWrite));
-      yield* (await load()).watch(signal);
+      yield* watch(signal);
     },
     closed: new AbortController().signal,
   });
@@ -43,12 +36,11 @@ export function lazyAccount(place: AccountPlace): WithAccount & Pick<Calls, "fir
   }
   const part = <Name extends keyof AccountStatus>(name: Name) =>
     liveOf(derived([status], () => status.read().value[name]));
-  const methods = Object.fromEntries(METHODS.split(" ").map((name) => [name, method(name)]));
   return {
-    account: { ...methods, status: liveOf(status), isSaved: part("isSaved") } as Account,
+    account: { ...methods, status: liveOf(status), isSaved: part("isSaved") },
     teams: part("teams"),
-    joinAccount: method("joinAccount"),
-    recover: method("recover"),
-    firstTeam: method("firstTeam"),
+    joinAccount,
+    recover,
+    firstTeam,
   };
 }
