@@ -50,6 +50,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   open: benchOpen,
   browser: benchBrowser,
   page: benchFirstContent,
+  visit: async () => await (await import("./visit/first-visit.ts")).benchFirstVisit(),
   help: benchHelp,
   cli: benchCli,
   raft: benchRaft,
@@ -77,7 +78,7 @@ const HELP = `Usage: pnpm bench [NAME ...]
 Measures performance on this machine. Without a name it runs all benchmarks except cluster, peers, app and tables:
   ${Object.keys(benches).join(", ")}
 
-With BENCH_BESIDE=CHECKOUT, put, sync and scale also measure the version that is built there, and cluster compares with it instead of etcd.
+With BENCH_BESIDE=CHECKOUT, put, sync, scale and visit also measure the version that is built there, and cluster compares with it instead of etcd.
 
 cluster compares three members of Lattice with three of etcd:
   --quick          fewer rounds and requests
@@ -109,7 +110,7 @@ else await runWanted();
 async function runWanted(): Promise<void> {
   console.log(`${cpus().length} cores, ${cpus()[0]?.model.trim() ?? "unknown"}, Node ${process.version}`);
   if (wanted[0] === "cluster") return benchCluster(wanted.slice(1));
-  // These two load Vite, which no other benchmark needs.
+  // These two load Vite, which few benchmarks need.
   if (wanted[0] === "tables") return (await import("./tables.ts")).benchTables(wanted.slice(1));
   if (wanted[0] === "app") return (await import("./app.ts")).benchApp(wanted.slice(1));
   if (wanted[0] === "peers") return benchPeers(wanted.slice(1));

@@ -71,7 +71,7 @@ export async function openSite(name: string, folder: string): Promise<Site> {
 }
 
 /** Takes `@lattice/app` from the bundle that is published, which is smaller than the packages of the workspace. */
-function asPublished(library: string): Plugin {
+export function asPublished(library: string): Plugin {
   return {
     name: "as-published",
     enforce: "pre",

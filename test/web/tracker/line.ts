@@ -6,9 +6,12 @@ export class Line {
   readonly #sockets = new Set<Socket>();
   readonly #server = createServer((socket) => this.#pass(socket));
   readonly #target: number;
+  readonly #delayMs: number;
   #isCut = false;
 
-  constructor(target: number) {
+  /** `delayMs` applies to each direction. */
+  constructor(target: number, delayMs = 0) {
+    this.#delayMs = delayMs;
     this.#target = target;
   }
 
@@ -37,10 +40,9 @@ export class Line {
     ] as const) {
       this.#sockets.add(from);
       // "close" follows each error.
-      from
-        .on("error", () => undefined)
-        .on("close", () => to.destroy())
-        .pipe(to);
+      from.on("error", () => undefined).on("close", () => to.destroy());
+      if (this.#delayMs === 0) from.pipe(to);
+      else from.setNoDelay().on("data", (bytes) => setTimeout(() => to.write(bytes), this.#delayMs));
     }
   }
 }

@@ -1,0 +1,68 @@
+/** Builds the starter with `@lattice/app` as it is published, and serves it as a distant host would. */
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { extname, join } from "node:path";
+import { promisify } from "node:util";
+import { gzipSync } from "node:zlib";
+import { filesIn } from "../../test/web/page-files.ts";
+
+export const ROUND_TRIP_MS = 150;
+
+const TYPES: Readonly<Record<string, string>> = { ".js": "text/javascript", ".css": "text/css" };
+
+export interface Load {
+  /** A request belongs to the round after the latest one that had an answer when it arrived. */
+  readonly roundCount: number;
+  readonly paths: readonly string[];
+  /** Gzipped. */
+  readonly bytes: number;
+}
+
+export interface StarterSite extends Disposable {
+  readonly url: string;
+  /** Returns what was requested since the last visit began. */
+  load(): Load;
+}
+
+/** Returns the folder of the site. The checkout must be built. */
+export async function buildStarter(checkout: string, folder: string): Promise<string> {
+  const [outDir, library] = [join(folder, "site"), join(folder, "library")];
+  const program = join(import.meta.dirname, "build-starter.program.ts");
+  await promisify(execFile)(process.execPath, [program, checkout, library, outDir]);
+  return outDir;
+}
+
+/** Leaves out the service worker, which copies the whole build in the background. */
+export async function serveStarter(folder: string, keeper: string): Promise<StarterSite> {
+  const files = new Map([...filesIn(folder)].map(([path, content]) => [`/${path}`, gzipSync(content)]));
+  let load = { roundCount: 0, paths: [] as string[], bytes: 0 };
+  let answeredRound = 0;
+  const server = createServer(({ url = "", headers }, response) => {
+    if (url === "/service-worker.js") return void response.writeHead(404).end();
+    const body = headers["if-none-match"] ? undefined : (files.get(url) ?? files.get("/index.html"));
+    if (url === "/") [load, answeredRound] = [{ roundCount: 0, paths: [], bytes: 0 }, 0];
+    const round = answeredRound + 1;
+    load = { roundCount: round, paths: [...load.paths, url], bytes: load.bytes + (body?.length ?? 0) };
+    setTimeout(() => {
+      answeredRound = Math.max(answeredRound, round);
+      response
+        .writeHead(body ? 200 : 304, {
+          "content-type": TYPES[extname(url)] ?? "text/html",
+          "content-encoding": "gzip",
+          "cache-control": "max-age=3600",
+          // The keeper has other addresses too, which have no delay.
+          "content-security-policy": `connect-src 'self' ${keeper}`,
+          etag: '"1"',
+        })
+        .end(body);
+    }, ROUND_TRIP_MS);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return {
+    url: `http://localhost:${(server.address() as AddressInfo).port}/`,
+    load: () => load,
+    [Symbol.dispose]: () => server.close().closeAllConnections(),
+  };
+}
