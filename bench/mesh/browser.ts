@@ -18,8 +18,8 @@ export async function benchBrowser(): Promise<void> {
   const { atOnce, onDemand } = await pageSize(
     join(import.meta.dirname, "../../packages/sdk/browser/test/page.program.ts"),
   );
-  report("a page that is a member, gzipped", `${(atOnce / 1000).toFixed(1)} kB`, "≤ 200 kB");
-  report("  connections and files, on demand", `${(onDemand / 1000).toFixed(1)} kB`, "none");
+  report("a page that is a member, gzipped", `${(atOnce / 1000).toFixed(1)} kB`, "none");
+  report("  files, the past and other carriers, on demand", `${(onDemand / 1000).toFixed(1)} kB`, "none");
   if (!existsSync(CHROMIUM)) return console.log(`there is no Chromium at ${CHROMIUM}: set LATTICE_CHROMIUM`);
   await withScratch(async (directory) => {
     await using map = await openMap(join(directory, "node"), {

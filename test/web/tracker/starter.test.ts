@@ -1,7 +1,11 @@
 /** Three people use the built starter, with only a keeper behind a proxy. Each test continues from the previous one. */
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { signUp } from "../../../apps/create/template/server/sign-up.ts";
 import { builtStarter } from "../../../apps/create/test/built-starter.ts";
+import { withScratch } from "../../../bench/scratch.ts";
+import { buildStarter, serveStarter } from "../../../bench/visit/starter-site.ts";
+import { inviteToTasks, ROW } from "../../../bench/visit/starter-team.ts";
 import { until } from "../../harness/until.ts";
 import { describeInEngines } from "../engines/describe-in-engines.ts";
 import { run } from "../in-tab.ts";
@@ -83,6 +87,21 @@ describeInEngines("the starter", ({ open }) => {
     await shows(person, "main", "Your phrase brings everything back");
     return words;
   }
+
+  it("loads at most 520 kB in four rounds of requests, until its first synced row", () =>
+    withScratch(async (folder) => {
+      using site = await serveStarter(
+        await buildStarter(join(import.meta.dirname, "../../.."), folder),
+        address,
+      );
+      const tab = await open(`${site.url}#${await inviteToTasks(join(folder, "owner"), keeper.token())}`);
+      await new Person(tab).with(ROW, "");
+      const { roundCount, bytes, paths } = site.load();
+      await tab.close();
+      expect(roundCount, paths.join()).toBeLessThanOrEqual(4);
+      expect(bytes).toBeGreaterThan(300_000);
+      expect(bytes, paths.join()).toBeLessThanOrEqual(520_000);
+    }));
 
   it("three people join by one link", async () => {
     ann = await visit(sites.ann);
