@@ -52,9 +52,9 @@ describeInEngines("a worker", ({ engine, open }) => {
       tab,
       `notes = await lattice.open(undefined, { worker }); await notes.put("b", await notes.get("a"))`,
     );
-    await expect(run(tab, `await notes.putFile("b", new Blob(["b"]))`)).rejects.toThrow(
-      "cannot load the code for files",
-    );
+    await expect(
+      run(tab, `await notes.putFile("more", new Blob([new Uint8Array(600_000)]))`),
+    ).rejects.toThrow("cannot load the code for files");
     site.blocked = undefined;
     expect(await run(tab, `return (await notes.getFile("file")).size`)).toBe(600_000);
     await host.start();
