@@ -181,12 +181,11 @@ export class Account {
    * shows the team first, and `confirmPhrase` waits instead.
    */
   async #settleJoin(team: Store | undefined): Promise<void> {
-    const { ports, encryption, unsavedPhrase } = this.#own;
+    const { ports, unsavedPhrase } = this.#own;
     if (ports.transport.isPage !== true || unsavedPhrase === undefined) return await this.settle(team);
     await this.#upkeep.chores.duties.run();
-    if (team?.isOpen === true) await encryption.keepers.tell(team);
     // The chores report and repeat what fails.
-    this.#settling = this.settle().catch(() => undefined);
+    this.#settling = this.settle(team).catch(() => undefined);
   }
 
   /** The new team gets the devices that the account has now, so this node first hears of those. */
