@@ -13,7 +13,19 @@ import { buildStarter, ROUND_TRIP_MS, serveStarter, type Load } from "./starter-
 import { inviteToTasks, ROW } from "./starter-team.ts";
 
 const TURNS = 5;
-const KEEPER_TRIPS_MS = { "the site and the keeper": ROUND_TRIP_MS, "the site alone": 0 };
+const SETTINGS = [
+  {
+    what: `a first visit, ${ROUND_TRIP_MS} ms to the site and the keeper`,
+    keeperTripMs: ROUND_TRIP_MS,
+    hasServiceWorker: false,
+  },
+  {
+    what: "the same, while the service worker copies all files",
+    keeperTripMs: ROUND_TRIP_MS,
+    hasServiceWorker: true,
+  },
+  { what: "the first, without a delay to the keeper", keeperTripMs: 0, hasServiceWorker: false },
+];
 
 const WATCH = `window.firstRow = new Promise((resolve) =>
   new MutationObserver(() => document.querySelector('${ROW}') && resolve(performance.now()))
@@ -27,20 +39,20 @@ export async function benchFirstVisit(): Promise<void> {
     const builds: string[] = [];
     for (const checkout of [join(import.meta.dirname, "../.."), beside(".") ?? []].flat())
       builds.push(await buildStarter(checkout, join(directory, String(builds.length))));
-    for (const [what, keeperTripMs] of Object.entries(KEEPER_TRIPS_MS)) {
+    for (const setting of SETTINGS) {
       const visits = builds.map((): Visit[] => []);
       for (let turn = 0; turn < TURNS; turn++)
         for (const [at, built] of builds.entries())
-          visits[at]!.push(await withScratch((folder) => visit(built, keeperTripMs, folder)));
-      report(`a first visit, ${ROUND_TRIP_MS} ms to ${what}`, summary(visits[0]!), "≤ 4 rounds");
+          visits[at]!.push(await withScratch((folder) => visit(built, setting, folder)));
+      report(setting.what, summary(visits[0]!), setting.hasServiceWorker ? "none" : "≤ 4 rounds");
       if (visits[1] !== undefined) report("  the other version", summary(visits[1]), "-");
     }
   });
 }
 
-async function visit(built: string, keeperTripMs: number, folder: string): Promise<Visit> {
+async function visit(built: string, setting: (typeof SETTINGS)[number], folder: string): Promise<Visit> {
   const [dataDirectory, port] = [join(folder, "keeper"), await freePort()];
-  const line = new Line(port, keeperTripMs / 2);
+  const line = new Line(port, setting.keeperTripMs / 2);
   const address = await line.listen();
   try {
     await using _keeper = await openKeeper({
@@ -53,7 +65,7 @@ async function visit(built: string, keeperTripMs: number, folder: string): Promi
       join(folder, "owner"),
       keeperToken({ dataDirectory, account: "site" }),
     );
-    using site = await serveStarter(built, address);
+    using site = await serveStarter(built, address, setting);
     await using browser = await launchChromium(join(folder, "browser"), { isLean: true });
     const page = await browser.newPage();
     await page.addInitScript(WATCH);

@@ -34,13 +34,17 @@ export async function buildStarter(checkout: string, folder: string): Promise<st
   return outDir;
 }
 
-/** Leaves out the service worker, which copies the whole build in the background. */
-export async function serveStarter(folder: string, keeper: string): Promise<StarterSite> {
+/** The service worker copies the whole build in the background, and its requests count too. */
+export async function serveStarter(
+  folder: string,
+  keeper: string,
+  { hasServiceWorker = false } = {},
+): Promise<StarterSite> {
   const files = new Map([...filesIn(folder)].map(([path, content]) => [`/${path}`, gzipSync(content)]));
   let load = { roundCount: 0, paths: [] as string[], bytes: 0 };
   let answeredRound = 0;
   const server = createServer(({ url = "", headers }, response) => {
-    if (url === "/service-worker.js") return void response.writeHead(404).end();
+    if (url === "/service-worker.js" && !hasServiceWorker) return void response.writeHead(404).end();
     const body = headers["if-none-match"] ? undefined : (files.get(url) ?? files.get("/index.html"));
     if (url === "/") [load, answeredRound] = [{ roundCount: 0, paths: [], bytes: 0 }, 0];
     const round = answeredRound + 1;
