@@ -1,12 +1,12 @@
 /** Builds the starter with `@lattice/app` as it is published, and serves it as a distant host would. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
+import { globSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { extname, join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
-import { filesIn } from "../../test/web/page-files.ts";
 
 export const ROUND_TRIP_MS = 150;
 
@@ -40,7 +40,12 @@ export async function serveStarter(
   keeper: string,
   { hasServiceWorker = false } = {},
 ): Promise<StarterSite> {
-  const files = new Map([...filesIn(folder)].map(([path, content]) => [`/${path}`, gzipSync(content)]));
+  const files = new Map(
+    globSync("**/*.*", { cwd: folder }).map((path) => [
+      `/${path}`,
+      gzipSync(readFileSync(join(folder, path))),
+    ]),
+  );
   let load = { roundCount: 0, paths: [] as string[], bytes: 0 };
   let answeredRound = 0;
   const server = createServer(({ url = "", headers }, response) => {

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { BrowserContext, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe } from "vitest";
 import type { Daemon } from "../harness/daemons/index.ts";
-import { CHROMIUM, launchChromium, type ChromiumOptions } from "./launch-chromium.ts";
+import { CHROMIUM, launchChromium, type ChromiumOptions } from "../harness/launch-chromium.ts";
 
 const isThere = existsSync(CHROMIUM);
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll } from "vitest";
-import { launchChromium } from "./launch-chromium.ts";
+import { launchChromium } from "../harness/launch-chromium.ts";
 import { INSECURE_HOST } from "./site.ts";
 
 interface ProfileOptions {

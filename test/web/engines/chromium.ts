@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { CHROMIUM, launchChromium } from "../launch-chromium.ts";
+import { CHROMIUM, launchChromium } from "../../harness/launch-chromium.ts";
 import type { Engine } from "./engine.ts";
 
 export const chromium: Engine = {

@@ -12,7 +12,7 @@ import { run } from "../in-tab.ts";
 import { KeeperForPages } from "../keeper-for-pages.ts";
 import { filesIn } from "../page-files.ts";
 import { Site } from "../site.ts";
-import { Line } from "./line.ts";
+import { Line } from "../../harness/line.ts";
 import { Person } from "./person.ts";
 
 const build = async () => filesIn(await builtStarter());

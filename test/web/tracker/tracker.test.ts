@@ -9,7 +9,7 @@ import { run } from "../in-tab.ts";
 import { KeeperForPages } from "../keeper-for-pages.ts";
 import { builtExample, type PageFiles } from "../page-files.ts";
 import { Site } from "../site.ts";
-import { Line } from "./line.ts";
+import { Line } from "../../harness/line.ts";
 import { Person } from "./person.ts";
 
 const build = (): PageFiles => builtExample("tracker");

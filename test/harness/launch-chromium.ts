@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { chromium, type BrowserContext, type BrowserContextOptions } from "playwright-core";
-import { DEADLINE_MS } from "../harness/until.ts";
+import { DEADLINE_MS } from "./until.ts";
 
 export const CHROMIUM = process.env["LATTICE_CHROMIUM"] ?? "/usr/bin/chromium";
 const HEADLESS_SHELL = `${CHROMIUM}-headless-shell`;
