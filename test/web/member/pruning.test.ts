@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { sharedNode } from "../../harness/daemons/index.ts";
 import { until } from "../../harness/until.ts";
 import { describeInBrowser } from "../browser.ts";
-import { failure, run } from "../in-tab.ts";
+import { run } from "../in-tab.ts";
 import { Profile } from "../profile.ts";
 import { Site } from "../site.ts";
 
