@@ -118,10 +118,12 @@ function dialAdmins(
   const first = dial(inviter);
   const dials = new Map([[inviter.peer, first]]);
   const members = token.membersAdmit === true ? helpers.filter(({ admits }) => !admits) : [];
+  // An inviter without an address is most likely a page, which only its keeper can stand in for.
+  const waitCount = Math.sign(token.addresses.length);
   for (const [round, named] of [admins, members].entries()) {
     const earlier = [...dials.values()];
     const headStart = new Promise<void>((resolve) => {
-      const cancel = clock.after((round + 1) * INVITER_HEAD_START_MS, resolve);
+      const cancel = clock.after((round + waitCount) * INVITER_HEAD_START_MS, resolve);
       // Each dial keeps its own error. Here it only matters that all have failed.
       Promise.any(earlier).catch(() => resolve(cancel()));
       signal.addEventListener("abort", () => resolve(cancel()));
