@@ -1,7 +1,7 @@
 /** Names that only Lattice's own packages need. This entry is not published and promises nothing. */
 export { RootRoles } from "./core/root-roles.ts";
 export { changesMembers, Roster } from "./core/roster.ts";
-export { assertAdmin } from "./driver/assert-admin.ts";
+export { askAdmin, assertAdmin } from "./driver/assert-admin.ts";
 export { lockedWrites, unlock } from "./driver/locked-writes.ts";
 export { isByAdmin, keySourceOf, type KeySource } from "./driver/key-source.ts";
 export { cipherOf, ENCRYPTED_PREFIX, SEALED_EXTRA_BYTES, type Cipher, type Origin } from "./base/cipher.ts";

@@ -58,7 +58,8 @@ test("a writer cannot rename a store, and the attempt writes nothing", async () 
   const before = await intentionCount(writer, "ours");
   await expect(writer.store.setName({ store: "ours", name: "mine" })).rejects.toMatchObject({
     code: "permission-denied",
-    message: "a writer cannot rename the store, which needs the role admin: ask an admin or an owner",
+    message:
+      "a writer cannot rename the store, which needs the role admin: ask an admin or an owner; if none is left, make a copy of your own",
   });
   expect(await intentionCount(writer, "ours")).toBe(before);
 });

@@ -1,4 +1,4 @@
-import { LatticeError } from "@lattice/model";
+import { advice, LatticeError, reason, type Reason } from "@lattice/model";
 import { roleName } from "@lattice/systemstore";
 import type { Store } from "./store.ts";
 
@@ -12,6 +12,11 @@ export function assertAdmin({ roster, gate, author }: Store, action: string): vo
   if (!roster.can(author, "read")) gate.assert("system-write");
   throw new LatticeError(
     "permission-denied",
-    `a ${roleName(roster.roleOf()) || "stranger"} cannot ${action}, which needs the role admin: ask an admin or an owner`,
+    reason`a ${roleName(roster.roleOf()) || "stranger"} cannot ${action}, which needs the role admin: ${askAdmin()}`,
   );
+}
+
+/** The advice for a member whose role is too low. Nobody can know whether an admin has lost all keys, so it names both ways. */
+export function askAdmin(who = "an admin or an owner"): Reason {
+  return reason`${advice("ask-admin", `ask ${who}`, who)}; if none is left, ${advice("copy-store", "make a copy of your own")}`;
 }

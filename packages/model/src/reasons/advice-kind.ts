@@ -61,8 +61,9 @@ export type AdviceKind =
   | "list-members"
   | "list-invites"
   | "invite"
-  /** The subject is the words after "ask". */
+  /** The subject of these two is the words after "ask". */
   | "ask-invite"
+  | "ask-admin"
   | "make-link"
   | "change-role"
   | "name-owner"

@@ -85,7 +85,8 @@ describe("an upgrade", () => {
     const shared = await share(ann, await createRoot(ann), bob, Role.WRITER);
     await expect(bob.upgrade(shared)).rejects.toMatchObject({
       code: "permission-denied",
-      message: "a writer cannot upgrade the store, which needs the role admin: ask an admin or an owner",
+      message:
+        "a writer cannot upgrade the store, which needs the role admin: ask an admin or an owner; if none is left, make a copy of your own",
     });
     expect(shared.system.levelNow()).toBe(0);
   });

@@ -1,6 +1,7 @@
 /** What all changes of a role share: the request, the outcome, a grant and a step down. */
-import { equalBytes, LatticeError, type PubKey, type Random, type Reason } from "@lattice/model";
+import { equalBytes, LatticeError, reason, type PubKey, type Random, type Reason } from "@lattice/model";
 import { assertEffect, type Store } from "@lattice/kernel";
+import { askAdmin } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
 import type { Risk } from "../../copies/custody/risk.ts";
@@ -57,7 +58,7 @@ export async function grantRole(
     const who = role === Role.OWNER ? "an owner" : "an admin or an owner";
     throw new LatticeError(
       "permission-denied",
-      `${oneOf(roster.roleOf(actor.key))} cannot make anybody ${oneOf(role)}: ask ${who}`,
+      reason`${oneOf(roster.roleOf(actor.key))} cannot make anybody ${oneOf(role)}: ${askAdmin(who)}`,
     );
   }
   if (request.isDryRun !== true) {
