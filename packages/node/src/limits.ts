@@ -98,6 +98,8 @@ export const LEFT_KEEP_MS = 30 * 24 * 3_600_000;
 export const REVOCATION_WAIT_MS = 5 * 60_000;
 /** How long a former member with a valid appeal may send writes. If that is too short, it appeals again. */
 export const APPEAL_SESSION_MS = 20_000;
+/** Members are warned if no admin has confirmed a write for this many days. */
+export const ADMIN_ABSENT_DAYS = 30;
 /** How many stores or files one message about a copy names. */
 export const COPY_NAMED_COUNT_MAX = 20;
 /** For this long after a start, only the child stores that calls need are opened. */

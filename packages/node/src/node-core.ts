@@ -28,6 +28,7 @@ import type { MadeInvite, NewInvite } from "./features/membership/joining/create
 import { startJoin, type JoinChoices, type JoinStep } from "./features/membership/joining/joining.ts";
 import type { Lifecycle } from "./features/membership/lifecycle/lifecycle.ts";
 import type { Departures } from "./features/membership/members/departures.ts";
+import type { SoleKeys } from "./features/membership/lockout/sole-keys.ts";
 import type { Keepers } from "./features/secrecy/keepers/keepers.ts";
 import type { NewTeam } from "./features/secrecy/keepers/team-founder.ts";
 import type { People } from "./features/membership/people/people.ts";
@@ -58,6 +59,8 @@ export class NodeCore implements AsyncDisposable {
   readonly people: People;
   /** Warns of names that are taken. */
   readonly nameClashes: NameClashes;
+  /** Knows the teams that depend on this device's key. */
+  readonly soleKeys: SoleKeys;
   /** Leaves stores. */
   readonly departures: Departures;
   /** Archives, destroys and deletes stores. */
@@ -77,6 +80,7 @@ export class NodeCore implements AsyncDisposable {
     this.fetchModes = parts.fetchModes;
     this.nameClashes = new NameClashes(parts);
     this.people = parts.people;
+    this.soleKeys = parts.soleKeys;
     this.departures = parts.departures;
     this.lifecycle = parts.lifecycle;
     this.pruning = parts.pruning;
@@ -332,15 +336,16 @@ export class NodeCore implements AsyncDisposable {
 
   /**
    * Removes this node's copy of a root store and those below it. The node stays a member, so `join` brings the copy back.
-   * With `force: false`, it returns what no member confirms, and removes the copy only if that is nothing.
+   * With `force: false`, it returns what no member confirms, and removes the copy only if that is nothing. A dry run removes nothing.
    */
-  forget(root: Entry, { force = true } = {}): Promise<Risk[]> {
+  forget(root: Entry, { force = true, isDryRun = false } = {}): Promise<Risk[]> {
     const { copyGuard, stores, catalog } = this.#parts;
     const isSafe =
       force ||
       (root.store !== undefined && this.departures.isHandedOver(root.store)) ||
       this.lifecycle.isDestroyed(root);
-    return copyGuard.release(root, { force: isSafe, letGo: () => stores.remove(catalog.subtree(root)) });
+    const letGo = (): Promise<void> => (isDryRun ? Promise.resolve() : stores.remove(catalog.subtree(root)));
+    return copyGuard.release(root, { force: isSafe, letGo });
   }
 
   /** A store and all below it that are not destroyed. */

@@ -36,6 +36,8 @@ import { LastSeen } from "./sessions/last-seen.ts";
 import { Lifecycle } from "./features/membership/lifecycle/lifecycle.ts";
 import { ChildCuts } from "./features/membership/members/child-cuts.ts";
 import { Departures } from "./features/membership/members/departures.ts";
+import { AdminWatch } from "./features/membership/lockout/admin-watch.ts";
+import { SoleKeys } from "./features/membership/lockout/sole-keys.ts";
 import { People } from "./features/membership/people/people.ts";
 import { Membership } from "./stores/membership.ts";
 import { compareWithPeer } from "./sessions/peer-sync.ts";
@@ -202,6 +204,7 @@ export class NodeParts extends NodePorts {
   readonly clockWarnings: ClockWarnings = new ClockWarnings(this);
   readonly pruning: Pruning = new Pruning(this);
   readonly account: Account = new Account(this);
+  readonly soleKeys: SoleKeys = new SoleKeys(this);
   readonly peerStates: PeerStates = new PeerStates({
     membership: this.membership,
     compare: (store, peer) => compareWithPeer(store, peer, this),
@@ -229,6 +232,8 @@ export class NodeParts extends NodePorts {
       new CutWork(this),
       this.clockWarnings,
       memberDuties(this),
+      this.soleKeys,
+      new AdminWatch(this),
       this.lastSeen,
       this.peerStates,
       filesFeature(this),

@@ -43,6 +43,10 @@ export interface ProblemData {
   "join-unfinished": Nothing;
   // Teams.
   "only-owner": { team: string };
+  "only-admin": { team: string };
+  "admins-absent": { team: string; days: number };
+  "copy-incomplete": Nothing;
+  "only-key": { team: string };
   "only-here": Nothing;
   "only-there": { member: string };
   "admission-cut": { member: string };

@@ -84,11 +84,13 @@ export function pageDevice(options: PageDeviceOptions = {}): Device {
     },
     share: (type) => shareOf("account", type),
     async signOut(how = {}) {
-      checkOptions("signOut", how, { force: "boolean?" });
-      const { force = false, signal } = how;
+      checkOptions("signOut", how, { force: "boolean?", store: "string?" });
+      const { force = false, store, signal } = how;
       const share = shareOf("signOut");
       try {
-        await share.replacingIdentity(share.calls.request("signOut", { force }, { signal, isWrite: true }));
+        await share.replacingIdentity(
+          share.calls.request("signOut", { force, store }, { signal, isWrite: true }),
+        );
       } finally {
         await share.close();
       }

@@ -76,6 +76,11 @@ export interface ForceOptions extends SignalOptions {
   readonly force?: boolean | undefined;
 }
 
+export interface SignOutOptions extends ForceOptions {
+  /** The id of the team that the user means to give up, or "" for none. Default: the device's team, if it has only one. */
+  readonly store?: string | undefined;
+}
+
 /** Where stores are kept: a browser, a folder, or memory. It starts with its first call, and stops when its last handle closes. */
 export interface Device {
   /** `store` is a name, an id or the start of an id. Default: the only root store of the type. Throws `not-found` if there is none. */
@@ -93,9 +98,10 @@ export interface Device {
   newPhrase(options?: SignalOptions): Promise<string>;
   /**
    * Deletes all copies and the identity, and closes all handles. Without `force`, throws `failed-precondition` unless
-   * members or keepers confirm now that they hold all writes and files, and somebody else can still open them.
+   * members or keepers confirm now that they hold all writes and files, and somebody else can still open them. It also throws
+   * if the person would lose their only key to a team other than `store`.
    */
-  signOut(options?: ForceOptions): Promise<void>;
+  signOut(options?: SignOutOptions): Promise<void>;
   /** For `@lattice/app`, whose account needs no open store. The caller closes it. */
   share?(type: CalledType): Share;
 }

@@ -35,7 +35,7 @@ export interface Handlers extends CommonHandlers {
   redial(): Promise<void>;
   seed(): Promise<Uint8Array>;
   replaceSeed(seed: Uint8Array): Promise<void>;
-  signOut(request: { force: boolean }, signal: AbortSignal): Promise<void>;
+  signOut(request: { force: boolean; store?: string | undefined }, signal: AbortSignal): Promise<void>;
 }
 
 export async function startMember({ blocks, openTransport, ...options }: MemberOptions): Promise<Member> {
@@ -80,7 +80,7 @@ function pageHandlers(
     if (count > 0)
       throw new LatticeError(
         "failed-precondition",
-        `this page has ${counted(count, "store")} under its present identity: forget them first`,
+        `this page has ${counted(count, "store")} under its present identity: forget them first, and export that identity if it is your only key to one`,
       );
     await lease.reset(seed).finally(onReplaced);
   };
@@ -112,8 +112,8 @@ function pageHandlers(
     redial: async () => node.redial(),
     seed: async (): Promise<Uint8Array> => lease.seed,
     replaceSeed,
-    async signOut({ force }, signal) {
-      await forgetAll(host, force, signal);
+    async signOut(request, signal) {
+      await forgetAll(host, request, signal);
       await replaceSeed(systemRandom.bytes(SEED_BYTES));
     },
   };

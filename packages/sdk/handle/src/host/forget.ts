@@ -1,13 +1,17 @@
 /** Deletes the copies of a device, unless something may exist only in them. */
-import { advice, coded, LatticeError, reason } from "@lattice/model";
+import { advice, coded, idText, LatticeError, reason } from "@lattice/model";
 import { risksText, type Entry, type NodeCore } from "@lattice/node";
 import type { Host } from "./host.ts";
 
 const FORCE = advice("force", "pass { force: true }");
 const ADD_DEVICE = advice("add-device", "add a device");
 
-/** For a device that gives up its identity. Stops at the first root store that it cannot forget. */
-export async function forgetAll(host: Host, force: boolean, signal: AbortSignal): Promise<void> {
+/** For a device that gives up its identity. It checks all root stores before it deletes one. */
+export async function forgetAll(
+  host: Host,
+  { force, store: named }: { force: boolean; store?: string | undefined },
+  signal: AbortSignal,
+): Promise<void> {
   const { node, words } = host;
   if (!force && node.hasAccount) await (await node.account()).signOut(signal);
   const roots = node.entries().filter(({ row }) => row.parentHash === undefined);
@@ -40,11 +44,34 @@ export async function forgetAll(host: Host, force: boolean, signal: AbortSignal)
       ),
     );
   // The account goes last, because it lists the teams that are left.
-  for (const root of roots.filter((each) => !node.isOfAccount(each))) {
-    await forget(host, root, force);
+  const teams = roots.filter((each) => !node.isOfAccount(each));
+  if (!force) {
+    assertOtherKeys(host, roots, named);
+    // The first one is checked as it goes.
+    for (const root of teams.slice(1)) await release(host, root, { force, isDryRun: true });
+    signal.throwIfAborted();
+  }
+  for (const root of teams) {
+    await release(host, root, { force });
     signal.throwIfAborted();
   }
   if (node.hasAccount) await (await node.account()).discard();
+}
+
+/** The user knows that they give up the team that the call names, but may not think of the others. */
+function assertOtherKeys({ node, words }: Host, roots: readonly Entry[], named: string | undefined): void {
+  const forgotten = node.soleKeys.forgotten();
+  if (named === undefined && roots.length + forgotten.length === 1) return;
+  const held = roots.filter((root) => idText(root.row.id) !== named && node.soleKeys.isOnlyKey(root));
+  if (held.length + forgotten.length === 0) return;
+  const names = [...held.map((root) => node.storeName(root)), ...forgotten];
+  const team = names.join(", ");
+  const remedy =
+    held.length === 0
+      ? reason`${advice("make-link", "ask a member for a link")} and join again`
+      : reason`${ADD_DEVICE}, ${advice("create-phrase", "set a recovery phrase")}, ${advice("leave-team", "leave the team", names[0])}`;
+  const text = reason`${words.self} has your only key to ${names.map((name) => `"${name}"`).join(", ")}: ${remedy}, or ${FORCE}`;
+  throw new LatticeError("failed-precondition", coded("only-key", { team }, text));
 }
 
 /** A keeper's copy is of no use without a member or a recovery phrase. */
@@ -65,10 +92,20 @@ function isOnlyOwner(node: NodeCore, root: Entry): boolean {
   return roster.isLastOwner(node.self) && system.memberKeys().length > 1 && !canReturn;
 }
 
-export async function forget({ node, words }: Host, root: Entry, force: boolean): Promise<void> {
+export async function forget(host: Host, root: Entry, force: boolean): Promise<void> {
   if (root.row.parentHash !== undefined)
     throw new LatticeError("failed-precondition", "a child store comes with its root: forget the root");
-  const risks = await node.forget(root, { force });
+  const isOnlyKey = host.node.soleKeys.isOnlyKey(root);
+  await release(host, root, { force });
+  if (isOnlyKey) await host.node.soleKeys.noteForgotten(root);
+}
+
+async function release(
+  { node, words }: Host,
+  root: Entry,
+  how: { force: boolean; isDryRun?: boolean },
+): Promise<void> {
+  const risks = await node.forget(root, how);
   if (risks.length === 0) return;
   const text = reason`${risksText(risks)} may exist only ${words.here}: ${whyUnconfirmed(node, root)}, or ${FORCE}`;
   throw new LatticeError("failed-precondition", coded("only-here", {}, text));

@@ -7,8 +7,8 @@ import { checkText, checkCalledType } from "../check-arguments.ts";
 import type {
   CreateOptions,
   Device,
-  ForceOptions,
   JoinOptions,
+  SignOutOptions,
   StoreHandle,
   TeamOptions,
   TypeOptions,
@@ -81,9 +81,9 @@ export class LocalDevice implements Device {
     }
   }
 
-  async signOut(options: ForceOptions = {}): Promise<void> {
-    checkOptions("signOut", options, { force: "boolean?" });
-    const { force = false, signal = new AbortController().signal } = options;
+  async signOut(options: SignOutOptions = {}): Promise<void> {
+    checkOptions("signOut", options, { force: "boolean?", store: "string?" });
+    const { force = false, store, signal = new AbortController().signal } = options;
     const run = this.#running();
     const share = new LocalShare(run, undefined);
     try {
@@ -93,7 +93,7 @@ export class LocalDevice implements Device {
         throw error;
       });
       if (signal.aborted) throw LatticeError.from(signal.reason);
-      if (host !== undefined) await forgetAll(host, force, signal);
+      if (host !== undefined) await forgetAll(host, { force, store }, signal);
       if (host !== undefined && host.node.entries().length > 0)
         throw new LatticeError("failed-precondition", "this device has a new store: sign out again");
       const reason = new LatticeError("closed", "this device has signed out: join or open the store again");

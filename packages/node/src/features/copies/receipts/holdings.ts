@@ -252,7 +252,7 @@ export class Holdings {
       ...this.#copy(store, key, writes),
       isOutdated: this.#isOutdated(store, key),
       isOnline: [store, root].some((each) => connector.session(each, key) !== undefined),
-      activeMs: this.#activeMs(store, key),
+      activeMs: this.activeMs(store, key),
     };
   }
 
@@ -265,7 +265,8 @@ export class Holdings {
     };
   }
 
-  #activeMs(store: Store, member: PubKey): number {
+  /** The last sign of a member: a session, a write or a receipt. 0 if there is none. */
+  activeMs(store: Store, member: PubKey): number {
     const { receipts, lastSeen, clock } = this.#options;
     const receipt = receipts.of(store, member);
     const wroteMs = store.history
