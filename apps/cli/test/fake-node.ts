@@ -155,6 +155,7 @@ export class FakeNode {
     return {
       createTeam: async ({ name }: daemon.CreateTeamRequest) => this.create({ name }),
       joinTeam: ({ token }: daemon.JoinStoreRequest) => this.#join(token),
+      copyTeam: async ({ name }: daemon.CopyTeamRequest) => this.create({ name }),
       leaveTeam: async () => ({}),
       destroyTeam: async () => ({}),
       getAccount: async () => account,

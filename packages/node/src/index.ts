@@ -11,6 +11,7 @@ export { hasAllWrites, type Standing } from "./features/copies/custody/standing.
 export type { OpenPart } from "./features/copies/custody/family.ts";
 export { risksText, riskText, type Risk } from "./features/copies/custody/risk.ts";
 export type { ExportedPart } from "./features/history/backup/exporter.ts";
+export { TeamCopier } from "./features/history/copy/team-copier.ts";
 export type { NodeEvent, NodeEventKind } from "./events.ts";
 export { FILE_PREFIX_BYTES, filePrefix, filePrefixes } from "./features/history/backup/file-prefixes.ts";
 export type {

@@ -1,5 +1,6 @@
 /** Implements the commands for teams. */
 import { LatticeError } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
 import { join } from "../commands/join.ts";
 import { readToken } from "../commands/keepers/keeper.ts";
@@ -12,8 +13,8 @@ import { teamLines } from "./account-lines.ts";
 import { withPhrase } from "./with-phrase.ts";
 
 export async function createTeam(context: Context, args: CommandArguments): Promise<void> {
-  const { output, session, signal } = context;
-  const keeper = args.value("keeper") === "-" ? await readToken(context) : (args.value("keeper") ?? "");
+  const { signal } = context;
+  const keeper = (await keeperOf(context, args)) ?? "";
   const request = {
     name: args.text("name"),
     type: await typeNamed(context, args.value("type") ?? ""),
@@ -22,6 +23,29 @@ export async function createTeam(context: Context, args: CommandArguments): Prom
   };
   if (keeper !== "") context.progress("asking the keeper");
   const store = await (await context.client()).node.createTeam(request, { signal }).catch(explainOldNode);
+  await showNewTeam(context, store);
+}
+
+export async function copyTeam(context: Context, args: CommandArguments): Promise<void> {
+  const keeper = await keeperOf(context, args);
+  const request = {
+    store: args.text("team"),
+    name: args.text("name"),
+    acceptIncomplete: args.has("accept-incomplete"),
+    ...(keeper !== undefined && { keeper }),
+  };
+  const [{ node }, { signal }] = [await context.client(), context];
+  context.progress("copying the team");
+  await showNewTeam(context, await node.copyTeam(request, { signal }).catch(explainOldNode));
+  context.output.note('you are its only member; invite the others with "peer invite"');
+}
+
+async function keeperOf(context: Context, args: CommandArguments): Promise<string | undefined> {
+  return args.value("keeper") === "-" ? await readToken(context) : args.value("keeper");
+}
+
+async function showNewTeam(context: Context, store: daemon.Store): Promise<void> {
+  const { output, session } = context;
   session.select(store);
   if (session.options.mode !== "script") session.options.files.writeLastStore(storeHex(store));
   output.show("Store", store, () => (session.options.mode === "one-shot" ? [storeKey(store)] : []));

@@ -110,6 +110,16 @@ test("the history of an encrypted store reads like that of a plain one", async (
   expect(encrypted.log).not.toContain("unknown");
 });
 
+test("team copy makes a team of the account with the same data", async () => {
+  const ann = await RealNode.serving("ann");
+  for (const line of ["team create flat", "put color red --store flat", "team copy flat next"])
+    expect((await ann.run(line)).code).toBe(0);
+  expect((await ann.run("get color --store next")).out).toContain("red");
+  expect((await ann.run("team list")).out).toMatch(/next .* owner/);
+  expect((await ann.run("team copy flat third --keeper latticekeeper1x")).code).not.toBe(0);
+  expect((await ann.run("team list")).out).not.toContain("third");
+});
+
 test("a plain store gets a keeper only by way of an encrypted copy", async () => {
   const ann = await RealNode.serving("ann");
   await ann.answer("store create plain --root");

@@ -30,6 +30,14 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return "Some changes are only on this device. Go online, and try again.";
     case "device-still-in-team":
       return `${data.device} is still in ${data.team}. Remove it again.`;
+    case "only-admin":
+      return `If you lose this device, nobody can manage ${data.team}. Save your phrase, or make somebody else an admin.`;
+    case "admins-absent":
+      return `No admin of ${data.team} was seen for ${data.days} days. If none is left, copy the team.`;
+    case "copy-incomplete":
+      return "This device may not have all entries and files of the team. For a whole copy, try again when others are online.";
+    case "only-key":
+      return `Only this device lets you into ${data.team}. After signing out, you need a new invite.`;
     case "only-owner":
       return `You are the only owner of ${data.team}. Make somebody else an owner, or delete the team.`;
     case "removed":

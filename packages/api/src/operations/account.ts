@@ -1,6 +1,6 @@
 /** The operations on the account of this node's person, and on its teams. The account tells its keepers by itself. */
 import { coded, codeIn, LatticeError, reason, reasonOf, storeIdOf, type Reason } from "@lattice/model";
-import type { Account, NodeCore, TeamFailure } from "@lattice/node";
+import { TeamCopier, type Account, type NodeCore, type TeamFailure } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import { roleName } from "@lattice/systemstore";
@@ -24,6 +24,23 @@ export const account: Operations<"account"> = {
       const wanted = { ...team, keeper, windowMs: windowMs === undefined ? undefined : Number(windowMs) };
       const entry = await (await namedAccount(node, caller)).createTeam(wanted);
       return { ...toStore(node, entry), warnings: node.nameClashes.of(entry) };
+    },
+  },
+  copyTeam: {
+    kind: "write",
+    defaults: { store: "", name: "", acceptIncomplete: false, withoutAccount: false },
+    optional: { token: "", keeper: "", phrase: "" },
+    async run(node, { store, keeper: address, token, ...choices }, caller) {
+      const { signal, isPage } = caller;
+      if (choices.name.trim() === "") throw new LatticeError("invalid-argument", "a team needs a name");
+      // Nobody could join a page's team without a keeper.
+      const keeper = isPage || (address ?? token) !== undefined ? { address, token, signal } : undefined;
+      const root = node.rootOf(node.open(store));
+      if (!choices.withoutAccount) await namedAccount(node, caller);
+      if (root.system.memberKeys().length + node.keepersOf(root).length > 1)
+        await node.whenOnline(root, signal);
+      const copy = await node.service(TeamCopier).copy(root, { ...choices, keeper, signal });
+      return { ...toStore(node, copy), warnings: [...copy.warnings] };
     },
   },
   leaveTeam: {

@@ -15,7 +15,7 @@ export interface Topics {
   keepers: "addKeeper" | "removeKeeper" | "listKeepers";
   person: "newPhrase" | "createPerson" | "replacePhrase" | "renamePerson";
   account:
-    | `${"create" | "leave" | "destroy"}Team`
+    | `${"create" | "copy" | "leave" | "destroy"}Team`
     | `${"get" | "save" | "join" | "recover" | "removeFrom" | "delete"}Account`
     | `${"show" | "confirm"}Phrase`
     | "linkDevice"

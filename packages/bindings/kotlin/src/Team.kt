@@ -27,6 +27,10 @@ class Team internal constructor(app: Remote, lent: Any?) {
   suspend fun leave(phrase: String? = null, force: Boolean = false) =
     itemsOf(remote["leave"].call(options = mapOf("phrase" to phrase, "force" to force)), ::Problem)
 
+  /** Creates a team with the present data of this one. This person is its owner and only member. */
+  suspend fun copy(name: String, token: String, acceptIncomplete: Boolean = false): Team =
+    Team(remote, remote["copy"].call(options = mapOf("name" to name, "token" to token, "acceptIncomplete" to acceptIncomplete)))
+
   /** Returns when another member or a keeper has all writes of this device. Waits while it is offline, as `synced` does. */
   suspend fun confirmed() { remote["confirmed"].call(options = emptyMap()) }
   /** Returns when the tables show all that the keepers and the connected members have now. */

@@ -55,6 +55,7 @@ function lendTeam(team: Team | undefined): object | undefined {
       team.upload(blobOf(bytes, options.type), options),
     download: ({ size, hash }: StoredFile, options: SignalOptions) =>
       tablesStore.downloadFile({ size: BigInt(size), hash: fromHex(hash)! }, options),
+    copy: (...given: Parameters<Team["copy"]>) => team.copy(...given).then(lendTeam),
     async keys(child: string, options: SignalOptions & { readonly create: boolean }) {
       const opened = await store.child(child, { ...options, type: kvstore });
       children.push(opened);

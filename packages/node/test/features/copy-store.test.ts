@@ -161,7 +161,10 @@ it("a copy takes archived children, ignores destroyed ones, and names those that
   expect(ben.entries()).toHaveLength(3);
   const { store: copy, warnings } = await ben.copyStore(his, { name: "copy", acceptIncomplete: true });
   expect(warnings).toEqual([
-    'the copy lacks 1 child store that this node does not hold ("notes/photos")',
+    expect.objectContaining({
+      text: 'the copy lacks 1 child store that this node does not hold ("notes/photos")',
+      problem: { code: "copy-incomplete", data: {} },
+    }),
     '"notes/shelf" is archived, but its copy is not',
   ]);
   expect(copy!.system.children().map(({ alias }) => alias)).toEqual(["shelf"]);

@@ -89,7 +89,7 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
     const options = (given.device ?? given.folder ?? given.database) ? given : { ...given, ...place };
     const device = options.device ?? (await defaultDevice(options));
     const previews = options.device === undefined ? previewPlace(options) : undefined;
-    return { device, schemas, presence, window, previews, signal: options.signal };
+    return { device, schemas, presence, window, previews, signal: options.signal, ...forAccount };
   };
   const open = async (
     options: OpenOptions,

@@ -5,6 +5,7 @@ import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { destroy, leave } from "./account/end-team.ts";
+import { copyTeam } from "./account/copy-team.ts";
 import { storedFileOf } from "./content/stored-file.ts";
 import { pageAddress } from "./devices/page-address.ts";
 import { PREVIEW_HEAD_START_MS } from "./limits.ts";
@@ -27,6 +28,7 @@ export interface TeamOptions {
   readonly window: AppSchema["window"];
   readonly signal: AbortSignal | undefined;
   readonly previews: PreviewPlace | undefined;
+  readonly isForAccount?: boolean;
   /** Set for a join, which must not end with tables that have not arrived. */
   readonly join?: { readonly isFirst: boolean } | undefined;
 }
@@ -125,7 +127,8 @@ async function fetchTables(
   });
 }
 
-function teamOf(parts: TeamParts, { device, schemas, presence: schema, previews }: TeamOptions): Team {
+function teamOf(parts: TeamParts, given: TeamOptions): Team {
+  const { device, schemas, presence: schema, previews } = given;
   const { store, tablesStore, people, members, status, writer, texts, closed, errorListeners } = parts;
   const { client } = tablesStore;
   const own = { watch: (onChange: () => void) => parts.listeners.add(onChange) };
@@ -176,6 +179,8 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema, previews 
     link: () => store.link(),
     leave: async (options) => await leave({ device, parts, previews }, options),
     destroy: async () => await destroy({ device, parts, previews }),
+    copy: async (options) =>
+      await openTeam(await copyTeam(parts, given, options), { ...given, signal: undefined, join: undefined }),
     status: live([status, own], () => parts.teamStatus),
     flush: () => parts.flush(),
     async confirmed(options) {
@@ -190,7 +195,7 @@ function teamOf(parts: TeamParts, { device, schemas, presence: schema, previews 
     tablesStore,
     async signOut(options) {
       await saveEdits(options);
-      await device.signOut(options);
+      await device.signOut({ ...options, store: store.id });
       await parts.close();
       previews?.write();
     },

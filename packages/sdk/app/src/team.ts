@@ -2,6 +2,7 @@
 import type {
   InviteInfo,
   InviteOptions,
+  KeeperOptions,
   PhraseOptions,
   Problem,
   RemoveDeviceOptions,
@@ -129,6 +130,11 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly leave: (options?: PhraseOptions & { readonly force?: boolean }) => Promise<Problem[]>;
   /** Ends the team for all its members, and closes it. Only an owner may do that. Resolves with warnings. */
   readonly destroy: () => Promise<Problem[]>;
+  /**
+   * Creates a team with the present rows, files and rich texts of this one, or nothing at all. Every member may do that, and is the
+   * owner and only member of the copy. This team stays open.
+   */
+  readonly copy: (options: CopyOptions) => Promise<Team<Schema>>;
 
   readonly status: Live<TeamStatus>;
   /** Resolves when all writes and typing so far are on this device's disk or have failed, and live queries show the result. */
@@ -141,8 +147,17 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly store: StoreHandle<RowsClient>;
   /** The store with the tables, for `prune` and `erase`. It is `store`, unless the team has a window. */
   readonly tablesStore: StoreHandle<RowsClient>;
-  /** Closes the team, and deletes all copies and the identity of this device. Without `force`, a member must confirm that it has everything. */
+  /** Closes the team, and deletes all copies and the identity of this device. Without `force`, a member must confirm that it has everything, and the person must keep a key to each other team. */
   readonly signOut: (options?: { readonly force?: boolean }) => Promise<void>;
   /** Flushes first. Can be called twice. */
   readonly close: () => Promise<void>;
+}
+
+export interface CopyOptions extends KeeperOptions, SignalOptions {
+  /** The name of the new team. */
+  readonly name: string;
+  /** In an app with accounts, that of a person who has a phrase, but no account yet. */
+  readonly phrase?: string | undefined;
+  /** Copies what this device has, despite `copy-incomplete`. `store.joinProblems` of the copy names what it lacks. */
+  readonly acceptIncomplete?: boolean | undefined;
 }

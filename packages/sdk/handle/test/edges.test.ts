@@ -144,6 +144,7 @@ async function story(edge: Edge, isKeeperUp: boolean) {
   await step("ann", "removeKeeper", { store, keeper: toHex(second.self).slice(0, 4) });
   await step("ann", "handOver", { store, member: "ben", phrase });
   await ann.node.createTeam({ name: "club", keeper: keeper.token() });
+  await step("ann", "copyTeam", { store: "club", name: "club 2", token: keeper.token() });
   await step("ann", "destroyTeam", { team: "club" });
   await step("ann", "leaveTeam", { team: store, phrase });
   // An app drops its copy of a team that it has left.
@@ -171,6 +172,7 @@ const DOWN = {
     "keeper-unreachable",
   ),
   ...allWith("invite addDevice linkDevice createTeam deleteAccount", "throws keeper-unreachable"),
+  copyTeam: "throws copy-incomplete",
   joinAccount: "throws nobody-reachable",
   recoverAccount: "throws keeper-unreachable",
 };

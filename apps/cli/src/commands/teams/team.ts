@@ -6,6 +6,7 @@ import { WINDOW_FLAG } from "../pruning.ts";
 const load = () => import("../../teams/team-steps.ts");
 
 const TEAM: readonly Positional[] = [{ name: "team", completes: "store" }];
+const KEEPER = { name: "keeper", value: "TOKEN", help: "from a keeper's operator; - reads standard input" };
 const YES = { name: "yes", help: "confirm it; this cannot be undone" };
 
 export const teamCommands: readonly Command[] = [
@@ -16,7 +17,7 @@ export const teamCommands: readonly Command[] = [
     summary: "Create a team: encrypted, with 30 days of history, and covered by your phrase",
     positionals: [{ name: "name" }],
     flags: [
-      { name: "keeper", value: "TOKEN", help: "from a keeper's operator; - reads standard input" },
+      KEEPER,
       {
         name: "type",
         value: "TYPE",
@@ -43,6 +44,16 @@ export const teamCommands: readonly Command[] = [
     group: "team",
     summary: "List your teams, also those that are missing from this device",
     run: async (context) => (await load()).listTeams(context),
+  },
+  {
+    path: ["team", "copy"],
+    json: "Store",
+    group: "team",
+    summary: "Copy the current data of a team into a new team that you own",
+    positionals: [...TEAM, { name: "name" }],
+    flags: [KEEPER, { name: "accept-incomplete", help: "copy even if this device may lack writes or files" }],
+    secret: true,
+    run: async (context, args) => (await load()).copyTeam(context, args),
   },
   {
     path: ["team", "leave"],

@@ -1,6 +1,7 @@
 import { useJoin, useLive, useSnapshot, useTeam } from "@lattice/react";
 import { app, teams } from "../app.ts";
 import { wordsFor } from "../problems.ts";
+import { CopyTeam } from "./copy-team.tsx";
 import { Members } from "./members.tsx";
 import { NewTeam } from "./welcome.tsx";
 
@@ -29,6 +30,7 @@ export function TeamBar() {
         <small key={warning}>{warning}</small>
       ))}
       <Members />
+      <CopyTeam />
       <details>
         <summary>New team</summary>
         <NewTeam />

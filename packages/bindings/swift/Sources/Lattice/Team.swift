@@ -37,6 +37,11 @@ public struct Team: Sendable, Identifiable {
     try await remote["leave"].call(options: ["phrase": phrase, "force": force])
   }
 
+  /// Creates a team with the present data of this one. This person is its owner and only member.
+  public func copy(name: String, token: String, acceptIncomplete: Bool = false) async throws -> Team {
+    try Team(remote, await remote["copy"].call(options: ["name": name, "token": token, "acceptIncomplete": acceptIncomplete]))
+  }
+
   /// Returns when another member or a keeper has all writes of this device. Waits while it is offline, as `synced` does.
   public func confirmed() async throws { try await remote["confirmed"].run(options: [:]) }
   /// Returns when the tables show all that the keepers and the connected members have now.

@@ -54,7 +54,7 @@ export function accountCalls(place: AccountPlace): AccountCalls {
   const signOut: Account["signOut"] = async (options) => {
     const { device: own, previews } = await teamOptions();
     await saveEdits(options);
-    await own.signOut(options);
+    await own.signOut({ ...options, store: "" });
     previews?.write();
   };
   const self: AccountCalls = {

@@ -40,7 +40,9 @@ const LOCAL_METHODS: ReadonlySet<string> = new Set([
   "lattice.daemon.v1.StoreService/AddDevice",
 ]);
 /** A node without a phrase takes the one that these are given. */
-const TAKE_PHRASE = ["Join", "JoinTeam", "CreateTeam"].map((name) => `lattice.daemon.v1.NodeService/${name}`);
+const TAKE_PHRASE = ["Join", "JoinTeam", "CreateTeam", "CopyTeam"].map(
+  (name) => `lattice.daemon.v1.NodeService/${name}`,
+);
 
 export interface RemoteAccessOptions {
   readonly port: number;

@@ -1,5 +1,5 @@
 /** Collects what a copy lacks, and what else its user must know. */
-import { advice, counted, joinReasons, LatticeError, reason, say, type Reason } from "@lattice/model";
+import { advice, coded, counted, joinReasons, LatticeError, reason, say, type Reason } from "@lattice/model";
 import { COPY_NAMED_COUNT_MAX } from "../../../limits.ts";
 
 /** Data of the original that the copy does not get. */
@@ -13,7 +13,10 @@ export class CopyReport {
   readonly #notes: Reason[] = [];
 
   get warnings(): Reason[] {
-    return [...this.#gaps.map(({ what }) => reason`the copy lacks ${what}`), ...this.#notes];
+    return [
+      ...this.#gaps.map(({ what }) => coded("copy-incomplete", {}, reason`the copy lacks ${what}`)),
+      ...this.#notes,
+    ];
   }
 
   note(text: Reason): void {
@@ -36,7 +39,7 @@ export class CopyReport {
     if (names.length === 0) return;
     this.lack({
       what: `the content of ${counted(names.length, "file")} in "${path}" that no member online has (${listed(names)})`,
-      remedy: "try again when a member with the files is online",
+      remedy: reason`${advice("retry", "try again")} when a member with the files is online`,
     });
   }
 
@@ -50,7 +53,11 @@ export class CopyReport {
     const remedies = joinReasons([...distinct.values()], " and ");
     throw new LatticeError(
       "failed-precondition",
-      reason`nothing was copied, because the copy would lack ${whats}: ${remedies}, or ${advice("accept-incomplete", "accept an incomplete copy")}`,
+      coded(
+        "copy-incomplete",
+        {},
+        reason`nothing was copied, because the copy would lack ${whats}: ${remedies}, or ${advice("accept-incomplete", "accept an incomplete copy")}`,
+      ),
     );
   }
 }

@@ -16,6 +16,7 @@ import type { Features } from "../../../feature.ts";
 import type { Repairs } from "../../../stores/repairs.ts";
 import { checkWindow, type CreateStore, type StoreFactory } from "../../../stores/store-factory.ts";
 import { checkStoreName } from "../../../stores/store-name.ts";
+import type { FillTeam } from "../../secrecy/keepers/team-founder.ts";
 import { copyHistory, copyState, StateChanged, type Rewrite } from "./copy-content.ts";
 import { copyFiles, fetchFiles, recodeFiles } from "./copy-files.ts";
 import { CopyReport } from "./copy-report.ts";
@@ -30,6 +31,10 @@ export interface CopyRequest {
   readonly isEncrypted?: boolean | undefined;
   /** Whether to copy even if stores, writes or files are missing. The warnings then name them. Default: false. */
   readonly acceptIncomplete?: boolean | undefined;
+  /** Set if a sync before the copy has failed. The copy then counts as incomplete. */
+  readonly mayBeStale?: boolean;
+  /** Creates the root of a copy that is a team. */
+  readonly found?: (fill: FillTeam) => Promise<Entry>;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -91,22 +96,32 @@ class Copier {
   }
 
   async copy(from: Store): Promise<Copy> {
-    const { catalog, factory, nameClashes, name, parent, acceptIncomplete = false } = this.#options;
+    const { catalog, factory, nameClashes, name, parent, found, acceptIncomplete = false } = this.#options;
     const entry = catalog.entryOf(from);
     if (entry === undefined) throw new LatticeError("not-found", "the store was deleted");
     const top = { ...this.#survey(entry, from), name, windowMs: this.#windowOfTop(from) };
     this.#report.lackChildren(this.#absentPaths.sort());
+    if (this.#options.mayBeStale === true)
+      this.#report.lack({
+        what: "any writes that have not reached this device",
+        remedy: reason`${advice("retry", "try again")} when a keeper or a member is online`,
+      });
     if (!acceptIncomplete) {
       await this.#fetchFiles(top);
       this.#report.assertComplete();
     }
-    const copy = await factory.draft(async (create) => {
-      const created = await this.#copyTree(top, parent, create);
+    const fill: FillTeam = async (to, create) => {
+      await this.#fill(top, to, create);
       // Damage shows only when the content is read.
       if (!acceptIncomplete) this.#report.assertComplete();
       this.#signal.throwIfAborted();
-      return created;
-    });
+    };
+    const copy = await (found?.(fill) ??
+      factory.draft(async (create) => {
+        const created = await this.#create(top, parent, create);
+        await fill(created.store!, create);
+        return created;
+      }));
     const clashes = [...nameClashes.of(copy), ...nameClashes.amongSiblings(copy)];
     return { ...copy, warnings: [...this.#report.warnings, ...clashes] };
   }
@@ -187,22 +202,28 @@ class Copier {
     for (const child of children) await this.#fetchFiles(child);
   }
 
-  async #copyTree(original: Original, parent: Store | undefined, create: CreateStore): Promise<Entry> {
-    const { store: from, name, path, windowMs, children } = original;
-    const { files, features } = this.#options;
+  async #create(original: Original, parent: Store | undefined, create: CreateStore): Promise<Entry> {
+    const { store: from, name, path, windowMs } = original;
+    const { found, features } = this.#options;
     this.#signal.throwIfAborted();
     const isEncrypted = this.#options.isEncrypted === true || (parent === undefined && !!cipherOf(from));
     const entry = await create({ name, type: from.type.type, parent, windowMs, isEncrypted });
     const to = entry.store!;
     if (cipherOf(from) && !cipherOf(to))
       this.#report.note(`the copy of "${path}" is not encrypted, like its parent`);
-    if (this.#options.parent !== undefined) await features.emit("onCreated", to);
+    if (this.#options.parent !== undefined || found !== undefined) await features.emit("onCreated", to);
+    return entry;
+  }
+
+  async #fill(original: Original, to: Store, create: CreateStore): Promise<void> {
+    const { store: from, path, children } = original;
+    const { files } = this.#options;
     const both = from.type.files && files && { source: await files.of(from), target: await files.of(to) };
     const isRecoded = both !== undefined && (cipherOf(from) ?? cipherOf(to)) !== undefined;
     await this.#copyContent(original, to, isRecoded ? await recodeFiles(both, this.#signal) : undefined);
     if (both !== undefined) this.#report.lackFiles(path, await copyFiles(both, this.#signal, { isRecoded }));
-    for (const child of children) await this.#copyTree(child, to, create);
-    return entry;
+    for (const child of children)
+      await this.#fill(child, (await this.#create(child, to, create)).store!, create);
   }
 
   async #copyContent({ store: from, path }: Original, to: Store, rewrite?: Rewrite): Promise<void> {

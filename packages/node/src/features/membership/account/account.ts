@@ -18,6 +18,7 @@ import type { Entry } from "../../../stores/store-catalog.ts";
 import type { MadeInvite } from "../joining/create-invite.ts";
 import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.ts";
 import { addressOf, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
+import type { NewTeam } from "../../secrecy/keepers/team-founder.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { isCovered } from "../people/phrases.ts";
 import { accountFindings, PHRASE_UNSAVED, teamFindings, type AccountParts } from "./account-findings.ts";
@@ -37,7 +38,7 @@ import { TeamEntry, type TeamFailure } from "./team-entry.ts";
 import { listTeam, setEntering } from "./team-listing.ts";
 import { Upkeep } from "./upkeep.ts";
 
-export interface NewAccountTeam {
+export interface NewAccountTeam extends Pick<NewTeam, "fill"> {
   readonly name: string;
   /** Default: the node's first. */
   readonly type?: string | undefined;
@@ -146,6 +147,7 @@ export class Account {
     name,
     keeper,
     phrase,
+    fill,
     windowMs = TEAM_WINDOW_MS,
     ...wanted
   }: NewAccountTeam): Promise<Entry> {
@@ -156,7 +158,7 @@ export class Account {
     await this.#prepare(phrase);
     const child = { name: dataChildName(type), type, windowMs };
     const onDrafted = ({ genesisHash }: Store): Promise<void> => setEntering(own, genesisHash, true);
-    const entry = await own.encryption.founder.create({ name, type, child, keeper, onDrafted });
+    const entry = await own.encryption.founder.create({ name, type, child, fill, keeper, onDrafted });
     await this.settle(entry.store);
     return entry;
   }

@@ -18,8 +18,13 @@ export interface TeamFounderOptions {
   };
 }
 
+/** Gives a new root its data and its children, while it is a draft. */
+export type FillTeam = (root: Store, create: (wanted: NewStore) => Promise<Entry>) => Promise<void>;
+
 export interface NewTeam extends Pick<NewStore, "name" | "type"> {
-  readonly child: Pick<NewStore, "name" | "type" | "windowMs">;
+  readonly child?: Pick<NewStore, "name" | "type" | "windowMs">;
+  /** For a copy, in place of the empty child. */
+  readonly fill?: FillTeam | undefined;
   readonly keeper: KeeperChoice | undefined;
   /** Is called last, while the team is still a draft. */
   readonly onDrafted?: (root: Store) => Promise<void>;
@@ -35,13 +40,15 @@ export class TeamFounder {
   }
 
   /** Resolves with the root. If the first sync fails, it continues in the background. */
-  async create({ name, type, child, keeper, onDrafted }: NewTeam): Promise<Entry> {
+  async create({ name, type, child, fill, keeper, onDrafted }: NewTeam): Promise<Entry> {
     const { catalog, features, factory } = this.#options;
     if (keeper !== undefined) this.#keepers.check(keeper);
     const root = await factory.draft(async (create) => {
       const made = (await create({ name, type, parent: undefined, isEncrypted: true })).store!;
       await features.emit("onCreated", made);
-      await features.emit("onCreated", (await create({ ...child, parent: made })).store!);
+      if (fill !== undefined) await fill(made, create);
+      else if (child !== undefined)
+        await features.emit("onCreated", (await create({ ...child, parent: made })).store!);
       if (keeper !== undefined) await this.#keepers.name(made, keeper);
       keeper?.signal?.throwIfAborted();
       await onDrafted?.(made);

@@ -139,6 +139,7 @@ import type { PartingRequest } from "./daemon.ts";
 import type { JoinProgress } from "./daemon.ts";
 import type { JoinStoreRequest } from "./daemon.ts";
 import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
+import type { CopyTeamRequest } from "./daemon.ts";
 import type { Store } from "./daemon.ts";
 import type { CreateTeamRequest } from "./daemon.ts";
 import type { RenamePersonRequest } from "./daemon.ts";
@@ -195,6 +196,12 @@ export interface INodeServiceClient {
      * @generated from protobuf rpc: CreateTeam
      */
     createTeam(input: CreateTeamRequest, options?: RpcOptions): UnaryCall<CreateTeamRequest, Store>;
+    /**
+     * Any member may call it. It creates the whole team or nothing, and the account if there is none.
+     *
+     * @generated from protobuf rpc: CopyTeam
+     */
+    copyTeam(input: CopyTeamRequest, options?: RpcOptions): UnaryCall<CopyTeamRequest, Store>;
     /**
      * @generated from protobuf rpc: JoinTeam
      */
@@ -366,157 +373,166 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
         return stackIntercept<CreateTeamRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
+     * Any member may call it. It creates the whole team or nothing, and the account if there is none.
+     *
+     * @generated from protobuf rpc: CopyTeam
+     */
+    copyTeam(input: CopyTeamRequest, options?: RpcOptions): UnaryCall<CopyTeamRequest, Store> {
+        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        return stackIntercept<CopyTeamRequest, Store>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: JoinTeam
      */
     joinTeam(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress> {
-        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        const method = this.methods[9], opt = this._transport.mergeOptions(options);
         return stackIntercept<JoinStoreRequest, JoinProgress>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: LeaveTeam
      */
     leaveTeam(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply> {
-        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        const method = this.methods[10], opt = this._transport.mergeOptions(options);
         return stackIntercept<PartingRequest, PartingReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: DestroyTeam
      */
     destroyTeam(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply> {
-        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        const method = this.methods[11], opt = this._transport.mergeOptions(options);
         return stackIntercept<PartingRequest, PartingReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: GetAccount
      */
     getAccount(input: GetAccountRequest, options?: RpcOptions): UnaryCall<GetAccountRequest, Account> {
-        const method = this.methods[11], opt = this._transport.mergeOptions(options);
+        const method = this.methods[12], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetAccountRequest, Account>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ShowPhrase
      */
     showPhrase(input: NewPhraseRequest, options?: RpcOptions): UnaryCall<NewPhraseRequest, NewPhraseReply> {
-        const method = this.methods[12], opt = this._transport.mergeOptions(options);
+        const method = this.methods[13], opt = this._transport.mergeOptions(options);
         return stackIntercept<NewPhraseRequest, NewPhraseReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ConfirmPhrase
      */
     confirmPhrase(input: ConfirmPhraseRequest, options?: RpcOptions): UnaryCall<ConfirmPhraseRequest, Account> {
-        const method = this.methods[13], opt = this._transport.mergeOptions(options);
+        const method = this.methods[14], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConfirmPhraseRequest, Account>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SaveAccount
      */
     saveAccount(input: SaveAccountRequest, options?: RpcOptions): UnaryCall<SaveAccountRequest, Account> {
-        const method = this.methods[14], opt = this._transport.mergeOptions(options);
+        const method = this.methods[15], opt = this._transport.mergeOptions(options);
         return stackIntercept<SaveAccountRequest, Account>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: LinkDevice
      */
     linkDevice(input: LinkDeviceRequest, options?: RpcOptions): UnaryCall<LinkDeviceRequest, InviteReply> {
-        const method = this.methods[15], opt = this._transport.mergeOptions(options);
+        const method = this.methods[16], opt = this._transport.mergeOptions(options);
         return stackIntercept<LinkDeviceRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: AwaitLink
      */
     awaitLink(input: AccountLinkRequest, options?: RpcOptions): UnaryCall<AccountLinkRequest, LinkedDevice> {
-        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        const method = this.methods[17], opt = this._transport.mergeOptions(options);
         return stackIntercept<AccountLinkRequest, LinkedDevice>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: JoinAccount
      */
     joinAccount(input: AccountLinkRequest, options?: RpcOptions): UnaryCall<AccountLinkRequest, LinkedDevice> {
-        const method = this.methods[17], opt = this._transport.mergeOptions(options);
+        const method = this.methods[18], opt = this._transport.mergeOptions(options);
         return stackIntercept<AccountLinkRequest, LinkedDevice>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RecoverAccount
      */
     recoverAccount(input: RecoverAccountRequest, options?: RpcOptions): UnaryCall<RecoverAccountRequest, RecoverAccountReply> {
-        const method = this.methods[18], opt = this._transport.mergeOptions(options);
+        const method = this.methods[19], opt = this._transport.mergeOptions(options);
         return stackIntercept<RecoverAccountRequest, RecoverAccountReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveFromAccount
      */
     removeFromAccount(input: RemoveFromAccountRequest, options?: RpcOptions): UnaryCall<RemoveFromAccountRequest, RemoveFromAccountReply> {
-        const method = this.methods[19], opt = this._transport.mergeOptions(options);
+        const method = this.methods[20], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveFromAccountRequest, RemoveFromAccountReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: DeleteAccount
      */
     deleteAccount(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply> {
-        const method = this.methods[20], opt = this._transport.mergeOptions(options);
+        const method = this.methods[21], opt = this._transport.mergeOptions(options);
         return stackIntercept<PartingRequest, PartingReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListTypes
      */
     listTypes(input: ListTypesRequest, options?: RpcOptions): UnaryCall<ListTypesRequest, ListTypesReply> {
-        const method = this.methods[21], opt = this._transport.mergeOptions(options);
+        const method = this.methods[22], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListTypesRequest, ListTypesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Events
      */
     events(input: EventsRequest, options?: RpcOptions): ServerStreamingCall<EventsRequest, NodeEvent> {
-        const method = this.methods[22], opt = this._transport.mergeOptions(options);
+        const method = this.methods[23], opt = this._transport.mergeOptions(options);
         return stackIntercept<EventsRequest, NodeEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Join
      */
     join(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress> {
-        const method = this.methods[23], opt = this._transport.mergeOptions(options);
+        const method = this.methods[24], opt = this._transport.mergeOptions(options);
         return stackIntercept<JoinStoreRequest, JoinProgress>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ConnectPeer
      */
     connectPeer(input: ConnectPeerRequest, options?: RpcOptions): UnaryCall<ConnectPeerRequest, ConnectPeerReply> {
-        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConnectPeerRequest, ConnectPeerReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: WebLink
      */
     webLink(input: WebLinkRequest, options?: RpcOptions): UnaryCall<WebLinkRequest, WebLinkReply> {
-        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<WebLinkRequest, WebLinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PairDevice
      */
     pairDevice(input: PairDeviceRequest, options?: RpcOptions): UnaryCall<PairDeviceRequest, PairDeviceReply> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<PairDeviceRequest, PairDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListDevices
      */
     listDevices(input: ListDevicesRequest, options?: RpcOptions): UnaryCall<ListDevicesRequest, ListDevicesReply> {
-        const method = this.methods[27], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListDevicesRequest, ListDevicesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveDevice
      */
     removeDevice(input: RemoveDeviceRequest, options?: RpcOptions): UnaryCall<RemoveDeviceRequest, RemoveDeviceReply> {
-        const method = this.methods[28], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveDeviceRequest, RemoveDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ClusterStatus
      */
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClusterStatusRequest, ClusterStatusReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -525,7 +541,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: SearchCluster
      */
     searchCluster(input: SearchClusterRequest, options?: RpcOptions): UnaryCall<SearchClusterRequest, SearchClusterReply> {
-        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        const method = this.methods[31], opt = this._transport.mergeOptions(options);
         return stackIntercept<SearchClusterRequest, SearchClusterReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -534,7 +550,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: GetClusterKey
      */
     getClusterKey(input: GetClusterKeyRequest, options?: RpcOptions): UnaryCall<GetClusterKeyRequest, ClusterKey> {
-        const method = this.methods[31], opt = this._transport.mergeOptions(options);
+        const method = this.methods[32], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetClusterKeyRequest, ClusterKey>("unary", this._transport, method, opt, input);
     }
 }

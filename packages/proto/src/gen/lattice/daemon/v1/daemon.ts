@@ -223,6 +223,51 @@ export interface CreateTeamRequest {
     phrase?: string;
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.CopyTeamRequest
+ */
+export interface CopyTeamRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * The name of the new team.
+     *
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * From a keeper's operator. Without this and `keeper`, the new team has no keeper.
+     *
+     * @generated from protobuf field: optional string token = 3
+     */
+    token?: string;
+    /**
+     * As in CreateTeamRequest.
+     *
+     * @generated from protobuf field: optional string keeper = 4
+     */
+    keeper?: string;
+    /**
+     * That of a person who has one, but no account yet.
+     *
+     * @generated from protobuf field: optional string phrase = 5
+     */
+    phrase?: string;
+    /**
+     * Copy even if this node cannot sync first, or lacks stores, writes or files. The warnings of the reply name them.
+     *
+     * @generated from protobuf field: bool accept_incomplete = 6
+     */
+    acceptIncomplete: boolean;
+    /**
+     * For an app without accounts: only this device gets the new team, and `phrase` is not used.
+     *
+     * @generated from protobuf field: bool without_account = 7
+     */
+    withoutAccount: boolean;
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.PartingRequest
  */
 export interface PartingRequest {
@@ -5216,6 +5261,24 @@ class CreateTeamRequest$Type extends MessageType<CreateTeamRequest> {
  */
 export const CreateTeamRequest = /* @__PURE__ */ new CreateTeamRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class CopyTeamRequest$Type extends MessageType<CopyTeamRequest> {
+    constructor() {
+        super("lattice.daemon.v1.CopyTeamRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "token", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "keeper", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "accept_incomplete", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "without_account", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.CopyTeamRequest
+ */
+export const CopyTeamRequest = /* @__PURE__ */ new CopyTeamRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class PartingRequest$Type extends MessageType<PartingRequest> {
     constructor() {
         super("lattice.daemon.v1.PartingRequest", [
@@ -7923,6 +7986,7 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "ReplacePhrase", options: { "lattice.options.v1.summary": "Make a recovery phrase the only one of this node's person, in all its stores" }, I: ReplacePhraseRequest, O: ReplacePhraseReply },
     { name: "RenamePerson", options: { "lattice.options.v1.summary": "Name the person that this node belongs to, in all its stores" }, I: RenamePersonRequest, O: Person },
     { name: "CreateTeam", options: { "lattice.options.v1.summary": "Create an encrypted team with a window, for all devices of this node's account" }, I: CreateTeamRequest, O: Store },
+    { name: "CopyTeam", options: { "lattice.options.v1.summary": "Copy the current data of a team into a new team that this node's person owns" }, I: CopyTeamRequest, O: Store },
     { name: "JoinTeam", serverStreaming: true, options: { "lattice.options.v1.summary": "Join a team with an invite, for all devices of this node's account" }, I: JoinStoreRequest, O: JoinProgress },
     { name: "LeaveTeam", options: { "lattice.options.v1.summary": "Take all devices and the phrase of the account out of a team" }, I: PartingRequest, O: PartingReply },
     { name: "DestroyTeam", options: { "lattice.options.v1.summary": "Destroy a team for all its members" }, I: PartingRequest, O: PartingReply },

@@ -1,0 +1,51 @@
+/** Copies a team into a new one that this node's person owns. This is the way on for a team that has lost its admins. Service. */
+import type { Store } from "@lattice/kernel";
+import { LatticeError } from "@lattice/model";
+import { NameClashes } from "../../../stores/name-clashes.ts";
+import type { Custody } from "../../copies/custody/custody.ts";
+import type { Account } from "../../membership/account/account.ts";
+import type { Encryption } from "../../secrecy/encryption/encryption.ts";
+import type { KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
+import type { Copy, CopyPorts, CopyRequest } from "./copy-store.ts";
+
+interface TeamCopierPorts extends Omit<CopyPorts, "nameClashes"> {
+  readonly account: Account;
+  readonly custody: Custody;
+  readonly encryption: Encryption;
+}
+
+interface TeamCopyRequest extends Pick<CopyRequest, "name" | "acceptIncomplete"> {
+  readonly keeper: KeeperChoice | undefined;
+  /** See `NewAccountTeam`. */
+  readonly phrase?: string | undefined;
+  readonly withoutAccount: boolean;
+  readonly signal: AbortSignal;
+}
+
+export class TeamCopier {
+  readonly #ports: TeamCopierPorts;
+
+  constructor(ports: TeamCopierPorts) {
+    this.#ports = ports;
+  }
+
+  async copy(root: Store, { keeper, phrase, withoutAccount, ...request }: TeamCopyRequest): Promise<Copy> {
+    const { account, custody, encryption } = this.#ports;
+    // The members of the copy would read the ledger.
+    if (account.isRoot(root))
+      throw new LatticeError("invalid-argument", "an account is not a team: choose a team to copy");
+    if (keeper !== undefined) encryption.keepers.check(keeper);
+    // A page loads this code on first use.
+    const { copyStore } = await import("./copy-store.ts");
+    const mayBeStale = !(await custody.catchUp(root, request.signal));
+    const found: CopyRequest["found"] = (fill) => {
+      const team = { name: request.name, type: root.type.type, keeper, fill };
+      return withoutAccount ? encryption.founder.create(team) : account.createTeam({ ...team, phrase });
+    };
+    return await copyStore(
+      root,
+      { ...request, mayBeStale, found },
+      { ...this.#ports, nameClashes: new NameClashes(this.#ports) },
+    );
+  }
+}
