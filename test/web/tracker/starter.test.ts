@@ -118,6 +118,17 @@ describeInEngines("the starter", ({ open }) => {
     }
   });
 
+  it("Cara, a writer, copies the team, and deletes the copy as its owner", async () => {
+    await cara.submit("Name of the copy", "Next");
+    await shows(cara, "main", "Members (1)");
+    await until(async () =>
+      expect([await teamsOf(cara), await tasksOf(cara)]).toEqual(["Flat,Next", "Buy milk"]),
+    );
+    await cara.with('[aria-label="It ends for all members."]', "found.click()");
+    await cara.click("Delete the team");
+    await until(async () => expect(await teamsOf(cara)).toBe("Flat"));
+  });
+
   it("Ben creates a second team, saves his phrase and adds a phone", async () => {
     await ben.submit("Team name", "Band");
     await until(async () => expect([await teamsOf(ben), await tasksOf(ben)]).toEqual(["Band,Flat", ""]));
