@@ -133,6 +133,16 @@ export const INVITE_CLOSING_WAIT_MS = 7 * 24 * 60 * 60_000;
 /** After a recovery or a removal with the phrase, its keys stay in memory for this long, to open what the next syncs bring. */
 export const PHRASE_LOAN_MS = 5 * 60_000;
 
+/** A person is warned from this many devices on. */
+export const MANY_DEVICES = 24;
+/** A recovery leaves room for this many more, because some break off before they can remove a device. */
+export const SPARE_PLACES = 2;
+/** It spares this many devices that were heard last, and chooses among this many that have been silent longest. */
+export const RECENT_DEVICES = 12;
+export const QUIET_DEVICES = 8;
+/** How long the status of an account names the devices that a recovery has removed. */
+export const RETIRED_NOTICE_MS = 10 * 60_000;
+
 /** A member leaves a due key to others for at least this long. The more of them are online, the longer it may wait. */
 export const KEY_DELAY_MS = 1_000;
 export const KEY_DELAY_PER_SESSION_MS = 200;
@@ -151,6 +161,8 @@ export const KEEPERS_MAX = 4;
 export const PARTING_MS = 7 * 86_400_000;
 /** A keeper that goes on refusing a root is shown its token only this often. */
 export const RENEWAL_PAUSE_MS = 60_000;
+/** The pause between two requests to an app for a token doubles up to this. */
+export const TOKEN_PAUSE_MS_MAX = 3_600_000;
 
 /** How long a call waits for a keeper that it can do without. */
 export const KEEPER_WAIT_MS = 5_000;

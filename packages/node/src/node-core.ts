@@ -310,7 +310,12 @@ export class NodeCore implements AsyncDisposable {
   /** Looks for members at the addresses in a link, and dials those that answer. Ignores an invite. */
   async findByLink(tokenText: string): Promise<void> {
     const link = decodeStoreLink(tokenText);
-    if (link !== undefined) await redialByLink(link, this.#parts.reach.dialler, this.#parts.connector);
+    if (link === undefined) return;
+    const { reach, connector, encryption, logged } = this.#parts;
+    await Promise.all([
+      redialByLink(link, reach.dialler, connector),
+      encryption.keepers.follow(link).catch(logged("follow a link")),
+    ]);
   }
 
   /** Why the last dial of a member has failed, for each route. Empty if it has not. */

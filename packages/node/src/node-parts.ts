@@ -67,6 +67,7 @@ import { pushTrees } from "./sessions/push-trees.ts";
 import { sessionEvents } from "./sessions/session-events.ts";
 import { SystemChanges } from "./stores/system-changes.ts";
 import { ClockWarnings } from "./features/health/clocks/clock-warnings.ts";
+import { Retirements } from "./features/membership/people/retirements.ts";
 import { CutWork } from "./features/membership/members/cut-work.ts";
 import { Rebuilds } from "./features/history/recovery/rebuilds.ts";
 import type { PruningLimits } from "./features/history/pruning/checkpointer.ts";
@@ -194,6 +195,7 @@ export class NodeParts extends NodePorts {
   readonly upgrades: Upgrades = new Upgrades(this);
   readonly admissions: Admissions = new Admissions(this);
   readonly people: People = new People(this);
+  readonly retirements: Retirements = new Retirements(this);
   readonly childCuts: ChildCuts = new ChildCuts(this);
   readonly departures: Departures = new Departures(this);
   readonly lifecycle: Lifecycle = new Lifecycle(this);
@@ -227,6 +229,7 @@ export class NodeParts extends NodePorts {
       this.upgrades,
       this.admissions,
       this.people,
+      this.retirements,
       this.returns,
       this.departures,
       new CutWork(this),

@@ -1,6 +1,6 @@
 /** Calls the endpoints in `server/sign-up.ts`. */
 
-/** Lets one new team onto the keeper. */
+/** Lets one team onto the keeper: a new one, or one that the keeper has lost. */
 export function newToken(): Promise<string> {
   return ask("POST", "token");
 }

@@ -1,6 +1,6 @@
 import { defineApp, table } from "@lattice/app";
 import { z } from "zod";
-import { keeperAddress } from "./api.ts";
+import { keeperAddress, newToken } from "./api.ts";
 
 export const app = defineApp({
   tables: {
@@ -11,6 +11,8 @@ export const app = defineApp({
   },
   // A snapshot replaces older writes, so that the copies stay small. A team keeps the window that it began with.
   window: "30d",
+  // Brings a team back onto a keeper that was restored from an older backup.
+  keeperToken: newToken,
   // One phrase brings back all teams of a person. `tables` here would be private to their devices.
   account: { keeper: keeperAddress },
 });

@@ -11,13 +11,21 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "phrase-invalid":
       return "That is not your recovery phrase. Check each word, and their order.";
     case "account-not-found":
-      return "No account has this phrase.";
+      return "No account has this phrase. If the server has moved, open the app on a device that you used before.";
     case "account-exists":
       return "This browser has another account. Sign out first.";
     case "account-deleted":
       return "Your account was deleted.";
     case "device-removed":
       return "This device was removed from your account.";
+    case "many-devices":
+      return `Your account has ${data.count} devices. Remove those that you no longer use.`;
+    case "too-many-devices":
+      return "Your account is full. Remove an old device, on one that still works.";
+    case "device-retired":
+      return `An unused device (${data.device}) was removed to make room for this one.`;
+    case "group-link-ended":
+      return `The invite link has ended, because an old device of ${data.member} was removed. Make a new one.`;
     case "account-without-team":
       return "Your account is deleted 30 days after you have left your last team.";
     case "team-missing":
@@ -42,6 +50,8 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return `You are the only owner of ${data.team}. Make somebody else an owner, or delete the team.`;
     case "removed":
       return "You are no longer in this team.";
+    case "members-not-moved":
+      return `${data.members} must open the app before the old server can go.`;
     case "quota-full":
       return "The team's space is full, so new changes stay on this device.";
     case "keeper-unreachable":

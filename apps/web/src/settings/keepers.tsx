@@ -1,6 +1,7 @@
 /** The keepers of an encrypted store. Admins add and remove them. */
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
+import { LatticeError } from "@lattice/model/errors";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { keys, reloadStores, useKeeperPeers } from "../data/queries.ts";
@@ -58,7 +59,8 @@ function KeeperRow({ id, mayChange, keeper }: KeeperRowProps): ReactNode {
       return reloadStores();
     },
   });
-  const mayForce = remove.isError && !keeper.live;
+  const mayForce =
+    remove.isError && (!keeper.live || LatticeError.from(remove.error).code === "failed-precondition");
   const button = (
     <ConfirmButton
       question={mayForce ? "Lose what only this keeper holds?" : "Remove this keeper?"}

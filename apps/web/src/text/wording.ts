@@ -35,7 +35,7 @@ export const PAGE_WORDING: Wording = {
   "remove-from-account": (device) => `run "lattice account remove-device${device && ` ${device}`}"`,
   "delete-account": 'run "lattice account delete"',
 
-  "add-keeper": "add it again under Settings",
+  "add-keeper": "add a keeper's token under Settings",
   "list-keepers": "the keepers under Settings",
 
   export: "download a backup under Settings",

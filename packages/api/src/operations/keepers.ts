@@ -25,11 +25,16 @@ export const keepers: Operations<"keepers"> = {
   removeKeeper: {
     kind: "changes-members",
     defaults: { store: "", keeper: "", force: false },
-    async run(node, { store, keeper, force }, { signal }) {
+    optional: { dryRun: false },
+    async run(node, { store, keeper, force, dryRun: isDryRun }, { signal }) {
       const root = node.rootOf(node.open(store));
       const { key: peer, name } = findKeeper(node, root, keeper);
-      const { isTold: told } = await (await node.keepers()).remove(root, peer, { force, signal });
+      const { isTold: told, warnings = [] } = await (
+        await node.keepers()
+      ).remove(root, peer, { force, isDryRun, signal });
+      if (isDryRun === true) return { peer, name, told, warnings };
       const reply = { peer, name, told, ...(await reminderOf(node, root)) };
+      reply.warnings.push(...warnings);
       if (!told) reply.warnings.push(coded("keeper-not-told", { keeper: name }, NOT_TOLD));
       return reply;
     },

@@ -12,6 +12,9 @@ export interface ProblemData {
   "account-without-team": Nothing;
   "account-has-stranger": { name: string };
   "device-removed": Nothing;
+  "device-retired": { device: string };
+  "many-devices": { count: number };
+  "group-link-ended": { member: string };
   "device-still-in-account": { device: string; key: string; team: string };
   "device-still-in-team": { device: string; key: string; team: string };
   "link-for-account": Nothing;
@@ -62,6 +65,7 @@ export interface ProblemData {
   "keeper-not-told": { keeper: string };
   "keeper-out-of-service": { keeper: string };
   "keeper-outdated": { keeper: string };
+  "members-not-moved": { members: string };
   "quota-full": { keeper: string; usedBytes: number; quotaBytes: number };
   // This device.
   "clock-wrong": { aheadMs: number };

@@ -159,6 +159,24 @@ it("a return whose contact disappears continues with another one", async () => {
   expect(back.warnings()).toEqual([]);
 });
 
+it("a keeper that only a link names gets no writes, and no lasting session", async () => {
+  await using mesh = new Mesh();
+  const [ann, stranger] = [await mesh.node("ann"), await mesh.node("stranger")];
+  const { client } = mesh.device("ann");
+  await client.node.createTeam({ name: "flat" });
+  const { genesis } = decodeStoreLink((await client.store.link({ store: "flat" })).link)!;
+  const stores = [
+    daemon.ExportedStore.create({ genesis: genesis.body, genesisSignature: genesis.signature }),
+  ];
+  const { entry } = await stranger.importer.finish(daemon.ExportHeader.create({ stores }));
+  const members = [{ peer: stranger.self, addresses: stranger.addresses(), isKeeper: true }];
+  await ann.findByLink(encodeStoreLink({ genesis, members }));
+  const { dialCount } = mesh.network;
+  await mesh.pass(120_000);
+  expect([entry.store!.log.head.wseq, ann.livePeers(), ann.keepersOf(ann.open("flat"))]).toEqual([1, [], []]);
+  expect(dialCount).toBeGreaterThan(0);
+});
+
 it("a stranger that a link names gets no writes, even if the log is still here", async () => {
   await using mesh = new Mesh();
   const nodes = await team(mesh);

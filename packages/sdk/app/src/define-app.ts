@@ -77,8 +77,8 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
 }
 
 function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): App<Schema> {
-  checkOptions("defineApp", schema, { tables: "object", account: "object?" });
-  const { tables, presence, window } = schema;
+  checkOptions("defineApp", schema, { tables: "object", account: "object?", keeperToken: "function?" });
+  const { tables, presence, window, keeperToken } = schema;
   if (window !== undefined) windowMsOf(window);
   if (presence !== undefined && !isSchema(presence))
     throw invalid("presence must be a Standard Schema, such as z.object({ … })");
@@ -89,7 +89,16 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
     const options = (given.device ?? given.folder ?? given.database) ? given : { ...given, ...place };
     const device = options.device ?? (await defaultDevice(options));
     const previews = options.device === undefined ? previewPlace(options) : undefined;
-    return { device, schemas, presence, window, previews, signal: options.signal, ...forAccount };
+    return {
+      device,
+      schemas,
+      presence,
+      window,
+      keeperToken,
+      previews,
+      signal: options.signal,
+      ...forAccount,
+    };
   };
   const open = async (
     options: OpenOptions,

@@ -26,6 +26,7 @@ export interface TeamOptions {
   readonly schemas: readonly TableSchema[];
   readonly presence: StandardSchemaV1 | undefined;
   readonly window: AppSchema["window"];
+  readonly keeperToken?: AppSchema["keeperToken"];
   readonly signal: AbortSignal | undefined;
   readonly previews: PreviewPlace | undefined;
   readonly isForAccount?: boolean;
@@ -69,6 +70,7 @@ async function storesOf(store: StoreHandle<RowsClient>, options: TeamOptions): P
     await store.close();
     throw error;
   });
+  if (options.keeperToken !== undefined) store.renewKeepersWith(options.keeperToken);
   return { store, tablesStore };
 }
 

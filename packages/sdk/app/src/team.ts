@@ -31,6 +31,8 @@ export interface AppSchema {
    * tables keeps its choice. Default: 30 days for a team that is created on a keeper, and otherwise the whole history stays.
    */
   readonly window?: string | number | undefined;
+  /** Gets a new token when the keeper has lost a team, as after a restore. Only the devices of admins call it, once for each team. */
+  readonly keeperToken?: (() => Promise<string>) | undefined;
   /** Gives each person an account: one phrase, one link and one removal for all their teams. */
   readonly account?: AccountSchema | undefined;
 }

@@ -3,7 +3,7 @@ import type { Words } from "@lattice/handle/host";
 import type { Wording } from "@lattice/model";
 
 export const PAGE_WORDING: Wording = {
-  "add-keeper": "add it again with addKeeper",
+  "add-keeper": "call addKeeper with a new token",
   "admit-pages": "start the node with --browsers",
   "give-phrase": "pass the recovery phrase in the option phrase",
   "load-type": "pass it in the option types",

@@ -75,6 +75,9 @@ export interface Handlers {
   keepWrites(request: { store: string; member: string }): Promise<number>;
   keepers(request: { store: string }): Promise<KeeperInfo[]>;
   addKeeper(request: KeeperRequest & { store: string }, signal: AbortSignal): Promise<string>;
+  /** Yields the id of each team that needs `renewKeeper`. */
+  watchLostTeams(nothing: undefined, signal: AbortSignal): AsyncIterable<string>;
+  renewKeeper(request: { store: string; token: string }): Promise<void>;
   removeKeeper(
     request: { store: string; keeper: string; force: boolean },
     signal: AbortSignal,

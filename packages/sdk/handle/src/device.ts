@@ -234,7 +234,11 @@ export interface StoreHandle<Client> extends AsyncDisposable {
    * do that. It resolves when the keeper has the root; `keepers` shows when it has the rest.
    */
   addKeeper(options: KeeperOptions): Promise<string>;
-  /** `keeper` is its key, or the start of that. Without `force`, first fetches what only it holds, and throws `failed-precondition` if it cannot. */
+  /** Until this handle closes, gets a token for each team that this device is an admin of, and that its keeper has lost. */
+  renewKeepersWith(newToken: () => Promise<string>): void;
+  /** Removes nothing, and says who knows no other keeper, and what only this one may hold. */
+  removeKeeper(keeper: string, options: ForceOptions & { readonly dryRun: true }): Promise<Problem[]>;
+  /** `keeper` is its key, or the start of that. Without `force`, first fetches what only it holds, and throws `only-there` or `members-not-moved`. */
   removeKeeper(keeper: string, options?: ForceOptions): Promise<void>;
 
   /** Ends this device's membership as soon as another member has its writes and files. The copy stays; see `forget`. */

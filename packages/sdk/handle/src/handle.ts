@@ -13,6 +13,7 @@ import type { Operations } from "./operations.ts";
 import { peopleOf, withPerson } from "./people-of.ts";
 import { keeping, type Share } from "./share.ts";
 import { pastClient, storeClient } from "./store-client.ts";
+import { supplyTokens } from "./supply-tokens.ts";
 import { checkedFile, download, upload } from "./transfer.ts";
 import type {
   Holding,
@@ -24,6 +25,7 @@ import type {
   MemberInfo,
   PersonWithDevices,
   PhraseOptions,
+  Problem,
   PruneOptions,
   RemoveDeviceOptions,
   SyncedOptions,
@@ -298,14 +300,22 @@ export class Handle<Client> implements StoreHandle<Client> {
     return await this.#read("addKeeper", { store: this.id, token, address }, signal);
   }
 
-  async removeKeeper(keeper: string, options: ForceOptions = {}): Promise<void> {
+  renewKeepersWith(newToken: () => Promise<string>): void {
+    void supplyTokens(this.#share.calls, newToken, this.#share.until(undefined));
+  }
+
+  removeKeeper(keeper: string, options: ForceOptions & { readonly dryRun: true }): Promise<Problem[]>;
+  removeKeeper(keeper: string, options?: ForceOptions): Promise<void>;
+  async removeKeeper(
+    keeper: string,
+    options: ForceOptions & { readonly dryRun?: boolean } = {},
+  ): Promise<Problem[] | void> {
     checkText("the keeper", keeper);
-    checkOptions("removeKeeper", options, { force: "boolean?" });
-    await this.#write(
-      "removeKeeper",
-      { store: this.id, keeper, force: options.force ?? false },
-      options.signal,
-    );
+    checkOptions("removeKeeper", options, { force: "boolean?", dryRun: "boolean?" });
+    const { force, dryRun, signal } = options;
+    if (dryRun === true)
+      return (await this.operations.removeKeeper({ keeper, force, dryRun, signal })).warnings;
+    await this.#write("removeKeeper", { store: this.id, keeper, force: force ?? false }, signal);
   }
 
   async link({ signal }: SignalOptions = {}): Promise<string> {

@@ -14,4 +14,5 @@ export { checkJoin, joinOver } from "./join-over.ts";
 export { problemIn, problemOf } from "./problem-of.ts";
 export { peopleOf } from "./people-of.ts";
 export { closedError, keeping, Share } from "./share.ts";
+export { supplyTokens } from "./supply-tokens.ts";
 export { windowMsOf } from "./window.ts";

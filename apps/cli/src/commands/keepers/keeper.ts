@@ -38,7 +38,9 @@ export const keeperCommands: readonly Command[] = [
     group: "keeper",
     summary: "Fetch what only a keeper holds, and remove it; the start of its key is enough",
     positionals: [{ name: "key", completes: "keeper" }],
-    flags: [{ name: "force", help: "remove it even if some writes or files may exist only there" }],
+    flags: [
+      { name: "force", help: "remove it even if members know no other keeper, or data may exist only there" },
+    ],
     async run(context, args) {
       const { output, signal } = context;
       const request = {

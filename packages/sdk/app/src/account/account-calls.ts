@@ -3,6 +3,7 @@ import {
   checkText,
   Handle,
   linkStart,
+  supplyTokens,
   type AccountStatus,
   type Argument,
   type CallName,
@@ -42,6 +43,7 @@ export function accountCalls(place: AccountPlace): AccountCalls {
     account();
     return place.teamOptions();
   };
+  const { keeperToken } = place.schema;
   const device = async () => (await teamOptions()).device;
   const request = async <Name extends CallName>(
     name: Name,
@@ -63,6 +65,7 @@ export function accountCalls(place: AccountPlace): AccountCalls {
       while (!signal.aborted) {
         const share = shareOf(given ?? (await device()));
         try {
+          if (keeperToken && !given) void supplyTokens(share.calls, keeperToken, share.until(signal));
           yield* share.calls.stream("watchAccount", undefined, { signal });
         } catch (error) {
           if (LatticeError.from(error).code !== "closed") throw error;
@@ -154,6 +157,7 @@ async function openPrivate(tables: AppSchema["tables"], options: TeamOptions): P
     const [store, tablesStore] = ((await calls.request("openAccount", rowsService.type)) ?? []).map(
       (info) => new Handle(share.another(rowsService), info, rowsService),
     );
+    if (options.keeperToken !== undefined) store?.renewKeepersWith(options.keeperToken);
     return (
       store &&
       tablesStore &&

@@ -102,6 +102,6 @@ export interface WithAccount<Schema extends AppSchema = AppSchema> {
   readonly teams: Live<readonly TeamInfo[]>;
   /** Makes this a device of the account that has made the link. `isDone` says whether it has all teams. Ask the user first. */
   readonly joinAccount: (link: string, options?: DeviceName) => Promise<{ readonly isDone: boolean }>;
-  /** Returns to the account and all its teams. Resolves with a problem for each team that is not back; repeating it finishes. */
+  /** Returns to the account and all its teams. Resolves with a problem for each team that is not back (repeating it finishes), and with `device-retired`. */
   readonly recover: (options: RecoverOptions) => Promise<Problem[]>;
 }

@@ -40,7 +40,8 @@ export function accountHandlers(host: Host, operate: Operate) {
     }),
     async recoverAccount(request, signal) {
       const { account, failures } = await operate("recoverAccount", request, signal);
-      return account?.state === "ended" ? [...account.warnings, ...failures] : failures;
+      const { state, warnings } = account!;
+      return [...warnings.filter(({ code }) => state === "ended" || code === "device-retired"), ...failures];
     },
     removeFromAccount: (request, signal) => removeDevice(operate, request, signal),
     leaveTeam: ({ store: team, ...choices }, signal) =>

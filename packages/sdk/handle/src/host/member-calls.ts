@@ -1,4 +1,5 @@
 /** The named calls about members, invites and keepers. Each only gives an operation its released shape. */
+import { idText } from "@lattice/model";
 import type { Handlers } from "../calls.ts";
 import type { InviteInfo, Problem } from "../types.ts";
 import { openedStore } from "./find-store.ts";
@@ -63,6 +64,11 @@ export function memberHandlers(host: Host, operate: Operate) {
         lackedFileCount: each.lackedFileCount,
       })),
     addKeeper: async (request, signal) => (await noting("addKeeper", request, signal)).peer,
+    async *watchLostTeams(_, signal) {
+      for await (const { id } of (await node.keepers()).renewals.lostRoots(signal)) yield idText(id);
+    },
+    renewKeeper: async ({ store, token }) =>
+      await (await node.keepers()).renewals.renew(openedStore(host, store), token),
     removeKeeper: async (request, signal) => void (await noting("removeKeeper", request, signal)),
   } satisfies Partial<Handlers>;
 }

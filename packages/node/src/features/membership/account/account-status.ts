@@ -13,6 +13,7 @@ import {
 import { Role } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
 import { hasAllWrites, type Standing } from "../../copies/custody/standing.ts";
+import { freePlaces } from "../people/grants.ts";
 import { isCovered } from "../people/phrases.ts";
 import { accountFindings, copyOf, teamFindings, type AccountParts } from "./account-findings.ts";
 import type { ListedTeam } from "./ledger.ts";
@@ -49,7 +50,7 @@ export interface AccountStatus {
 
 export async function accountStatus(parts: AccountParts): Promise<AccountStatus> {
   const { own } = parts;
-  const { people, self } = own.ports;
+  const { people, self, retirements, clock } = own.ports;
   const listed = [...own.notes.teams.values()].filter(({ isGone }) => !isGone);
   const listsAll = !own.otherRoots().some((team) => isAboutToBeListed(own, team));
   const teams = await Promise.all(listed.map((team) => teamOf(own, team)));
@@ -64,6 +65,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
       isPhraseSaved &&
       !ending &&
       isKept &&
+      freePlaces(root) > 0 &&
       listsAll &&
       teams.every(({ state, isSaved }) => isSaved || state === "ended"),
     teams: teams.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))),
@@ -73,7 +75,10 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
         ? [reason`the account is not open: ${entry.problem}`]
         : []),
       ...accountFindings(parts),
-      ...(root === undefined || ending !== undefined ? [] : own.encryption.keepers.findings(root)),
+      ...(root === undefined || ending !== undefined
+        ? []
+        : [...own.encryption.keepers.findings(root), ...retirements.crowding(root)]),
+      ...(root && clock.now() < parts.entry.retired.untilMs ? parts.entry.retired.lines : []),
       ...own
         .otherRoots()
         .flatMap((team) => warningsOfTeam(own, team).map((each) => reason`${teamName(team)}: ${each}`)),
@@ -99,6 +104,8 @@ function warningsOfTeam(own: OwnAccount, root: Store): Reason[] {
   return [
     ...teamFindings(own, root),
     ...disputesIn(own, root),
+    ...own.encryption.keepers.losses(root),
+    ...own.ports.retirements.crowding(root),
     ...(hasKeeper ? [] : [coded("team-not-kept", { team }, text)]),
   ];
 }
@@ -126,7 +133,11 @@ async function teamOf(own: OwnAccount, { genesisHash, listings }: ListedTeam): P
     ...base,
     state: "member",
     role,
-    isSaved: leadsThere && disputesIn(own, root).length === 0 && (await isOnKeeper(own, root)),
+    isSaved:
+      leadsThere &&
+      freePlaces(root) > 0 &&
+      disputesIn(own, root).length === 0 &&
+      (await isOnKeeper(own, root)),
   };
 }
 

@@ -9,7 +9,16 @@
  *   Upkeep          runs the last three in the background
  */
 import type { Store } from "@lattice/kernel";
-import { coded, equalBytes, LatticeError, toHex, type Hash, type Reason } from "@lattice/model";
+import {
+  bytesKey,
+  coded,
+  equalBytes,
+  LatticeError,
+  toHex,
+  type Hash,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
 import { decodeInviteToken, decodeStoreLink } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../feature.ts";
 import { TEAM_WINDOW_MS } from "../../../limits.ts";
@@ -78,6 +87,15 @@ export class Account {
 
   isRoot({ genesisHash }: { readonly genesisHash: Uint8Array }): boolean {
     return this.#own.ports.inventory.setting("account") === toHex(genesisHash);
+  }
+
+  /** Whether this is the account's root, and has no token of its own for that keeper. */
+  isGuest(root: Store, keeper: PubKey): boolean {
+    return this.isRoot(root) && !this.#own.notes.ownKeepers.has(bytesKey(keeper));
+  }
+
+  get isRecovering(): boolean {
+    return this.#parts.entry.recoveryCount > 0;
   }
 
   /** Undefined if this node has no account. */

@@ -1,7 +1,8 @@
 /** Brings back an account and its teams with the phrase (accounts.md). */
 import type { Store } from "@lattice/kernel";
-import { coded, codeIn, LatticeError, reasonOf } from "@lattice/model";
+import { advice, coded, codeIn, LatticeError, reason, reasonOf } from "@lattice/model";
 import { encodeStoreLink } from "@lattice/systemstore";
+import { RETIRED_NOTICE_MS } from "../../../limits.ts";
 import type { JoinChoices } from "../joining/joining.ts";
 import { findKeeper } from "../../secrecy/keepers/ask-keeper.ts";
 import type { NamedKeeper } from "../../secrecy/keepers/keeper-list.ts";
@@ -41,6 +42,9 @@ export async function recover(
     await own.confirmPhrase(phrase);
     await own.ports.custody.catchUp(own.open(), choices.signal ?? new AbortController().signal);
     const failures = await entry.enterAll({ ...choices, phrase });
+    const roots = own.writable ? [own.writable, ...own.teams()] : [];
+    const lines = await own.ports.retirements.makeRoom(roots, { ...choices, phrase });
+    entry.retired = { lines, untilMs: own.ports.clock.now() + RETIRED_NOTICE_MS };
     await upkeep.settle(...own.teams());
     return failures;
   } finally {
@@ -63,7 +67,6 @@ function blameKeeper(cause: unknown): never {
   if (codeIn(reasonOf(cause))?.code === "nobody-reachable")
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, reasonOf(cause)), { cause });
   if (LatticeError.from(cause).code !== "invite-invalid") throw cause;
-  const text =
-    "the keeper has no account with this phrase: check the phrase, or try the keeper of another team";
+  const text = reason`the keeper has no account with this phrase: check the phrase, or try the keeper of another team; if a team has changed its keeper, get its link from a member and ${advice("recover", "join with it and the phrase")}, which brings back the team but no private tables`;
   throw new LatticeError("not-found", coded("account-not-found", {}, text), { cause });
 }

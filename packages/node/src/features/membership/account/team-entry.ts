@@ -20,6 +20,8 @@ export class TeamEntry {
   readonly #failures = new Map<string, Reason>();
   /** A recovery enters all teams itself. */
   recoveryCount = 0;
+  /** What the last recovery has said about the devices that it has removed. */
+  retired: { readonly lines: readonly Reason[]; readonly untilMs: number } = { lines: [], untilMs: 0 };
 
   constructor(own: OwnAccount) {
     this.#own = own;

@@ -31,6 +31,7 @@ import { arriveAsPerson } from "./arrive.ts";
 import { askConsent, type Asker, type Consent } from "./consent.ts";
 import { LACKS_HEADS } from "./credentials.ts";
 import { recoverFromCopy } from "../people/recover-from-copy.ts";
+import type { Retirements } from "../people/retirements.ts";
 import type { People } from "../people/people.ts";
 import { whyInviteAdmitsNobody } from "./invites.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../../limits.ts";
@@ -82,6 +83,8 @@ export interface JoinPorts extends SessionPorts {
   readonly rebuilds: Rebuilds;
   readonly returns: Returns;
   readonly people: People;
+  readonly retirements: Retirements;
+  readonly account: { readonly isRecovering: boolean };
   readonly encryption: Encryption;
 }
 
@@ -174,6 +177,7 @@ async function createCopy({ consent }: In<"admitted">, join: Join): Promise<In<"
   const { genesis, contact, inviterAheadMs } = consent;
   assert(equalBytes(sha256(genesis.body), join.token.genesisHash), "a consent has a verified genesis");
   await join.rebuilds.restore(join.token.genesisHash, genesis, contact);
+  if (!("secret" in join.token)) await join.encryption.keepers.follow(join.token);
   const copy = await begin(consent, join);
   if (inviterAheadMs !== undefined) join.clocks.checkOf(copy.store)?.note(contact, inviterAheadMs);
   return { kind: "syncing", copy, contact, takeKeys: expectKeys(copy.store, join) };
@@ -232,10 +236,14 @@ async function fetchLostWrites({ copy, contact }: In<"returning">, join: Join): 
 async function arrive({ copy, warnings }: In<"arriving">, join: Join): Promise<In<"done">> {
   const { people, clock, phrase, token, text } = join;
   const caveats = await arriveAsPerson(copy.store, { people, clock, phrase, isInvited: "secret" in token });
+  // An account makes room in all its teams together.
+  const isAlone = phrase !== undefined && !join.account.isRecovering;
+  const retired = isAlone ? await join.retirements.makeRoom([copy.store], { ...join, phrase }) : [];
+  if (retired.length > 0) await join.encryption.keepers.tell(copy.store);
   return {
     kind: "done",
     copy,
-    warnings: warnings.concat(caveats, whyInviteAdmitsNobody(copy.store, text) ?? []),
+    warnings: warnings.concat(caveats, retired, whyInviteAdmitsNobody(copy.store, text) ?? []),
   };
 }
 

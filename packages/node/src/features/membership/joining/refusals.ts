@@ -19,7 +19,11 @@ const REFUSALS = {
   rank: [INVALID, "admin-needed", "this member cannot admit you: try again when the inviter is online"],
   reader: [INVALID, "admin-needed", "this member is a reader, and cannot admit you"],
   enrolment: [INVALID, "join-refused", "the enrolment is invalid"],
-  devices: [DENIED, "too-many-devices", "this person has too many devices: remove one first"],
+  devices: [
+    DENIED,
+    "too-many-devices",
+    "this person has too many devices: remove one on a device that still works",
+  ],
   level: [DENIED, "update-needed", "this store needs a newer Lattice: update, then join again"],
   guesses: [
     "resource-exhausted",

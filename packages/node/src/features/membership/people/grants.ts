@@ -1,7 +1,7 @@
 /** Gives a role to all keys of a person (people.md §5). */
 import { equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, leadingTerm, Role, type SystemState } from "@lattice/systemstore";
+import { DEVICES_MAX, KeyKind, leadingTerm, Role, type SystemState } from "@lattice/systemstore";
 import { hasGoneAlone } from "./has-gone-alone.ts";
 import { systemStep, type Step } from "./key-chain.ts";
 
@@ -69,4 +69,10 @@ function consentOf(system: SystemState, key: PubKey): weaver.Consent | undefined
 export function isUnconfirmed(system: SystemState, key: PubKey): boolean {
   const standing = system.standingOf(key);
   return (standing && leadingTerm(standing))?.isUnconfirmed === true;
+}
+
+/** How many more devices of this node's person would sync. With tickets, recovery keys take places too. */
+export function freePlaces({ system, author }: { system: SystemState; author: PubKey }): number {
+  const phraseCount = system.hasTickets() ? system.recoveryKeysOf(author).length : 0;
+  return DEVICES_MAX - system.devicesOf(author).length - phraseCount;
 }

@@ -3,6 +3,7 @@ import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
+  coded,
   equalBytes,
   fromHex,
   LatticeError,
@@ -33,6 +34,7 @@ import type { MadeInvite } from "../joining/create-invite.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import { ownActor } from "./actor.ts";
 import type { Newcomer } from "./enrolment.ts";
+import { freePlaces } from "./grants.ts";
 import { systemStep } from "./key-chain.ts";
 import { expiredInvites } from "./key-invites.ts";
 import { bindRetiredPhrases } from "./bind-phrases.ts";
@@ -172,10 +174,14 @@ export class People implements NodeFeature {
         "failed-precondition",
         reason`devices need level ${String(PEOPLE_LEVEL)} of the store: once all members are updated, an admin can ${advice("upgrade", "upgrade the store")}`,
       );
-    if (system.devicesOf(author).length >= DEVICES_MAX)
+    if (freePlaces(root) <= 0)
       throw new LatticeError(
         "failed-precondition",
-        reason`a person can have ${String(DEVICES_MAX)} devices: remove one first; ${advice("list-devices", "see the list of devices")}`,
+        coded(
+          "too-many-devices",
+          {},
+          reason`a person can have ${String(DEVICES_MAX)} devices and phrases: remove one first; ${advice("list-devices", "see the list of devices")}`,
+        ),
       );
     if (!system.hasPeople()) await upgrades.raiseFence(root, this.firstLevel);
     return await admissions.invite(root, {

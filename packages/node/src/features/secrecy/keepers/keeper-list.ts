@@ -1,7 +1,14 @@
 /** The keepers that the log of an encrypted root names (encryption.md §6). */
 import type { Store } from "@lattice/kernel";
 import { isByAdmin, keySourceOf, type KeySource } from "@lattice/kernel/internal";
-import { bytesFromKey, bytesKey, isIdentityKey, type IntentionId, type PubKey } from "@lattice/model";
+import {
+  bytesFromKey,
+  bytesKey,
+  equalBytes,
+  isIdentityKey,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
 import { keepers, weaver } from "@lattice/proto";
 import { ADDRESS_CHARS_MAX } from "@lattice/sync";
 import { TOKEN_ADDRESSES_MAX } from "@lattice/systemstore";
@@ -13,14 +20,16 @@ export interface NamedKeeper {
 }
 
 type Change = NamedKeeper & { readonly isPresent: boolean };
+/** A change of its addresses keeps `addedId`. */
+type Added = NamedKeeper & { readonly addedId: IntentionId };
 
 /** The maps are by the `bytesKey` of an identity. */
 interface Read {
   readonly version: number | undefined;
-  readonly named: ReadonlyMap<string, NamedKeeper>;
+  readonly named: ReadonlyMap<string, Added>;
   /** True if one of its ops counts, and otherwise the author of the last. */
   readonly ever: ReadonlyMap<string, true | PubKey>;
-  readonly present: readonly NamedKeeper[];
+  readonly present: readonly Added[];
   readonly changeId?: IntentionId | undefined;
 }
 
@@ -39,6 +48,13 @@ export class KeeperList {
   /** The same array until the system ops change. An identity that has a role is a member instead. */
   present(): readonly NamedKeeper[] {
     return this.#catchUp().present;
+  }
+
+  /** The ids of the ops that have added the other present keepers. */
+  additionsBesides(keeper: PubKey): IntentionId[] {
+    return this.#catchUp().present.flatMap(({ identity, addedId }) =>
+      equalBytes(identity, keeper) ? [] : [addedId],
+    );
   }
 
   /** The id of the last op that counts. */
@@ -85,7 +101,7 @@ export class KeeperList {
     const version = this.#source.version();
     if (version !== undefined && version === this.#read?.version) return this.#read;
     const { system, roster } = this.#root;
-    const [named, ever] = [new Map<string, NamedKeeper>(), new Map<string, true | PubKey>()];
+    const [named, ever] = [new Map<string, Added>(), new Map<string, true | PubKey>()];
     let changeId: IntentionId | undefined;
     for (const at of system.ops()) {
       if (at.op.op.oneofKind !== undefined) continue;
@@ -95,7 +111,8 @@ export class KeeperList {
       const [name, counts] = [bytesKey(change.identity), isByAdmin(this.#root, at)];
       ever.set(name, counts || ever.get(name) === true || (at.author.slice() as PubKey));
       if (counts) changeId = at.id.slice() as IntentionId;
-      if (counts && change.isPresent) named.set(name, change);
+      if (counts && change.isPresent)
+        named.set(name, Object.assign(change, { addedId: named.get(name)?.addedId ?? changeId! }));
       else if (counts) named.delete(name);
     }
     const present = [...named.values()].filter(({ identity }) => !roster.can(identity, "read"));

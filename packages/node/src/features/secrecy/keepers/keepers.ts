@@ -15,22 +15,25 @@ import {
   reasonOf,
   withOutcome,
   withTimeout,
+  type Hash,
   type IntentionId,
   type PubKey,
   type Reason,
 } from "@lattice/model";
 import { OUTDATED, type SyncSession } from "@lattice/sync";
+import type { StoreLink } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../feature.ts";
-import { CUT_WARNING_MS, KEEPER_WAIT_MS, KEEPERS_MAX } from "../../../limits.ts";
+import { CONFIRM_MS, CUT_WARNING_MS, KEEPER_WAIT_MS, KEEPERS_MAX, SYNC_WAIT_MS } from "../../../limits.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import { teamName } from "../../../stores/store-name.ts";
 import { Rescue, type RescueOptions } from "../../copies/custody/rescue.ts";
-import { risksText } from "../../copies/custody/risk.ts";
+import { risksText, type Risk } from "../../copies/custody/risk.ts";
 import { RESTORED_KEEPER_ADVICE } from "../../health/diagnosis/connection-steps.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import { askKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
 import { KeeperList, keeperOp, type NamedKeeper } from "./keeper-list.ts";
 import { keeperStatuses, type KeeperStatus, type KeeperStatusPorts } from "./keeper-status.ts";
+import { membersNotMoved, notMovedText } from "./members-not-moved.ts";
 import { Partings, type PartingsOptions } from "./partings.ts";
 import { Quotas } from "./quotas.ts";
 import { Renewals, type RenewalsOptions } from "./renewals.ts";
@@ -40,11 +43,20 @@ export type KeepersOptions = RescueOptions &
   PartingsOptions &
   RenewalsOptions & { readonly upgrades: Upgrades };
 
+interface KeeperRemoval {
+  readonly force?: boolean;
+  /** Only returns warnings: who has not moved, and what would have to be fetched. */
+  readonly isDryRun?: boolean | undefined;
+  readonly signal?: AbortSignal;
+}
+
 interface Kept {
   readonly list: KeeperList;
   readonly partings: Partings;
   /** Those that `partings` and the address book have got. */
   seen: readonly NamedKeeper[];
+  /** See `follow`. */
+  readonly linked: Set<PubKey>;
 }
 
 const ADD_AGAIN = advice("add-keeper", "add it again");
@@ -90,8 +102,33 @@ export class Keepers implements NodeFeature {
    */
   listeningTo(store: Store): PubKey[] {
     const kept = this.#kept.get(store);
+    if (kept?.linked.size) return [...kept.linked].filter((key) => !kept.list.isNamed(key));
     const isAlone = kept !== undefined && this.#present(kept).length === 0;
     return isAlone ? kept.partings.recent().flatMap(({ identity, isTold }) => (isTold ? identity : [])) : [];
+  }
+
+  /**
+   * If no keeper of a root answers, listens once to those that a link names. A dead keeper cannot name its successor. Anybody can
+   * make a link, so they get no writes unless the log then names them.
+   */
+  async follow({ genesisHash, members }: StoreLink & { readonly genesisHash: Hash }): Promise<void> {
+    const { catalog, reach, clock } = this.#options;
+    const root = catalog.byGenesis(genesisHash)?.store;
+    const kept = root && this.#kept.get(root);
+    if (root === undefined || kept === undefined || !root.system.isMember(root.author)) return;
+    const isUnknown = (peer: PubKey): boolean =>
+      !kept.list.isNamed(peer) && !kept.list.isFormer(peer) && !root.roster.wasAdmitted(peer);
+    const unknown = members.filter(({ peer, isKeeper }) => isKeeper === true && isUnknown(peer));
+    if (unknown.length === 0 || (await this.untold(root)).length < this.identitiesOf(root).length) return;
+    for (const { peer, addresses } of unknown) {
+      reach.book.learn(peer, addresses, { reporter: root.author, scope: "machine" });
+      kept.linked.add(peer);
+      reach.evaluate();
+      await withTimeout({ clock, timeoutMs: SYNC_WAIT_MS }, (over) => this.#sync(root, peer, over)).finally(
+        () => kept.linked.delete(peer),
+      );
+      reach.evaluate();
+    }
   }
 
   isFormer(root: Store, key: PubKey): boolean {
@@ -169,8 +206,8 @@ export class Keepers implements NodeFeature {
   async remove(
     store: Store,
     identity: PubKey,
-    { force = false, signal = new AbortController().signal }: { force?: boolean; signal?: AbortSignal } = {},
-  ): Promise<{ isTold: boolean }> {
+    { force = false, isDryRun = false, signal = new AbortController().signal }: KeeperRemoval = {},
+  ): Promise<{ isTold: boolean; warnings?: Reason[] }> {
     const root = this.#rootToChange(store, "remove a keeper");
     const { list } = this.#of(root)!;
     if (!list.present().some((each) => equalBytes(each.identity, identity)))
@@ -183,16 +220,42 @@ export class Keepers implements NodeFeature {
       await this.renewals.remember(root, identity, "");
     };
     await this.#syncBriefly(root, identity);
+    const names = await this.#notMoved(root, identity, signal);
+    const warnings =
+      names.length === 0
+        ? []
+        : [notMovedText(names, { isLast: list.present().length === 1, isForced: force })];
+    const member = this.#options.membership.labelOf(root, identity);
+    const onlyThere = (risks: Risk[], next: Reason): Reason =>
+      coded("only-there", { member }, reason`only the keeper may hold ${risksText(risks)}, ${next}`);
+    if (isDryRun) {
+      const planned = await this.#rescue.plan(root, { members: [identity], signal });
+      if (planned.length > 0)
+        warnings.push(onlyThere(planned, "which a removal without force fetches first"));
+      return { isTold: false, warnings };
+    }
     if (force) await write();
+    else if (warnings[0] !== undefined) throw new LatticeError("failed-precondition", warnings[0]);
     const risks = force ? [] : (await this.#rescue.run(root, { members: [identity], signal }, write)).risks;
     if (risks.length > 0)
       throw new LatticeError(
         "failed-precondition",
-        reason`only the keeper may hold ${risksText(risks)}, which this node cannot fetch: try again when it is online, or ${advice("force", "force it")}`,
+        onlyThere(
+          risks,
+          reason`which this node cannot fetch: ${advice("retry", "try again")} when it is online, or ${advice("force", "force it")}`,
+        ),
       );
     const isTold = (): boolean => !this.partingFrom(root).some((each) => equalBytes(each, identity));
     if (!isTold()) await this.#syncBriefly(root, identity);
-    return { isTold: isTold() };
+    return { isTold: isTold(), ...(warnings.length > 0 && { warnings }) };
+  }
+
+  /** Members that are online get a moment to confirm. */
+  async #notMoved(root: Store, keeper: PubKey, signal: AbortSignal): Promise<string[]> {
+    const { list } = this.#of(root)!;
+    const names = (): string[] => membersNotMoved(root, { list, keeper }, this.#options);
+    await this.#options.receipts.until(root, () => names().length === 0, { timeoutMs: CONFIRM_MS, signal });
+    return names();
   }
 
   /** Gives the keepers a moment to take the latest writes of a root. Resolves with whether all have, and never rejects. */
@@ -212,7 +275,7 @@ export class Keepers implements NodeFeature {
     const list = new KeeperList(store);
     const contact = this.#options.catalog.entryOf(store)?.row.inviter;
     const partings = new Partings(store, { list, contact }, this.#options);
-    this.#kept.set(store, { list, partings, seen: [] });
+    this.#kept.set(store, { list, partings, seen: [], linked: new Set() });
     this.onMembersChanged(store);
   }
 
@@ -224,20 +287,31 @@ export class Keepers implements NodeFeature {
     if (this.#kept.get(store)?.partings.noteSame(peer) === true) this.#options.reach.evaluate();
   }
 
-  findings(store: Store): Reason[] {
-    const { clock, receipts, membership } = this.#options;
-    const list = this.#kept.get(store)?.list;
-    const lost = (list?.present() ?? [])
+  /** A warning for each keeper that refuses the root, as after a restore from an older backup. */
+  losses(store: Store): Reason[] {
+    const { receipts, membership } = this.#options;
+    return (this.#kept.get(store)?.list.present() ?? [])
       .filter(
         ({ identity }) => receipts.isAbsent(store, identity) && this.#refusal(store, identity) !== OUTDATED,
       )
       .map(({ identity }) =>
-        coded(
-          "team-not-kept",
-          { team: teamName(store) },
-          reason`${membership.labelOf(store, identity)} does not have the store, or does not know this node: ${RESTORED_KEEPER_ADVICE}`,
-        ),
+        this.#options.account.isGuest(store, identity)
+          ? coded(
+              "account-not-kept",
+              {},
+              reason`${membership.labelOf(store, identity)} does not have the account, or does not know this node: wait until it has one of your teams again, or ${advice("keep-account", "give the account a token of its own")}`,
+            )
+          : coded(
+              "team-not-kept",
+              { team: teamName(store) },
+              reason`${membership.labelOf(store, identity)} does not have the store, or does not know this node: ${RESTORED_KEEPER_ADVICE}`,
+            ),
       );
+  }
+
+  findings(store: Store): Reason[] {
+    const { clock, membership } = this.#options;
+    const list = this.#kept.get(store)?.list;
     const isAdmin = store.roster.can(store.author, "admin");
     const cut = ((isAdmin && list?.cut()) || [])
       .filter(({ arrivedMs }) => clock.now() - arrivedMs < CUT_WARNING_MS)
@@ -246,7 +320,13 @@ export class Keepers implements NodeFeature {
           reason`a revocation has cut the addition of keeper ${membership.labelOf(store, identity)}: if you trust it, ${ADD_AGAIN}`,
       );
     const outdated = (list?.present() ?? []).flatMap(({ identity }) => this.outdated(store, identity));
-    return [...lost, ...cut, ...outdated, ...this.#leftBehind(store), ...this.quotas.warnings(store)];
+    return [
+      ...this.losses(store),
+      ...cut,
+      ...outdated,
+      ...this.#leftBehind(store),
+      ...this.quotas.warnings(store),
+    ];
   }
 
   warnings(store: Store): Reason[] {

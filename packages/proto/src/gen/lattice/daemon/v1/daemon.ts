@@ -4662,11 +4662,17 @@ export interface RemoveKeeperRequest {
      */
     keeper: string;
     /**
-     * Do not fetch what only the keeper holds. Without it, the call fails if that is not possible.
+     * Do not fetch what only the keeper holds. Without it, the call fails if that is not possible, or if members know no other keeper.
      *
      * @generated from protobuf field: bool force = 3
      */
     force: boolean;
+    /**
+     * Only return the warnings. A node of release 0.4 or older ignores this field, and removes the keeper.
+     *
+     * @generated from protobuf field: optional bool dry_run = 4
+     */
+    dryRun?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RemoveKeeperReply
@@ -7736,7 +7742,8 @@ class RemoveKeeperRequest$Type extends MessageType<RemoveKeeperRequest> {
         super("lattice.daemon.v1.RemoveKeeperRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "keeper", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "dry_run", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
