@@ -161,7 +161,8 @@ describe("a team with only a keeper online", () => {
     const keepers = await ann.keepers();
     const [first] = ann.keepersOf(root);
     const second = await keepers.add(root, { token: mesh.keeper("next").token() });
-    expect(await keepers.remove(root, first!)).toEqual({ isTold: true });
+    await expect(keepers.remove(root, first!)).rejects.toThrow("no other keeper is known to");
+    expect(await keepers.remove(root, first!, { force: true })).toMatchObject({ isTold: true });
     expect(ann.keepersOf(root)).toEqual([second]);
     const token = await invite(ann, root);
     await kept(mesh, ann, root);
@@ -194,7 +195,7 @@ describe("a team with only a keeper online", () => {
     await keeper.close();
     const [keepers, [identity]] = [await ann.keepers(), ann.keepersOf(root)];
     await expect(keepers.remove(root, identity!)).rejects.toThrow(/only the keeper may hold .*file/);
-    expect(await keepers.remove(root, identity!, { force: true })).toEqual({ isTold: false });
+    expect(await keepers.remove(root, identity!, { force: true })).toMatchObject({ isTold: false });
   });
 
   it("follows checkpoints, serves their snapshots, and frees the files that they do not list", async () => {

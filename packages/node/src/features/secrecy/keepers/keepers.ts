@@ -10,6 +10,7 @@ import {
   advice,
   coded,
   equalBytes,
+  joinReasons,
   LatticeError,
   reason,
   reasonOf,
@@ -235,16 +236,14 @@ export class Keepers implements NodeFeature {
       return { isTold: false, warnings };
     }
     if (force) await write();
-    else if (warnings[0] !== undefined) throw new LatticeError("failed-precondition", warnings[0]);
-    const risks = force ? [] : (await this.#rescue.run(root, { members: [identity], signal }, write)).risks;
-    if (risks.length > 0)
-      throw new LatticeError(
-        "failed-precondition",
-        onlyThere(
-          risks,
-          reason`which this node cannot fetch: ${advice("retry", "try again")} when it is online, or ${advice("force", "force it")}`,
-        ),
-      );
+    else {
+      // A refusal advises force, so it comes after the fetch, and names all that force would lose.
+      const writeIfMoved = async (): Promise<void> => (names.length === 0 ? await write() : undefined);
+      const { risks } = await this.#rescue.run(root, { members: [identity], signal }, writeIfMoved);
+      const next = reason`which this node cannot fetch: ${advice("retry", "try again")} when it is online, or ${advice("force", "force it")}`;
+      if (risks.length > 0) warnings.push(onlyThere(risks, next));
+      if (warnings.length > 0) throw new LatticeError("failed-precondition", joinReasons(warnings, "; "));
+    }
     const isTold = (): boolean => !this.partingFrom(root).some((each) => equalBytes(each, identity));
     if (!isTold()) await this.#syncBriefly(root, identity);
     return { isTold: isTold(), ...(warnings.length > 0 && { warnings }) };
