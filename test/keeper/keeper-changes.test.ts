@@ -1,11 +1,11 @@
 /** Apps on simulated nodes, whose keeper is replaced or loses its teams. */
 import { rmSync } from "node:fs";
-import { toHex } from "@lattice/model";
+import { toHex } from "../../packages/model/src/index.ts";
 import { expect, it, vi } from "vitest";
-import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { allOf } from "../../../../test/harness/nodes/steps.ts";
-import { problemOf, type Problem } from "../src/index.ts";
-import { appOn, MESH_OPTIONS, savePhrase, titlesOf } from "./mesh-app.ts";
+import { Mesh } from "../harness/nodes/mesh.ts";
+import { allOf } from "../harness/nodes/steps.ts";
+import { problemOf, type Problem } from "../../packages/sdk/app/src/index.ts";
+import { appOn, MESH_OPTIONS, savePhrase, titlesOf } from "../../packages/sdk/app/test/mesh-app.ts";
 
 const DAY_MS = 86_400_000;
 const SLOW_MS = 600_000;
