@@ -1,6 +1,6 @@
 /** The table of operations, and what is done around each of them. */
 import type { Store } from "@lattice/kernel";
-import type { Reason } from "@lattice/model";
+import { advice, codeIn, LatticeError, reason, reasonOf, type Reason } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import type { CallContext, WithReasons } from "@lattice/rpc";
 import { keeperLacks } from "../keepers/holders.ts";
@@ -38,26 +38,32 @@ export async function runOperation<Name extends OperationName>(
   { name, request }: { name: Name; request: RequestOf<Name> },
   caller: Caller,
 ): Outcome<Name> {
-  const { kind, run }: Operation<Name> = OPERATIONS[name];
+  const { kind, run: runEntry }: Operation<Name> = OPERATIONS[name];
+  const run = (): Outcome<Name> =>
+    runEntry(node, request, caller).catch((error: unknown) => sayWherePhraseIs(node, error));
   await node.noticeClock();
-  if (kind === "read")
-    return await betweenSwitches(
-      node,
-      () => run(node, request, caller),
-      () => node.whenAllSwitched(),
-    );
+  if (kind === "read") return await betweenSwitches(node, run, () => node.whenAllSwitched());
   await node.whenAllSwitched();
   caller.signal.throwIfAborted();
   const { store, dryRun } = request as { store?: string; dryRun?: boolean };
-  if (kind === "write" || dryRun === true) return await run(node, request, caller);
+  if (kind === "write" || dryRun === true) return await run();
   // A cut can take the name of the store away, so this comes first.
   const roots = store === undefined ? node.people.roots() : [node.rootOf(node.open(store))];
-  const reply = await run(node, request, caller);
+  const reply = await run();
   // The caller may stop the node next, and other members learn of a change only from a keeper. This waits a few seconds at most.
   const untold = await Promise.all(roots.map((root) => untoldKeepers(node, root)));
   for (const keeper of new Set(untold.flat()))
     (reply as { warnings: Reason[] }).warnings.push(keeperLacks(keeper, "has not heard of this change yet"));
   return reply;
+}
+
+/** Somebody who has never looked at their phrase cannot give it. */
+async function sayWherePhraseIs(node: NodeCore, cause: unknown): Promise<never> {
+  const said = reasonOf(cause);
+  if (codeIn(said)?.code !== "phrase-needed" || (await node.account()).unsavedPhrase === undefined)
+    throw cause;
+  const text = reason`${said}; it is still on this device, so first ${advice("confirm-phrase", "write it down")}`;
+  throw new LatticeError(LatticeError.from(cause).code, text, { cause });
 }
 
 async function untoldKeepers(node: NodeCore, root: Store): Promise<string[]> {
