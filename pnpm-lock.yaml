@@ -1222,6 +1222,9 @@ importers:
       '@lattice/api':
         specifier: workspace:*
         version: link:../../api
+      '@lattice/app':
+        specifier: workspace:*
+        version: link:../../sdk/app
       '@lattice/check':
         specifier: workspace:*
         version: link:../check
@@ -1234,6 +1237,9 @@ importers:
       '@lattice/files':
         specifier: workspace:*
         version: link:../../files
+      '@lattice/handle':
+        specifier: workspace:*
+        version: link:../../sdk/handle
       '@lattice/keeper':
         specifier: workspace:*
         version: link:../../keeper
@@ -1294,6 +1300,9 @@ importers:
       tinyqueue:
         specifier: 3.0.0
         version: 3.0.0
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
     devDependencies:
       '@lattice/list':
         specifier: workspace:*

@@ -18,6 +18,8 @@ import { simulateRaft } from "../raft/simulate-raft.ts";
 import { simulate, type Outcome } from "../simulate.ts";
 import { makeRowsPlan } from "../workloads/rows/make-rows-plan.ts";
 import { shippedWorkloads, workloadsOf } from "../workloads/shipped.ts";
+import { simulateYear, YEAR_EVENTS } from "../year/simulate-year.ts";
+import { makeYearPlan } from "../year/year-plan.ts";
 import { wholeNumber } from "./arguments.ts";
 import { lifeReport } from "./life-report.ts";
 import { meshReport } from "./mesh-report.ts";
@@ -54,6 +56,13 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     events: ACCOUNT_EVENTS,
     planOf: makeAccountPlan,
     simulate: simulateAccounts,
+  },
+  year: {
+    about: "honest, careless people who use an app or the command, and follow its advice",
+    vital: "rows found",
+    events: YEAR_EVENTS,
+    planOf: makeYearPlan,
+    simulate: simulateYear,
   },
   kernel: {
     about: "people, keys and pruning on the kernel's stores, without nodes",

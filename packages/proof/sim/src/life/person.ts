@@ -64,8 +64,11 @@ export class Person implements Holder {
     this.blobs = new SimBlobs(this.machine.disk);
   }
 
-  async start(): Promise<void> {
-    const node = await this.machine.start((usual) => ({ ...usual, firstLevel: this.#firstLevel }));
+  async start({ isPage = false } = {}): Promise<void> {
+    const node = await this.machine.start((usual) => {
+      if (isPage) this.machine.transport!.isPage = true;
+      return { ...usual, firstLevel: this.#firstLevel };
+    });
     if (node === undefined) return;
     this.death = Promise.withResolvers();
     this.client = inProcessClient(nodeHandlers(node, { dataDirectory: "", version: "", pid: 0 }));

@@ -222,12 +222,12 @@ export class Team implements Arena {
   }
 
   /** Runs the simulation until the work has ended. */
-  async finish<T>(work: Promise<T>): Promise<T> {
+  async finish<T>(work: Promise<T>, withinMs = STUCK_MS): Promise<T> {
     const state = { isOver: false };
     const ending = work.finally(() => (state.isOver = true));
     // It is awaited after the loop.
     ending.catch(() => undefined);
-    const endMs = this.queue.nowMs + STUCK_MS;
+    const endMs = this.queue.nowMs + withinMs;
     await settled();
     while (!state.isOver) {
       const label = await this.queue.step();

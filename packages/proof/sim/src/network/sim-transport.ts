@@ -18,6 +18,8 @@ export class SimTransport implements Transport {
   readonly #handlers = new Map<string, (channel: Channel) => void>();
   readonly #channels = new Set<SimChannel>();
   #isClosed = false;
+  /** A page has no address, and takes no part in relaying. */
+  isPage = false;
   /** Lets a check see each channel before the node does. */
   onChannel: ((channel: Channel) => void) | undefined;
 
@@ -28,11 +30,11 @@ export class SimTransport implements Transport {
   }
 
   addresses(): readonly string[] {
-    return this.#isClosed ? [] : this.traversal.listening;
+    return this.#isClosed || this.isPage ? [] : this.traversal.listening;
   }
 
   handle(protocol: string, accept: (channel: Channel) => void): void {
-    this.#handlers.set(protocol, accept);
+    if (!this.isPage || !/relay|tunnel/.test(protocol)) this.#handlers.set(protocol, accept);
   }
 
   async open(peer: PubKey, protocol: string, options: OpenOptions = {}): Promise<Channel> {

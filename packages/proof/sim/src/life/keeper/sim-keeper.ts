@@ -66,8 +66,11 @@ export class SimKeeper implements Holder {
   }
 
   /** Each one is later than those before it. */
-  token(quotaBytes: number, { isForged = false, isExpired = false, account = "team" } = {}): string {
-    const expiresMs = isExpired ? 1 : Number.MAX_SAFE_INTEGER;
+  token(
+    quotaBytes: number,
+    { isForged = false, isExpired = false, account = "team", untilMs = Number.MAX_SAFE_INTEGER } = {},
+  ): string {
+    const expiresMs = isExpired ? 1 : untilMs;
     const grant = { account, quotaBytes, teamCountMax: 1, issuedMs: ++this.#grantCount, expiresMs };
     const address = { identity: this.signer.publicKey, addresses: this.#addresses };
     return makeToken(address, { grant, tokenKey: isForged ? this.signer : this.#tokenKey });

@@ -1,0 +1,225 @@
+/** How a person reaches a goal: they try, and do what each error or warning advises. They look only at codes and advice. */
+import { problemOf, type Advice, type Problem } from "@lattice/app";
+import { LatticeError } from "@lattice/model";
+import { Violation } from "../violation.ts";
+import type { Choices, Edge } from "./edges/edge.ts";
+import { membersOf, type Club, type Device } from "./model.ts";
+import type { Town } from "./town.ts";
+
+const STEPS_MAX = 3;
+
+interface Situation {
+  readonly town: Town;
+  readonly device: Device;
+  readonly club?: Club | undefined;
+}
+
+/** Returns a step, or nothing if this person cannot take one. */
+type Remedy = (
+  at: Situation & { choices: Choices; problem: Problem; subject: string },
+) => (() => unknown) | false | undefined;
+type Remedies = { readonly [Kind in Advice["kind"]]?: Remedy };
+
+export interface Goal<T> extends Situation {
+  readonly what: string;
+  readonly attempt: (edge: Edge, choices: Choices) => Promise<T>;
+  /** For advice that only this goal gives a meaning. */
+  readonly remedies?: Remedies;
+  /** Whether the model confirms that a refusal is final. */
+  readonly isImpossible?: (problem: Problem) => boolean;
+}
+
+const OF_ERRORS: Remedies = {
+  retry:
+    ({ town, device }) =>
+    async () => {
+      await town.goOnline(device);
+      await everybodyDropsBy(town, device);
+    },
+  "give-phrase": ({ device: { human }, choices }) =>
+    human.paper !== undefined && (() => (choices.phrase = human.paper)),
+  "confirm-phrase":
+    ({ town, device }) =>
+    () =>
+      savePhrase(town, device),
+  "keep-admitted":
+    ({ choices }) =>
+    () =>
+      (choices.keepAdmitted = true),
+  "save-account": (at) => () =>
+    pursue({ ...at, what: "saveAccount", attempt: (edge, choices) => edge.saveAccount(choices) }),
+  "leave-team": (at) => {
+    const club = [...at.town.clubs, ...at.town.ended].find(
+      ({ name, roles }) => name === at.subject && !roles.has(at.device.human),
+    );
+    const attempt: Goal<unknown>["attempt"] = (edge, choices) => edge.leave(club!.id, choices);
+    return club && (() => pursue({ ...at, what: "unlist", attempt, remedies: FORCE }));
+  },
+};
+
+/** For a goal that is worth the loss which its refusal names. */
+export const FORCE: Remedies = {
+  force:
+    ({ choices }) =>
+    () =>
+      (choices.force = true),
+};
+
+/** Careless people ignore the warning about their phrase. */
+const OF_WARNINGS: Remedies = {
+  "save-account": OF_ERRORS["save-account"],
+  "leave-team": OF_ERRORS["leave-team"],
+  "keep-writes": (at) => asAdmin(at, "keepWrites", (edge, { id }) => edge.keepWrites(id, at.subject)),
+  readmit: (at) => isWanted(at) && asAdmin(at, "readmit", (edge, { id }) => edge.readmit(id, at.subject)),
+  "readmit-or-revoke": (at) => OF_WARNINGS.readmit!(at),
+  // The starter has no screen for a keeper that has lost the team.
+  "add-keeper": (at) =>
+    (at.device.human.uses === "command" || at.problem.code !== "team-not-kept") &&
+    asAdmin(at, "addKeeper", (edge, { id, keeper }) => edge.addKeeper(id, at.town.token(keeper))),
+  "remove-from-account": (at) =>
+    !at.device.human.devices.some(({ name, key }) => name === at.subject || key.startsWith(at.subject)) &&
+    (() =>
+      pursue({
+        ...at,
+        what: "removeDevice",
+        remedies: FORCE,
+        attempt: (edge, choices) =>
+          edge.removeDevice({
+            ...choices,
+            device: at.subject,
+            sinceMs: 0,
+            keep: at.device.human.devices.map(({ key }) => key),
+          }),
+      })),
+  "recover-account": ({ town, device, problem }) => {
+    const { paper: phrase } = device.human;
+    const isMissed = town
+      .clubsOf(device.human)
+      .some(({ name }) => name === Reflect.get(problem.data, "team"));
+    const keeper = town.keeper.address();
+    return (
+      isMissed &&
+      phrase !== undefined &&
+      (() => pursue({ town, device, what: "enter", attempt: (edge) => edge.recover({ phrase, keeper }) }))
+    );
+  },
+};
+
+/** Resolves with undefined if the goal is truly impossible. */
+export async function pursue<T>(goal: Goal<T>): Promise<{ result: T; choices: Choices } | undefined> {
+  const { town, device, club, what, attempt, isImpossible } = goal;
+  const [choices, taken]: [Choices, string[]] = [{}, []];
+  const tell = (text: string): void =>
+    town.world.tell(device, `${what}${club ? ` in ${club.name}` : ""}: ${text}`);
+  for (;;) {
+    const outcome = await attempt(await town.open(device), choices).then(
+      (result) => ({ result }),
+      (error: unknown) => refusalOf(what, error),
+    );
+    if ("result" in outcome) {
+      tell(
+        ["ok", ...(Array.isArray(outcome.result) ? (outcome.result as Problem[]).map(lineOf) : [])].join(
+          "; ",
+        ),
+      );
+      town.world.trace.count(`done ${what.split(" ")[0]!}`);
+      return { ...outcome, choices };
+    }
+    tell(lineOf(outcome));
+    if (isImpossible?.(outcome) === true) return void town.world.trace.count("impossible goals");
+    const steps = stepsFor(outcome, { town, device, club, choices }, { ...OF_ERRORS, ...goal.remedies });
+    const step = steps.find(({ kind }) => !taken.includes(kind)) ?? steps[0];
+    if (step === undefined || taken.length === STEPS_MAX)
+      throw new Violation(
+        "dead end",
+        `${what} on ${device.name}, after [${taken.join(", ")}]: ${lineOf(outcome)}`,
+      );
+    taken.push(step.kind);
+    await step.take();
+  }
+}
+
+/** Each opens each device in turn. So two people are online together only if one was before. */
+export async function everybodyDropsBy(town: Town, except?: Device): Promise<void> {
+  for (const device of town.devices)
+    if (device !== except && !device.human.isAway && !looking.has(device))
+      await town.visit(device, () => look(town, device));
+}
+
+const looking = new WeakSet<Device>();
+
+/** The person reads what an open device shows, follows its warnings, and relies on what it calls saved. */
+export async function look(town: Town, device: Device): Promise<void> {
+  const [edge, { human }] = [await town.open(device), device];
+  looking.add(device);
+  for (const { problem, club } of await warningsOn(town, device)) {
+    town.world.tell(device, `warns: ${lineOf(problem)}`);
+    await stepsFor(problem, { town, device, club, choices: {} }, OF_WARNINGS)[0]?.take();
+  }
+  for (const { id, rows } of town.clubsOf(human)) {
+    const open = rows.filter((row) => row.device === device && !row.isConfirmed);
+    if (open.length > 0 && (await edge.show(id)) && (await edge.isKept(id)))
+      for (const row of open) row.isConfirmed = true;
+  }
+  human.isSaved = (await edge.account()).isSaved;
+  looking.delete(device);
+}
+
+export async function warningsOn(town: Town, device: Device): Promise<{ problem: Problem; club?: Club }[]> {
+  const edge = await town.open(device);
+  const all: { problem: Problem; club?: Club }[] = [];
+  for (const club of town.clubsOf(device.human))
+    if (await edge.show(club.id))
+      all.push(...(await edge.problems(club.id)).map((problem) => ({ problem, club })));
+  return [...all, ...(await edge.account()).problems.map((problem) => ({ problem }))];
+}
+
+export async function savePhrase(town: Town, device: Device): Promise<void> {
+  const { human } = device;
+  if (human.uses === "plain app") return;
+  human.paper ??= (
+    await pursue({ town, device, what: "savePhrase", attempt: (edge) => edge.savePhrase() })
+  )?.result;
+}
+
+export function lineOf({ code, advice, text }: Problem): string {
+  return `${code} [${advice.map(({ kind }) => kind).join(", ")}] ${text}`;
+}
+
+function stepsFor(problem: Problem, at: Situation & { choices: Choices }, remedies: Remedies) {
+  return problem.advice.flatMap(({ kind, subject = "" }) => {
+    const step = remedies[kind]?.({ ...at, problem, subject });
+    if (!step) return [];
+    const take = async (): Promise<void> => {
+      at.town.world.trace.count(`followed ${kind}`);
+      await step();
+    };
+    return { kind, take };
+  });
+}
+
+function asAdmin(
+  at: Situation,
+  what: string,
+  call: (edge: Edge, club: Club) => Promise<unknown>,
+): ReturnType<Remedy> {
+  const { club, device } = at;
+  return (
+    club &&
+    membersOf(club, "admin").includes(device.human) &&
+    (() => pursue({ ...at, what, attempt: (edge) => call(edge, club) }))
+  );
+}
+
+/** Whether the key is that of somebody who should be in the team. */
+function isWanted({ club, subject }: Situation & { subject: string }): boolean {
+  const devices = [...(club?.roles.keys() ?? [])].flatMap((human) => human.devices);
+  return subject !== "" && devices.some(({ key }) => key.startsWith(subject));
+}
+
+function refusalOf(what: string, error: unknown): Problem {
+  if (error instanceof Violation) throw error;
+  const { code, cause } = LatticeError.from(error);
+  if (code !== "internal" && code !== "corrupt") return problemOf(error);
+  throw new Violation("error", `${what} failed with ${String(((cause ?? error) as Error).stack)}`);
+}

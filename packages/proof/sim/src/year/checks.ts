@@ -1,0 +1,52 @@
+/** What each member must find on a device that has synced. */
+import { Violation } from "../violation.ts";
+import { lineOf, pursue, warningsOn } from "./advice.ts";
+import { membersOf, type Club, type Device } from "./model.ts";
+import type { Town } from "./town.ts";
+
+export async function assertNothingLost(town: Town, device: Device): Promise<void> {
+  for (const club of town.clubsOf(device.human)) {
+    await assertMembers(town, device, club);
+    for (const row of club.rows.filter(({ isConfirmed }) => isConfirmed)) {
+      const found = await device.edge!.read(club.id, row).catch(String);
+      if (found !== row.text)
+        throw new Violation(
+          "lost",
+          `${device.name} lacks ${row.text} of ${row.device.name} in ${row.table} of ${club.name}: ${String(found)}`,
+        );
+      town.world.trace.count("rows found");
+    }
+  }
+}
+
+async function assertMembers(town: Town, device: Device, club: Club): Promise<void> {
+  const shown = await (await town.open(device)).show(club.id);
+  if (shown === undefined) throw new Violation("evicted", `${device.name} is not in ${club.name}`);
+  if (shown.name !== club.name) throw new Violation("lost", `${club.name} is named "${shown.name}"`);
+  for (const human of town.humans) {
+    const [role, found] = [club.roles.get(human), shown.people.find(({ name }) => name === human.name)?.role];
+    if (found !== role)
+      throw new Violation(
+        found ? "role" : "evicted",
+        `${device.name} shows ${human.name} in ${club.name} as ${found ?? "gone"}, not as ${role ?? "gone"}`,
+      );
+  }
+}
+
+/** Only the same person can edit such a row. */
+export async function assertOwnsRows(town: Town, device: Device, club: Club): Promise<void> {
+  const row = club.rows.find(
+    (each) => each.isConfirmed && each.table === "costs" && each.device.human === device.human,
+  );
+  if (row !== undefined && membersOf(club, "writer").includes(device.human))
+    await pursue({ town, device, club, what: "edit", attempt: (edge) => edge.edit(club.id, row) });
+}
+
+/** Somebody without a team is rightly warned that their account will end. */
+export async function assertCalm(town: Town, device: Device): Promise<void> {
+  if (town.clubsOf(device.human).length === 0) return;
+  const [first] = await warningsOn(town, device);
+  if (first !== undefined) throw new Violation("nagging", `${device.name}: ${lineOf(first.problem)}`);
+  if (device.human.paper !== undefined && !(await device.edge!.account()).isSaved)
+    throw new Violation("nagging", `${device.name} does not show its account as saved`);
+}

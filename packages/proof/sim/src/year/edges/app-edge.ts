@@ -1,0 +1,127 @@
+/** An app like the starter, in a page. It makes only the public calls of `@lattice/app`. */
+import { defineApp, file, LatticeError, table, type Problem, type Team } from "@lattice/app";
+import { LocalDevice } from "@lattice/handle/host";
+import type { Node } from "@lattice/node";
+import { z } from "zod";
+import type { Edge } from "./edge.ts";
+
+const FIELDS = { text: z.string(), scan: file() };
+const TABLES = {
+  notes: table(FIELDS),
+  costs: table(FIELDS, { write: "author" }),
+  prices: table(FIELDS, { write: "admins" }),
+};
+
+type OpenTeam = Team<{ tables: typeof TABLES }>;
+
+export interface AppOptions {
+  readonly hasAccounts: boolean;
+  readonly isOffline: () => boolean;
+  /** Asks the app's server. */
+  readonly keeperToken: () => Promise<string>;
+}
+
+export function appEdge(node: Node, { hasAccounts, isOffline, keeperToken }: AppOptions): Edge {
+  let isClosed = false;
+  const running = { node, isPage: true, isOffline, isForPages: () => true, close: async () => undefined };
+  // A live value starts its device again, but a closed tab runs nothing.
+  const start = (): Promise<typeof running> => new Promise((resolve) => isClosed || resolve(running));
+  const device = new LocalDevice({ start, erase: () => undefined });
+  const app = defineApp({ tables: TABLES, keeperToken, ...(hasAccounts && { account: {} }) }).on({ device });
+  const { account } = app;
+  const teams = new Map<string, OpenTeam>();
+  const shut = async (id: string): Promise<void> => {
+    await teams.get(id)?.close();
+    teams.delete(id);
+  };
+  const keep = async (team: OpenTeam): Promise<OpenTeam> => {
+    await shut(team.id);
+    teams.set(team.id, team);
+    return team;
+  };
+  const find = async (id: string): Promise<OpenTeam | undefined> => {
+    if (teams.has(id) && !(await isUsable(teams.get(id)!))) await shut(id);
+    return teams.get(id) ?? (await app.resume({ store: id }).then((team) => team && keep(team)));
+  };
+  const open = async (id: string): Promise<OpenTeam> =>
+    (await find(id)) ?? Promise.reject(new LatticeError("not-found", "the app does not show the team"));
+  const problems = async (id: string): Promise<readonly Problem[]> => {
+    const { warnings, problems: coded = [] } = await (await open(id)).store.status();
+    return warnings.map(
+      (text) => coded.find((each) => each.text === text) ?? { code: "other", data: {}, text, advice: [] },
+    );
+  };
+  const change = (id: string, call: (team: OpenTeam) => Promise<unknown>): Promise<readonly Problem[]> =>
+    open(id)
+      .then(call)
+      .then(() => problems(id));
+  return {
+    create: async (name, token) => (await keep(await app.create({ name, token }))).id,
+    copy: async (id, wanted) => (await keep(await (await open(id)).copy(wanted))).id,
+    join: async (invite, { phrase }) => (await keep(await app.join(invite, { phrase }))).store.joinProblems,
+    invite: async (id, wanted) => await (await open(id)).invite(wanted),
+    link: async (id) => await (await open(id)).link(),
+    uninvite: (id) =>
+      change(id, async (team) => {
+        for (const each of await team.invites())
+          if (each.state === "open" && !each.isForDevice) await team.uninvite(each);
+      }),
+    setRole: (id, { member, role, ...choices }) => change(id, (team) => team.setRole(member, role, choices)),
+    remove: (id, { member, ...choices }) => change(id, (team) => team.remove(member, choices)),
+    handOver: (id, { member, ...choices }) => change(id, (team) => team.handOver(member, choices)),
+    readmit: async (id, member) => await (await open(id)).readmit(member),
+    keepWrites: async (id, member) => await (await open(id)).keepWrites(member),
+    leave: async (id, choices) => await ((await find(id))?.leave(choices) ?? account.leave(id, choices)),
+    addKeeper: async (id, token) => await (await open(id)).store.addKeeper({ token }),
+    removeKeeper: (id, { keeper, force }) => change(id, ({ store }) => store.removeKeeper(keeper, { force })),
+    rename: async (id, name) => await (await open(id)).rename(name),
+    async savePhrase() {
+      const phrase = (await account.showPhrase())!;
+      await account.confirmPhrase(phrase);
+      return phrase;
+    },
+    saveAccount: account.save,
+    linkDevice: () => account.link(),
+    joinAccount: app.joinAccount,
+    recover: app.recover,
+    removeDevice: ({ device: lost, sinceMs: since, ...choices }) =>
+      account.removeDevice(lost, { since, ...choices }),
+    signOut: async (id, choices) => await (hasAccounts ? account : await open(id)).signOut(choices),
+    async insert(id, { table: name, text, hasFile }) {
+      const { tables, upload } = await open(id);
+      const scan = hasFile ? await upload(new Blob([text])) : undefined;
+      return await tables[name].insert({ id: tables[name].ownId(text), text, scan });
+    },
+    edit: async (id, row) => await (await open(id)).tables[row.table].update(row.id, { text: row.text }),
+    async read(id, row) {
+      const found = await (await open(id)).tables[row.table].get(row.id);
+      return row.hasFile ? await (await found?.scan?.blob())?.text() : found?.text;
+    },
+    isKept: async (id) => (await (await open(id)).store.keepers()).some((each) => each.hasEverything),
+    async show(id) {
+      const team = await find(id);
+      if (team === undefined || (await team.store.status()).membership !== "member") return undefined;
+      const people = (await team.store.people()).map(({ name, role, devices }) => ({
+        name,
+        role,
+        key: devices[0]!.key,
+      }));
+      return { name: team.name, people };
+    },
+    problems,
+    account: async () => (hasAccounts ? await account.status.ready() : { isSaved: false, problems: [] }),
+    async close() {
+      for (const id of teams.keys()) await shut(id);
+      isClosed = true;
+      await device.stop();
+    },
+  };
+}
+
+/** An app opens a team again if it has ended meanwhile. */
+function isUsable({ store }: OpenTeam): Promise<boolean> {
+  return store.status().then(
+    ({ membership }) => membership === "member",
+    () => false,
+  );
+}

@@ -1,0 +1,120 @@
+/** The API of a node, as the command calls it. Warnings are read before they become the command's words. */
+import { downloadFile, inProcessClient, methodsOfStore, nodeHandlers, uploadFile } from "@lattice/api";
+import type { Problem, Role } from "@lattice/app";
+import { problemIn } from "@lattice/handle";
+import { concatBytes, idText, toHex, utf8, type Reason } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import { rows, RowsClient } from "@lattice/rows";
+import { authorsId } from "@lattice/rows/client";
+import { allOf } from "../../life/step.ts";
+import type { Edge } from "./edge.ts";
+
+const STORED = { notes: "notes", costs: "costs@author", prices: "prices@admins" } as const;
+
+interface Warned {
+  readonly warnings?: readonly Reason[];
+  readonly failures?: readonly Reason[];
+  readonly teams?: readonly { readonly removal?: Warned }[];
+}
+
+export function commandEdge(node: Node): Edge {
+  const handlers = nodeHandlers(node, { dataDirectory: "", version: "", pid: 0 });
+  const client = inProcessClient(handlers);
+  const call = async (name: string, request: object): Promise<Problem[]> => {
+    const { service, methods } = name in handlers.node.methods ? handlers.node : handlers.store;
+    const message: unknown = service.methods.find(({ localName }) => localName === name)!.I.create(request);
+    const run = Reflect.get(methods, name) as (given: unknown, context: object) => Promise<Warned>;
+    return problemsIn(await run(message, { signal: new AbortController().signal }));
+  };
+  const dataOf = (team: string): string =>
+    idText((node.dataChildOf(node.resolve(team)) ?? node.resolve(team)).row.id);
+  const rowsOf = (team: string) => methodsOfStore(client, { store: dataOf(team), service: RowsClient });
+  return {
+    create: async (name, keeper) =>
+      idText((await client.node.createTeam({ name, keeper, type: rows.type })).id),
+    copy: async (store, wanted) => idText((await client.node.copyTeam({ store, ...wanted })).id),
+    join: async (token, choices) =>
+      problemsIn((await allOf(client.node.joinTeam({ token, ...choices }))).at(-1)!),
+    invite: async (store, wanted) => (await client.store.invite({ store, ...wanted })).token,
+    link: async (store) => (await client.store.link({ store })).link,
+    async uninvite(store) {
+      const all: Problem[] = [];
+      for (const { invite, state, forDevice } of (await client.store.listInvites({ store })).invites)
+        if (state === "open" && forDevice !== true)
+          all.push(...(await call("uninvite", { store, invite: toHex(invite) })));
+      return all;
+    },
+    setRole: (store, change) => call("setRole", { store, ...change }),
+    remove: (store, change) => call("revoke", { store, ...change }),
+    handOver: (store, change) => call("handOver", { store, ...change }),
+    readmit: (store, member) => call("readmit", { store, member }),
+    keepWrites: (store, member) => call("keepWrites", { store, member }),
+    leave: (team, choices) => call("leaveTeam", { team, ...choices }),
+    addKeeper: (store, token) => call("addKeeper", { store, token }),
+    removeKeeper: (store, change) => call("removeKeeper", { store, ...change }),
+    rename: (_, name) => call("renamePerson", { name }),
+    async savePhrase() {
+      const { phrase } = await client.node.showPhrase({});
+      await client.node.confirmPhrase({ phrase });
+      return phrase;
+    },
+    saveAccount: ({ token: keeper, ...choices }) => call("saveAccount", { keeper, ...choices }),
+    linkDevice: async () => (await client.node.linkDevice({})).token,
+    joinAccount: (link) => call("joinAccount", { link }),
+    recover: (wanted) => call("recoverAccount", wanted),
+    removeDevice: (change) => call("removeFromAccount", { ...change, sinceMs: BigInt(change.sinceMs) }),
+    async insert(store, { table, text, hasFile }) {
+      const { person } = (await client.store.listPeers({ store })).peers.find(({ self }) => self)!;
+      const id = table === "costs" ? authorsId(toHex(person!.id), text) : text;
+      const scan = hasFile && (await uploadFile(client, { store: dataOf(store), content: [utf8(text)] }));
+      const files = scan ? [{ ...scan, field: "scan" }] : [];
+      await rowsOf(store).insert({
+        table: STORED[table],
+        id,
+        fields: JSON.stringify({ text }),
+        files,
+        new: true,
+      });
+      return id;
+    },
+    edit: (team, { table, id, text }) =>
+      rowsOf(team).update({ table: STORED[table], id, fields: JSON.stringify({ text }) }),
+    async read(team, { table, id, hasFile }) {
+      if (!(await rowsOf(team).tables({})).tables.some(({ name }) => name === STORED[table]))
+        return undefined;
+      const [row] = (await rowsOf(team).list({ table: STORED[table], where: JSON.stringify({ id }) })).rows;
+      if (row === undefined || !hasFile) return row && (JSON.parse(row.fields) as { text: string }).text;
+      const parts = await allOf(downloadFile(client, { store: dataOf(team), file: row.files[0]! }));
+      return new TextDecoder().decode(concatBytes(...parts));
+    },
+    isKept: async (store) =>
+      (await client.store.listKeepers({ store })).keepers.some(({ verdict }) => verdict === "complete"),
+    async show(store) {
+      const found = (await client.store.list({})).stores.find(({ id }) => idText(id) === store);
+      if (found?.status !== "") return undefined;
+      const { peers } = await client.store.listPeers({ store });
+      const people = peers.map(({ person, role, peer }) => ({
+        name: person?.name ?? "",
+        role: role as Role,
+        key: toHex(peer),
+      }));
+      return peers.some(({ self }) => self) ? { name: found.name, people } : undefined;
+    },
+    problems: async (team) =>
+      problemsIn({
+        warnings: node
+          .familyOf(node.open(team))
+          .open.flatMap(({ store }) => node.warningsOf(node.entryOf(store))),
+      }),
+    account: async () => ({
+      isSaved: (await client.node.getAccount({})).saved,
+      problems: await call("getAccount", {}),
+    }),
+    close: async () => undefined,
+  };
+}
+
+function problemsIn({ warnings = [], failures = [], teams = [] }: Warned): Problem[] {
+  const own = [...failures, ...warnings].map((said) => problemIn(said));
+  return [...own, ...teams.flatMap(({ removal = {} }) => problemsIn(removal))];
+}

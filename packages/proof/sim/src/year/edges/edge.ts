@@ -1,0 +1,68 @@
+/** What a person can do on one device, with an app or with the command. A `team` is an id, and a `member` a key. */
+import type { Problem, Role } from "@lattice/app";
+
+/** What a person adds to a call because advice has asked for it. */
+export interface Choices {
+  phrase?: string;
+  force?: boolean;
+  keepAdmitted?: boolean;
+}
+
+/** Only its author may edit a row of `costs`, and only admins one of `prices`. */
+export type TableName = "notes" | "costs" | "prices";
+
+export interface NewRow {
+  readonly table: TableName;
+  readonly text: string;
+  readonly hasFile: boolean;
+}
+
+export interface ShownTeam {
+  readonly name: string;
+  readonly people: readonly { name: string; role: Role; key: string }[];
+}
+
+type Warnings = Promise<readonly Problem[]>;
+
+export interface Edge {
+  /** These two resolve with the id of the new team. */
+  create(name: string, token: string): Promise<string>;
+  copy(team: string, wanted: { name: string; token: string }): Promise<string>;
+  join(invite: string, choices: Choices): Warnings;
+  invite(team: string, wanted: { role: "writer" | "admin"; uses: number }): Promise<string>;
+  link(team: string): Promise<string>;
+  /** Withdraws all that show as open. */
+  uninvite(team: string): Warnings;
+  setRole(team: string, change: Choices & { member: string; role: Role }): Warnings;
+  remove(team: string, change: Choices & { member: string }): Warnings;
+  handOver(team: string, change: Choices & { member: string }): Warnings;
+  readmit(team: string, member: string): Warnings;
+  keepWrites(team: string, member: string): Promise<unknown>;
+  leave(team: string, choices: Choices): Warnings;
+  addKeeper(team: string, token: string): Promise<unknown>;
+  removeKeeper(team: string, change: Choices & { keeper: string }): Warnings;
+
+  rename(team: string, name: string): Promise<unknown>;
+  /** Writes the phrase down, and types it back. */
+  savePhrase(): Promise<string>;
+  saveAccount(choices: Choices & { token?: string }): Promise<unknown>;
+  linkDevice(): Promise<string>;
+  joinAccount(link: string): Promise<unknown>;
+  recover(wanted: Choices & { phrase: string; keeper: string }): Warnings;
+  removeDevice(change: Choices & { device: string; sinceMs: number; keep: string[] }): Warnings;
+  /** The command cannot do that. */
+  signOut?(team: string, choices: Choices): Promise<void>;
+
+  /** Resolves with the id of the row. */
+  insert(team: string, row: NewRow): Promise<string>;
+  edit(team: string, row: NewRow & { id: string }): Promise<unknown>;
+  /** The text of a row, or of its file. Undefined if there is no such row. */
+  read(team: string, row: NewRow & { id: string }): Promise<string | undefined>;
+  /** Whether a keeper has all of the team that this device has. */
+  isKept(team: string): Promise<boolean>;
+  /** Undefined if the device is not in the team. */
+  show(team: string): Promise<ShownTeam | undefined>;
+  problems(team: string): Warnings;
+  account(): Promise<{ readonly isSaved: boolean; readonly problems: readonly Problem[] }>;
+  close(): Promise<void>;
+}

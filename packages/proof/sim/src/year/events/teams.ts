@@ -1,0 +1,190 @@
+/** People create teams, enter them, and write. */
+import { Violation } from "../../violation.ts";
+import { look, pursue, savePhrase, type Goal } from "../advice.ts";
+import { assertOwnsRows } from "../checks.ts";
+import type { Edge, TableName } from "../edges/edge.ts";
+import { membersOf, type Club, type Device, type Human } from "../model.ts";
+import type { Town, Turn } from "../town.ts";
+
+const GROUP_SIZE = 20;
+
+export async function create(turn: Turn): Promise<void> {
+  const { town, random } = turn;
+  const human =
+    random.pick(town.humans.filter(({ uses }) => uses !== "plain app")) ??
+    town.newHuman(random.pick(["app", "app", "command"]));
+  const [device, name] = [random.pick(human.devices), town.next("team")];
+  const made = await pursue({
+    town,
+    device,
+    what: `create ${name}`,
+    attempt: (edge) => edge.create(name, town.token()),
+  });
+  const club = newClub(town, { id: made!.result, name, owner: human });
+  await arrive(turn, device, club);
+  await join(turn, club);
+}
+
+export function newClub(town: Town, { id, name, owner }: { id: string; name: string; owner: Human }): Club {
+  const roles: Club["roles"] = new Map([[owner, "owner"]]);
+  town.clubs.push({
+    id,
+    name,
+    keeper: town.keeper,
+    roles,
+    former: new Map(),
+    groupLink: undefined,
+    rows: [],
+  });
+  return town.clubs.at(-1)!;
+}
+
+export async function join(
+  turn: Turn,
+  club = turn.random.pick(turn.town.clubs),
+  { uses = turn.random.pick([1, GROUP_SIZE]) } = {},
+): Promise<void> {
+  const { town, random } = turn;
+  const known = town.humans.find(
+    (human) => !human.isAway && !club.roles.has(human) && !club.former.has(human),
+  );
+  await enter(turn, {
+    club,
+    uses,
+    human: known ?? town.newHuman(random.pick(["app", "app", "command", "plain app"])),
+  });
+}
+
+/** Somebody who has left or was removed wants to be in again, and the admins agree. */
+export async function comeBack(turn: Turn, club = turn.random.pick(turn.town.clubs)): Promise<void> {
+  const human = turn.random.pick([...club.former.keys()]);
+  if (human === undefined) return;
+  await enter(turn, { club, human, uses: turn.random.pick([1, GROUP_SIZE]) });
+  turn.town.world.trace.count("returns");
+}
+
+/** Admins make one kind of invite, and close their device before it is used. */
+export async function enter(
+  turn: Turn,
+  { club, human, uses }: { club: Club; human: Human; uses: number },
+): Promise<void> {
+  const { town, random } = turn;
+  const [device, former] = [random.pick(human.devices), club.former.get(human)];
+  const role = uses === 1 && !former && human.uses !== "plain app" && random.chance(0.5) ? "admin" : "writer";
+  const ask = (): Promise<string> => askForInvite(turn, club, { role, uses });
+  let invite = (uses > 1 && club.groupLink) || (await ask());
+  const readmit = (): Promise<unknown> =>
+    askAdmin(turn, club, { what: "readmit", attempt: (edge) => edge.readmit(club.id, former!.key) });
+  await pursue({
+    town,
+    device,
+    club,
+    what: `join ${former ? `after ${former.wasRemoved ? "a removal" : "leaving"} ` : ""}with ${uses} uses`,
+    attempt: (edge, choices) => edge.join(invite, choices),
+    remedies: {
+      "ask-invite": () => async () => (invite = await ask()),
+      "ask-readmission": () => former && readmit,
+    },
+  });
+  const shown = await (await town.goOnline(device)).show(club.id);
+  if (shown === undefined)
+    throw new Violation("evicted", `${device.name} has joined ${club.name}, but is not in it`);
+  // A readmission by hand gives the earlier role.
+  club.roles.set(human, (former && shown.people.find(({ name }) => name === human.name)?.role) || role);
+  club.former.delete(human);
+  await assertOwnsRows(town, device, club);
+  await arrive(turn, device, club);
+}
+
+export async function askForInvite(
+  turn: Turn,
+  club: Club,
+  wanted: Parameters<Edge["invite"]>[1] = { role: "writer", uses: GROUP_SIZE },
+): Promise<string> {
+  const invite = await askAdmin(turn, club, {
+    what: "invite",
+    attempt: (edge) => edge.invite(club.id, wanted),
+  });
+  if (wanted.uses > 1) club.groupLink = invite;
+  return invite;
+}
+
+/** One of them opens a device, and does it. */
+export async function askAdmin<T>(
+  { town, random }: Turn,
+  club: Club,
+  goal: Omit<Goal<T>, "town" | "device">,
+): Promise<T> {
+  const device = random.pick(random.pick(membersOf(club, "admin")).devices);
+  return await town.visit(device, async () => {
+    await look(town, device);
+    return (await pursue({ ...goal, town, device, club }))!.result;
+  });
+}
+
+async function arrive(turn: Turn, device: Device, club: Club): Promise<void> {
+  const { town, random } = turn;
+  await pursue({
+    town,
+    device,
+    club,
+    what: "rename",
+    attempt: (edge) => edge.rename(club.id, device.human.name),
+  });
+  if (random.chance(0.7)) await savePhrase(town, device);
+  await insert(turn, { device, club, table: "costs" });
+  await town.visit(device, () => look(town, device));
+  if (random.chance(0.7)) await town.close(device);
+}
+
+/** A member taps the link in the chat once more. */
+export async function reopenLink(turn: Turn): Promise<void> {
+  const { town, random } = turn;
+  const club = random.pick(town.clubs);
+  const device = random.pick(random.pick(membersOf(club)).devices);
+  let link = club.groupLink ?? (await askForInvite(turn, club));
+  const remedies = { "ask-invite": () => async () => (link = await askForInvite(turn, club)) };
+  await pursue({
+    town,
+    device,
+    club,
+    remedies,
+    what: "reopen",
+    attempt: (edge, choices) => edge.join(link, choices),
+  });
+  await town.visit(device, () => look(town, device).then(() => assertOwnsRows(town, device, club)));
+}
+
+/** A write that is made offline stays on its device until that is next opened. */
+export async function write(
+  turn: Turn,
+  club = turn.random.pick(turn.town.clubs),
+  human = turn.random.pick(membersOf(club, "writer")),
+): Promise<void> {
+  const { town, random } = turn;
+  const device = random.pick(human.devices);
+  await town.goOnline(device);
+  if (random.chance(0.5)) town.goOffline(device);
+  const table =
+    membersOf(club, "admin").includes(human) && random.chance(0.7)
+      ? "prices"
+      : random.pick(["notes", "costs"] as const);
+  await insert(turn, { device, club, table });
+  await (device.isOffline ? town.close(device) : town.visit(device, () => look(town, device)));
+}
+
+export async function insert(
+  { town, random }: Turn,
+  { device, club, table }: { device: Device; club: Club; table: TableName },
+): Promise<void> {
+  if (!membersOf(club, "writer").includes(device.human) || !(await device.edge!.show(club.id))) return;
+  const row = { table, text: town.next("row"), hasFile: random.chance(0.2) };
+  const done = await pursue({
+    town,
+    device,
+    club,
+    what: `insert ${row.text}`,
+    attempt: (edge) => edge.insert(club.id, row),
+  });
+  club.rows.push({ ...row, id: done!.result, device, atMs: town.world.wallMs, isConfirmed: false });
+}

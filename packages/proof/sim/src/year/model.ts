@@ -1,0 +1,67 @@
+/** Who holds what, and what they were promised. It follows from the events alone, and never from a node's own records. */
+import type { Role } from "@lattice/app";
+import type { SimKeeper } from "../life/keeper/sim-keeper.ts";
+import type { Person } from "../life/person.ts";
+import type { Edge, NewRow } from "./edges/edge.ts";
+
+export interface Human {
+  readonly name: string;
+  /** A plain app has no accounts, and offers no phrase. */
+  readonly uses: "app" | "plain app" | "command";
+  /** Those that still work. */
+  devices: Device[];
+  /** The phrase, once it is written down. */
+  paper: string | undefined;
+  /** Whether their account has shown as saved, and nothing has taken that back. */
+  isSaved: boolean;
+  /** They open no device, whoever asks. */
+  isAway: boolean;
+}
+
+export interface Device {
+  readonly name: string;
+  readonly key: string;
+  readonly human: Human;
+  readonly host: Person;
+  /** Undefined while it is off. */
+  edge: Edge | undefined;
+  isOffline: boolean;
+}
+
+export interface Club {
+  readonly id: string;
+  readonly name: string;
+  keeper: SimKeeper;
+  readonly roles: Map<Human, Role>;
+  /** With the key of a device that they had then. */
+  readonly former: Map<Human, { readonly key: string; readonly wasRemoved: boolean }>;
+  /** The last one in the group's chat. It may no longer work. */
+  groupLink: string | undefined;
+  rows: Row[];
+}
+
+export interface Row extends NewRow {
+  readonly id: string;
+  readonly device: Device;
+  readonly atMs: number;
+  hasFile: boolean;
+  isConfirmed: boolean;
+}
+
+const ROLES: readonly (Role | undefined)[] = [undefined, "reader", "writer", "admin", "owner"];
+
+export function rankOf({ roles }: Club, human: Human): number {
+  return ROLES.indexOf(roles.get(human));
+}
+
+/** Those who are not away, and have at least this role. The highest come first. */
+export function membersOf(club: Club, least: Role = "reader"): Human[] {
+  return [...club.roles.keys()]
+    .filter((human) => !human.isAway && rankOf(club, human) >= ROLES.indexOf(least))
+    .sort((a, b) => rankOf(club, b) - rankOf(club, a));
+}
+
+/** Nobody expects these rows any longer. */
+export function giveUp(club: Club, isLost: (row: Row) => boolean): void {
+  club.rows = club.rows.filter((row) => !isLost(row));
+}

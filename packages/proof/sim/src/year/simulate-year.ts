@@ -1,0 +1,110 @@
+/**
+ * Simulates honest, careless people, who use an app or the command. Each has goals, and follows the advice that they are shown.
+ *
+ * Rules
+ *  1. Following advice reaches the goal within three steps, or the refusal is final.
+ *  2. The model confirms each final refusal.
+ *  3. Nothing confirmed is lost, and nobody is evicted, unless that was announced.
+ *  4. An account that shows as saved survives the loss of all its devices.
+ *  5. After a calm week, a healthy setup has no warnings.
+ */
+import { cacheSignatureVerdicts } from "@lattice/model";
+import { assertNoWarnings } from "../life/simulate-life.ts";
+import type { LifeOutcome } from "../life/team.ts";
+import type { Events } from "../pairs.ts";
+import { settled } from "../scheduler.ts";
+import { watchForBugs } from "../watch-for-bugs.ts";
+import { everybodyDropsBy, savePhrase } from "./advice.ts";
+import { assertCalm, assertNothingLost } from "./checks.ts";
+import { simulateTimers } from "./edges/app-timers.ts";
+import * as devices from "./events/devices.ts";
+import * as keepers from "./events/keepers.ts";
+import * as members from "./events/members.ts";
+import * as teams from "./events/teams.ts";
+import { Town, type Turn } from "./town.ts";
+import type { YearEvent, YearPlan } from "./year-plan.ts";
+
+const EVENTS: Readonly<Record<YearEvent, (turn: Turn) => Promise<void>>> = {
+  ...teams,
+  ...members,
+  ...devices,
+  ...keepers,
+};
+/** Keepers run for an hour whenever days pass. */
+const STUCK_MS = 4 * 3_600_000;
+
+export const YEAR_EVENTS: Events = {
+  names: [
+    "returns",
+    "done uninvite",
+    "done setRole",
+    "done handOver",
+    "done joinAccount",
+    "done removeDevice",
+    "done signOut",
+    "done removeKeeper",
+    "restored keepers",
+  ],
+  singles: [
+    "done copy",
+    "full quotas",
+    "followed keep-writes",
+    "followed keep-admitted",
+    "followed ask-readmission",
+  ],
+};
+
+export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {}): Promise<LifeOutcome> {
+  const town = new Town(plan.seed, { keepsTimeline });
+  const { world } = town;
+  const endings = [
+    watchForBugs((error) => world.fail(error)),
+    cacheSignatureVerdicts(),
+    simulateTimers(world.queue, () => Math.floor(world.wallMs)),
+  ];
+  const turnOf = (pick: number): Turn => ({ town, random: world.random.fork(`turn ${pick}`) });
+  try {
+    for (const keeper of town.keepers) keeper.start();
+    for (const { kind, pick } of plan.actions) {
+      if (town.clubs.length === 0) await world.finish(teams.create(turnOf(-1)));
+      world.tell(undefined, `--- ${kind}`);
+      await world.finish(perform(kind, turnOf(pick)), STUCK_MS);
+    }
+    await world.finish(endOfYear(turnOf(-2)), STUCK_MS);
+    assertNoWarnings(world);
+  } catch (error) {
+    world.fail(error);
+  }
+  const outcome = world.outcome();
+  // An app's module remembers its open teams, which must not outlive this run.
+  world.violation = undefined;
+  await Promise.allSettled([world.finish(town.close(...town.devices).then(() => world.pause(10_000)))]);
+  await settled();
+  for (const end of endings) end();
+  return outcome;
+}
+
+/** Most devices are off at any time. */
+async function perform(kind: YearEvent, turn: Turn): Promise<void> {
+  const { town, random } = turn;
+  for (const device of town.devices)
+    await (random.fork(device.name).chance(0.2) ? town.goOnline(device) : town.close(device));
+  await EVENTS[kind](turn);
+}
+
+async function endOfYear(turn: Turn): Promise<void> {
+  const { town, random } = turn;
+  town.world.tell(undefined, "--- the year ends");
+  await town.close(...town.devices);
+  for (const device of town.devices.filter(({ human }) => human.paper === undefined))
+    await town.visit(device, () => savePhrase(town, device));
+  for (let round = 0; round < 2; round++) await everybodyDropsBy(town);
+  await town.skipDays(8);
+  await everybodyDropsBy(town);
+  for (const device of town.devices)
+    await town.visit(device, () => assertNothingLost(town, device).then(() => assertCalm(town, device)));
+  const human = random.pick(town.humans.filter(({ isSaved }) => isSaved));
+  if (human === undefined) return;
+  await devices.loseEverything(turn, human);
+  await assertNothingLost(town, human.devices[0]!);
+}

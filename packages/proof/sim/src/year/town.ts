@@ -1,0 +1,180 @@
+/** The people of a year, with their devices, two keepers, the network and the time. */
+import { toHex } from "@lattice/model";
+import { TICKET_LEVEL } from "@lattice/systemstore";
+import { SimKeeper } from "../life/keeper/sim-keeper.ts";
+import { Person } from "../life/person.ts";
+import { Team } from "../life/team.ts";
+import type { Prng } from "../prng.ts";
+import { appEdge } from "./edges/app-edge.ts";
+import { commandEdge } from "./edges/command-edge.ts";
+import type { Edge } from "./edges/edge.ts";
+import type { Club, Device, Human } from "./model.ts";
+
+const NAMES = ["ann", "ben", "cara", "dan", "eve", "finn", "gus", "hana"];
+const HOUR_MS = 3_600_000;
+export const DAY_MS: number = 24 * HOUR_MS;
+/** How long a person looks at a device. */
+export const GLANCE_MS = 3_000;
+
+/** One event, and the source of its choices. */
+export interface Turn {
+  readonly town: Town;
+  readonly random: Prng;
+}
+
+export class Town {
+  /** Has the network, the time and the trace. */
+  readonly world: Team;
+  readonly keepers: readonly [SimKeeper, SimKeeper];
+  /** Without those who are gone for good. */
+  humans: Human[] = [];
+  clubs: Club[] = [];
+  /** Those that everybody has given up. */
+  readonly ended: Club[] = [];
+  /** The one that the app's server has tokens for. */
+  keeper: SimKeeper;
+  readonly #counts = new Map<string, number>();
+
+  constructor(seed: string, options: { keepsTimeline: boolean }) {
+    this.world = new Team({ seed, roles: [], isEncrypted: true, actions: [], untilMs: 0 }, options);
+    const { queue: scheduler, network, random, keeper } = this.world;
+    const other = new SimKeeper({ name: "other keeper", scheduler, network, random: random.fork("other") });
+    this.keepers = [(this.keeper = keeper!), other];
+  }
+
+  get devices(): Device[] {
+    return this.humans.flatMap(({ devices }) => devices);
+  }
+
+  clubsOf(human: Human): Club[] {
+    return this.clubs.filter(({ roles }) => roles.has(human));
+  }
+
+  /** Such as "row3". */
+  next(kind: string): string {
+    this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
+    return `${kind}${this.#counts.get(kind)!}`;
+  }
+
+  /** Like the starter's, it is for a new customer, and lasts an hour. */
+  token(keeper = this.keeper, quotaBytes = 2 ** 40): string {
+    const untilMs = Math.floor(this.world.wallMs) + HOUR_MS;
+    return keeper.token(quotaBytes, { account: this.next("customer"), untilMs });
+  }
+
+  newHuman(uses: Human["uses"]): Human {
+    const number = Number(this.next(""));
+    const name = NAMES[number - 1] ?? `guest${number}-`;
+    const human = { name, uses, devices: [], paper: undefined, isSaved: false, isAway: false };
+    this.humans.push(human);
+    this.world.tell(human, `uses the ${uses}`);
+    this.newDevice(human);
+    return human;
+  }
+
+  newDevice(human: Human): Device {
+    const { queue: scheduler, network, random, people, owner } = this.world;
+    const name = this.next(human.name);
+    const levels = { firstLevel: TICKET_LEVEL, firstSchema: undefined };
+    const host = new Person({ name, scheduler, network, random: random.fork(name), ...levels });
+    host.machine.clockError.skippedMs = owner.machine.clockError.skippedMs;
+    people.push(host);
+    human.devices.push({
+      name,
+      key: toHex(host.machine.key),
+      human,
+      host,
+      edge: undefined,
+      isOffline: false,
+    });
+    this.#wire();
+    return human.devices.at(-1)!;
+  }
+
+  /** Resolves before the device has synced. */
+  async open(device: Device): Promise<Edge> {
+    if (device.edge !== undefined) return device.edge;
+    const { host, human, name } = device;
+    await host.start({ isPage: human.uses !== "command" });
+    const node = host.machine.node!;
+    if (node.name === "") await node.setName(name);
+    const app = {
+      hasAccounts: human.uses === "app",
+      isOffline: () => device.isOffline,
+      keeperToken: async () => this.token(),
+    };
+    return (device.edge = human.uses === "command" ? commandEdge(node) : appEdge(node, app));
+  }
+
+  async close(...devices: readonly Device[]): Promise<void> {
+    for (const device of devices) {
+      await device.edge?.close();
+      device.edge = undefined;
+      await device.host.stop();
+    }
+  }
+
+  /** Opens a device and lets it sync, before and after `use`. Then closes it, unless it was open. */
+  async visit<T>(device: Device, use: (edge: Edge) => Promise<T>): Promise<T> {
+    const wasOpen = device.edge !== undefined;
+    const edge = await this.goOnline(device);
+    const result = await use(edge);
+    await this.world.pause(GLANCE_MS);
+    if (!wasOpen) await this.close(device);
+    return result;
+  }
+
+  goOffline(device: Device): void {
+    this.world.tell(device, "is offline");
+    device.isOffline = true;
+    this.#wire();
+  }
+
+  async goOnline(device: Device): Promise<Edge> {
+    if (device.isOffline) this.world.tell(device, "is online");
+    device.isOffline = false;
+    this.#wire();
+    // A page does that when the network returns, and when its tab is shown.
+    device.host.machine.node?.redial();
+    const edge = await this.open(device);
+    await this.world.pause(GLANCE_MS);
+    return edge;
+  }
+
+  async destroy(device: Device): Promise<void> {
+    this.world.tell(device, "is gone");
+    await this.close(device);
+    device.host.loseDisk();
+    device.human.devices = device.human.devices.filter((each) => each !== device);
+  }
+
+  /** All devices are off meanwhile. The keepers then run long enough to delete what is due. */
+  async skipDays(count: number): Promise<void> {
+    this.world.tell(undefined, `${count} days pass`);
+    await this.close(...this.devices);
+    for (const keeper of this.keepers) await keeper.stop();
+    this.world.skipTime(count * DAY_MS);
+    this.keepers[1].clockError.skippedMs = this.keepers[0].clockError.skippedMs;
+    for (const keeper of this.keepers) keeper.start();
+    await this.world.pause(1.1 * HOUR_MS);
+  }
+
+  /** Two pages never reach each other. */
+  #wire(): void {
+    const { network } = this.world;
+    const isPage = ({ human }: Device): boolean => human.uses !== "command";
+    const set = (one: string, other: string, isCut: boolean): void => {
+      network[isCut ? "cut" : "heal"](one, other);
+      network[isCut ? "cut" : "heal"](other, one);
+    };
+    for (const device of this.devices) {
+      for (const { name } of this.keepers) set(device.name, name, device.isOffline);
+      for (const other of this.devices.filter(({ name }) => name < device.name))
+        set(
+          device.name,
+          other.name,
+          device.isOffline || other.isOffline || (isPage(device) && isPage(other)),
+        );
+    }
+  }
+}
