@@ -2,7 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import { isWithinCut, PoisonReason, tipsBefore } from "@lattice/kernel/internal";
 import { bytesKey, compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
-import { tipsOfWrites, type SystemState } from "@lattice/systemstore";
+import { Role, tipsOfWrites, type SystemState } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../../limits.ts";
 import { endedTerms, revocationsIn, type EndedTerm } from "./revocations.ts";
 
@@ -36,20 +36,41 @@ export function recentlyMissed(store: Store, members: SystemState, nowMs: number
 
 /** The cut writes from before `untilMs`. Default: the time of their revocation. */
 export function missedWrites(store: Store, members: SystemState, untilMs?: number): MissedWrites[] {
-  return [...Map.groupBy(endedTerms(members), ({ member }) => bytesKey(member)).values()].flatMap((terms) => {
+  const ended = endedTerms(members, { withLowered: true });
+  return [...Map.groupBy(ended, ({ member }) => bytesKey(member)).values()].flatMap((terms) => {
     const arrivals = new Map<string, number>();
-    const cuts = new Map(terms.flatMap((term) => cutsFor(store, term, { untilMs, arrivals })));
+    const cuts = new Map(
+      terms.flatMap((term) => stagesOf(term, untilMs)).flatMap((stage) => cutsFor(store, stage, arrivals)),
+    );
     if (arrivals.size === 0) return [];
     const arrivedMs = arrivals.values().reduce((latest, each) => Math.max(latest, each));
     return { member: terms[0]!.member, count: arrivals.size, arrivedMs, cuts: [...cuts.values()] };
   });
 }
 
+type Stage = EndedTerm & { readonly limitMs: number };
+
+/**
+ * One for each role that the member has lost, the highest first. An admin that was lowered and later removed keeps the writes in
+ * between only as a writer. So `untilMs` extends only the last stage.
+ */
+function stagesOf(ended: EndedTerm, untilMs: number | undefined): Stage[] {
+  const roles = new Set(ended.revocations.map(({ role }) => Math.max(role, Role.READER)));
+  return [...roles]
+    .sort((a, b) => b - a)
+    .map((left: Role, at) => {
+      const revocations = ended.revocations.filter(({ role }) => role <= left);
+      const timeMs = Math.min(...revocations.map((each) => each.untilMs));
+      const limitMs = Math.min(untilMs ?? timeMs, at === roles.size - 1 ? Infinity : timeMs);
+      return { ...ended, revocations, limitMs };
+    });
+}
+
 /** Adds each write to `arrivals`, by its id. */
 function cutsFor(
   store: Store,
-  { member, term, revocations }: EndedTerm,
-  { untilMs, arrivals }: { untilMs: number | undefined; arrivals: Map<string, number> },
+  { member, term, revocations, limitMs }: Stage,
+  arrivals: Map<string, number>,
 ): [string, MissedWrites["cuts"][number]][] {
   const { history, state, system, parent } = store;
   const present = revocations.flatMap(({ name }) => {
@@ -74,7 +95,6 @@ function cutsFor(
     }
     return isFound;
   };
-  const limitMs = untilMs ?? Math.min(...revocations.map((each) => each.untilMs));
   const tips = tipsBefore(store, member, limitMs)
     .map(({ intention }) => intention.id)
     .filter(leadsToMissed);

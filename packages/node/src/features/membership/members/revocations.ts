@@ -41,13 +41,14 @@ export function revocationsIn(members: SystemState): ReadonlyMap<string, Revocat
   return read.get(version)!;
 }
 
-export function endedTerms(members: SystemState): EndedTerm[] {
+/** With `withLowered`, a lower role that can still write counts too, because the rules of a store type may ask for more. */
+export function endedTerms(members: SystemState, { withLowered = false } = {}): EndedTerm[] {
   const all = revocationsIn(members);
   const revoked = new Map(all.values().map(({ member }) => [bytesKey(member), member]));
   return [...revoked.values()].flatMap((member) =>
     members.standingOf(member)!.terms.flatMap((term) => {
       const revocations = term.revocations.flatMap(({ name, role, top }) =>
-        !mayWrite(role) && mayWrite(top) ? (all.get(bytesKey(name)) ?? []) : [],
+        (withLowered ? role < top : !mayWrite(role)) && mayWrite(top) ? (all.get(bytesKey(name)) ?? []) : [],
       );
       return revocations.length > 0 && isOfDevice(term) ? { member, term, revocations } : [];
     }),
