@@ -196,7 +196,7 @@ describe("a thief's erasure", () => {
       expect(await contentOf(tablet)).toEqual({ old: "1", plan: "sail" });
       expect(reply).toMatchObject({
         uncutChildren: [],
-        warnings: [expect.stringContaining("has gone back")],
+        warnings: [expect.stringMatching(/^this cuts/), expect.stringContaining("has gone back")],
       });
       await expectShown(mesh, phone, { old: "1", plan: "sail" });
       await mesh.until(async () => void (await put(phone, "crew", "ben")));

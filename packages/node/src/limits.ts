@@ -72,6 +72,10 @@ export const RECEIPTS_REFRESH_MS = 250;
 export const RECEIPT_LAG_MS = 1_000;
 /** How long a node that gives up a copy waits for receipts, and then for the members to answer. */
 export const CONFIRM_MS = 3_000;
+/** How long a node syncs before it writes a cut. After that, it acts as if it were offline. */
+export const CUT_SYNC_MS = 15_000;
+/** The writes that create a team are at most this far apart. The keeper must answer in between. */
+export const FOUNDING_MS = 60_000;
 /** How long one attempt waits for a member to take the files of a node that leaves. */
 export const FILES_OFFER_MS = 60_000;
 /** How long a node warns that it has not left a store, because it had become the last owner. */

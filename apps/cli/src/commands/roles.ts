@@ -151,7 +151,7 @@ export async function changeRole(
     ...(await phraseField(context, args)),
   };
   const send = (dryRun: boolean): Promise<daemon.RoleReply> =>
-    change.send(client, { ...cut, dryRun }).catch(explainOldNode);
+    change.send(client, { ...cut, dryRun, evictAdmitted: dryRun || args.has("yes") }).catch(explainOldNode);
   const { roleChangeLines } = await import("../print/role-change.ts");
   const show = (reply: daemon.RoleReply): void =>
     showReply(

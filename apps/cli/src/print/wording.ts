@@ -69,6 +69,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "readmit-to-sync": '"peer readmit" lets it back in',
   "readmit-or-revoke": 'decide with "peer readmit" or "peer revoke"',
   revoke: (member) => `run "peer revoke ${quoteWord(member)}"`,
+  "keep-admitted": "add --keep-admitted",
   "keep-writes": (member) => `run "peer keep ${member}"`,
 
   "add-device": 'run "device add"',

@@ -13,12 +13,15 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   const [{ node }, { output, session, signal }] = [await context.client(), context];
   const since = args.value("since");
   const sinceMs = since === undefined ? 0 : parseMomentMs(since, Date.now());
+  const keepAdmitted = args.has("keep-admitted");
   let request: daemon.RemoveFromAccountRequest = {
     device: args.text("device"),
     keep: [...args.values("keep")],
     sinceMs: BigInt(sinceMs),
     force: args.has("force"),
     dryRun: true,
+    keepAdmitted,
+    evictAdmitted: true,
   };
   const send = (more: Partial<daemon.RemoveFromAccountRequest>): Promise<daemon.RemoveFromAccountReply> =>
     node.removeFromAccount((request = { ...request, ...more }), { signal });
@@ -26,13 +29,13 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   const canAsk = context.ask !== undefined || session.options.env["LATTICE_PHRASE"] !== undefined;
   if (reply.needsPhrase && canAsk) reply = await send({ phrase: await readPhrase(context, args) });
   const isDone = !args.has("dry-run");
-  if (isDone && !args.has("yes")) assertReversible(reply);
-  if (isDone) reply = await send({ dryRun: false });
+  if (isDone && !args.has("yes")) assertReversible(reply, keepAdmitted);
+  if (isDone) reply = await send({ dryRun: false, evictAdmitted: args.has("yes") });
   output.show("RemoveFromAccountReply", reply, () => [
     `account: ${reply.devices.map(oneLine).join(", ")} ${isDone ? "removed" : "would be removed"}`,
     ...reply.teams.flatMap(({ team, removal }) =>
-      roleChangeLines(removal!, { sinceMs, keepAdmitted: false, isDone, paint: output.paint }).map(
-        (line, at) => (at === 0 ? `${oneLine(team)}: ${line}` : `  ${line}`),
+      roleChangeLines(removal!, { sinceMs, keepAdmitted, isDone, paint: output.paint }).map((line, at) =>
+        at === 0 ? `${oneLine(team)}: ${line}` : `  ${line}`,
       ),
     ),
   ]);
@@ -48,18 +51,19 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
     );
 }
 
-function assertReversible({ devices, teams }: daemon.RemoveFromAccountReply): void {
+function assertReversible({ devices, teams }: daemon.RemoveFromAccountReply, keepAdmitted: boolean): void {
   const cuts = teams.flatMap(({ removal }) => removal!.cuts);
   const cutCount = cuts.reduce((sum, each) => sum + Number(each.cutCount + (each.finalCount ?? 0n)), 0);
   const dropped = teams.flatMap(({ removal }) =>
-    removal!.admitted.filter(({ cut }) => cut).map(({ name }) => oneLine(name)),
+    removal!.admitted.filter(({ cut }) => cut && !keepAdmitted).map(({ name }) => oneLine(name)),
   );
   const others = new Set([...devices.slice(1), ...teams.flatMap(({ removal }) => removal!.devices.slice(1))]);
   const effects = [
     others.size > 0 &&
       `${[...others].map(oneLine).join(", ")} will be removed too, unless you add --keep DEVICE`,
     cutCount > 0 && `${counted(cutCount, "write")} will have no effect`,
-    dropped.length > 0 && `${dropped.join(", ")} will lose the role that it granted`,
+    dropped.length > 0 &&
+      `${dropped.join(", ")} will lose the role that it granted, unless you add --keep-admitted`,
   ].filter((effect) => effect !== false);
   if (effects.length > 0)
     throw new LatticeError(

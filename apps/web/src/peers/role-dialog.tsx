@@ -44,6 +44,8 @@ export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDial
       member: toHex(peer.peer),
       sinceMs: BigInt(sinceMs ?? 0),
       keepAdmitted,
+      // The dialog shows who would go, so its button confirms that.
+      evictAdmitted: dryRun || reply?.admitted.some(({ cut }) => cut) === true,
       dryRun,
       phrase,
     };

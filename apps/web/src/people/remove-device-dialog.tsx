@@ -34,6 +34,8 @@ export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProp
       sinceMs: BigInt(sinceMs ?? 0),
       keep: [...keep],
       keepAdmitted,
+      // The dialog shows who would go, so its button confirms that.
+      evictAdmitted: dryRun || reply?.admitted.some(({ cut }) => cut) === true,
       force,
       dryRun,
       phrase,

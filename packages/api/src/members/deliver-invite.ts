@@ -39,7 +39,9 @@ export async function deliverInvite(
   const { store, made } = invite;
   const holders = await passOn(node, invite, caller).catch(async (error: unknown) => {
     // Nobody has the secret, so an invite that cannot be withdrawn only stays in the list until it expires.
-    await Promise.allSettled([node.service(RoleChanges).uninvite(store, made.secretHash)]);
+    await Promise.allSettled([
+      node.service(RoleChanges).uninvite(store, made.secretHash, { isUnshared: true }),
+    ]);
     throw error;
   });
   const keepers = await node.keepers();

@@ -133,7 +133,7 @@ export const account: Operations<"account"> = {
   removeFromAccount: {
     kind: "write",
     defaults: { device: "", dryRun: false, sinceMs: 0n, force: false, keep: [] },
-    optional: { phrase: "" },
+    optional: { phrase: "", keepAdmitted: false, evictAdmitted: false },
     async run(node, request, { signal }) {
       const [own, wanted] = [await node.account(), await removalOf(node, request)];
       const { devices, teams, failures, warnings } = await own.removeDevice({ ...wanted, signal });

@@ -61,10 +61,11 @@ export const invites: Operations<"invites"> = {
   uninvite: {
     kind: "changes-members",
     defaults: { store: "", invite: "" },
-    async run(node, request) {
+    optional: { dryRun: false },
+    async run(node, { dryRun: isDryRun = false, ...request }, { signal }) {
       const store = node.open(request.store);
-      await node.service(RoleChanges).uninvite(store, findInvite(store, request.invite));
-      return { warnings: [] };
+      const invite = findInvite(store, request.invite);
+      return { warnings: await node.service(RoleChanges).uninvite(store, invite, { isDryRun, signal }) };
     },
   },
   link: {

@@ -21,7 +21,7 @@ export const members: Operations<"members"> = {
   setRole: {
     kind: "changes-members",
     defaults: { ...CUT, member: "", role: "" },
-    optional: { phrase: "" },
+    optional: { phrase: "", evictAdmitted: false, force: false },
     async run(node, request, { signal }) {
       const [role, root] = [parseRole(request.role), rootOf(node, request)];
       const member = findPerson(request.member, root.system, "change the role of");
@@ -30,14 +30,14 @@ export const members: Operations<"members"> = {
           "failed-precondition",
           reason`${request.member} is no longer a member: ${advice("readmit", "readmit it")}`,
         );
-      const change = { ...cutOf(request), member, role, signal };
+      const change = { ...cutOf(request), member, role, force: request.force, signal };
       return toRoleReply(root, member, await node.service(RoleChanges).change(root, change));
     },
   },
   revoke: {
     kind: "changes-members",
     defaults: { ...CUT, member: "", force: false },
-    optional: { phrase: "" },
+    optional: { phrase: "", evictAdmitted: false },
     async run(node, request, { signal }) {
       const root = rootOf(node, request);
       const member = findPerson(request.member, root.system, "revoke");
@@ -48,7 +48,7 @@ export const members: Operations<"members"> = {
   revokeDevice: {
     kind: "changes-members",
     defaults: { ...CUT, device: "", force: false, keep: [] },
-    optional: { phrase: "" },
+    optional: { phrase: "", evictAdmitted: false },
     async run(node, request, { signal }) {
       const [root, { self }] = [rootOf(node, request), node];
       const member = findDevice(request.device, root.system, { self, purpose: "remove the device" });
@@ -63,10 +63,10 @@ export const members: Operations<"members"> = {
     kind: "changes-members",
     defaults: { store: "", member: "", dryRun: false },
     optional: { phrase: "" },
-    async run(node, request) {
+    async run(node, request, { signal }) {
       const root = rootOf(node, request);
       const member = findPerson(request.member, root.system, "hand over to");
-      const handing = { member, phrase: request.phrase, isDryRun: request.dryRun };
+      const handing = { member, phrase: request.phrase, isDryRun: request.dryRun, signal };
       return toRoleReply(root, member, await node.service(RoleChanges).handOver(root, handing));
     },
   },
@@ -135,8 +135,14 @@ function rootOf(node: NodeCore, { store }: daemon.StoreRequest): Store {
 }
 
 function cutOf(request: Omit<daemon.RoleRequest, "member" | "role">): Omit<RoleRequest, "member" | "role"> {
-  const { sinceMs, keepAdmitted: keepsAdmitted, dryRun: isDryRun, phrase } = request;
-  return { sinceMs: Number(sinceMs) || undefined, keepsAdmitted, isDryRun, phrase };
+  const {
+    sinceMs,
+    keepAdmitted: keepsAdmitted,
+    evictAdmitted: evictsAdmitted,
+    dryRun: isDryRun,
+    phrase,
+  } = request;
+  return { sinceMs: Number(sinceMs) || undefined, keepsAdmitted, evictsAdmitted, isDryRun, phrase };
 }
 
 /** An own device also goes by its bare name. */

@@ -46,7 +46,7 @@ export async function findTeam(node: NodeCore, word: string): Promise<Hash> {
 
 export async function removalOf(
   node: NodeCore,
-  { device, keep, sinceMs, dryRun, ...choices }: daemon.RemoveFromAccountRequest,
+  { device, keep, sinceMs, dryRun, keepAdmitted, evictAdmitted, ...choices }: daemon.RemoveFromAccountRequest,
 ): Promise<Omit<RemovalRequest, "signal">> {
   const account = await node.account();
   const findIn = ({ system }: Store, word: string, purpose: string): PubKey =>
@@ -69,5 +69,7 @@ export async function removalOf(
     keep: keep.map((word) => findKept(word)),
     sinceMs: Number(sinceMs) || undefined,
     isDryRun: dryRun,
+    keepsAdmitted: keepAdmitted,
+    evictsAdmitted: evictAdmitted,
   };
 }

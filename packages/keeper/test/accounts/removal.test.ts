@@ -36,7 +36,11 @@ it("removes a stolen device and what it has linked from all teams, and cuts its 
   await createTeam(mesh, laptop, "club");
   expect(devicesIn(laptop, "club")).toHaveLength(3);
   const reply = await laptop.client.node.removeFromAccount({ device: "phone", sinceMs });
-  expect(reply).toMatchObject({ devices: ["phone", "burner"], failures: [], warnings: [] });
+  expect(reply).toMatchObject({
+    devices: ["phone", "burner"],
+    failures: [],
+    warnings: [expect.stringMatching(/^this cuts \d+ writes of .*phone/)],
+  });
   for (const team of ["flat", "work", "club"]) expect(devicesIn(laptop, team)).toEqual(["laptop"]);
   expect([await read(laptop, "flat", "honest"), await read(laptop, "work", "of")]).toEqual(["v", "work"]);
   await createTeam(mesh, laptop, "secret");

@@ -73,6 +73,7 @@ export type AdviceKind =
   | "ask-readmission"
   | "readmit-to-sync"
   | "readmit-or-revoke"
+  | "keep-admitted"
   /** The subject of these two is a member. */
   | "revoke"
   | "keep-writes"

@@ -54,6 +54,9 @@ export interface ProblemData {
   "only-there": { member: string };
   "admission-cut": { member: string };
   "member-doubtful": { member: string };
+  "joined-meanwhile": { member: string };
+  "would-evict": { members: string };
+  "would-cut": { member: string; count: number };
   "writes-cut": { count: number };
   "writes-missed": { member: string; count: number };
   "members-offline": { team: string };

@@ -209,7 +209,7 @@ describe("a revocation", () => {
       expect(cut?.stores.map(({ cutCount }) => cutCount)).toEqual([3, 1, 1]);
       expect(cut?.admitted.map(({ isCut }) => isCut)).toEqual([true]);
       expect(roleOf(ann, ben)).toBe(Role.ADMIN);
-      await change(ann, ben, NONE, { sinceMs, keepsAdmitted });
+      await change(ann, ben, NONE, { sinceMs, keepsAdmitted, force: !keepsAdmitted });
       await mesh.until(() => STORES.every((name) => ann.open(name).replica.projection.poisonCount() > 0));
       expect(await values(ann)).toEqual(["before", "before", "before"]);
       expect(await get(ann.open("notes"), "dan")).toBe(keepsAdmitted ? "here" : undefined);

@@ -432,7 +432,10 @@ describe("a phrase", () => {
       (await removeDevice(phone, ann, { phrase: ann.phrase, ...more })).warnings?.map((each) => say(each));
     const warning = expect.stringMatching(/^the cut includes an erasure of "log" by Ann \(laptop\), /);
     expect(await warningsOf({ isDryRun: true })).toEqual([]);
-    expect(await warningsOf({ sinceMs, isDryRun: true })).toEqual([warning]);
+    expect(await warningsOf({ sinceMs, isDryRun: true })).toEqual([
+      warning,
+      'this cuts 1 write of Ann (laptop) in "notes"',
+    ]);
     expect(await warningsOf({ sinceMs })).toContainEqual(expect.stringContaining("it cannot go back now"));
     expect(await warningsOf({ sinceMs, isDryRun: true })).toEqual([]);
   });

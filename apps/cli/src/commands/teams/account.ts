@@ -66,7 +66,9 @@ export const accountCommands: readonly Command[] = [
     positionals: [{ name: "device", completes: "device" }],
     flags: [
       KEEP_FLAG,
-      ...CUT_FLAGS.filter(({ name }) => ["dry-run", "since", "yes", "phrase", "phrase-file"].includes(name)),
+      ...CUT_FLAGS.filter(({ name }) =>
+        ["dry-run", "since", "keep-admitted", "yes", "phrase", "phrase-file"].includes(name),
+      ),
       FORCE_FLAG,
     ],
     run: async (context, args) => (await import("../../teams/remove-device.ts")).removeDevice(context, args),

@@ -64,7 +64,7 @@ async function changeRole(
   if (role <= before && role < Role.WRITER) world.authors.mayBeCut(member.key);
   if (role <= before) world.authors.mayBeDemoted(member.key);
   const sinceMs = backMs === undefined ? undefined : machine.clock!.now() - backMs;
-  const request = { member: member.key, role, sinceMs, keepsAdmitted };
+  const request = { member: member.key, role, sinceMs, keepsAdmitted, evictsAdmitted: true };
   const { from, to, cut } = await machine.node!.roles.change(store, request);
   if (from === to && cut === undefined) return undefined;
   const lowering = to === Role.UNSPECIFIED ? "revoke" : "demote";

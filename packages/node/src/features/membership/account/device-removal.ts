@@ -20,22 +20,24 @@ import {
 } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
+import { assertNoEviction } from "../members/cut-warnings.ts";
 import { revocationsIn } from "../members/revocations.ts";
 import { RoleChanges } from "../members/role-changes.ts";
-import type { RoleOutcome } from "../members/role-steps.ts";
+import type { RoleOutcome, RoleRequest } from "../members/role-steps.ts";
 import { isCovered } from "../people/phrases.ts";
+import { spareFounding } from "../people/spare-founding.ts";
 import { missingTeams, strangersIn, wasRemoved, type AccountParts } from "./account-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import type { TeamFailure } from "./team-entry.ts";
 
-export interface RemovalRequest {
+export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evictsAdmitted"> {
   readonly device: PubKey;
   /** Also cuts its writes from this time on. Default: the time of its earlier removal from the account, or now. */
   readonly sinceMs?: number | undefined;
   /** Devices that stay, although the removed one has added them. */
   readonly keep?: readonly PubKey[] | undefined;
   readonly phrase?: string | undefined;
-  /** Goes ahead even if only that device may hold something. */
+  /** Goes ahead even if only that device may hold something, or if other people lose their role. */
   readonly force?: boolean | undefined;
   readonly isDryRun?: boolean | undefined;
   readonly signal: AbortSignal;
@@ -84,6 +86,12 @@ type Parts = AccountParts & { readonly account: Store };
 
 export async function removeDevice(given: AccountParts, request: RemovalRequest): Promise<Removal> {
   const parts = { ...given, account: given.own.open() };
+  const { sinceMs, isDryRun, force, keepsAdmitted, evictsAdmitted } = request;
+  // A team must refuse before the account has changed, or the caller could no longer choose another time.
+  if (sinceMs !== undefined && ![isDryRun, force, keepsAdmitted, evictsAdmitted].includes(true)) {
+    const { teams } = await removeDevice(given, { ...request, isDryRun: true });
+    assertNoEviction(teams.flatMap(({ outcome }) => outcome.warnings ?? []));
+  }
   let state: RemovalState = { kind: "in-account", request };
   while (state.kind !== "done") state = await advance(state, parts);
   return state.removal;
@@ -109,7 +117,7 @@ async function removeFromAccount({ request }: In<"in-account">, parts: Parts): P
   const nameOf = (key: PubKey): string => names.get(bytesKey(key)) ?? own.nameOf(key);
   const earlier = earlierSince(account, device);
   const step = { ...request, sinceMs: request.sinceMs ?? earlier, kept: keep };
-  const isDone = isOut(account, device) && (step.sinceMs ?? Infinity) >= (earlier ?? Infinity);
+  const isDone = isOut(account, device) && isCutSince(account, device, step.sinceMs);
   const outcome = isDone ? undefined : await removeFrom(own, account, step);
   const kept = own.devices.filter((key) => !outcome?.devices.some((each) => equalBytes(each, key)));
   const devices = [device, ...addedBy(account, device, kept)];
@@ -165,7 +173,7 @@ async function removeFromTeam(own: OwnAccount, root: Store, step: Plan): Promise
     (departures.isOutside(root) && system.recoveryKeyOf(author) === undefined)
   )
     return [];
-  const isCurrent = step.isDryRun === true || (await own.encryption.keepers.tell(root));
+  const isCurrent = await own.encryption.keepers.tell(root);
   if (!isCurrent && own.isActive(root) && system.admissionOf(step.device) === undefined) {
     const text = "a keeper is unreachable, and may know of the device's admission: try again later";
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
@@ -173,7 +181,7 @@ async function removeFromTeam(own: OwnAccount, root: Store, step: Plan): Promise
   const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
   const done: TeamRemoval[] = [];
   for (const device of step.devices) {
-    const isCutEnough = (step.sinceMs ?? Infinity) >= (earlierSince(root, device) ?? Infinity);
+    const isCutEnough = isCutSince(root, device, step.sinceMs);
     const isPlanned = done.some(({ outcome }) => outcome.devices.some((key) => equalBytes(key, device)));
     const isDone = isOut(root, device) && (isCutEnough || !system.standingOf(device)?.terms.length);
     // A thief can write the key of another person into the account, but cannot make it a device of this one.
@@ -215,7 +223,11 @@ async function removeFrom(own: OwnAccount, root: Store, step: Step): Promise<Rol
   if (phraseHelps && phrase === undefined && !equalBytes(device, author) && !roster.mayRevoke(author, device))
     throw needsPhrase(`${own.nameOf(device)} is older than this device`);
   const request = { member: device, device: { keep: kept }, sinceMs, phrase, isDryRun, force, signal };
-  return await new RoleChanges(own.ports).remove(root, request);
+  // No other person belongs in an account.
+  const keepsAdmitted = root !== own.root && step.keepsAdmitted;
+  const evictsAdmitted =
+    (root === own.root && !isDryRun && strangersIn(root).length > 0) || step.evictsAdmitted;
+  return await new RoleChanges(own.ports).remove(root, { ...request, keepsAdmitted, evictsAdmitted });
 }
 
 async function removeStrangers(own: OwnAccount, { phrase, signal }: RemovalRequest): Promise<void> {
@@ -254,6 +266,10 @@ function hasBelongedTo({ system, author }: Store, key: PubKey): boolean {
 /** A device that has only signed out still needs its removal, which takes along those that it has linked. */
 function isOut(root: Store, device: PubKey): boolean {
   return !root.system.standingOf(device)?.terms.length || wasRemoved(root, device);
+}
+
+function isCutSince(root: Store, device: PubKey, sinceMs: number | undefined): boolean {
+  return (spareFounding(root, [device], sinceMs) ?? Infinity) >= (earlierSince(root, device) ?? Infinity);
 }
 
 /** The earliest time that a removal of the device has named. */

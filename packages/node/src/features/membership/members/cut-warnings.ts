@@ -4,17 +4,83 @@ import { checkpointIn, listNames } from "@lattice/kernel/internal";
 import {
   advice,
   coded,
+  codeIn,
+  counted,
   equalBytes,
+  LatticeError,
   reason,
   toHex,
   type Hash,
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import type { Reach } from "../../../reach/reach.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 import { teamName } from "../../../stores/store-name.ts";
-import type { PreviewPorts } from "./preview-cut.ts";
-import type { RevocationPlan } from "./revocation-plan.ts";
+import type { CutPreview, PreviewPorts } from "./preview-cut.ts";
+import type { RevocationPlan, RevocationRequest } from "./revocation-plan.ts";
+
+/** Names the other people who lose their role, because their admission is cut. */
+export function evictions(
+  { system }: Store,
+  { admitted }: CutPreview,
+  { force }: Pick<RevocationRequest, "force">,
+): Reason[] {
+  const names = admitted
+    .filter(({ isCut }) => isCut)
+    .map(({ key }) => system.personName(key) || toHex(key).slice(0, 8));
+  return names.length === 0 ? [] : [wouldEvict(names, force === true)];
+}
+
+/** Turns the `evictions` among the warnings into one refusal. */
+export function assertNoEviction(warnings: readonly Reason[]): void {
+  const names = warnings
+    .map(codeIn)
+    .flatMap((each) => (each?.code === "would-evict" ? String(each.data["members"]).split(", ") : []));
+  if (names.length > 0) throw new LatticeError("failed-precondition", wouldEvict(names, false));
+}
+
+function wouldEvict(names: readonly string[], isForced: boolean): Reason {
+  const members = [...new Set(names)].join(", ");
+  const fact = `this also cuts the admission and the writes of ${members}`;
+  return coded(
+    "would-evict",
+    { members },
+    isForced
+      ? fact
+      : reason`${fact}: choose a later time, ${advice("keep-admitted", "keep those admitted")}, or ${advice("force", "force it")}`,
+  );
+}
+
+/** Counts the writes that this node has, and that lie beyond the cut. A real removal reports by itself what becomes of the final ones. */
+export function cutWrites(
+  root: Store,
+  { cut, member, isDryRun }: { isDryRun: boolean; cut: CutPreview; member: PubKey | undefined },
+  { membership }: PreviewPorts,
+): Reason[] {
+  const count = cut.stores.reduce(
+    (sum, { cutCount, finalCount }) => sum + cutCount + (isDryRun ? finalCount : 0),
+    0,
+  );
+  if (count === 0 || member === undefined) return [];
+  const name = root.system.isMember(member)
+    ? membership.labelOf(root, member)
+    : root.system.personName(member) || membership.labelOf(root, member);
+  return [
+    coded(
+      "would-cut",
+      { member: name, count },
+      `this cuts ${counted(count, "write")} of ${name} in "${teamName(root)}"`,
+    ),
+  ];
+}
+
+/** For an invite that is closed without a sync. */
+export function unseenJoins(root: Store): Reason {
+  const text =
+    "this node could not sync, so closing an invite cuts the joins that it has not seen. If one turns up, this node warns, and you can readmit that member";
+  return coded("members-offline", { team: teamName(root) }, text);
+}
 
 /** One line for each child store with an erasure that the revocations cut (pruning.md §4). */
 export function cutErasures(
@@ -40,17 +106,22 @@ export function cutErasures(
 /** Names the members and keepers that may have confirmed writes of the targets that this node lacks. */
 export function unseenWarnings(
   root: Store,
-  targets: readonly PubKey[],
-  { membership, connector }: PreviewPorts & { readonly connector: Connector },
+  { targets, isSynced }: Pick<RevocationRequest, "targets" | "isSynced">,
+  { membership, connector, reach }: PreviewPorts & { readonly connector: Connector; readonly reach: Reach },
 ): Reason[] {
   const { roster, author } = root;
   const isAway = (peer: PubKey): boolean => connector.session(root, peer)?.isLive !== true;
   const writers = targets.filter(
     (key) => root.system.isMember(key) && roster.can(key, "write") && !equalBytes(key, author) && isAway(key),
   );
+  // Pages cannot dial each other, so the keepers have all that one has received from another.
+  const isPage = (peer: PubKey): boolean =>
+    reach.book.isPage(peer) || reach.book.addresses(peer).length === 0;
+  const mayHaveMore = (peer: PubKey): boolean =>
+    !isSynced || membership.keepersOf(root).length === 0 || ![peer, ...writers].every(isPage);
   const away = membership
     .peersOf(root)
-    .filter((peer) => isAway(peer) && !targets.some((key) => equalBytes(key, peer)));
+    .filter((peer) => isAway(peer) && mayHaveMore(peer) && !targets.some((key) => equalBytes(key, peer)));
   if (writers.length === 0 || away.length === 0) return [];
   // Keepers come last, and matter most.
   const namesOf = (keys: readonly PubKey[]): string =>

@@ -8,6 +8,7 @@ import {
   reason,
   toHex,
   type Clock,
+  type Hash,
   type PubKey,
   type Reason,
 } from "@lattice/model";
@@ -19,6 +20,7 @@ import type { Membership } from "../../../stores/membership.ts";
 import { blindGrants } from "./blind-grants.ts";
 import { missedRemovals } from "./missed-removals.ts";
 import { recentlyMissed } from "./missed-writes.ts";
+import { hadSeen } from "./revocations.ts";
 import { writeOf } from "../people/write-of.ts";
 
 interface CutSummary {
@@ -54,6 +56,7 @@ export class CutWork implements NodeFeature {
     return [
       ...missed,
       ...this.#cutAdmissionsOf(store),
+      ...this.#unseenJoinsOf(store),
       ...this.#missedRemovalsOf(store),
       ...this.#blindGrantsOf(store),
       ...this.#cutWritesOf(store, { isBrief: false }),
@@ -85,6 +88,28 @@ export class CutWork implements NodeFeature {
         "admission-cut",
         { member: name },
         reason`${admin} admitted ${name} after its own role was revoked: ${advice("readmit-or-revoke", "readmit or revoke it")}`,
+      );
+    });
+  }
+
+  /** These members stay, although their invite was withdrawn. One of them could be a removed person under a new name. */
+  #unseenJoinsOf(root: Store): Reason[] {
+    const { system, roster } = root;
+    if (!system.hasTickets() || !roster.can(root.author, "admin")) return [];
+    const joined = [...system.ops()].flatMap(({ id, author, op: { op } }) => {
+      if (op.oneofKind !== "uninvite" || !roster.can(author, "admin")) return [];
+      return ((system.invite(op.uninvite.secretHash as Hash)?.users ?? []) as PubKey[]).flatMap((user) => {
+        const use = system.admissionOf(user);
+        const isRecent = use !== undefined && this.#clock.now() - writeOf(root, use).wallMs < CUT_WARNING_MS;
+        return isRecent && !hadSeen(root, id, use) ? system.devicesOf(user).slice(0, 1) : [];
+      });
+    });
+    return [...new Map(joined.map((key) => [toHex(key).slice(0, 8), key]))].map(([id, key]) => {
+      const member = system.personName(key) || id;
+      return coded(
+        "joined-meanwhile",
+        { member },
+        reason`${member} has joined before the withdrawal of the invite arrived, and stays: if you do not know them, ${advice("revoke", "remove them", id)}`,
       );
     });
   }

@@ -12,18 +12,18 @@ import {
   isOwnPerson,
   roleOfPerson,
   stepDownAs,
+  type Acting,
   type RoleOutcome,
-  type RoleRequest,
 } from "./role-steps.ts";
 
 /** All other owners become admins, so that it outranks them. */
 export async function handOver(
   root: Store,
-  request: Pick<RoleRequest, "member" | "phrase" | "isDryRun">,
+  request: Pick<Acting, "member" | "phrase" | "isDryRun" | "isSynced">,
   { revoker, clock, random }: { revoker: Revoker; clock: Clock; random: Random },
 ): Promise<RoleOutcome> {
   const { system, roster } = root;
-  const { member, isDryRun } = request;
+  const { member, isDryRun, isSynced } = request;
   const actor = actorOf(root, request.phrase, clock);
   const from = roleOfPerson(root, member);
   if (from === Role.UNSPECIFIED || isOwnPerson(root, member))
@@ -40,7 +40,7 @@ export async function handOver(
     system.kindOf(key) !== KeyKind.INVITE &&
     ![actor.key, ...heirs].some((each) => equalBytes(each, key));
   const findTargets = () => system.allKeys().filter(isRival);
-  const lowering = { actor, targets: findTargets(), findTargets, role: Role.ADMIN };
+  const lowering = { actor, targets: findTargets(), findTargets, role: Role.ADMIN, isSynced };
   const granting = { actor, role: Role.OWNER };
   const promoted = heirs.filter((key) => !roster.can(key, "own"));
   await grantRole(root, promoted, { ...granting, isDryRun: true });

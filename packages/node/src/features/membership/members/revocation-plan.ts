@@ -23,7 +23,7 @@ import {
 } from "@lattice/systemstore";
 import { grantStep, lastingKeys } from "../people/grants.ts";
 import { systemStep, type Step } from "../people/key-chain.ts";
-import { closingsOf, closingSteps, needsClosing } from "../people/closings.ts";
+import { closingsOf, closingSteps, mayCloseLater, needsClosing, withdrawalOf } from "../people/closings.ts";
 
 export interface RevocationRequest {
   /** The key that writes the revocations. */
@@ -35,6 +35,9 @@ export interface RevocationRequest {
   readonly sinceMs?: number | undefined;
   /** Admits again the other people that they have admitted since then. */
   readonly keepsAdmitted?: boolean | undefined;
+  /** See `syncBeforeCut`. */
+  readonly isSynced: boolean;
+  readonly force?: boolean | undefined;
   /** The rest of their person stays. */
   readonly isOfDevice?: boolean;
   /** Devices that stay, although they may have joined with an invite of a target. */
@@ -45,6 +48,8 @@ export interface RevocationRequest {
 export interface Dependent {
   readonly key: PubKey;
   readonly isCut: boolean;
+  /** Otherwise its role comes from another dependent that is cut. */
+  readonly isDirect: boolean;
 }
 
 /** A device, and all that it has added in turn. A thief could have dated those back, so their dates do not matter. */
@@ -92,14 +97,24 @@ export class RevocationPlan {
   dependents(): Dependent[] {
     const { system, roster } = this.#root;
     const people = new Map(system.allKeys().map((key) => [bytesKey(system.personOf(key)), key]));
-    return [...people.values()]
+    const present = [...people.values()]
       .flatMap((key) => lastingKeys(system, key))
       .filter((key) => roster.can(key, "read") && !this.#tips.has(bytesKey(key)))
-      .flatMap((key) => {
-        const sponsors = roster.grantsOf(key).map((term) => this.#sponsorOf(key, term));
-        if (!sponsors.every(({ by }) => this.#tips.has(bytesKey(by)))) return [];
-        return { key, isCut: sponsors.every((term) => this.#isCut(term)) };
-      });
+      .map((key) => ({ key, sponsors: roster.grantsOf(key).map((term) => this.#sponsorOf(key, term)) }));
+    // A key whose admission is cut has admitted nobody, even if it is admitted again.
+    const lost = new Set<string>();
+    const isLost = (term: weaver.Term): boolean => this.#isCut(term) || lost.has(bytesKey(term.by));
+    for (let count = -1; count < lost.size;) {
+      count = lost.size;
+      for (const { key, sponsors } of present) if (sponsors.every(isLost)) lost.add(bytesKey(key));
+    }
+    return present.flatMap(({ key, sponsors }) => {
+      const [isDirect, isCut] = [
+        sponsors.every(({ by }) => this.#tips.has(bytesKey(by))),
+        lost.has(bytesKey(key)),
+      ];
+      return isDirect || isCut ? { key, isCut, isDirect } : [];
+    });
   }
 
   /**
@@ -139,20 +154,40 @@ export class RevocationPlan {
   }
 
   closings(random: Random): Step[] {
-    return this.#invitesToClose().flatMap((key) =>
+    return this.invitesToClose().flatMap((key) =>
       closingSteps(this.#root, key, random, this.#request.spared),
     );
+  }
+
+  invitesToClose(): PubKey[] {
+    return this.#invitesToEnd().filter((key) => !this.#closesLater(key));
+  }
+
+  /** This node writes them, and not the actor. */
+  withdrawals(): weaver.SystemOp["op"][] {
+    return this.#invitesToEnd()
+      .filter((key) => this.#closesLater(key) && !this.#root.system.invite(keyInviteId(key))!.revoked)
+      .map(withdrawalOf);
+  }
+
+  /** Offline, closing somebody else's invite for a group would evict its newest users. After a theft, that is the lesser harm. */
+  #closesLater(key: PubKey): boolean {
+    const { system, author } = this.#root;
+    const { isSynced, force, sinceMs } = this.#request;
+    if (isSynced || force === true || sinceMs !== undefined || !mayCloseLater(this.#root, key)) return false;
+    const { uses = 1, inviter } = system.invite(keyInviteId(key))!;
+    return uses > 1 && ![inviter, author].some((each) => this.#tips.has(bytesKey(each)));
   }
 
   /** Devices that stay in the targets' own person are always admitted again. */
   #confirmations(): Step[] {
     const { system } = this.#root;
     const { actor, targets, keepsAdmitted } = this.#request;
-    const isKept = (key: PubKey): boolean =>
+    const isKept = ({ key, isDirect }: Dependent): boolean =>
       keepsAdmitted === true ||
-      (targets.length > 0 && equalBytes(system.personOf(key), system.personOf(targets[0]!)));
+      (isDirect && targets.length > 0 && equalBytes(system.personOf(key), system.personOf(targets[0]!)));
     return this.dependents()
-      .filter(({ key, isCut }) => isCut && isKept(key))
+      .filter((each) => each.isCut && isKept(each))
       .map(({ key }) =>
         grantStep(system, key, {
           role: Math.min(system.roleNow(key), system.roleNow(actor)),
@@ -162,7 +197,7 @@ export class RevocationPlan {
   }
 
   /** The targets know the seeds of the invites that they have made or used, and their own closings may be cut. */
-  #invitesToClose(): PubKey[] {
+  #invitesToEnd(): PubKey[] {
     const { system } = this.#root;
     const { actor, targets, isOfDevice } = this.#request;
     // The first admission need not count: a second use of an invite may have been readmitted.

@@ -20,19 +20,29 @@ import {
 } from "@lattice/model";
 import {
   isOfDevice,
+  keyInviteId,
   KeyKind,
   LEVEL_BASE,
-  mayWrite,
+  mayAdminister,
   PEOPLE_LEVEL,
   Role,
   verifyConsent,
 } from "@lattice/systemstore";
+import type { Reach } from "../../../reach/reach.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 import type { Actor } from "../people/actor.ts";
+import { spareFounding } from "../people/spare-founding.ts";
 import type { Pruning } from "../../history/pruning/pruning.ts";
 import type { MemberReadiness, Upgrades } from "../../health/upgrade/upgrade.ts";
 import type { ChildCuts } from "./child-cuts.ts";
-import { cutErasures, unseenWarnings } from "./cut-warnings.ts";
+import {
+  assertNoEviction,
+  cutErasures,
+  cutWrites,
+  evictions,
+  unseenJoins,
+  unseenWarnings,
+} from "./cut-warnings.ts";
 import { afterUndo, previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
 import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
 import { timeOf } from "./revocations.ts";
@@ -41,6 +51,7 @@ import { seenWrites } from "./seen-writes.ts";
 export interface RevokerOptions extends PreviewPorts {
   readonly random: Random;
   readonly connector: Connector;
+  readonly reach: Reach;
   readonly upgrades: Upgrades;
   readonly childCuts: ChildCuts;
   readonly pruning: Pruning;
@@ -57,6 +68,7 @@ export interface Revoked {
 
 type Request = Omit<RevocationRequest, "actor"> & {
   readonly actor: Actor;
+  readonly evictsAdmitted?: boolean | undefined;
   readonly isDryRun?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Finds the targets again, after the revocations are written. */
@@ -74,11 +86,13 @@ export class Revoker {
   async revoke(root: Store, given: Request): Promise<Revoked> {
     const { clock, connector } = this.#options;
     const { actor, sinceMs } = given;
-    const request = { ...given, targets: this.#reachable(root, given) };
+    const targets = this.#reachable(root, given);
+    const request = { ...given, targets, sinceMs: spareFounding(root, targets, sinceMs) };
     if (sinceMs !== undefined && sinceMs > clock.now())
       throw new LatticeError("invalid-argument", "the time of a cut must be in the past");
     const outcome = this.#preview(root, request);
     if (request.isDryRun === true) return outcome;
+    if (request.force !== true) assertNoEviction(outcome.warnings);
     await this.#raiseFence(root);
     await this.#write(root, new RevocationPlan(root, { ...request, actor: actor.key }), request);
     await this.#revokeRevived(root, request);
@@ -148,12 +162,16 @@ export class Revoker {
     const fence = upgrades.fenceOf(root);
     const stays = (peer: PubKey): boolean =>
       role !== Role.UNSPECIFIED || !targets.some((key) => equalBytes(key, peer));
+    const cut = previewCut(
+      [root, ...this.#readyChildren(root, plan, request)],
+      { ...request, dependents },
+      this.#options,
+    );
+    // Such a caller shows the preview itself.
+    const isConfirmed = request.evictsAdmitted === true;
+    const isOpen = (key: PubKey): boolean => root.system.invite(keyInviteId(key))?.usedBy.length === 0;
     return {
-      cut: previewCut(
-        [root, ...this.#readyChildren(root, plan, request)],
-        { ...request, dependents },
-        this.#options,
-      ),
+      cut,
       raisesFence: root.system.levelNow() < fence,
       outdated: upgrades
         .plan(root)
@@ -163,7 +181,12 @@ export class Revoker {
         .filter(({ peer, readiness }) => readiness !== "ready" && stays(peer)),
       warnings: [
         ...(request.isDryRun === true ? cutErasures(root, plan, this.#options) : []),
-        ...(mayWrite(role) ? [] : unseenWarnings(root, targets, this.#options)),
+        ...(request.keepsAdmitted === true || isConfirmed ? [] : evictions(root, cut, request)),
+        ...(isConfirmed
+          ? []
+          : cutWrites(root, { cut, member: targets[0], isDryRun: request.isDryRun === true }, this.#options)),
+        ...(mayAdminister(role) ? [] : unseenWarnings(root, request, this.#options)),
+        ...(!request.isSynced && plan.invitesToClose().some(isOpen) ? [unseenJoins(root)] : []),
       ],
     };
   }
@@ -185,8 +208,10 @@ export class Revoker {
     });
     const { confirmations, revocations, closings, names } = steps;
     assert(names.length === targets.length, "a plan has one revocation for each target");
+    const withdrawals = plan.withdrawals();
     const [ids] = await Promise.all([
       actor.write([...confirmations, ...revocations, ...closings]),
+      ...withdrawals.map(async (op) => await root.submitSystem(op)),
       ...targets.flatMap((member, at) =>
         // An error must reject and not throw, or nothing would wait for the writes before it.
         childrenOf(member).map(async (child) =>

@@ -13,6 +13,7 @@ import {
   toHex,
   type Hash,
   type PubKey,
+  type Reason,
 } from "@lattice/model";
 import { assertEffect, writeStepDown, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
@@ -30,7 +31,8 @@ import { Rescue, type Rescued, type RescueOptions } from "../../copies/custody/r
 import { risksText } from "../../copies/custody/risk.ts";
 import { actorOf } from "../people/actor.ts";
 import { isUnconfirmed, keysToReadmit, lastingKeys, presentKeys } from "../people/grants.ts";
-import { withdrawInvite } from "../people/closings.ts";
+import { mayCloseLater, needsClosing, withdrawInvite } from "../people/closings.ts";
+import { unseenJoins } from "./cut-warnings.ts";
 import { handOver } from "./hand-over.ts";
 import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
@@ -48,6 +50,7 @@ import {
   type RoleOutcome,
   type RoleRequest,
 } from "./role-steps.ts";
+import { syncBeforeCut } from "./sync-before-cut.ts";
 
 export type RoleChangesOptions = RevokerOptions & RescueOptions & { readonly features: Features };
 
@@ -65,10 +68,13 @@ export class RoleChanges {
   /** Changes the role in the root of `store`. Resolves when that is on disk. */
   async change(store: Store, request: RoleRequest): Promise<RoleOutcome> {
     const root = this.#options.catalog.openRootOf(store);
-    return await this.#change(root, {
-      ...request,
-      actor: actorOf(root, request.phrase, this.#options.clock),
-    });
+    const actor = actorOf(root, request.phrase, this.#options.clock);
+    const mayCut =
+      (request.role < Math.max(Role.READER, roleOfPerson(root, request.member)) ||
+        request.sinceMs !== undefined) &&
+      !root.system.keysOf(request.member).every((key) => equalBytes(key, root.author));
+    const isSynced = !mayCut || (await this.#sync(root, request));
+    return await this.#change(root, { ...request, actor, isSynced });
   }
 
   /** Removes a person or a device. Unless `force` is set, first fetches what only that holds, and throws if it cannot. */
@@ -87,6 +93,8 @@ export class RoleChanges {
       signal,
       role: Role.UNSPECIFIED,
       actor: actorOf(root, rest.phrase, clock),
+      force,
+      isSynced: await this.#sync(root, { ...rest, force, signal }),
     };
     if (rest.phrase !== undefined) await this.#options.features.emit("onPhraseUsed", root, rest.phrase);
     let outcome = await this.#change(root, { ...request, isDryRun: true });
@@ -115,17 +123,35 @@ export class RoleChanges {
 
   /** Closes an invite that is a key. */
   withdrawInvite(root: Store, key: PubKey): Promise<void> {
-    return withdrawInvite(root, key, this.#options.random);
+    return withdrawInvite(root, key, { random: this.#options.random, isSynced: true });
   }
 
-  /** Withdraws any invite that the root lists. */
-  async uninvite(root: Store, secretHash: Hash): Promise<void> {
-    const { inviter, key, usedBy } = root.system.invite(secretHash)!;
-    if (key !== undefined && usedBy.length > 0 && !root.roster.can(key as PubKey, "read"))
+  /** Withdraws any invite that the root lists, and resolves with warnings. `isUnshared` says that nobody has got its secret. */
+  async uninvite(
+    root: Store,
+    secretHash: Hash,
+    {
+      isDryRun = false,
+      isUnshared = false,
+      signal,
+    }: Pick<RoleRequest, "isDryRun" | "signal"> & { isUnshared?: boolean } = {},
+  ): Promise<Reason[]> {
+    const key = root.system.invite(secretHash)!.key as PubKey | undefined;
+    const isSynced =
+      key === undefined || isUnshared || (await syncBeforeCut(root, { signal }, this.#options));
+    const { inviter, usedBy } = root.system.invite(secretHash)!;
+    if (usedBy.length > 0 && (key === undefined ? isDryRun : !root.roster.can(key, "read")))
       throw new LatticeError("failed-precondition", describeVoid(VoidReason.uninviteUsed));
-    if (key !== undefined) return await this.withdrawInvite(root, key as PubKey);
+    if (key !== undefined) {
+      const isBlind =
+        !isSynced && needsClosing(root.system, { key, closer: root.author }) && !mayCloseLater(root, key);
+      await withdrawInvite(root, key, { random: this.#options.random, isSynced, isDryRun });
+      return isBlind ? [unseenJoins(root)] : [];
+    }
     if (!equalBytes(inviter, root.author)) assertAdmin(root, "withdraw the invite of another member");
-    assertEffect(root, await root.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } }));
+    if (!isDryRun)
+      assertEffect(root, await root.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } }));
+    return [];
   }
 
   /** See `keepWrites`. */
@@ -141,12 +167,18 @@ export class RoleChanges {
   /** See `handOver`. */
   async handOver(
     store: Store,
-    request: Pick<RoleRequest, "member" | "phrase" | "isDryRun">,
+    request: Pick<RoleRequest, "member" | "phrase" | "isDryRun" | "signal">,
   ): Promise<RoleOutcome> {
-    return await handOver(this.#options.catalog.openRootOf(store), request, {
-      ...this.#options,
-      revoker: this.#revoker,
-    });
+    const root = this.#options.catalog.openRootOf(store);
+    const isSynced = await this.#sync(root, request);
+    return await handOver(
+      root,
+      { ...request, isSynced },
+      {
+        ...this.#options,
+        revoker: this.#revoker,
+      },
+    );
   }
 
   /** Takes out every key of this node's person except the node itself, which then leaves as usual. */
@@ -158,11 +190,12 @@ export class RoleChanges {
     const { system, author } = root;
     if (presentKeys(system, author).every((key) => equalBytes(key, author))) return;
     const actor = actorOf(root, request.phrase, this.#options.clock);
+    const isSynced = await this.#sync(root, { ...request, member: author });
     assertNotLastOwner(root, { isPerson: true });
     const targets = presentKeys(system, author).filter(
       (key) => !equalBytes(key, author) && !equalBytes(key, actor.key),
     );
-    const revocation = { ...request, actor, targets, role: Role.UNSPECIFIED };
+    const revocation = { ...request, actor, targets, role: Role.UNSPECIFIED, isSynced };
     const remove = async (): Promise<void> => {
       if (targets.length > 0) await this.#revoker.revoke(root, revocation);
       if (!equalBytes(actor.key, author))
@@ -172,6 +205,13 @@ export class RoleChanges {
     const members = devicesAmong(root, targets);
     if (request.force || members.length === 0) return await remove();
     assertNoRisk(await this.#rescue.run(root, { ...request, members }, remove), this.#namesOf(root, members));
+  }
+
+  #sync(root: Store, { member, device, force, signal }: Omit<RoleRequest, "role">): Promise<boolean> {
+    const targets = device
+      ? deviceAndOffspring(root.system, member, [root.author, ...device.keep])
+      : presentKeys(root.system, member);
+    return syncBeforeCut(root, { distrusted: force === true ? targets : undefined, signal }, this.#options);
   }
 
   #namesOf(root: Store, members: readonly PubKey[]): string {

@@ -20,7 +20,10 @@ export interface RoleRequest {
   /** Also cuts the member's writes from this time on. */
   readonly sinceMs?: number | undefined;
   /** Admits again those that the member has admitted since then. */
-  readonly keepsAdmitted?: boolean;
+  readonly keepsAdmitted?: boolean | undefined;
+  /** Lets them lose their role. Without this, `keepsAdmitted` or `force`, a change that concerns such people is refused. */
+  readonly evictsAdmitted?: boolean | undefined;
+  readonly force?: boolean | undefined;
   readonly isDryRun?: boolean;
   readonly signal?: AbortSignal | undefined;
   /** Acts with the recovery key of this node's person. */
@@ -41,7 +44,7 @@ export interface RoleOutcome extends Omit<Revoked, "cut" | "warnings"> {
   readonly atRisk?: readonly Risk[];
 }
 
-export type Acting = RoleRequest & { readonly actor: Actor };
+export type Acting = RoleRequest & { readonly actor: Actor; readonly isSynced: boolean };
 
 export const NO_REVOCATION = { raisesFence: false, outdated: [] };
 

@@ -120,18 +120,40 @@ function hasLostMaker(system: SystemState, invite: PubKey): boolean {
   return isOlder && system.kindOf(maker) === KeyKind.INVITE && hasLostMaker(system, maker);
 }
 
+/** Whether this node can withdraw a ticket now, and close it after its next sync. That keeps the uses which it has not seen yet. */
+export function mayCloseLater({ system, roster, author }: Store, key: PubKey): boolean {
+  const invite = system.invite(keyInviteId(key));
+  return (
+    invite?.usedBy.length === 0 &&
+    system.isTicket(key) &&
+    system.standingOf(key)!.terms.length === 1 &&
+    (roster.can(author, "admin") || equalBytes(invite.inviter, author)) &&
+    needsClosing(system, { key, closer: author })
+  );
+}
+
+export function withdrawalOf(key: PubKey): weaver.SystemOp["op"] {
+  return { oneofKind: "uninvite", uninvite: { secretHash: keyInviteId(key) } };
+}
+
 /** An admin that does not outrank a ticket can still make members refuse it. */
-export async function withdrawInvite(root: Store, key: PubKey, random: Random): Promise<void> {
+export async function withdrawInvite(
+  root: Store,
+  key: PubKey,
+  { random, isSynced, isDryRun = false }: { random: Random; isSynced: boolean; isDryRun?: boolean },
+): Promise<void> {
   const isDue = needsClosing(root.system, { key, closer: root.author });
   if (!isDue && closingsOf(root.system, key).length > 0) return;
-  if (root.roster.mayRevoke(root.author, key))
-    return void (await ownActor(root).write(closingSteps(root, key, random)));
-  if (!root.system.isTicket(key) || !root.roster.can(root.author, "admin"))
+  const outranks = root.roster.mayRevoke(root.author, key);
+  if (!outranks && !(root.system.isTicket(key) && root.roster.can(root.author, "admin")))
     throw new LatticeError(
       "permission-denied",
       "this node does not outrank the invite: ask its inviter or an owner",
     );
-  await root.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash: keyInviteId(key) } });
+  if (isDryRun) return;
+  if (outranks && (isSynced || !mayCloseLater(root, key)))
+    await ownActor(root).write(closingSteps(root, key, random));
+  else await root.submitSystem(withdrawalOf(key));
 }
 
 /**

@@ -313,7 +313,13 @@ function change(
   const { target, recovery, sinceMs } = command;
   turn.cast.tell(command.user, `wants ${target.name} as ${roleName(request.role) || "nobody"}`);
   return run(turn, command, what, ({ root, roles }) =>
-    roles.change(root, { ...request, member: target.publicKey, phrase: recovery?.phrase, sinceMs }),
+    roles.change(root, {
+      ...request,
+      member: target.publicKey,
+      phrase: recovery?.phrase,
+      sinceMs,
+      evictsAdmitted: true,
+    }),
   );
 }
 

@@ -116,6 +116,7 @@ export async function removeOf(step: Step, device: Person, { sinceMs, loot }: Th
     ...about(rootOf(team)),
     device: toHex(device.machine.key),
     sinceMs: BigInt(sinceMs ?? 0),
+    evictAdmitted: true,
   };
   const isRemoved = await remove(step, {
     what: `${sinceMs === undefined ? "removeDevice" : "removeStolen"} ${device.name}`,

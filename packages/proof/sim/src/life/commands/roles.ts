@@ -21,6 +21,7 @@ export async function removePerson(step: Step, member: Person, { sinceMs, loot }
     ...about(rootOf(team)),
     member: toHex(member.machine.key),
     sinceMs: BigInt(sinceMs ?? 0),
+    evictAdmitted: true,
   };
   const asOwner = { ...step, person: owner };
   const isRemoved = await remove(asOwner, {

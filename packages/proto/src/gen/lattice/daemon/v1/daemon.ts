@@ -540,6 +540,14 @@ export interface RemoveFromAccountRequest {
      * @generated from protobuf field: repeated string keep = 6
      */
     keep: string[];
+    /**
+     * @generated from protobuf field: optional bool keep_admitted = 7
+     */
+    keepAdmitted?: boolean;
+    /**
+     * @generated from protobuf field: optional bool evict_admitted = 8
+     */
+    evictAdmitted?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RemoveFromAccountReply
@@ -3493,7 +3501,7 @@ export interface RoleRequest {
      */
     role: string;
     /**
-     * The following are as in RevokeRequest. The last two apply only to a lower role.
+     * The following are as in RevokeRequest. A time applies only to a lower role.
      *
      * @generated from protobuf field: bool dry_run = 4
      */
@@ -3510,6 +3518,14 @@ export interface RoleRequest {
      * @generated from protobuf field: optional string phrase = 7
      */
     phrase?: string;
+    /**
+     * @generated from protobuf field: optional bool evict_admitted = 8
+     */
+    evictAdmitted?: boolean;
+    /**
+     * @generated from protobuf field: optional bool force = 9
+     */
+    force?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RevokeRequest
@@ -3555,6 +3571,12 @@ export interface RevokeRequest {
      * @generated from protobuf field: optional string phrase = 7
      */
     phrase?: string;
+    /**
+     * Let those that the member has admitted since then lose their role. If there are any, the call needs this, keep_admitted or force.
+     *
+     * @generated from protobuf field: optional bool evict_admitted = 8
+     */
+    evictAdmitted?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RevokeDeviceRequest
@@ -3600,6 +3622,12 @@ export interface RevokeDeviceRequest {
      * @generated from protobuf field: repeated string keep = 8
      */
     keep: string[];
+    /**
+     * As in RevokeRequest.
+     *
+     * @generated from protobuf field: optional bool evict_admitted = 9
+     */
+    evictAdmitted?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.HandOverRequest
@@ -4587,6 +4615,12 @@ export interface UninviteRequest {
      * @generated from protobuf field: string invite = 2
      */
     invite: string;
+    /**
+     * Only report what would happen. Nodes up to 0.4 ignore this, and withdraw the invite.
+     *
+     * @generated from protobuf field: optional bool dry_run = 3
+     */
+    dryRun?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.UninviteReply
@@ -5470,7 +5504,9 @@ class RemoveFromAccountRequest$Type extends MessageType<RemoveFromAccountRequest
             { no: 3, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 4, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
-            { no: 6, name: "keep", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 6, name: "keep", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 7, name: "keep_admitted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 8, name: "evict_admitted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -7093,7 +7129,9 @@ class RoleRequest$Type extends MessageType<RoleRequest> {
             { no: 4, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 6, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 7, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 7, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 8, name: "evict_admitted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 9, name: "force", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -7111,7 +7149,8 @@ class RevokeRequest$Type extends MessageType<RevokeRequest> {
             { no: 4, name: "since_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 5, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 6, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 7, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 7, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 8, name: "evict_admitted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -7130,7 +7169,8 @@ class RevokeDeviceRequest$Type extends MessageType<RevokeDeviceRequest> {
             { no: 5, name: "keep_admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 6, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 7, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
-            { no: 8, name: "keep", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 8, name: "keep", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 9, name: "evict_admitted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -7687,7 +7727,8 @@ class UninviteRequest$Type extends MessageType<UninviteRequest> {
     constructor() {
         super("lattice.daemon.v1.UninviteRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "invite", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "invite", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "dry_run", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
