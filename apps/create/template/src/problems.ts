@@ -60,7 +60,15 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
         ? "The others get this change when the server answers again. Keep this page open."
         : "The server does not answer. Try again when you are online.";
     case "members-offline":
-      return "Their last changes may be missing, because not everybody is online.";
+      return "Their last changes, or people who have just joined, may be lost, because not everybody is online.";
+    case "would-evict":
+      return `This also removes ${data.members}, whom that device has invited, and their changes.`;
+    case "would-cut":
+      return `This undoes changes by ${data.member} (${data.count}).`;
+    case "only-there":
+      return `Data that only ${data.member} has would be lost.`;
+    case "joined-meanwhile":
+      return `${data.member} joined before the link stopped working. Remove them if you do not know them.`;
     case "clock-wrong":
       return "The clock of this device is wrong.";
     case "invalid-rows":

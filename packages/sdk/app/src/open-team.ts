@@ -168,15 +168,23 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     setPresence: (state) => presence.set(state),
     invite: (options) => store.invite({ page: pageAddress(), ...options }),
     invites: () => store.invites(),
-    uninvite: (invite) => store.uninvite(typeof invite === "string" ? invite : invite.id),
+    // `invites.map(team.uninvite)` passes an index.
+    uninvite: ((invite, options) =>
+      store.uninvite(
+        typeof invite === "string" ? invite : invite.id,
+        typeof options === "number" ? {} : options,
+      )) as Team["uninvite"],
     setPhrase: (phrase, options) => store.setPhrase(phrase, options),
-    setRole: (member, role, options) => store.setRole(keyOf(member), role, options),
-    remove: (member, options) => store.remove(keyOf(member), options),
+    setRole: ((member, role, options) => store.setRole(keyOf(member), role, options)) as Team["setRole"],
+    remove: ((member, options) => store.remove(keyOf(member), options)) as Team["remove"],
     handOver: (member, options) => store.handOver(keyOf(member), options),
     rename: (name) => store.renamePerson(name),
     addDevice: (options) => store.addDevice({ page: pageAddress(), ...options }),
-    removeDevice: async (removed, options) =>
-      await store.removeDevice(keyOf(removed), { ...options, keep: options?.keep?.map(keyOf) }),
+    removeDevice: (async (removed, options) =>
+      await store.removeDevice(keyOf(removed), {
+        ...options,
+        keep: options?.keep?.map(keyOf),
+      })) as Team["removeDevice"],
     keepWrites: (member) => store.keepWrites(keyOf(member)),
     link: () => store.link(),
     leave: async (options) => await leave({ device, parts, previews }, options),

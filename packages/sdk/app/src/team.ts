@@ -1,5 +1,6 @@
 /** What an app has after it has joined: the tables of one store, and the people who share them. */
 import type {
+  DryRun,
   InviteInfo,
   InviteOptions,
   KeeperOptions,
@@ -21,6 +22,12 @@ import type { Present } from "./people/presence.ts";
 import type { TableDefinition } from "./schema/fields.ts";
 import type { Table } from "./tables/table.ts";
 import type { UndoState } from "./writing/undo-history.ts";
+
+/** A call that takes something away, with its dry run. */
+interface Cutting<Subject extends unknown[], Options> {
+  (...given: [...Subject, options: Options & DryRun]): Promise<Problem[]>;
+  (...given: [...Subject, options?: Options]): Promise<void>;
+}
 
 export interface AppSchema {
   readonly tables: Readonly<Record<string, TableDefinition>>;
@@ -102,16 +109,13 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** In a page, the result is a link to that page. */
   readonly invite: (options?: InviteOptions & SignalOptions) => Promise<string>;
   readonly invites: () => Promise<InviteInfo[]>;
-  /** Withdraws an invite. Those whose join has reached this device stay. */
-  readonly uninvite: (invite: InviteInfo | string) => Promise<void>;
+  /** Withdraws an invite. Those who have joined stay. */
+  readonly uninvite: Cutting<[invite: InviteInfo | string], SignalOptions>;
   /** Adds a recovery phrase, or replaces the present one. See `StoreHandle`. */
   readonly setPhrase: StoreHandle<RowsClient>["setPhrase"];
   /** Acts on all devices of the person, and so does `remove`. */
-  readonly setRole: (member: Person | string, role: Role, options?: PhraseOptions) => Promise<void>;
-  readonly remove: (
-    member: Person | string,
-    options?: PhraseOptions & { readonly force?: boolean },
-  ) => Promise<void>;
+  readonly setRole: Cutting<[member: Person | string, role: Role], PhraseOptions>;
+  readonly remove: Cutting<[member: Person | string], PhraseOptions & { readonly force?: boolean }>;
   /** Makes a person the only owner, and all other owners admins. A first owner who has a phrase must pass it. */
   readonly handOver: (member: Person | string, options?: PhraseOptions) => Promise<void>;
   /** Changes the own name. `store.rename` changes that of this device. */
@@ -119,11 +123,11 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** Like `invite`, for another device of the same person. Every member may do that. It is valid for ten minutes. */
   readonly addDevice: (options?: Pick<InviteOptions, "page"> & SignalOptions) => Promise<string>;
   /** Removes one device, and those that it has added. An own device that is older than this one needs the phrase. */
-  readonly removeDevice: (
-    device: MemberDevice | string,
-    options?: Omit<RemoveDeviceOptions, "keep"> & { readonly keep?: readonly (MemberDevice | string)[] },
-  ) => Promise<void>;
-  /** For admins: keeps the writes of a removed person or device that were cut because they had not arrived. `status` warns of them. */
+  readonly removeDevice: Cutting<
+    [device: MemberDevice | string],
+    Omit<RemoveDeviceOptions, "keep"> & { readonly keep?: readonly (MemberDevice | string)[] }
+  >;
+  /** For admins: keeps the writes of a removed or lowered person or device that were cut because they had not arrived. `status` warns of them. */
   readonly keepWrites: (member: Person | MemberDevice | string) => Promise<number>;
   /** Returns a text that leads to the team, for a `join` with a phrase. It grants nothing. */
   readonly link: () => Promise<string>;

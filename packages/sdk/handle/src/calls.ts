@@ -239,6 +239,7 @@ export interface RemoveDeviceRequest {
   readonly device: string;
   /** 0 means now. */
   readonly sinceMs: number;
+  readonly keepAdmitted?: boolean | undefined;
   readonly keep: readonly string[];
   readonly force: boolean;
   readonly phrase: string | undefined;

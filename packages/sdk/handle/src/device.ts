@@ -2,6 +2,7 @@
 import type { FileRef } from "@lattice/model/file-ref";
 import type { Methods } from "@lattice/store";
 import type {
+  DryRun,
   Holding,
   InviteInfo,
   InviteOptions,
@@ -187,6 +188,7 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   invite(options?: InviteOptions & SignalOptions): Promise<string>;
   invites(options?: SignalOptions): Promise<InviteInfo[]>;
   /** Withdraws an invite. Those whose join has reached this device stay. */
+  uninvite(id: string, options: SignalOptions & DryRun): Promise<Problem[]>;
   uninvite(id: string, options?: SignalOptions): Promise<void>;
   /**
    * Makes this the person's only recovery phrase, in all stores of this device. A phrase from before this device ends only with
@@ -197,8 +199,10 @@ export interface StoreHandle<Client> extends AsyncDisposable {
     options?: SignalOptions & { readonly oldPhrase?: string | undefined },
   ): Promise<string[]>;
   /** Acts on all devices of a person. `member` is the person's name, or the key of one device, or the start of that. */
+  setRole(member: string, role: Role, options: PhraseOptions & DryRun): Promise<Problem[]>;
   setRole(member: string, role: Role, options?: PhraseOptions): Promise<void>;
   /** Removes a person. Without `force`, first fetches what only their devices hold, and throws `failed-precondition` if it cannot. */
+  remove(member: string, options: ForceOptions & PhraseOptions & DryRun): Promise<Problem[]>;
   remove(member: string, options?: ForceOptions & PhraseOptions): Promise<void>;
   /** Makes a person the only owner, and all other owners admins. A first owner who has a phrase must pass it. */
   handOver(member: string, options?: PhraseOptions): Promise<void>;
@@ -213,6 +217,7 @@ export interface StoreHandle<Client> extends AsyncDisposable {
    * Removes one device, and those that it has added. `device` is the name of an own device, a name such as "Ben (phone)", or a key.
    * An older device of the same person needs the phrase; without it, the call throws `permission-denied`.
    */
+  removeDevice(device: string, options: RemoveDeviceOptions & DryRun): Promise<Problem[]>;
   removeDevice(device: string, options?: RemoveDeviceOptions): Promise<void>;
   /**
    * For admins: keeps the writes that a member had made before its removal, and that were cut because they had not arrived. Resolves

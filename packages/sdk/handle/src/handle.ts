@@ -9,6 +9,7 @@ import type { Argument, CallName, Opened, Reply } from "./calls.ts";
 import { checkText, checkCalledType } from "./check-arguments.ts";
 import type { ChildOptions, ForceOptions, NewChildOptions, StoreHandle } from "./device.ts";
 import { linkStart } from "./invite-link.ts";
+import { lossesIn } from "./losses-in.ts";
 import type { Operations } from "./operations.ts";
 import { peopleOf, withPerson } from "./people-of.ts";
 import { keeping, type Share } from "./share.ts";
@@ -16,6 +17,7 @@ import { pastClient, storeClient } from "./store-client.ts";
 import { supplyTokens } from "./supply-tokens.ts";
 import { checkedFile, download, upload } from "./transfer.ts";
 import type {
+  DryRun,
   Holding,
   InviteInfo,
   InviteOptions,
@@ -216,8 +218,13 @@ export class Handle<Client> implements StoreHandle<Client> {
     return await this.#read("invites", { store: this.id }, signal);
   }
 
-  async uninvite(id: string, { signal }: SignalOptions = {}): Promise<void> {
+  uninvite(id: string, options: SignalOptions & DryRun): Promise<Problem[]>;
+  uninvite(id: string, options?: SignalOptions): Promise<void>;
+  async uninvite(id: string, options: SignalOptions & Partial<DryRun> = {}): Promise<Problem[] | void> {
     checkText("the id of the invite", id);
+    checkOptions("uninvite", options, { dryRun: "boolean?" });
+    const { dryRun, signal } = options;
+    if (dryRun) return (await this.operations.uninvite({ invite: id, dryRun, signal })).warnings;
     await this.#write("uninvite", { store: this.id, id }, signal);
   }
 
@@ -234,19 +241,33 @@ export class Handle<Client> implements StoreHandle<Client> {
     );
   }
 
-  async setRole(member: string, role: Role, options: PhraseOptions = {}): Promise<void> {
+  setRole(member: string, role: Role, options: PhraseOptions & DryRun): Promise<Problem[]>;
+  setRole(member: string, role: Role, options?: PhraseOptions): Promise<void>;
+  async setRole(
+    member: string,
+    role: Role,
+    options: PhraseOptions & Partial<DryRun> = {},
+  ): Promise<Problem[] | void> {
     checkText("the member", member);
     checkText("the role", role);
-    checkOptions("setRole", options, { phrase: "string?" });
-    const { phrase, signal } = options;
+    checkOptions("setRole", options, { phrase: "string?", dryRun: "boolean?" });
+    const { phrase, dryRun, signal } = options;
+    if (dryRun) return (await this.operations.setRole({ member, role, phrase, dryRun, signal })).warnings;
     const call = phrase === undefined ? "setRole" : "setRoleWithPhrase";
     await this.#write(call, { store: this.id, member, role, phrase }, signal);
   }
 
-  async remove(member: string, options: ForceOptions & PhraseOptions = {}): Promise<void> {
+  remove(member: string, options: ForceOptions & PhraseOptions & DryRun): Promise<Problem[]>;
+  remove(member: string, options?: ForceOptions & PhraseOptions): Promise<void>;
+  async remove(
+    member: string,
+    options: ForceOptions & PhraseOptions & Partial<DryRun> = {},
+  ): Promise<Problem[] | void> {
     checkText("the member", member);
-    checkOptions("remove", options, { force: "boolean?", phrase: "string?" });
-    const { force = false, phrase, signal } = options;
+    checkOptions("remove", options, { force: "boolean?", phrase: "string?", dryRun: "boolean?" });
+    const { force = false, phrase, dryRun, signal } = options;
+    if (dryRun)
+      return lossesIn(await this.operations.revoke({ member, force, phrase, dryRun, signal }), force);
     const call = phrase === undefined ? "remove" : "removeWithPhrase";
     await this.#write(call, { store: this.id, member, force, phrase }, signal);
   }
@@ -275,13 +296,30 @@ export class Handle<Client> implements StoreHandle<Client> {
     return start + (await this.#read("addDevice", { store: this.id, isForPage: page !== undefined }, signal));
   }
 
-  async removeDevice(device: string, options: RemoveDeviceOptions = {}): Promise<void> {
+  removeDevice(device: string, options: RemoveDeviceOptions & DryRun): Promise<Problem[]>;
+  removeDevice(device: string, options?: RemoveDeviceOptions): Promise<void>;
+  async removeDevice(
+    device: string,
+    options: RemoveDeviceOptions & Partial<DryRun> = {},
+  ): Promise<Problem[] | void> {
     checkText("the device", device);
-    checkOptions("removeDevice", options, { keep: "array?", force: "boolean?", phrase: "string?" });
-    const { since, keep = [], force = false, phrase, signal } = options;
+    checkOptions("removeDevice", options, {
+      keep: "array?",
+      keepAdmitted: "boolean?",
+      dryRun: "boolean?",
+      force: "boolean?",
+      phrase: "string?",
+    });
+    const { since, keep = [], keepAdmitted, dryRun, force = false, phrase, signal } = options;
     for (const kept of keep) checkText("a device to keep", kept);
     const sinceMs = since === undefined ? 0 : pastTimeMs(since);
-    await this.#write("removeDevice", { store: this.id, device, sinceMs, keep, force, phrase }, signal);
+    const request = { device, sinceMs, keep, keepAdmitted, force, phrase };
+    // An older tab would ignore `keepAdmitted` in the named call, but it refuses this one.
+    if (dryRun || keepAdmitted) {
+      const plan = await this.operations.revokeDevice({ ...request, dryRun: true, signal });
+      if (dryRun) return lossesIn(plan, force);
+    }
+    await this.#write("removeDevice", { store: this.id, ...request }, signal);
   }
 
   async keepWrites(member: string, { signal }: SignalOptions = {}): Promise<number> {

@@ -6,6 +6,8 @@ export type * from "./types.ts";
 // The parts that a device is built from.
 export { bytesOf, checkBlob } from "./blob-bytes.ts";
 export type { Argument, CallName, Calls, Handlers, Opened, Reply } from "./calls.ts";
+export type { Operations } from "./operations.ts";
+export { lossesIn } from "./losses-in.ts";
 export { checkCalledType, checkText, checkType } from "./check-arguments.ts";
 export { createOver, creationOf, type Creation } from "./create-over.ts";
 export { Handle } from "./handle.ts";

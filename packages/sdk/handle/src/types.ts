@@ -193,12 +193,19 @@ export interface PhraseOptions extends SignalOptions {
   readonly phrase?: string | undefined;
 }
 
+/** The call changes nothing, and resolves with what would be lost. */
+export interface DryRun {
+  readonly dryRun: true;
+}
+
 export interface RemoveDeviceOptions extends PhraseOptions {
   /** When the device was lost: a date, or milliseconds since 1970. Its later writes stop counting. Default: now. */
   readonly since?: Date | number | undefined;
   /** Devices that stay although the removed one has added them. This device always stays. */
   readonly keep?: readonly string[] | undefined;
-  /** Does not first fetch what only that device holds. */
+  /** Keeps the people whom the device has admitted since then. If there are any, the call needs this or `force`. */
+  readonly keepAdmitted?: boolean | undefined;
+  /** Does not first fetch what only that device holds, and removes those people unless they are kept. */
   readonly force?: boolean | undefined;
 }
 

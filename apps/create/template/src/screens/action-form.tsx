@@ -7,15 +7,18 @@ interface Props {
   readonly button: string;
   /** Gets the values of the named inputs, and may resolve with warnings. */
   readonly action: (values: Record<string, string>) => Promise<unknown>;
+  /** Runs first. If it finds losses, the form shows them, and acts only on a second click. */
+  readonly dryRun?: (values: Record<string, string>) => Promise<Problem[]>;
   /** After a refusal, the form then offers the input `force`. */
   readonly canForce?: boolean;
   readonly children?: ReactNode;
 }
 
 /** Waits for its action, and shows why that has failed. If the action turns out to need the phrase, the form asks for it. */
-export function ActionForm({ button, action, canForce, children }: Props) {
+export function ActionForm({ button, action, dryRun, canForce, children }: Props) {
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState("");
+  const [losses, setLosses] = useState("");
   const [needsPhrase, setNeedsPhrase] = useState(false);
   const [offersForce, setOffersForce] = useState(false);
 
@@ -26,9 +29,13 @@ export function ActionForm({ button, action, canForce, children }: Props) {
     setBusy(true);
     setError("");
     try {
+      const found = [...new Set((await dryRun?.(values))?.map(wordsFor))].join(" ");
+      setLosses(found);
+      if (found !== "" && found !== losses) return;
       const warnings = await action(values);
       if (Array.isArray(warnings)) showProblems(warnings as Problem[]);
       form.reset();
+      setLosses("");
       setNeedsPhrase(false);
       setOffersForce(false);
     } catch (caught) {
@@ -52,7 +59,8 @@ export function ActionForm({ button, action, canForce, children }: Props) {
           <input type="checkbox" name="force" /> even if data is lost
         </label>
       )}
-      <button disabled={isBusy}>{button}</button>
+      {losses && <small role="alert">{losses}</small>}
+      <button disabled={isBusy}>{losses ? `${button} anyway` : button}</button>
       {error && <small role="alert">{error}</small>}
     </form>
   );

@@ -63,15 +63,24 @@ export function Devices() {
 /** The user has the other devices in view, so those stay. But a stolen one takes along all that it has added. */
 function RemoveDevice({ device, others }: { device: AccountDevice; others: readonly AccountDevice[] }) {
   const keep = others.filter(({ key }) => key !== device.key);
-  const remove = ({ since, phrase }: Record<string, string>) =>
-    account.removeDevice(device, { ...(since ? { since: new Date(since) } : { keep }), phrase, force: true });
+  const remove = ({ since, keepAdmitted, phrase }: Record<string, string>, dryRun = false) =>
+    account.removeDevice(device, {
+      ...(since ? { since: new Date(since) } : { keep }),
+      keepAdmitted: keepAdmitted === "on",
+      phrase,
+      force: true,
+      dryRun,
+    });
   return (
     <details>
       <summary>Remove</summary>
-      <ActionForm button="Remove device" action={remove}>
+      <ActionForm button="Remove device" action={remove} dryRun={(values) => remove(values, true)}>
         <label>
           If it was stolen, remove the devices that it has added too, and undo its changes since{" "}
           <input type="datetime-local" name="since" />
+        </label>
+        <label>
+          <input type="checkbox" name="keepAdmitted" /> Keep the people whom it has invited since then
         </label>
       </ActionForm>
     </details>

@@ -57,10 +57,14 @@ function ChangeMember({ member }: { member: Member }) {
   const team = useTeam(app);
   const change = ({ role, phrase }: Record<string, string>) =>
     role === "" ? team.remove(member, { phrase }) : team.setRole(member, role as Role, { phrase });
+  const dryRun = ({ role, phrase }: Record<string, string>) =>
+    role === ""
+      ? team.remove(member, { phrase, dryRun: true })
+      : team.setRole(member, role as Role, { phrase, dryRun: true });
   return (
     <details>
       <summary>Change</summary>
-      <ActionForm button="Apply" action={change}>
+      <ActionForm button="Apply" action={change} dryRun={dryRun}>
         <select name="role" aria-label={`Role of ${member.name}`} defaultValue={member.role}>
           {["reader", "writer", "admin", "owner"].map((role) => (
             <option key={role}>{role}</option>

@@ -4,10 +4,12 @@ import {
   Handle,
   linkStart,
   supplyTokens,
+  lossesIn,
   type AccountStatus,
   type Argument,
   type CallName,
   type Device,
+  type Operations,
   type Reply,
 } from "@lattice/handle";
 import { checkOptions, LatticeError } from "@lattice/model";
@@ -106,15 +108,26 @@ export function accountCalls(place: AccountPlace): AccountCalls {
       return await request("recoverAccount", { phrase, keeper, name, force }, signal);
     },
     async removeDevice(removed, options = {}) {
-      checkOptions("removeDevice", options, { ...FORCED, keep: "array?" });
-      const { since = 0, keep = [], phrase, force = false, signal } = options;
+      checkOptions("removeDevice", options, {
+        ...FORCED,
+        keep: "array?",
+        keepAdmitted: "boolean?",
+        dryRun: "boolean?",
+      });
+      const { since = 0, keep = [], keepAdmitted, dryRun, phrase, force = false, signal } = options;
       const sinceMs = Math.floor(Number(since));
       if (!(sinceMs >= 0)) throw invalid("since must be a Date, or milliseconds since 1970");
-      return await request(
-        "removeFromAccount",
-        { device: keyOf(removed), keep: keep.map(keyOf), sinceMs, phrase, force },
-        signal,
-      );
+      const removal = { device: keyOf(removed), keep: keep.map(keyOf), keepAdmitted, sinceMs, phrase, force };
+      // An older tab would ignore `keepAdmitted` in the named call, but it refuses this one.
+      if (dryRun || keepAdmitted) {
+        const call = { name: "removeFromAccount", store: "", request: { ...removal, dryRun: true } };
+        const { warnings, teams, failures } = (await request("operate", call, signal)) as Awaited<
+          ReturnType<Operations["removeFromAccount"]>
+        >;
+        if (dryRun)
+          return [...warnings, ...teams.flatMap((team) => lossesIn(team.removal!, force)), ...failures];
+      }
+      return await request("removeFromAccount", removal, signal);
     },
     async leave(team, options = {}) {
       checkOptions("leave", options, FORCED);

@@ -41,6 +41,10 @@ interface Forced extends PhraseOptions {
 export interface RemoveFromAccountOptions extends Forced {
   /** Also cuts the device's writes from this time on. */
   readonly since?: Date | number | undefined;
+  /** Keeps the people whom the device has admitted since then. If there are any, the call needs this or `force`. */
+  readonly keepAdmitted?: boolean | undefined;
+  /** Changes nothing, and resolves with what would be lost. */
+  readonly dryRun?: boolean | undefined;
   /** Devices that stay, although the removed one has added them. */
   readonly keep?: readonly (AccountDevice | string)[] | undefined;
 }
