@@ -109,7 +109,10 @@ describe("writes that only an unreachable keeper has confirmed", () => {
     const removal = { ...TEAM, member: "ben" };
     const warning = [expect.stringMatching(/^not connected: keeper \w{8}; writes of ben .* are cut/)];
     expect((await ann.client.store.revoke({ ...removal, dryRun: true })).warnings).toEqual(warning);
-    expect((await ann.client.store.revoke(removal)).warnings).toEqual(warning);
+    expect((await ann.client.store.revoke(removal)).warnings).toEqual([
+      ...warning,
+      expect.stringContaining("has not heard"),
+    ]);
     await ann.stop();
     mesh.keeper().start();
     await ben.start();
