@@ -1,5 +1,5 @@
 /** What level 4 gives a team with a keeper: invites for groups, phrases that come and go, and leaving as a person. */
-import { toHex } from "@lattice/model";
+import { toHex, type Hash, type PubKey } from "@lattice/model";
 import { actorOf, admission, keyActor, ownActor, systemStep } from "@lattice/node/internal/people";
 import { keyInviteId, KeyKind, Role, signNotice } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
@@ -82,7 +82,7 @@ describe("an invite for a group", () => {
     expect(await namesOn(ann)).toEqual(["ann", "ben"]);
   });
 
-  it("loses no user to a withdrawal that has not seen it", async () => {
+  it("loses no user to a closing that has not seen it", async () => {
     await using mesh = new Mesh();
     const { ann } = await founded(mesh);
     const { token, invite } = await ann.client.store.invite({ ...TEAM, uses: 5 });
@@ -95,7 +95,9 @@ describe("an invite for a group", () => {
     await onKeeper(ben);
     await Promise.all([ben.stop(), mesh.keeper().stop()]);
     await ann.start();
-    await ann.client.store.uninvite({ ...TEAM, invite: toHex(invite) });
+    // A forced removal closes it like this, and so does an older node.
+    const root = ann.node.open("team");
+    await ann.node.roles.withdrawInvite(root, root.system.invite(invite as Hash)!.key as PubKey);
     mesh.keeper().start();
     await mesh.pass(60_000);
     expect(findingsOn(ann)).toEqual([

@@ -436,7 +436,7 @@ describe("a phrase", () => {
       warning,
       'this cuts 1 write of Ann (laptop) in "notes"',
     ]);
-    expect(await warningsOf({ sinceMs })).toContainEqual(expect.stringContaining("it cannot go back now"));
+    expect(await warningsOf({ sinceMs })).toContainEqual(expect.stringContaining("it has gone back"));
     expect(await warningsOf({ sinceMs, isDryRun: true })).toEqual([]);
   });
 
