@@ -22,8 +22,9 @@ async function scene() {
   const on = async (name: string) => {
     const node = await mesh.node(name);
     await node.setName(name);
-    const running = { node, close: async () => undefined };
-    return app.on({ device: new LocalDevice({ start: async () => running, erase: () => undefined }) });
+    // This throws while the device is off. An app would ask a closed node again without end.
+    const start = async () => ({ node: mesh.device(name).node, close: async () => undefined });
+    return app.on({ device: new LocalDevice({ start, erase: () => undefined }) });
   };
   const phone = await on("phone");
   const ann = await phone.create({ name: "flat", token: keeper.token() });
@@ -37,6 +38,8 @@ async function scene() {
   const stateOf = async (team: Team) => {
     await team.synced();
     await mesh.pass(2_000);
+    // A notice about the keeper lasts until its receipt is here.
+    await team.confirmed();
     const { problems = [] } = await team.store.status();
     return {
       people: (await team.members.ready()).flatMap(({ name, role }) => (role ? name : [])).sort(),
@@ -91,7 +94,7 @@ it.each([
       ]);
       expect(await from.removeDevice("phone", removal).catch(problemOf)).toMatchObject(evicts);
     }
-    expect((await laptop.account.status.ready()).devices).toHaveLength(2);
+    expect((await mesh.device("laptop").client.node.getAccount({})).devices).toHaveLength(2);
     await laptop.account.removeDevice("phone", { ...removal, ...choice });
     await mesh.pass(5_000);
     await mesh.device("laptop").stop();

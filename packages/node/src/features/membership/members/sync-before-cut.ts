@@ -27,9 +27,13 @@ export async function syncBeforeCut(
   const connected = (): PubKey[] => peers.filter((peer) => connector.session(root, peer) !== undefined);
   // This node may have started a moment ago.
   const dialled = keepers.length > 0 || connected().length > 0 ? keepers : peers;
-  for (const peer of dialled) connector.redial(peer, { hasNewRoute: false });
+  const dial = (peer: PubKey, over: AbortSignal): Promise<unknown> => {
+    connector.redial(peer, { hasNewRoute: false });
+    return connector.attempt(root, peer, over);
+  };
+  // The first attempt may have begun while the network was still down.
   await withTimeout({ clock, timeoutMs: keepers.length > 0 ? KEEPER_WAIT_MS : CONFIRM_MS, signal }, (over) =>
-    Promise.all(dialled.map((peer) => connector.attempt(root, peer, over))),
+    Promise.all(dialled.map(async (peer) => (await dial(peer, over)) ?? (await dial(peer, over)))),
   );
   const sync = async (store: Store, peer: PubKey, over: AbortSignal): Promise<boolean> =>
     (await syncWithPeer(store, peer, { clock, connector, signal: over })).kind === "synced";
