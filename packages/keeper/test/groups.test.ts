@@ -59,15 +59,55 @@ describe("an invite for a group", () => {
     expect(await namesOn(ann)).toEqual(["ann", "cara"]);
   });
 
-  it("lets no former member back in", async () => {
+  it("lets no removed member back in", async () => {
     await using mesh = new Mesh();
     const { ann, invite } = await founded(mesh);
     const ben = await invite("ben");
     await ann.client.store.revoke({ ...TEAM, member: "ben" });
     await mesh.pass(2_000);
     await expect(join(ben, (await ann.client.store.invite({ ...TEAM, uses: 2 })).token)).rejects.toThrow(
-      "no former member",
+      "ask an admin to readmit you",
     );
+  });
+
+  it("brings back a person who has left, twice, without the keys that had gone before, until an admin removes them", async () => {
+    await using mesh = new Mesh();
+    const { ann } = await founded(mesh);
+    const group = async () => (await ann.client.store.invite({ ...TEAM, uses: 5 })).token;
+    const [ben, oldPhrase] = await withPhrase(mesh, "ben");
+    await join(ben, await group());
+    const sold = await recovered(mesh, "sold", { token: await linkOf(ann), phrase: oldPhrase });
+    await sold.client.store.leave(TEAM);
+    const { phrase } = await ben.client.node.newPhrase({});
+    await ben.client.node.replacePhrase({ phrase, oldPhrase });
+    await mesh.pass(2_000);
+    const keys = () => {
+      const { system } = ann.node.open("team");
+      return [
+        system.personOf(ben.self),
+        ...system.recoveryKeysOf(ben.self),
+        ...system.devicesOf(ben.self),
+      ].map((key) => toHex(key));
+    };
+    const before = keys();
+    expect(before).toHaveLength(3);
+    const leave = () => ben.client.store.leaveAsPerson({ ...TEAM, phrase }).then(() => mesh.pass(2_000));
+    for (const round of ["first", "second"]) {
+      await leave();
+      const token = await group();
+      await expect(join(sold, token)).rejects.toThrow("no former device");
+      await join(ben, token);
+      await mesh.pass(2_000);
+      expect(keys(), round).toEqual(before);
+    }
+    await leave();
+    await ann.client.store.revoke({ ...TEAM, member: "ben" });
+    await expect(join(ben, await group())).rejects.toThrow("ask an admin to readmit you");
+    const recover = async (name: string) => await recovered(mesh, name, { token: await linkOf(ann), phrase });
+    await expect(recover("early")).rejects.toThrow("ask an admin to readmit you");
+    await ann.client.store.readmit({ ...TEAM, member: "ben" });
+    expect(keys()).toEqual(before);
+    await recover("late");
   });
 
   it("can be withdrawn, and its users stay", async () => {

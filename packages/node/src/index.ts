@@ -35,7 +35,7 @@ export type { Kept } from "./features/membership/members/keep-writes.ts";
 export type { CutPreview, StoreCut } from "./features/membership/members/preview-cut.ts";
 export { RoleChanges } from "./features/membership/members/role-changes.ts";
 export type { RoleOutcome, RoleRequest } from "./features/membership/members/role-steps.ts";
-export { hasGoneAlone } from "./features/membership/people/has-gone-alone.ts";
+export { hasGoneAlone, returningKeyOf } from "./features/membership/people/has-gone-alone.ts";
 export { PhraseReplacement } from "./features/membership/people/phrase-replacement.ts";
 export { isForDevice } from "./features/membership/people/key-invites.ts";
 export { Node } from "./node.ts";

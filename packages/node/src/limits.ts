@@ -82,6 +82,8 @@ export const FILES_OFFER_MS = 60_000;
 export const STAY_WARNING_MS = 7 * 24 * 3_600_000;
 /** How long a node warns of its own writes that a revocation has cut. Their files are freed after the same time. */
 export const CUT_WARNING_MS = 7 * 24 * 3_600_000;
+/** How long admins are shown that a former member asks to come back. */
+export const ASKS_BACK_MS = 3 * 86_400_000;
 /** The first and the longest pause before a waiting node asks for receipts again. */
 export const HURRY_AGAIN_MS = 1_000;
 export const HURRY_AGAIN_MS_MAX = 30_000;

@@ -9,8 +9,8 @@ import {
   toHex,
   type PubKey,
 } from "@lattice/model";
-import { hasGoneAlone } from "@lattice/node";
-import type { Member, SystemState } from "@lattice/systemstore";
+import { hasGoneAlone, returningKeyOf } from "@lattice/node";
+import { KeyKind, type Member, type SystemState } from "@lattice/systemstore";
 
 export const KEY_DIGITS_MIN = 4;
 
@@ -30,6 +30,14 @@ export function namedIn(system: SystemState, members: readonly Member[]): Named[
     personName: system.personName(key),
     fullName: fullNameOf(system, key),
   }));
+}
+
+/** Like `findPerson`. Also takes the whole key of a phrase, which is all that is left of a person whose devices have signed out. */
+export function findReturner(member: string, system: SystemState): PubKey {
+  const phrase = system
+    .allKeys()
+    .find((key) => toHex(key) === member && system.kindOf(key) === KeyKind.RECOVERY);
+  return phrase && !hasGoneAlone(system, phrase) ? phrase : findPerson(member, system, "readmit");
 }
 
 /**
@@ -55,6 +63,9 @@ export function findPerson(member: string, system: SystemState, purpose: string)
     );
   // The name of a person must not bring back a device that was removed alone.
   const whole = found.find(({ key }) => !hasGoneAlone(system, key));
+  const isByName = purpose === "readmit" && personName === member;
+  const phrase = whole === undefined && isByName ? returningKeyOf(system, found[0].key) : undefined;
+  if (phrase !== undefined) return phrase;
   const isOfPerson = found.length > 1 || (found[0].name !== member && found[0].personName === member);
   if (whole !== undefined || !isOfPerson) return (whole ?? found[0]).key;
   const [device] = system.devicesOf(found[0].key);

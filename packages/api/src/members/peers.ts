@@ -191,7 +191,7 @@ function assertNotFormer(members: SystemState, name: string): void {
   if (!members.members().some(hasName) && members.formerMembers().some(hasName))
     throw new LatticeError(
       "failed-precondition",
-      reason`${name} is no longer a member, so it does not sync: ${advice("readmit-to-sync", "readmit it first")}`,
+      reason`${name} is no longer a member, so it does not sync: ${advice("readmit-to-sync", "readmit it first", name)}`,
     );
 }
 

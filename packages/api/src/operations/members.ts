@@ -1,12 +1,13 @@
 /** The operations that change the roles of people and their devices. */
 import { parseRole, type Store } from "@lattice/kernel";
-import { advice, equalBytes, LatticeError, reason } from "@lattice/model";
+import { advice, equalBytes, LatticeError, reason, toHex } from "@lattice/model";
 import { RoleChanges, type NodeCore, type RoleRequest } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import {
   findDevice,
   findDevices,
   findPerson,
+  findReturner,
   memberLabel,
   namedIn,
   type Named,
@@ -28,7 +29,7 @@ export const members: Operations<"members"> = {
       if (root.system.isFormerMember(member) && root.system.devicesOf(member).length === 0)
         throw new LatticeError(
           "failed-precondition",
-          reason`${request.member} is no longer a member: ${advice("readmit", "readmit it")}`,
+          reason`${request.member} is no longer a member: ${advice("readmit", "readmit it", toHex(member))}`,
         );
       const change = { ...cutOf(request), member, role, force: request.force, signal };
       return toRoleReply(root, member, await node.service(RoleChanges).change(root, change));
@@ -75,7 +76,7 @@ export const members: Operations<"members"> = {
     defaults: { store: "", member: "", role: "" },
     async run(node, request) {
       const root = rootOf(node, request);
-      const member = findPerson(request.member, root.system, "readmit");
+      const member = findReturner(request.member, root.system);
       const role = request.role === "" ? undefined : parseRole(request.role);
       return toRoleReply(root, member, await node.service(RoleChanges).readmit(root, member, role));
     },

@@ -69,8 +69,9 @@ export type AdviceKind =
   | "name-owner"
   | "add-owner"
   | "hand-over"
-  | "readmit"
   | "ask-readmission"
+  /** The subject of these three is a former member, in a form that a readmission accepts. */
+  | "readmit"
   | "readmit-to-sync"
   | "readmit-or-revoke"
   | "keep-admitted"

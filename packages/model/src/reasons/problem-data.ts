@@ -33,6 +33,7 @@ export interface ProblemData {
   // Joining and recovering.
   "nobody-reachable": Nothing;
   "admin-needed": Nothing;
+  "awaiting-admin": Nothing;
   "invite-invalid": { cause?: "withdrawn" | "unknown-invite" | "unknown-phrase" };
   "invite-needed": Nothing;
   "link-needed": Nothing;
@@ -53,6 +54,8 @@ export interface ProblemData {
   "only-here": Nothing;
   "only-there": { member: string };
   "admission-cut": { member: string };
+  "member-asks-back": { member: string };
+  "phrase-works-again": { member: string };
   "member-doubtful": { member: string };
   "joined-meanwhile": { member: string };
   "would-evict": { members: string };

@@ -6,7 +6,8 @@ import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createChild, createRoot } from "../../../../test/harness/nodes/steps.ts";
 import { keyActor, ownActor } from "../../src/features/membership/people/actor.ts";
 import { admission } from "../../src/features/membership/people/enrolment.ts";
-import { grantStep, keysToReadmit } from "../../src/features/membership/people/grants.ts";
+import { grantStep } from "../../src/features/membership/people/grants.ts";
+import { keysToReadmit } from "../../src/features/membership/people/has-gone-alone.ts";
 import {
   chainEndOf,
   signChain,
@@ -197,7 +198,12 @@ it("a readmission names a device that its own person has removed meanwhile, and 
 
   expect(await ann.roles.readmit(root, laptop.publicKey, undefined)).toMatchObject({
     devices: [laptop.publicKey],
-    warnings: [expect.stringContaining("laptop (phone) stays out")],
+    warnings: [
+      {
+        text: expect.stringContaining("laptop (phone) stays out"),
+        advice: [{ kind: "readmit", subject: Buffer.from(phone.publicKey).toString("hex") }],
+      },
+    ],
   });
   expect((await ann.roles.readmit(root, phone.publicKey, undefined)).devices).toEqual([phone.publicKey]);
   expect(root.system.isMember(phone.publicKey)).toBe(true);

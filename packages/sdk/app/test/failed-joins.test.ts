@@ -51,7 +51,7 @@ it("a failed join or recovery says why, as a code with advice, and keeps its gen
     ],
     ["link-not-for-account", "invalid-argument", "join-team", () => app.joinAccount(open)],
     ["keeper-needed", "invalid-argument", "", () => app.recover({ phrase })],
-    ["admin-needed", "unavailable", "retry,connect-back", () => withoutAnn(later, ben)],
+    ["awaiting-admin", "unavailable", "ask-readmission", () => withoutAnn(later, ben)],
     ["nobody-reachable", "unavailable", "retry,connect-back", () => withoutAnn(open)],
     ["nobody-reachable", "unavailable", "retry", () => withoutAnn(link)],
   ];

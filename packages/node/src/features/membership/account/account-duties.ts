@@ -4,7 +4,7 @@ import { equalBytes } from "@lattice/model";
 import { NODE_NAME_CHARS_MAX } from "../../../limits.ts";
 import { admitDevices, writeConsents } from "./device-admission.ts";
 import type { OwnAccount } from "./own-account.ts";
-import { entering, isListedAsItIs, listTeam, setEntering } from "./team-listing.ts";
+import { entering, isListedAsItIs, listTeam, setAbsence, setEntering } from "./team-listing.ts";
 
 export class AccountDuties {
   readonly #own: OwnAccount;
@@ -40,6 +40,7 @@ export class AccountDuties {
       if (this.#isCurrent(root)) await admitDevices(own, team);
       if (own.writable && team.isOpen && team.history.unsent.isEmpty && !isListedAsItIs(own, team))
         await listTeam(own, team, []);
+      if (own.isActive(team)) await setAbsence(own, team.genesisHash, "");
     }
   }
 

@@ -12,8 +12,10 @@ import type { Store } from "@lattice/kernel";
 import {
   bytesKey,
   coded,
+  codeIn,
   equalBytes,
   LatticeError,
+  reasonOf,
   toHex,
   type Hash,
   type PubKey,
@@ -44,7 +46,7 @@ import { deleteAccount, destroyTeam, leaveTeam, type PartingRequest } from "./pa
 import { recover, type RecoveryRequest } from "./recovery.ts";
 import { signOut } from "./sign-out.ts";
 import { TeamEntry, type TeamFailure } from "./team-entry.ts";
-import { listTeam, setEntering } from "./team-listing.ts";
+import { listTeam, setAbsence, setEntering } from "./team-listing.ts";
 import { Upkeep } from "./upkeep.ts";
 
 export interface NewAccountTeam extends Pick<NewTeam, "fill"> {
@@ -190,10 +192,25 @@ export class Account {
       return yield* startJoin(invite, { ...choices, phrase: token ? undefined : phrase }, own.ports);
     await this.#prepare(phrase);
     await setEntering(own, token.genesisHash, true);
-    for await (const step of startJoin(invite, choices, own.ports)) {
-      if (step.stage === "done") await this.#settleJoin(step.entry?.store);
-      yield step;
+    try {
+      for await (const step of startJoin(invite, { ...choices, ownPhrase: phrase }, own.ports)) {
+        if (step.stage === "done") await this.#settleJoin(step.entry?.store);
+        yield step;
+      }
+    } catch (error) {
+      if (codeIn(reasonOf(error))?.code === "awaiting-admin") {
+        await setAbsence(own, token.genesisHash, "asked-back");
+        void this.#upkeep.chores.fetches.runAfresh();
+      }
+      throw error;
     }
+  }
+
+  /** Puts a team that the person had left back on the list. A readmission alone does not, because the person may not want it. */
+  async relist(root: Store): Promise<void> {
+    if (this.#own.listed(root)?.isGone !== true) return;
+    await setEntering(this.#own, root.genesisHash, true);
+    await this.settle(root);
   }
 
   /**

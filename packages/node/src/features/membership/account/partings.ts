@@ -24,7 +24,7 @@ import { isCovered } from "../people/phrases.ts";
 import { copyOf, missingTeams, type AccountParts } from "./account-findings.ts";
 import type { ListedTeam } from "./ledger.ts";
 import type { OwnAccount } from "./own-account.ts";
-import { setEntering } from "./team-listing.ts";
+import { setAbsence, setEntering } from "./team-listing.ts";
 
 export interface PartingRequest {
   readonly phrase?: string | undefined;
@@ -158,8 +158,10 @@ async function leave(
 
 async function noteParting(own: OwnAccount, parting: Hash): Promise<void> {
   await setEntering(own, parting, false);
+  await setAbsence(own, parting, "");
   if (own.listed({ genesisHash: parting })?.isGone !== false) return;
   await own.write({ oneofKind: "parting", parting });
+  await setAbsence(own, parting, "left");
   await own.encryption.keepers.tell(own.open());
 }
 

@@ -6,7 +6,7 @@ import { Turns } from "../../../turns.ts";
 import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.ts";
 import { linksTo, type ListedTeam } from "./ledger.ts";
 import type { OwnAccount } from "./own-account.ts";
-import { listTeam } from "./team-listing.ts";
+import { absenceOf, listTeam } from "./team-listing.ts";
 
 export interface TeamFailure {
   readonly team: string;
@@ -33,18 +33,24 @@ export class TeamEntry {
     );
   }
 
-  /** Resolves with whether no team is left to fetch. A copy that the user has deleted stays away. */
+  /** Resolves with whether no team is left to fetch. A copy that the user has deleted stays away, unless the person comes back. */
   async fetchAll(signal: AbortSignal): Promise<boolean> {
     const own = this.#own;
-    const { catalog, inventory } = own.ports;
-    const isDue = ({ isGone, genesisHash }: ListedTeam): boolean =>
-      !isGone && !catalog.byGenesis(genesisHash) && !inventory.wasDeleted(storeIdOf(genesisHash));
+    const { catalog, inventory, departures } = own.ports;
+    const isNew = ({ genesisHash }: ListedTeam): boolean =>
+      !catalog.byGenesis(genesisHash) && !inventory.wasDeleted(storeIdOf(genesisHash));
+    const isDue = (team: ListedTeam): boolean => {
+      const [absence, entry] = [absenceOf(own, team.genesisHash), catalog.byGenesis(team.genesisHash)];
+      if (team.isGone && absence !== "asked-back") return false;
+      if (absence === "") return isNew(team);
+      return entry === undefined || (entry.store !== undefined && departures.isOutside(entry.store));
+    };
     const due = own.writable === undefined ? [] : [...own.notes.teams.values()].filter(isDue);
     if (this.recoveryCount > 0) return due.length === 0;
     const fetch = (team: ListedTeam): Promise<unknown> =>
       this.#turns.take(
         team.genesisHash,
-        async () => isDue(team) && (await this.#enter(team, { isNew: true, signal })),
+        async () => isDue(team) && (await this.#enter(team, { isNew: isNew(team), signal })),
       );
     // `whyMissing` has the errors.
     await Promise.allSettled(due.map(fetch));

@@ -55,3 +55,15 @@ export function setEntering(own: OwnAccount, genesisHash: Hash, isEntering: bool
   const all = isEntering ? [...others, genesisHash] : others;
   return own.ports.inventory.putSetting("account-entering", all.map((each) => toHex(each)).join());
 }
+
+/** This device has taken its person out of a team, or waits for a readmission. */
+type Absence = "left" | "asked-back" | "";
+
+export function absenceOf({ ports }: OwnAccount, genesisHash: Hash): Absence {
+  return (ports.inventory.setting(`account-absence/${toHex(genesisHash)}`) ?? "") as Absence;
+}
+
+export async function setAbsence(own: OwnAccount, genesisHash: Hash, absence: Absence): Promise<void> {
+  if (absenceOf(own, genesisHash) !== absence)
+    await own.ports.inventory.putSetting(`account-absence/${toHex(genesisHash)}`, absence);
+}

@@ -14,9 +14,11 @@ import { changesMembers } from "@lattice/kernel/internal";
 import { isForBrowsers, parseBrowserEndpoint, scopeOf, SCOPES, type Transport } from "@lattice/net";
 import { JOIN_PROTOCOL } from "@lattice/sync";
 import { encodeStoreLink } from "@lattice/systemstore";
+import { bindRetiredPhrases } from "../people/bind-phrases.ts";
 import { answerJoins, type AnswerPorts } from "./answer-joins.ts";
 import { createInvite, type MadeInvite, type NewInvite } from "./create-invite.ts";
 import { secondUses } from "./invites.ts";
+import { Returners } from "./returners.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Named } from "../../../reach/dialler.ts";
 import {
@@ -36,15 +38,17 @@ export interface AdmissionsOptions extends AnswerPorts {
 
 export class Admissions implements NodeFeature {
   readonly #options: AdmissionsOptions;
+  readonly #returners: Returners;
 
   constructor(options: AdmissionsOptions) {
     this.#options = options;
-    const answer = answerJoins(options);
+    this.#returners = new Returners(options.clock);
+    const answer = answerJoins(options, this.#returners);
     options.transport.handle(JOIN_PROTOCOL, (channel) => void answer(channel));
   }
 
   findings(store: Store): Reason[] {
-    return secondUses(store).map(({ member, invite }) => {
+    const doubts = secondUses(store).map(({ member, invite }) => {
       const names = [invite.usedBy as PubKey, member].map((key) =>
         this.#options.membership.labelOf(store, key),
       );
@@ -54,10 +58,14 @@ export class Admissions implements NodeFeature {
           : `${names.join(" and ")} have joined with the same invite; check that both belong here`;
       return coded("member-doubtful", { member: names[1]! }, text);
     });
+    return [...doubts, ...this.#returners.findings(store)];
   }
 
   async invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
-    const { transport, reach, features } = this.#options;
+    const { transport, reach, features, random } = this.#options;
+    // A binding is a removal, so a later one would end an invite for a group.
+    if ((invite.uses ?? 1) > 1 && store.parent === undefined && !store.gate.check("automatic-write"))
+      await bindRetiredPhrases(store, random);
     return await createInvite(store, invite, {
       ...this.#options,
       contacts: async ({ membersAdmit }) => {

@@ -12,6 +12,7 @@ import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { RootClocks } from "../../health/clocks/root-clocks.ts";
 import { grantJoin } from "./grant-join.ts";
 import { InviteRateLimiter } from "./invite-rate-limiter.ts";
+import type { Returners } from "./returners.ts";
 
 export interface AnswerPorts {
   readonly clock: Clock;
@@ -23,7 +24,7 @@ export interface AnswerPorts {
   readonly keeping?: Keeping | undefined;
 }
 
-export function answerJoins(ports: AnswerPorts): (channel: Channel) => Promise<void> {
+export function answerJoins(ports: AnswerPorts, returners: Returners): (channel: Channel) => Promise<void> {
   const { catalog, clock, clocks, reach, events, features, keeping } = ports;
   const limiter = new InviteRateLimiter(clock);
 
@@ -36,6 +37,7 @@ export function answerJoins(ports: AnswerPorts): (channel: Channel) => Promise<v
       clock,
       limiter,
       peers: () => reach.addressList(store!),
+      onAsksBack: (root, key) => returners.note(root, key),
       assertMayEnrol: (root, key) => keeping?.assertMayEnrol(root, key),
     });
     if (grant.enrol !== undefined) return grant;

@@ -138,6 +138,11 @@ function dialAdmins(
 }
 
 function whyNobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeError>): Reason {
+  // A member that knows of a readmission says more than one that does not.
+  for (const code of ["phrase-needed", "awaiting-admin"]) {
+    const said = [...failures.values()].map(reasonOf).find((each) => codeIn(each)?.code === code);
+    if (said !== undefined) return said;
+  }
   const reasons = [...failures].map(([admin, failure]) => {
     const why = failure instanceof UnreachableError ? attemptsText(failure.attempts) : reasonOf(failure);
     const role = admin === token.inviter ? "inviter " : isAdmin(token, admin) ? "admin " : "member ";

@@ -34,8 +34,10 @@ export interface Consent extends Pick<JoinGrant, "genesis" | "wasMember" | "invi
 
 export async function askConsent(join: Asker): Promise<Consent> {
   const { token, phrase, newcomer } = join;
-  if ("secret" in token)
-    return await askMembers({ ...token, inviteId: inviteId(token) }, ofInvite(token, newcomer), join);
+  if ("secret" in token) {
+    const credentials = phrase === undefined ? ofInvite(token, newcomer) : ofPhrase(phrase, token, newcomer);
+    return await askMembers({ ...token, inviteId: inviteId(token) }, credentials, join);
+  }
   if (parseGenesis(verifyGenesis(token.genesis, token.genesisHash)).parent.length > 0)
     throw new LatticeError(
       "invite-invalid",

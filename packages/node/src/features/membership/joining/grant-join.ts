@@ -28,13 +28,14 @@ import {
 import { NODE_NAME_CHARS_MAX, WAIT_MS_MAX } from "../../../limits.ts";
 import { ownActor } from "../people/actor.ts";
 import { recoveryKeysWith, recoveryOf, type Recovery } from "../people/boxes.ts";
-import { grantStep, isUnconfirmed, keysToReadmit, presentKeys } from "../people/grants.ts";
-import { hasGoneAlone } from "../people/has-gone-alone.ts";
+import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
+import { hasGoneAlone, hasLeft, keysToReadmit } from "../people/has-gone-alone.ts";
 import { assertMayDateChain, chainEndOf, ingestChain } from "../people/key-chain.ts";
 import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { conditionOf, type InviteCondition } from "./invites.ts";
 import { refusal } from "./refusals.ts";
+import { formerPhraseWith, readmissionOf } from "./returners.ts";
 import { isWholeEnrolment } from "./whole-enrolment.ts";
 
 interface GrantPorts {
@@ -42,6 +43,8 @@ interface GrantPorts {
   readonly clock: Clock;
   readonly limiter: InviteRateLimiter;
   readonly peers: () => sync.PeerAddresses[];
+  /** Hears of a former member that only a readmission can let in. */
+  readonly onAsksBack?: ((root: Store, key: PubKey) => void) | undefined;
   /** See `Keeping`. */
   readonly assertMayEnrol?: ((root: Store, key: PubKey) => void) | undefined;
 }
@@ -69,6 +72,7 @@ export async function grantJoin(
   const invite = store && !recoveryTag ? findInvite(store, request, peer) : undefined;
   const recovery =
     store && recoveryTag && recoveryKeysWith(store.system, recoveryTag)[request.recoverySkip ?? 0];
+  if (store && recoveryTag && formerPhraseWith(store.system, recoveryTag)) throw refusal("formerPhrase");
   if (store === undefined || (invite ?? recovery) === undefined) {
     limiter.noteWrong(peer);
     throw new LatticeError(
@@ -113,23 +117,43 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
   if (block !== undefined) throw new LatticeError("permission-denied", blockReason(block));
   const condition = conditionOf(invite, clock.now());
   const isRetry = [invite.usedBy, ...invite.users].some((user) => equalBytes(user, peer));
+  // The invite may have ended while its holder waited for the readmission.
+  if (condition !== "open" && system.isMember(peer) && readmissionOf(system, peer)) return undefined;
   if (!isRetry) assertAllowed(condition, invite?.uses);
   if (system.isFormerMember(peer) && (isRetry || isRevokedSince(system, invite, peer)))
-    throw refusal("stale");
+    throw hasLeft(system, peer) ? askAdmin(joining, peer) : refusal("stale");
   if (isRetry || (request.sparesInvite === true && roster.can(peer, "read"))) return undefined;
   const isForGroup = (invite.uses ?? 1) > 1;
   if (isForGroup && roster.can(peer, "read")) return undefined;
-  if (isForGroup && system.admissionOf(peer) !== undefined) throw refusal("group");
+  if (isForGroup && system.admissionOf(peer) !== undefined && !hasLeft(system, peer))
+    throw hasGoneAlone(system, peer) ? refusal("loneDevice") : askAdmin(joining, peer);
+  if (system.admissionOf(peer) === undefined && !isForDevice(system, invite)) assertNewPerson(joining);
   if (invite.key !== undefined && system.admissionOf(peer) === undefined)
     return await enrol(joining, invite.key as PubKey, consentOfInvite(system, invite.key as PubKey));
   if (isForDevice(system, invite)) return assertSamePerson(joining, invite.inviter as PubKey);
   if (store.gate.find("restored")) store.gate.assert("automatic-write");
   const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
   if (roster.canGrant(store.author, invite.role)) await admitAsAdmin(joining, invite, name);
-  else if (request.proof !== undefined && system.isFormerMember(peer)) throw refusal("former");
+  else if (request.proof !== undefined && system.isFormerMember(peer))
+    throw refusal(hasGoneAlone(system, peer) ? "rank" : "former");
   else if (request.proof !== undefined && invite.key === undefined)
     await redeem(store, request.proof, { member: peer, name });
   return undefined;
+}
+
+/** A new device of a former member must not found a second person, who could not edit the rows of the first. */
+function assertNewPerson(joining: Joining): void {
+  const [{ system }, { phraseTag }] = [joining.store, joining.request];
+  if (phraseTag === undefined) return;
+  const former = formerPhraseWith(system, phraseTag);
+  if (former !== undefined) throw askAdmin(joining, former);
+  if (recoveryKeysWith(system, phraseTag).some(({ key }) => readmissionOf(system, key)))
+    throw refusal("returned");
+}
+
+function askAdmin({ store, onAsksBack }: Joining, former: PubKey): LatticeError {
+  onAsksBack?.(store, former);
+  return refusal("former");
 }
 
 async function byPhrase(

@@ -1,5 +1,5 @@
 /** Says what has become of invites. */
-import { bytesKey, equalBytes, toHex, type PubKey } from "@lattice/model";
+import { bytesKey, compareBytes, equalBytes, toHex, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
 import {
@@ -12,6 +12,7 @@ import {
   type Role,
   roleName,
 } from "@lattice/systemstore";
+import { readmissionOf } from "./returners.ts";
 
 export function oneOf(role: Role): string {
   const name = roleName(role) || "non-member";
@@ -60,10 +61,14 @@ export function whyInviteAdmitsNobody(
   const secretHash = inviteId(decodeInviteToken(tokenText));
   const first = firstInviteOf(system, author);
   if (first !== undefined && equalBytes(first, secretHash)) return undefined;
-  const { usedBy, users = [] } = system.invite(secretHash) ?? {};
+  const { key, usedBy, users = [] } = system.invite(secretHash) ?? {};
   const isUsed = [usedBy, ...users].some((user) => user && equalBytes(user, author));
   // This invite has readmitted a former member, so there is nothing to warn of.
   if (isUsed && system.revocationsOf(author) !== undefined) return undefined;
+  // Nor is there if an admin has done that while the invite's holder waited.
+  const madeId = key && system.admissionOf(key as PubKey);
+  const backId = readmissionOf(system, system.recoveryKeyOf(author) ?? author);
+  if (madeId && backId && compareBytes(backId, madeId) > 0) return undefined;
   const member = `this is the member "${system.memberName(author) || toHex(author).slice(0, 8)}" already`;
   return isUsed
     ? `${member}, now ${oneOf(role)}: the invite is used up, and admitted nobody new`

@@ -19,6 +19,7 @@ import {
   FUTURE_MS_MAX,
   LatticeError,
   reason,
+  reasonOf,
   sha256,
   toHex,
   type IntentionId,
@@ -67,6 +68,8 @@ export interface JoinChoices {
   readonly sparesInvite?: boolean;
   /** With a link: a recovery phrase, which makes this node a device of its person. */
   readonly phrase?: string | undefined;
+  /** With an invite: the phrase of this node's person. If the store has readmitted that person, the join becomes a recovery. */
+  readonly ownPhrase?: string | undefined;
   /** With a phrase: accepts a member that lacks changes which the link knows. */
   readonly force?: boolean | undefined;
   /** With a link: another device has admitted this node, so it has no earlier writes to wait for. */
@@ -119,17 +122,26 @@ type Copy = Entry & { readonly store: Store };
 /** See `Node.join`. Throws at once if the name is invalid. */
 export function startJoin(
   tokenText: string,
-  { signal, name, sparesInvite, phrase, force, isNew }: JoinChoices,
+  { signal, name, sparesInvite, phrase, ownPhrase, force, isNew }: JoinChoices,
   ports: JoinPorts,
 ): AsyncIterable<JoinStep> {
   if (name !== undefined) checkName(name, "node");
   const nodeName = name ?? ports.name.value;
-  return joinStore(tokenText, { ...ports, nodeName, sparesInvite, phrase, force, isNew, signal });
+  return joinStore(tokenText, { ...ports, nodeName, sparesInvite, phrase, ownPhrase, force, isNew, signal });
 }
 
 async function* joinStore(text: string, options: JoinOptions): AsyncIterable<JoinStep> {
   const join = readJoin(text, options);
   yield { stage: "connecting", intentionCount: 0 };
+  try {
+    yield* runJoin(join);
+  } catch (error) {
+    if (join.ownPhrase === undefined || codeIn(reasonOf(error))?.code !== "phrase-needed") throw error;
+    yield* runJoin({ ...join, phrase: join.ownPhrase });
+  }
+}
+
+async function* runJoin(join: Join): AsyncIterable<JoinStep> {
   let state: JoinState = { kind: "asking" };
   while (state.kind !== "done") state = yield* advance(state, join);
   const { copy, warnings } = state;
@@ -154,6 +166,7 @@ async function ask(join: Join): Promise<In<"admitted" | "alone">> {
   try {
     return { kind: "admitted", consent: await askConsent(join) };
   } catch (error) {
+    if ("secret" in join.token) throw error;
     const entry = join.catalog.byGenesis(join.token.genesisHash);
     const isAlone = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
     if (join.phrase === undefined || entry?.store === undefined || !isAlone) throw error;

@@ -82,12 +82,12 @@ export class CutWork implements NodeFeature {
         return coded(
           "admission-cut",
           { member: name },
-          reason`${name} has joined with an invite that was used or closed: ${advice("readmit-or-revoke", "readmit or revoke it")}`,
+          reason`${name} has joined with an invite that was used or closed: ${advice("readmit-or-revoke", "readmit or revoke it", toHex(key))}`,
         );
       return coded(
         "admission-cut",
         { member: name },
-        reason`${admin} admitted ${name} after its own role was revoked: ${advice("readmit-or-revoke", "readmit or revoke it")}`,
+        reason`${admin} admitted ${name} after its own role was revoked: ${advice("readmit-or-revoke", "readmit or revoke it", toHex(key))}`,
       );
     });
   }

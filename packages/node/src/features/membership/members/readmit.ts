@@ -1,19 +1,23 @@
 /** Gives a former member a role again. */
 import {
   advice,
+  coded,
   defined,
   equalBytes,
   LatticeError,
   reason,
+  toHex,
   type Clock,
   type PubKey,
   type Random,
+  type Reason,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, mayEndGrant, Role, type SystemState } from "@lattice/systemstore";
 import { actorOf, ownActor } from "../people/actor.ts";
-import { isUnconfirmed, keysToReadmit } from "../people/grants.ts";
+import { isUnconfirmed } from "../people/grants.ts";
+import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/tickets.ts";
 import { grantRole, isOwnPerson, NO_REVOCATION, roleOfPerson, type RoleOutcome } from "./role-steps.ts";
 
@@ -41,11 +45,11 @@ export async function readmit(
   const keys = keysToReadmit(system, member);
   const granted = await grantRole(root, keys, { actor, role: to, consent });
   // A revocation by an older key of the person counts again as soon as that key is back.
-  const warnings = granted
+  const warnings: Reason[] = granted
     .filter((key) => system.isFormerMember(key))
     .map(
       (key) =>
-        `${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, readmit it again`,
+        reason`${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, ${advice("readmit", "readmit it", toHex(key))} again`,
     );
   for (const key of keys.filter((each) => isUnconfirmed(system, each) && system.isFormerMember(each)))
     warnings.push(
@@ -57,7 +61,11 @@ export async function readmit(
     );
   if (keys.some((key) => system.recoveryKeys().some((each) => equalBytes(each, key))))
     warnings.push(
-      "the old recovery phrase works again: if it has leaked, remove the person, and send an invite for a new phrase",
+      coded(
+        "phrase-works-again",
+        { member: system.personName(member) },
+        "the old recovery phrase works again: if it has leaked, remove the person, and send an invite for a new phrase",
+      ),
     );
   const devices = granted.filter((key) => !system.isFormerMember(key));
   return {

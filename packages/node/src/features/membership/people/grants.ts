@@ -2,7 +2,6 @@
 import { equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { DEVICES_MAX, KeyKind, leadingTerm, Role, type SystemState } from "@lattice/systemstore";
-import { hasGoneAlone } from "./has-gone-alone.ts";
 import { systemStep, type Step } from "./key-chain.ts";
 
 const NOTHING = new Uint8Array(0);
@@ -15,14 +14,6 @@ export function presentKeys(system: SystemState, member: PubKey): PubKey[] {
 /** The present and former keys of a person, without invites. */
 export function lastingKeys(system: SystemState, member: PubKey): PubKey[] {
   return system.keysOf(member).filter((key) => system.kindOf(key) !== KeyKind.INVITE);
-}
-
-/** A device that has gone alone, and may be stolen or sold, returns only if it is named. */
-export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
-  if (hasGoneAlone(system, member)) return [member];
-  return lastingKeys(system, member).filter(
-    (key) => system.isFormerMember(key) && !hasGoneAlone(system, key),
-  );
 }
 
 interface Granting extends Partial<Pick<weaver.Admit, "secretHash" | "name">> {
