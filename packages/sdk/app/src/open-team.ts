@@ -9,6 +9,7 @@ import { copyTeam } from "./account/copy-team.ts";
 import { storedFileOf } from "./content/stored-file.ts";
 import { pageAddress } from "./devices/page-address.ts";
 import { PREVIEW_HEAD_START_MS } from "./limits.ts";
+import type { Person } from "./people/people.ts";
 import { Presence } from "./people/presence.ts";
 import { derived } from "./people/watched.ts";
 import { openingHandle } from "./preview/opening-handle.ts";
@@ -164,6 +165,7 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     },
     me: live([members, status], () => people.me(status.read().value.membership === "member")),
     members: live([members], () => people.members),
+    formerMembers: live([members], () => people.former),
     presence: liveOf(presence.source),
     setPresence: (state) => presence.set(state),
     invite: (options) => store.invite({ page: pageAddress(), ...options }),
@@ -178,6 +180,11 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     setRole: ((member, role, options) => store.setRole(keyOf(member), role, options)) as Team["setRole"],
     remove: ((member, options) => store.remove(keyOf(member), options)) as Team["remove"],
     handOver: (member, options) => store.handOver(keyOf(member), options),
+    async readmit(member, options) {
+      // A person from a row has the key of any device, even a stolen one.
+      const key = typeof member === "string" ? member : await readmitKeyOf(store, member);
+      return (await store.operations.readmit({ ...options, member: key })).warnings;
+    },
     rename: (name) => store.renamePerson(name),
     addDevice: (options) => store.addDevice({ page: pageAddress(), ...options }),
     removeDevice: (async (removed, options) =>
@@ -211,6 +218,14 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     },
     close: () => parts.close(),
   });
+}
+
+async function readmitKeyOf(store: StoreHandle<RowsClient>, { id, name }: Person): Promise<string> {
+  const own = (await store.members()).find(
+    ({ person, role, readmitKey }) => person.id === id && (role ?? readmitKey),
+  );
+  if (own === undefined) throw invalid(`${name} is not a former member: pass one of team.formerMembers`);
+  return own.readmitKey ?? own.key;
 }
 
 /** The functions of a table that the app lacks throw, and say more than "undefined has no property insert" would. */

@@ -102,6 +102,8 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly me: Live<Me>;
   /** One for each person. */
   readonly members: Live<readonly Member[]>;
+  /** One for each person who has left or was removed. */
+  readonly formerMembers: Live<readonly Person[]>;
   /** The other tabs and programs that have set a state. */
   readonly presence: Live<readonly Present<PresenceOf<Schema, "output">>[]>;
   /** Shows a state to those who are online, until it is set to undefined or the team is closed. */
@@ -116,6 +118,11 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** Acts on all devices of the person, and so does `remove`. */
   readonly setRole: Cutting<[member: Person | string, role: Role], PhraseOptions>;
   readonly remove: Cutting<[member: Person | string], PhraseOptions & { readonly force?: boolean }>;
+  /** For admins: lets a former member back in, with their devices and their phrase, by default in their last role. Resolves with warnings. */
+  readonly readmit: (
+    member: Person | string,
+    options?: SignalOptions & { readonly role?: Role | undefined },
+  ) => Promise<Problem[]>;
   /** Makes a person the only owner, and all other owners admins. A first owner who has a phrase must pass it. */
   readonly handOver: (member: Person | string, options?: PhraseOptions) => Promise<void>;
   /** Changes the own name. `store.rename` changes that of this device. */

@@ -103,6 +103,8 @@ export interface MemberInfo {
   readonly isConnected: boolean;
   /** Whether `removeDevice` can remove it without a phrase. */
   readonly isRemovable: boolean;
+  /** Set if its whole person is out: the key with which `operations.readmit` brings that person back. */
+  readonly readmitKey?: string;
 }
 
 export interface PersonInfo {

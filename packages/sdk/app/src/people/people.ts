@@ -49,6 +49,7 @@ export class People {
   readonly #byKey = new Map<string, Person>();
   #own: MemberInfo | undefined;
   #members: readonly Member[] = [];
+  #former: readonly Person[] = [];
   #version = 0;
 
   /** Grows when a name changes. */
@@ -59,6 +60,11 @@ export class People {
   /** One for each person. */
   get members(): readonly Member[] {
     return this.#members;
+  }
+
+  /** One for each person who is out, with the key that brings all of that person back. */
+  get former(): readonly Person[] {
+    return this.#former;
   }
 
   /** `isMember` is false if a node has told this device that it is out, which its own copy may not show. */
@@ -96,6 +102,11 @@ export class People {
       if (known !== undefined) this.#version += 1;
     }
     this.#own = infos.find(({ isMe }) => isMe);
+    const former = new Map<string, Person>();
+    for (const { key, person, readmitKey } of infos)
+      if (readmitKey !== undefined)
+        former.set(person.id, this.#byKey.get(readmitKey) ?? { ...this.get(key), key: readmitKey });
+    this.#former = [...former.values()];
     this.#members = peopleOf(infos).map(({ role, hasPhrase, devices }) => ({
       ...this.get((devices.find(({ isMe }) => isMe) ?? devices[0]!).key),
       role,

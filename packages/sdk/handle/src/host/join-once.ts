@@ -1,4 +1,4 @@
-import { equalBytes, LatticeError, type Reason } from "@lattice/model";
+import { equalBytes, LatticeError, reason, reasonOf, type Reason } from "@lattice/model";
 import { whyInviteAdmitsNobody, type Entry, type NodeCore } from "@lattice/node";
 import type { JoinEvent, JoinRequest } from "../calls.ts";
 import { JOIN_CHILD_COUNT_MAX } from "../limits.ts";
@@ -46,6 +46,7 @@ export async function* joinOnce(
   const opened = openedStore(host, store.id);
   // An app looks for the child with its tables next.
   if (isJoining && opened.system.children().length <= JOIN_CHILD_COUNT_MAX) await node.adoptChildren(opened);
+  if (isForAccount && !isJoining) await (await node.account()).relist(opened);
   const unused = whyInviteAdmitsNobody(opened, invite);
   const oldName = opened.system.revocationsOf(node.self) && opened.system.deviceName(node.self);
   // A device that already has a name keeps it, because the new one may be that of the next person who uses it.
@@ -79,7 +80,7 @@ function isMember(node: NodeCore, { store, row }: Entry): boolean {
 function withRemoval(node: NodeCore, known: Entry | undefined, error: LatticeError): LatticeError {
   const state = known?.store?.isOpen === true ? node.departures.stateOf(known.store) : undefined;
   if (state === undefined) return error;
-  return new LatticeError(error.code, `${state.text}; it cannot join again: ${error.message}`, {
+  return new LatticeError(error.code, reason`${state.text}; it cannot join again: ${reasonOf(error)}`, {
     cause: error,
   });
 }

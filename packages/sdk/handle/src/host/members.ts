@@ -1,8 +1,8 @@
 /** The members of a store, which are those of its root. */
 import type { Store } from "@lattice/kernel";
 import { roleName } from "@lattice/kernel/internal";
-import { coded, equalBytes, LatticeError, toHex, type PubKey } from "@lattice/model";
-import type { NodeCore } from "@lattice/node";
+import { advice, coded, equalBytes, LatticeError, reason, toHex, type PubKey } from "@lattice/model";
+import { returningKeyOf, type NodeCore } from "@lattice/node";
 import type { MemberInfo, Role } from "../types.ts";
 
 export function membersOf(node: NodeCore, store: Store): MemberInfo[] {
@@ -37,7 +37,10 @@ export function membersOf(node: NodeCore, store: Store): MemberInfo[] {
       .members()
       .toSorted((a, b) => ageRankOf(a) - ageRankOf(b))
       .map((member) => infoOf(member, roleName(member.role) as Role)),
-    ...system.formerMembers().map((member) => infoOf(member, undefined)),
+    ...system.formerMembers().map((member) => {
+      const key = returningKeyOf(system, member.key);
+      return { ...infoOf(member, undefined), ...(key && { readmitKey: toHex(key) }) };
+    }),
   ];
 }
 
@@ -68,5 +71,12 @@ export function assertMember(node: NodeCore, store: Store): void {
   const isOutside =
     state?.kind === "left" || (state?.kind === "removed" && node.livePeers(node.rootOf(store)).length === 0);
   if (isOutside)
-    throw new LatticeError("permission-denied", coded("removed", {}, `${state.text}; ask for a new invite`));
+    throw new LatticeError(
+      "permission-denied",
+      coded(
+        "removed",
+        {},
+        reason`${state.text}; ask for a new invite, or ${advice("ask-readmission", "ask an admin to readmit you")}`,
+      ),
+    );
 }

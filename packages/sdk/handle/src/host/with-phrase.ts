@@ -18,7 +18,7 @@ export async function* joinWithPhrase(
 ): AsyncIterable<JoinStep> {
   const isRecovery = decodeStoreLink(token) !== undefined;
   if (!isRecovery) await usePhrase(node, phrase);
-  yield* node.join(token, isRecovery ? { ...choices, phrase } : choices);
+  yield* node.join(token, isRecovery ? { ...choices, phrase } : { ...choices, ownPhrase: phrase });
 }
 
 /** The caller has chosen the phrase for this store, so it replaces an earlier one. Existing stores keep theirs. */
