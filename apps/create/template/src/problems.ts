@@ -49,7 +49,13 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "only-owner":
       return `You are the only owner of ${data.team}. Make somebody else an owner, or delete the team.`;
     case "removed":
-      return "You are no longer in this team.";
+      return "You are no longer in this team. An admin can let you back in.";
+    case "awaiting-admin":
+      return "You were in this team before. Ask an admin to let you back in under Members, and then open the link again.";
+    case "member-asks-back":
+      return `${data.member} asks to come back. You can allow that under Members.`;
+    case "phrase-works-again":
+      return `${data.member} is back, and their recovery phrase works again.`;
     case "members-not-moved":
       return `${data.members} must open the app before the old server can go.`;
     case "quota-full":

@@ -3,6 +3,7 @@ import { useLive, useTeam } from "@lattice/react";
 import { useState } from "react";
 import { app } from "../app.ts";
 import { ActionForm } from "./action-form.tsx";
+import { FormerMembers } from "./former-members.tsx";
 import { ShareLink } from "./share-link.tsx";
 
 const GROUP_SIZE = 20;
@@ -24,6 +25,7 @@ export function Members() {
           </li>
         ))}
       </ul>
+      {me.isAdmin && <FormerMembers />}
       {me.isAdmin && (
         <ActionForm
           button="Invite people"

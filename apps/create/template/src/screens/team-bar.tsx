@@ -2,6 +2,7 @@ import { useJoin, useLive, useSnapshot, useTeam } from "@lattice/react";
 import { app, teams } from "../app.ts";
 import { wordsFor } from "../problems.ts";
 import { CopyTeam } from "./copy-team.tsx";
+import { FinishReturn } from "./finish-return.tsx";
 import { Members } from "./members.tsx";
 import { NewTeam } from "./welcome.tsx";
 
@@ -29,6 +30,7 @@ export function TeamBar() {
       {[...new Set(problems.map(wordsFor))].map((warning) => (
         <small key={warning}>{warning}</small>
       ))}
+      <FinishReturn />
       <Members />
       <CopyTeam />
       <details>

@@ -3,6 +3,7 @@ import { newToken } from "../api.ts";
 import { account, app } from "../app.ts";
 import { DEVICE_NAME } from "../device-name.ts";
 import { ActionForm, PhraseInput, TextInput } from "./action-form.tsx";
+import { FinishReturn } from "./finish-return.tsx";
 
 /** Shown in a browser that has no team. */
 export function Welcome() {
@@ -15,6 +16,7 @@ export function Welcome() {
           ? "One moment…"
           : "Create a team, or open an invite link. Only its members can read its data."}
       </p>
+      <FinishReturn />
       <NewTeam />
       {!isPhraseSaved && (
         <details>
