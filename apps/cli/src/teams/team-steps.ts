@@ -54,7 +54,9 @@ async function showNewTeam(context: Context, store: daemon.Store): Promise<void>
 }
 
 export async function joinTeam(context: Context, args: CommandArguments): Promise<void> {
-  await join(context, { token: args.text("invite") }, "joinTeam").catch(explainOldNode);
+  await withPhrase(context, args, (given) =>
+    join(context, { token: args.text("invite"), ...given }, "joinTeam"),
+  );
   await warnOfAccount(context);
 }
 
@@ -69,7 +71,7 @@ export async function listTeams({ client, output, signal }: Context): Promise<vo
 export async function leaveTeam(context: Context, args: CommandArguments): Promise<void> {
   const [{ node }, { signal }] = [await context.client(), context];
   const request = { team: args.text("team"), force: args.has("force") };
-  assertConfirmed(args, "all your devices leave the team, and only a new invite brings you back");
+  assertConfirmed(args, "all your devices leave the team, and only an admin can let you back in");
   const reply = await withPhrase(context, args, (given) =>
     node.leaveTeam({ ...request, ...given }, { signal }),
   );

@@ -35,6 +35,7 @@ export const teamCommands: readonly Command[] = [
     group: "team",
     summary: 'Join a team with an invite from "peer invite", for all your devices',
     positionals: [{ name: "invite" }],
+    flags: [PHRASE_FILE_FLAG],
     secret: true,
     run: async (context, args) => (await load()).joinTeam(context, args),
   },
