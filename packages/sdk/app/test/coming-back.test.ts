@@ -1,4 +1,5 @@
 /** Ben leaves or is removed, and comes back as the same person. Like pages, the devices reach only the keeper. */
+import { LocalDevice } from "@lattice/handle/host";
 import { kvstore } from "@lattice/kvstore";
 import { toHex } from "@lattice/model";
 import { rows } from "@lattice/rows";
@@ -6,7 +7,6 @@ import { expect, it } from "vitest";
 import { z } from "zod";
 import { failureOf } from "../../../../test/harness/failure-of.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { LocalDevice } from "../../handle/src/host/index.ts";
 import { defineApp, problemOf, table } from "../src/index.ts";
 
 const costs = table({ amount: z.number() }, { write: "author" });
