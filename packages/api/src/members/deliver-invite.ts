@@ -103,12 +103,12 @@ function needsAdmitter(node: NodeCore, store: Store, caller: Caller): boolean {
 }
 
 function noAdmitter(node: NodeCore, store: Store): LatticeError {
-  const text = "an invite needs the team's keeper, which is unreachable: try again when it is online";
+  const text = reason`an invite needs the team's keeper, which is unreachable: ${advice("retry", "try again")} when it is online`;
   return new LatticeError(
     "unavailable",
     node.keepersOf(store).length > 0
       ? coded("keeper-unreachable", {}, text)
-      : "a page invites through a node, and reaches none: try again when one is online",
+      : reason`a page invites through a node, and reaches none: ${advice("retry", "try again")} when one is online`,
   );
 }
 

@@ -131,7 +131,7 @@ export class Stores {
     if (entries.some(({ row }) => this.#options.repairs.of(row.id) !== undefined))
       throw new LatticeError(
         "failed-precondition",
-        "the store is being rebuilt: try again when that has ended",
+        reason`the store is being rebuilt: ${advice("retry", "try again")} when that has ended`,
       );
     for (const { row } of entries)
       this.#catalog.put({ row, store: undefined, problem: "it is being deleted", isDeleting: true });

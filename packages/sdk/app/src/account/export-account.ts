@@ -181,7 +181,7 @@ class Export {
     if (this.#options.force !== true)
       throw new LatticeError(
         code,
-        reason`the export would lack ${what} (${reasonOf(cause)}): try again later, or ${advice("force", "pass { force: true }")}`,
+        reason`the export would lack ${what} (${reasonOf(cause)}): ${advice("retry", "try again")} later, or ${advice("force", "pass { force: true }")}`,
         { cause },
       );
     this.#leftOut.push(what);

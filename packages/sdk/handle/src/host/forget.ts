@@ -1,5 +1,5 @@
 /** Deletes the copies of a device, unless something may exist only in them. */
-import { advice, coded, idText, LatticeError, reason } from "@lattice/model";
+import { advice, coded, idText, LatticeError, reason, type Reason } from "@lattice/model";
 import { risksText, type Entry, type NodeCore } from "@lattice/node";
 import type { Host } from "./host.ts";
 
@@ -111,11 +111,11 @@ async function release(
   throw new LatticeError("failed-precondition", coded("only-here", {}, text));
 }
 
-function whyUnconfirmed(node: NodeCore, { store }: Entry): string {
+function whyUnconfirmed(node: NodeCore, { store }: Entry): Reason {
   if (store === undefined || node.familyOf(store).closed.length > 0)
     return "some stores are not open; pass their store types in the option types";
   if (node.departures.isOutside(store)) return "nobody confirms for a former member; save what you need";
   return node.livePeers(store).length === 0
-    ? `a member${node.keepersOf(store).length > 0 ? " or a keeper" : ""} must be online to confirm its copy; try again then`
+    ? reason`a member${node.keepersOf(store).length > 0 ? " or a keeper" : ""} must be online to confirm its copy; ${advice("retry", "try again")} then`
     : "stop all writing and await confirmed()";
 }

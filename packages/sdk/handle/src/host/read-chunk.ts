@@ -1,5 +1,5 @@
 import { filesOf, readFile } from "@lattice/api/internal";
-import { CHUNK_BYTES, LatticeError, type PubKey } from "@lattice/model";
+import { advice, CHUNK_BYTES, LatticeError, reason, type PubKey } from "@lattice/model";
 import type { ChunkRequest } from "../calls.ts";
 import { NODE_FETCH_MS } from "../limits.ts";
 import type { Host } from "./host.ts";
@@ -37,6 +37,6 @@ function isUnavailable(error: unknown): boolean {
 }
 
 function notHere({ here }: Host["words"], cause: unknown): LatticeError {
-  const text = `the file is not complete ${here}, and no member that is online has the rest: try again when one that has it is online`;
+  const text = reason`the file is not complete ${here}, and no member that is online has the rest: ${advice("retry", "try again")} when one that has it is online`;
   return new LatticeError("unavailable", text, { cause });
 }

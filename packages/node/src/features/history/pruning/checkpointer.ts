@@ -219,7 +219,10 @@ export class Checkpointer {
         assertAdmin(root, "write a checkpoint");
         // Other nodes take a checkpoint to have applied each revocation before it.
         if (revocationsIn(root.system).size > revokedCount)
-          throw new LatticeError("unavailable", "a revocation has arrived during the checkpoint: try again");
+          throw new LatticeError(
+            "unavailable",
+            reason`a revocation has arrived during the checkpoint: ${advice("retry", "try again")}`,
+          );
         await root.submitNote(checkpointOp(checkpoint));
         return { name: checkpointName(store.author, checkpoint), snapshot };
       };

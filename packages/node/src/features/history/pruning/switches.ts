@@ -4,10 +4,12 @@
  * It is level-triggered: after any event, `follow` looks at the sessions whose peer is on another checkpoint.
  */
 import {
+  advice,
   bytesKey,
   idTimestamp,
   LatticeError,
   raceSignal,
+  reason,
   reasonOf,
   steadyNow,
   withTimeout,
@@ -105,7 +107,10 @@ export class Switches {
   ): Promise<void> {
     const { self, rebuilds, upkeep } = this.#options;
     if (!this.#isReady(store))
-      throw new LatticeError("unavailable", "the store is being rebuilt: try again when that has ended");
+      throw new LatticeError(
+        "unavailable",
+        reason`the store is being rebuilt: ${advice("retry", "try again")} when that has ended`,
+      );
     await upkeep.run({ kind: "rebuild", storeId: store.id, signal }, (watched) =>
       rebuilds.replace(store.id, watched, (place, random, options) =>
         switchStore(place, random, { ...options, self, replaces, source: source(watched.signal!) }),

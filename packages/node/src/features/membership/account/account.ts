@@ -10,11 +10,13 @@
  */
 import type { Store } from "@lattice/kernel";
 import {
+  advice,
   bytesKey,
   coded,
   codeIn,
   equalBytes,
   LatticeError,
+  reason,
   reasonOf,
   toHex,
   type Hash,
@@ -232,7 +234,7 @@ export class Account {
     if (!this.#own.ports.people.hasPhrase)
       throw new LatticeError(
         "unavailable",
-        "this device lacks the keys of its account: try again when it has synced",
+        reason`this device lacks the keys of its account: ${advice("retry", "try again")} when it has synced`,
       );
   }
 

@@ -175,7 +175,7 @@ async function removeFromTeam(own: OwnAccount, root: Store, step: Plan): Promise
     return [];
   const isCurrent = await own.encryption.keepers.tell(root);
   if (!isCurrent && own.isActive(root) && system.admissionOf(step.device) === undefined) {
-    const text = "a keeper is unreachable, and may know of the device's admission: try again later";
+    const text = reason`a keeper is unreachable, and may know of the device's admission: ${advice("retry", "try again")} later`;
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
   }
   const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);

@@ -215,6 +215,6 @@ export async function removeCopy({ ports }: OwnAccount, root: Store): Promise<vo
 
 function unreachable(name: string, cause?: LatticeError): LatticeError {
   const why = cause === undefined ? "" : reason` (${reasonOf(cause)})`;
-  const text = reason`cannot reach a keeper or a member of "${name}"${why}: try again when one is online, or ${advice("force", "force it")}`;
+  const text = reason`cannot reach a keeper or a member of "${name}"${why}: ${advice("retry", "try again")} when one is online, or ${advice("force", "force it")}`;
   return new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
 }

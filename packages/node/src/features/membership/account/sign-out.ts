@@ -79,7 +79,8 @@ async function whyUnsaved(parts: AccountParts): Promise<Reason | undefined> {
     const text = reason`"${teamName(unlisted)}" is not in the account: ${advice("save-account", "save the account")}`;
     return coded("team-not-in-account", { team: teamName(unlisted) }, text);
   }
-  const unconfirmed = (what: string) => `no keeper has confirmed ${what}: try again when one is online`;
+  const unconfirmed = (what: string) =>
+    reason`no keeper has confirmed ${what}: ${advice("retry", "try again")} when one is online`;
   const team = teams.find((each) => each.state === "member" && !each.isSaved)?.name;
   if (team !== undefined) return coded("team-not-kept", { team }, unconfirmed(`all of "${team}"`));
   const isKept = isSaved || (teams.some(({ state }) => state === "missing") && (await isAccountKept(parts)));

@@ -269,10 +269,17 @@ function readJoin(text: string, options: JoinOptions): Join {
   return { ...options, text, token, heads: heads as IntentionId[], newcomer: newcomerFor(token, options) };
 }
 
-function assertCanRedeem({ expiresMs, inviter }: InviteToken, { self, clock, phrase }: JoinOptions): void {
+function assertCanRedeem(
+  { expiresMs, inviter, genesisHash }: InviteToken,
+  { self, clock, phrase, catalog }: JoinOptions,
+): void {
   if (expiresMs <= clock.now()) {
     const text = reason`the invite has expired, ${durationText(clock.now() - expiresMs)} ago by this computer's clock: ${advice("ask-invite", "ask for a new one", "for a new one")}, or set the clock`;
     throw new LatticeError("invite-expired", text);
+  }
+  if (equalBytes(inviter, self) && catalog.byGenesis(genesisHash)?.store?.system.isMember(self) !== true) {
+    const text = reason`this node created the invite while it was a member: ${advice("ask-invite", "ask for a new one", "for a new one")}`;
+    throw new LatticeError("failed-precondition", coded("invite-invalid", { cause: "withdrawn" }, text));
   }
   if (equalBytes(inviter, self)) {
     const text = "this node created the invite itself: join from another node";

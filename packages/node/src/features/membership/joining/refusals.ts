@@ -2,7 +2,16 @@
  * The reasons for which a member refuses a join. A refusal travels as a general code and a text, so the newcomer finds its
  * problem and its advice by that text. Released members send these texts too, so they must not change.
  */
-import { advice, coded, codeIn, LatticeError, reason, reasonOf, type Advice } from "@lattice/model";
+import {
+  advice,
+  coded,
+  codeIn,
+  LatticeError,
+  reason,
+  reasonOf,
+  type Advice,
+  type Reason,
+} from "@lattice/model";
 import { INVITE_WITHDRAWN } from "@lattice/sync";
 
 const [INVALID, DENIED] = ["invite-invalid", "permission-denied"] as const;
@@ -39,11 +48,7 @@ const REFUSALS = {
   rank: [INVALID, "admin-needed", "this member cannot admit you: try again when the inviter is online"],
   reader: [INVALID, "admin-needed", "this member is a reader, and cannot admit you"],
   enrolment: [INVALID, "join-refused", "the enrolment is invalid"],
-  devices: [
-    DENIED,
-    "too-many-devices",
-    "this person has too many devices: remove one on a device that still works",
-  ],
+  devices: [DENIED, "too-many-devices", "this person has too many devices: remove one first"],
   level: [DENIED, "update-needed", "this store needs a newer Lattice: update, then join again"],
   guesses: [
     "resource-exhausted",
@@ -53,7 +58,8 @@ const REFUSALS = {
 } as const;
 
 /** These replace the advice in the text of a refusal. */
-const WAYS_BACK = {
+const WAYS_BACK: { readonly [Code in (typeof REFUSALS)[keyof typeof REFUSALS][1]]?: Reason } = {
+  "too-many-devices": "remove one on a device that still works",
   "awaiting-admin": reason`${advice("ask-readmission", "ask an admin to readmit you")}, and then repeat this`,
   "phrase-needed": reason`${advice("give-phrase", "give the phrase")}, or recover with it and a link, for which any member can ${advice("make-link", "make one")}`,
 };
@@ -71,7 +77,7 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unkn
   const said = { text, advice: adviceOf(text) };
   if (code === "invite-used" || code === "invite-expired") return new LatticeError(code, said, { details });
   const known = Object.values(REFUSALS).find((each) => each[2] === text)?.[1];
-  if (known === "awaiting-admin" || known === "phrase-needed") {
+  if (known !== undefined && WAYS_BACK[known] !== undefined) {
     return new LatticeError(code, coded(known, {}, reason`${text.split(":")[0]!}: ${WAYS_BACK[known]}`), {
       details,
     });

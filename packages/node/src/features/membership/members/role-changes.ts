@@ -338,7 +338,7 @@ function assertNoRisk({ risks }: Rescued, names: string): void {
       coded(
         "only-there",
         { member: names },
-        reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: try again when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}`,
+        reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: ${advice("retry", "try again")} when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}`,
       ),
     );
 }
