@@ -54,6 +54,20 @@ export const MUTANTS: readonly Mutant[] = [
     replace: "true",
   },
   {
+    world: "year",
+    about: "a former member is told nothing that helps",
+    file: "packages/node/src/features/membership/joining/refusals.ts",
+    find: 'advice("ask-readmission",',
+    replace: 'advice("list-members",',
+  },
+  {
+    world: "year",
+    about: "a cut does not sync first",
+    file: "packages/node/src/features/membership/members/role-changes.ts",
+    find: "key === undefined || isUnshared ||",
+    replace: "true ||",
+  },
+  {
     world: "kernel",
     about: "a rebuild applies the writes beyond a covered cut",
     file: "packages/kernel/src/state/projection-step.ts",
