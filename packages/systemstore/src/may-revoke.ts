@@ -58,7 +58,16 @@ export function mayRevoke(system: SystemState, actor: PubKey, member: PubKey): b
   const shared = terms.filter((term) => isAimedAt({ ...revoker, rank: undefined }, seatOf(term, member)));
   const endsByAge = (term: weaver.Term): boolean =>
     (topByAge(revoker, seatOf(term, member)) ?? -1) >= Math.max(Role.READER, remainingRole(term));
-  return system.hasPeople() && (shared.length > 0 || terms.length === 0) && shared.every(endsByAge);
+  // After a readmission, all keys of a person are younger than the grants that they had before.
+  const isOver = (term: weaver.Term): boolean => remainingRole(term) === Role.UNSPECIFIED;
+  const earlier = system.standingOf(actor)!.terms.filter(isOver);
+  const isPast = (term: weaver.Term): boolean =>
+    isOver(term) && earlier.some((own) => compareRanks(own, term) > 0);
+  return (
+    system.hasPeople() &&
+    (shared.some(endsByAge) || terms.length === 0) &&
+    shared.every((term) => endsByAge(term) || isPast(term))
+  );
 }
 
 /** Whether a revocation by `actor` would end all roles of one grant, also for ops that are dated before a step down. */
