@@ -359,9 +359,23 @@ export class SystemState implements RoleSource {
         keys: this.allKeys().map((key) => this.#member(key)!),
         ticketsSinceId: this.#table.get(TICKETS_KEY)?.slice(),
         nameOf: (person) => this.#text(concatBytes(PERSON_NAME, person)),
+        claimedName: (keys) => this.#claimedName(keys),
         openName: this.openName,
       });
     return cache.people || undefined;
+  }
+
+  #claimedName(keys: readonly PubKey[]): string {
+    // Only a key that was admitted again has written before its first grant.
+    const isAgain = (key: PubKey): boolean => {
+      const first = this.standingOf(key)?.terms[0];
+      return first !== undefined && !equalBytes(first.id, this.admissionOf(key)!);
+    };
+    if (!keys.some(isAgain)) return "";
+    const names = [...this.ops()].flatMap(({ author, op: { op } }) =>
+      op.oneofKind === "setMemberName" && keys.some((key) => equalBytes(key, author)) ? op.setMemberName : [],
+    );
+    return (names.findLast(({ isOfPerson }) => isOfPerson) ?? names.at(-1))?.name ?? "";
   }
 
   #deviceKeys(): readonly PubKey[] {

@@ -18,6 +18,8 @@ interface PeopleSource {
   readonly ticketsSinceId: Uint8Array | undefined;
   /** The name that a person has given itself. */
   nameOf(person: PubKey): string | undefined;
+  /** The last name that these keys have given themselves, whether or not that counts. */
+  claimedName(keys: readonly PubKey[]): string;
   openName(name: string): string;
 }
 
@@ -133,6 +135,8 @@ export class People {
     let name = this.#names.get(bytesKey(person));
     if (name === undefined) {
       name = this.#source.nameOf(person) ?? this.#group(key).find(isDevice)?.known.name ?? "";
+      // A member whose first admission is cut has lost its name too, until it is next online.
+      if (name === "" && this.devicesOf(key).length > 0) name = this.#source.claimedName(this.keysOf(key));
       this.#names.set(bytesKey(person), name);
     }
     return this.#source.openName(name);
