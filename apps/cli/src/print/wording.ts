@@ -47,6 +47,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "await-sync": '"store sync" waits',
   "await-copy": 'run "store wait 2"',
   "stay-online": 'keep a node running until it has, or run "store sync" when it is back',
+  "repeat-changes": 'afterwards check "peer list" and "keeper list", and repeat what you want to keep',
   retry: "try again",
   "wait-longer": 'wait longer with "store wait"',
   "list-files": '"store files"',

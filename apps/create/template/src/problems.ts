@@ -69,6 +69,12 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return "Their last changes, or people who have just joined, may be lost, because not everybody is online.";
     case "would-evict":
       return `This also removes ${data.members}, whom that device has invited, and their changes.`;
+    case "would-undo":
+      return data.members
+        ? `This undoes changes to the access of ${data.members} to ${data.team}. Check its members afterwards.`
+        : `This undoes a move of ${data.team} to another server.`;
+    case "files-not-kept":
+      return `Some attachments in ${data.team} are not saved. Open the app on the device that added them, or delete them.`;
     case "would-cut":
       return `This undoes changes by ${data.member} (${data.count}).`;
     case "only-there":

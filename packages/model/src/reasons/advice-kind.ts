@@ -75,6 +75,7 @@ export type AdviceKind =
   | "readmit-to-sync"
   | "readmit-or-revoke"
   | "keep-admitted"
+  | "repeat-changes"
   /** The subject of these two is a member. */
   | "revoke"
   | "keep-writes"

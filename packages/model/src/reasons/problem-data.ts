@@ -28,6 +28,7 @@ export interface ProblemData {
   "team-ended": { team: string };
   "team-missing": { team: string };
   "team-not-in-account": { team: string };
+  "files-not-kept": { team: string; count: number };
   "team-not-kept": { team: string };
   "team-not-left": { team: string };
   // Joining and recovering.
@@ -59,6 +60,7 @@ export interface ProblemData {
   "member-doubtful": { member: string };
   "joined-meanwhile": { member: string };
   "would-evict": { members: string };
+  "would-undo": { team: string; members: string };
   "would-cut": { member: string; count: number };
   "writes-cut": { count: number };
   "writes-missed": { member: string; count: number };

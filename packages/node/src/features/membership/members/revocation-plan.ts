@@ -100,7 +100,7 @@ export class RevocationPlan {
     const present = [...people.values()]
       .flatMap((key) => lastingKeys(system, key))
       .filter((key) => roster.can(key, "read") && !this.#tips.has(bytesKey(key)))
-      .map((key) => ({ key, sponsors: roster.grantsOf(key).map((term) => this.#sponsorOf(key, term)) }));
+      .map((key) => ({ key, sponsors: this.#lastingGrants(key).map((term) => this.#sponsorOf(key, term)) }));
     // A key whose admission is cut has admitted nobody, even if it is admitted again.
     const lost = new Set<string>();
     const isLost = (term: weaver.Term): boolean => this.#isCut(term) || lost.has(bytesKey(term.by));
@@ -192,8 +192,16 @@ export class RevocationPlan {
         grantStep(system, key, {
           role: Math.min(system.roleNow(key), system.roleNow(actor)),
           liftsNothing: true,
+          ...(keepsAdmitted === true && this.#liftedBy(key)),
         }),
       );
+  }
+
+  /** If the cut grant was a readmission, the new one must lift the same revocations. */
+  #liftedBy(key: PubKey): Pick<weaver.Admit, "after"> | undefined {
+    const grant = this.#lastingGrants(key).at(-1);
+    const op = grant && this.#root.system.op(grant.id as IntentionId)?.op?.op;
+    return op?.oneofKind === "admit" && op.admit.after ? { after: op.admit.after } : undefined;
   }
 
   /** The targets know the seeds of the invites that they have made or used, and their own closings may be cut. */
@@ -222,6 +230,14 @@ export class RevocationPlan {
       const isConcerned = isKnown || closingsOf(system, key).some((each) => this.#isCut(each));
       return isConcerned && needsClosing(system, { key, closer: actor }, (each) => !this.#isCut(each));
     });
+  }
+
+  /** Those that would give a key its present role if they counted. A readmitted key also has grants that have ended. */
+  #lastingGrants(key: PubKey): weaver.Term[] {
+    const { roster } = this.#root;
+    const leavesRole = (each: weaver.Revocation): boolean =>
+      each.role >= roster.roleOf(key) || this.#isCut(each);
+    return roster.grantsOf(key).filter(({ revocations }) => revocations.every(leavesRole));
   }
 
   /** Follows a grant up through the keys of its own person, to the one that a target or another person has made. */

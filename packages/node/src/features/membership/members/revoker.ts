@@ -47,6 +47,7 @@ import { afterUndo, previewCut, type CutPreview, type PreviewPorts } from "./pre
 import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
 import { timeOf } from "./revocations.ts";
 import { seenWrites } from "./seen-writes.ts";
+import { undoneChanges } from "./undone-changes.ts";
 
 export interface RevokerOptions extends PreviewPorts {
   readonly random: Random;
@@ -185,6 +186,7 @@ export class Revoker {
         ...(isConfirmed
           ? []
           : cutWrites(root, { cut, member: targets[0], isDryRun: request.isDryRun === true }, this.#options)),
+        ...(request.sinceMs === undefined ? [] : undoneChanges(root, plan)),
         ...(mayAdminister(role) ? [] : unseenWarnings(root, request, this.#options)),
         ...(!request.isSynced && plan.invitesToClose().some(isOpen) ? [unseenJoins(root)] : []),
       ],

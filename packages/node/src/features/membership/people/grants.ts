@@ -16,7 +16,7 @@ export function lastingKeys(system: SystemState, member: PubKey): PubKey[] {
   return system.keysOf(member).filter((key) => system.kindOf(key) !== KeyKind.INVITE);
 }
 
-interface Granting extends Partial<Pick<weaver.Admit, "secretHash" | "name">> {
+interface Granting extends Partial<Pick<weaver.Admit, "secretHash" | "name" | "after">> {
   readonly role: Role;
   /** Default: the one with which the key is in its person. */
   readonly consent?: weaver.Consent | undefined;

@@ -125,6 +125,10 @@ export function keeperOp({ identity, addresses, isPresent }: Change): weaver.Sys
   return { ...weaver.SystemOp.fromBinary(keepers.KeeperOp.toBinary({ setKeeper })), schema: 1 };
 }
 
+export function isKeeperOp(op: weaver.SystemOp): boolean {
+  return op.op.oneofKind === undefined && changeIn(op) !== undefined;
+}
+
 function changeIn(op: weaver.SystemOp): Change | undefined {
   try {
     const { identity, addresses, isPresent } = keepers.KeeperOp.fromBinary(
