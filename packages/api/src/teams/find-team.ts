@@ -52,21 +52,26 @@ export async function removalOf(
   const findIn = ({ system }: Store, word: string, purpose: string): PubKey =>
     findDevice(word, system, { self: node.self, purpose });
   // A device from before the account is only in its teams.
-  const findKept = (
+  const find = (
     word: string,
+    purpose: string,
     [root, ...rest]: Store[] = [account.open(), ...account.teams()],
   ): PubKey => {
     try {
-      return findIn(root!, word, "keep the device");
+      return findIn(root!, word, purpose);
     } catch (error) {
       if (rest.length === 0 || LatticeError.from(error).code !== "not-found") throw error;
-      return findKept(word, rest);
+      try {
+        return find(word, purpose, rest);
+      } catch (later) {
+        throw LatticeError.from(later).code === "not-found" ? error : later;
+      }
     }
   };
   return {
     ...choices,
-    device: findIn(account.open(), device, "remove the device"),
-    keep: keep.map((word) => findKept(word)),
+    device: find(device, "remove the device"),
+    keep: keep.map((word) => find(word, "keep the device")),
     sinceMs: Number(sinceMs) || undefined,
     isDryRun: dryRun,
     keepsAdmitted: keepAdmitted,

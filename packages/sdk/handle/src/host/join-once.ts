@@ -73,7 +73,7 @@ function isMember(node: NodeCore, { store, row }: Entry): boolean {
   const isListed = store.system.members().some(({ key }) => equalBytes(key, node.self));
   // The keys of an invite were only in memory.
   if (store.gate.find("locked")?.authors.length === 0) return false;
-  return isListed && !isStranded && !row.removal && !node.departures.isOutside(store);
+  return isListed && !isStranded && !row.removal && !row.leaving && !node.departures.isOutside(store);
 }
 
 /** A device that joins with the same invite at each start must learn why that no longer works. */

@@ -17,7 +17,8 @@ export async function* watchAccount(host: Host, signal: AbortSignal): AsyncItera
     [root, ...account.teams()].flatMap((each) => node.familyOf(each).open.map(({ store }) => store));
   while (!signal.aborted) {
     const { root } = account;
-    if (root === undefined) {
+    // One that is being created is not listed yet.
+    if (root === undefined || !node.entries().some(({ store }) => store === root)) {
       const changes = account.changes(signal)[Symbol.asyncIterator]();
       const change = changes.next();
       yield await statusOf(account);

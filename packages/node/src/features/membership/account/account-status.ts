@@ -4,6 +4,7 @@ import {
   advice,
   adviceIn,
   coded,
+  counted,
   equalBytes,
   reason,
   type Hash,
@@ -55,6 +56,12 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const listsAll = !own.otherRoots().some((team) => isAboutToBeListed(own, team));
   const teams = await Promise.all(listed.map((team) => teamOf(own, team)));
   const isKept = await isAccountKept(parts);
+  const unsaved = own
+    .teams()
+    .filter((team) =>
+      teams.some(({ genesisHash, isSaved }) => !isSaved && equalBytes(genesisHash, team.genesisHash)),
+    );
+  const absentFiles = await Promise.all(unsaved.map((team) => absentFilesOf(own, team)));
   const { root, ending, unsavedPhrase, entry } = own;
   const isPhraseSaved = root !== undefined && unsavedPhrase === undefined;
   return {
@@ -82,6 +89,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
       ...own
         .otherRoots()
         .flatMap((team) => warningsOfTeam(own, team).map((each) => reason`${teamName(team)}: ${each}`)),
+      ...absentFiles.flat(),
     ],
   };
 }
@@ -108,6 +116,18 @@ function warningsOfTeam(own: OwnAccount, root: Store): Reason[] {
     ...own.ports.retirements.crowding(root),
     ...(hasKeeper ? [] : [coded("team-not-kept", { team }, text)]),
   ];
+}
+
+/** Waiting does not help if their only holder is gone, so the team would never be saved, and nothing would say why. */
+async function absentFilesOf({ ports }: OwnAccount, root: Store): Promise<Reason[]> {
+  const team = teamName(root);
+  const { standings, parts, onlyHereFileCount } = await ports.custody.report(root);
+  const keepers = standings.filter((each) => each.isKeeper && each.isOnline && hasAllWrites(each));
+  const count = Math.min(...keepers.map(({ lackedFileCount }) => lackedFileCount)) - onlyHereFileCount;
+  if (keepers.length === 0 || count <= 0 || parts.every(({ absentFileCount }) => absentFileCount === 0))
+    return [];
+  const text = reason`${team}: neither a keeper nor this device has ${counted(count, "file")}: start a device that has it, or ${advice("list-files", "find it")} and delete it`;
+  return [coded("files-not-kept", { team, count }, text)];
 }
 
 /** Whether this node is creating or joining the team, and will add it to the account by itself. */

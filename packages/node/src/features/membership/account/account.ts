@@ -193,6 +193,10 @@ export class Account {
     if (token === undefined || token.person?.length)
       return yield* startJoin(invite, { ...choices, phrase: token ? undefined : phrase }, own.ports);
     await this.#prepare(phrase);
+    // The person's other keys have gone already, so they can only return together.
+    const copy = own.ports.catalog.byGenesis(token.genesisHash)?.store;
+    if (copy && own.ports.departures.stateOf(copy)?.kind === "leaving")
+      await own.ports.departures.leave(copy, choices);
     await setEntering(own, token.genesisHash, true);
     try {
       for await (const step of startJoin(invite, { ...choices, ownPhrase: phrase }, own.ports)) {

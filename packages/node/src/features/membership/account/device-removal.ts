@@ -108,16 +108,21 @@ async function removeFromAccount({ request }: In<"in-account">, parts: Parts): P
   const { own, account } = parts;
   const { device, phrase, keep = [] } = request;
   if (phrase !== undefined) own.assertPhrase(phrase);
-  if (!account.system.admissionOf(device) || account.system.kindOf(device) !== KeyKind.UNSPECIFIED)
+  // A device from before the account is only in its teams.
+  const home = account.system.admissionOf(device)
+    ? account
+    : own.teams().find((team) => hasBelongedTo(team, device));
+  if (home?.system.kindOf(device) !== KeyKind.UNSPECIFIED)
     throw new LatticeError("not-found", "the account has never had this device");
   // Only what the thief has written can be undone, so this node should have all of it.
   await own.encryption.keepers.tell(account);
   // A cut can take a name away.
   const names = new Map(own.devices.map((key) => [bytesKey(key), own.nameOf(key)]));
-  const nameOf = (key: PubKey): string => names.get(bytesKey(key)) ?? own.nameOf(key);
+  const nameOf = (key: PubKey): string =>
+    names.get(bytesKey(key)) ?? (home.system.deviceName(key) || own.nameOf(key));
   const earlier = earlierSince(account, device);
   const step = { ...request, sinceMs: request.sinceMs ?? earlier, kept: keep };
-  const isDone = isOut(account, device) && isCutSince(account, device, step.sinceMs);
+  const isDone = home !== account || (isOut(account, device) && isCutSince(account, device, step.sinceMs));
   const outcome = isDone ? undefined : await removeFrom(own, account, step);
   const kept = own.devices.filter((key) => !outcome?.devices.some((each) => equalBytes(each, key)));
   const devices = [device, ...addedBy(account, device, kept)];

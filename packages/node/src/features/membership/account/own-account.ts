@@ -120,7 +120,9 @@ export class OwnAccount {
       "failed-precondition",
       entry !== undefined && entry.store === undefined
         ? reason`the account is not open: ${entry.problem}`
-        : reason`this device has no account: create or join a team, or ${advice("recover-account", "recover with a phrase")}`,
+        : this.otherRoots().length > 0
+          ? reason`this device has stores, but no account: ${advice("save-account", "save them in one")}, or ${advice("recover-account", "recover with a phrase")}`
+          : reason`this device has no account: create or join a team, or ${advice("recover-account", "recover with a phrase")}`,
     );
   }
 
