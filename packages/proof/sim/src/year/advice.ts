@@ -47,7 +47,12 @@ const OF_ERRORS: Remedies = {
     () =>
       (choices.keepAdmitted = true),
   "save-account": (at) => () =>
-    pursue({ ...at, what: "saveAccount", attempt: (edge, choices) => edge.saveAccount(choices) }),
+    pursue({
+      ...at,
+      what: "saveAccount",
+      remedies: { "save-account": () => undefined },
+      attempt: (edge, choices) => edge.saveAccount({ ...choices, phrase: at.device.human.paper }),
+    }),
   "leave-team": (at) => {
     const club = [...at.town.clubs, ...at.town.ended].find(
       ({ name, roles }) => name === at.subject && !roles.has(at.device.human),
@@ -71,6 +76,11 @@ const OF_WARNINGS: Remedies = {
   "leave-team": OF_ERRORS["leave-team"],
   "keep-writes": (at) => asAdmin(at, "keepWrites", (edge, { id }) => edge.keepWrites(id, at.subject)),
   readmit: (at) => isWanted(at) && asAdmin(at, "readmit", (edge, { id }) => edge.readmit(id, at.subject)),
+  // They complain to an admin.
+  "show-history": ({ town, club }) => {
+    const admin = club && membersOf(club, "admin")[0]?.devices[0];
+    return admin && !looking.has(admin) && (() => town.visit(admin, () => look(town, admin)));
+  },
   "readmit-or-revoke": (at) => OF_WARNINGS.readmit!(at),
   // The starter has no screen for a keeper that has lost the team.
   "add-keeper": (at) =>

@@ -28,7 +28,7 @@ async function assertMembers(town: Town, device: Device, club: Club): Promise<vo
     if (found !== role)
       throw new Violation(
         found ? "role" : "evicted",
-        `${device.name} shows ${human.name} in ${club.name} as ${found ?? "gone"}, not as ${role ?? "gone"}`,
+        `${device.name} shows ${human.name} in ${club.name} as ${found ?? "gone"}, not as ${role ?? "gone"}; it lists ${shown.people.map(({ name }) => `"${name}"`).join(", ")}`,
       );
   }
 }
@@ -46,6 +46,7 @@ export async function assertOwnsRows(town: Town, device: Device, club: Club): Pr
 export async function assertCalm(town: Town, device: Device): Promise<void> {
   if (town.clubsOf(device.human).length === 0) return;
   const [first] = await warningsOn(town, device);
+  if (first?.problem.code === "files-not-kept" && town.mayLackFiles) return;
   if (first !== undefined) throw new Violation("nagging", `${device.name}: ${lineOf(first.problem)}`);
   if (device.human.paper !== undefined && !(await device.edge!.account()).isSaved)
     throw new Violation("nagging", `${device.name} does not show its account as saved`);

@@ -33,6 +33,8 @@ export class Town {
   readonly ended: Club[] = [];
   /** The one that the app's server has tokens for. */
   keeper: SimKeeper;
+  /** A keeper has lost its data, so some files may be nowhere. */
+  mayLackFiles = false;
   readonly #counts = new Map<string, number>();
 
   constructor(seed: string, options: { keepsTimeline: boolean }) {
@@ -130,10 +132,14 @@ export class Town {
     this.#wire();
   }
 
-  async goOnline(device: Device): Promise<Edge> {
+  connect(device: Device): void {
     if (device.isOffline) this.world.tell(device, "is online");
     device.isOffline = false;
     this.#wire();
+  }
+
+  async goOnline(device: Device): Promise<Edge> {
+    this.connect(device);
     // A page does that when the network returns, and when its tab is shown.
     device.host.machine.node?.redial();
     const edge = await this.open(device);

@@ -73,6 +73,7 @@ export function appEdge(node: Node, { hasAccounts, isOffline, keeperToken }: App
     keepWrites: async (id, member) => await (await open(id)).keepWrites(member),
     leave: async (id, choices) => await ((await find(id))?.leave(choices) ?? account.leave(id, choices)),
     addKeeper: async (id, token) => await (await open(id)).store.addKeeper({ token }),
+    keepers: async (id) => (await (await open(id)).store.keepers()).map(({ key }) => key),
     removeKeeper: (id, { keeper, force }) => change(id, ({ store }) => store.removeKeeper(keeper, { force })),
     rename: async (id, name) => await (await open(id)).rename(name),
     async savePhrase() {

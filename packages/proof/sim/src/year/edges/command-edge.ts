@@ -51,6 +51,8 @@ export function commandEdge(node: Node): Edge {
     keepWrites: (store, member) => call("keepWrites", { store, member }),
     leave: (team, choices) => call("leaveTeam", { team, ...choices }),
     addKeeper: (store, token) => call("addKeeper", { store, token }),
+    keepers: async (store) =>
+      (await client.store.listKeepers({ store })).keepers.map(({ peer }) => toHex(peer)),
     removeKeeper: (store, change) => call("removeKeeper", { store, ...change }),
     rename: (_, name) => call("renamePerson", { name }),
     async savePhrase() {

@@ -3,7 +3,7 @@ import type { Problem, Role } from "@lattice/app";
 
 /** What a person adds to a call because advice has asked for it. */
 export interface Choices {
-  phrase?: string;
+  phrase?: string | undefined;
   force?: boolean;
   keepAdmitted?: boolean;
 }
@@ -40,6 +40,7 @@ export interface Edge {
   keepWrites(team: string, member: string): Promise<unknown>;
   leave(team: string, choices: Choices): Warnings;
   addKeeper(team: string, token: string): Promise<unknown>;
+  keepers(team: string): Promise<string[]>;
   removeKeeper(team: string, change: Choices & { keeper: string }): Warnings;
 
   rename(team: string, name: string): Promise<unknown>;

@@ -6,6 +6,7 @@ import { assertNothingLost } from "../checks.ts";
 import { giveUp, membersOf, type Club, type Device, type Human } from "../model.ts";
 import { DAY_MS, type Town, type Turn } from "../town.ts";
 import { depart } from "./members.ts";
+import { repeatChanges } from "./repeat-changes.ts";
 import { create, enter, newClub } from "./teams.ts";
 
 export async function savePhrase(turn: Turn): Promise<void> {
@@ -54,6 +55,16 @@ export async function loseDevice(turn: Turn): Promise<void> {
   if (done!.result.some(({ code }) => code === "would-cut"))
     for (const club of town.clubs)
       giveUp(club, (row) => row.device === lost && row.atMs >= (sinceMs || Infinity));
+  for (const { code, data } of done!.result) {
+    const club = code === "would-undo" && town.clubs.find(({ name }) => name === data.team);
+    if (!club) continue;
+    giveUp(club, (row) => data.members.includes(row.device.human.name) && row.atMs >= sinceMs);
+    await repeatChanges(
+      town,
+      membersOf(club, "admin").includes(human) ? device : membersOf(club)[0]!.devices[0]!,
+      club,
+    );
+  }
   await town.visit(device, () => look(town, device));
   await town.visit(device, () => assertNothingLost(town, device));
 }
@@ -66,7 +77,7 @@ export async function clearBrowser(turn: Turn): Promise<void> {
   await town.visit(human.devices[0]!, () =>
     writeDown(town, human.devices[0]!).then(() => look(town, human.devices[0]!)),
   );
-  for (let count = random.pick([3, 3, 40]); count > 0; count--) {
+  for (let count = random.pick([3, 3, 3, 3, 3, 40]); count > 0; count--) {
     await lose(town, human.devices.at(-1)!);
     if ((await recover(turn, human)) === undefined) return;
   }

@@ -66,6 +66,7 @@ async function loseData({ town }: Turn, lose: () => void): Promise<void> {
   for (let round = 0; round < 2; round++) await everybodyDropsBy(town);
   town.world.tell(town.keeper, "loses its data");
   lose();
+  town.mayLackFiles = true;
   for (const human of town.humans) human.isSaved = false;
   for (const club of town.clubs)
     for (const row of club.rows)

@@ -75,6 +75,8 @@ export async function enter(
   let invite = (uses > 1 && club.groupLink) || (await ask());
   const readmit = (): Promise<unknown> =>
     askAdmin(turn, club, { what: "readmit", attempt: (edge) => edge.readmit(club.id, former!.key) });
+  await town.close(device);
+  town.connect(device);
   await pursue({
     town,
     device,
