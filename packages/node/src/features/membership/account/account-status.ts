@@ -126,7 +126,7 @@ async function absentFilesOf({ ports }: OwnAccount, root: Store): Promise<Reason
   const count = Math.min(...keepers.map(({ lackedFileCount }) => lackedFileCount)) - onlyHereFileCount;
   if (keepers.length === 0 || count <= 0 || parts.every(({ absentFileCount }) => absentFileCount === 0))
     return [];
-  const text = reason`${team}: neither a keeper nor this device has ${counted(count, "file")}: start a device that has it, or ${advice("list-files", "find it")} and delete it`;
+  const text = reason`${team}: neither a keeper nor this device has ${counted(count, "file")}: start a device that has it, or delete it; see ${advice("list-files", "the list of files")}`;
   return [coded("files-not-kept", { team, count }, text)];
 }
 

@@ -277,7 +277,8 @@ function assertCanRedeem(
     const text = reason`the invite has expired, ${durationText(clock.now() - expiresMs)} ago by this computer's clock: ${advice("ask-invite", "ask for a new one", "for a new one")}, or set the clock`;
     throw new LatticeError("invite-expired", text);
   }
-  if (equalBytes(inviter, self) && catalog.byGenesis(genesisHash)?.store?.system.isMember(self) !== true) {
+  const { store, row } = catalog.byGenesis(genesisHash) ?? {};
+  if (equalBytes(inviter, self) && (store?.system.isMember(self) !== true || row?.removal !== undefined)) {
     const text = reason`this node created the invite while it was a member: ${advice("ask-invite", "ask for a new one", "for a new one")}`;
     throw new LatticeError("failed-precondition", coded("invite-invalid", { cause: "withdrawn" }, text));
   }

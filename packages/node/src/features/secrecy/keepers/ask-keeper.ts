@@ -1,6 +1,7 @@
 /** Finds the keeper that an admin has chosen, and asks it to take a root store (keepers.md). */
 import type { Store } from "@lattice/kernel";
 import {
+  advice,
   coded,
   isErrorCode,
   LatticeError,
@@ -123,7 +124,7 @@ function dial(
 
 function unreachable(cause: unknown): never {
   const why = cause instanceof UnreachableError ? attemptsText(cause.attempts) : reasonOf(cause);
-  const text = reason`cannot reach the keeper: ${why}; check that it runs there`;
+  const text = reason`cannot reach the keeper: ${why}; check that it runs there, and ${advice("retry", "try again")}`;
   throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text), { cause });
 }
 
