@@ -81,6 +81,10 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return `Data that only ${data.member} has would be lost.`;
     case "joined-meanwhile":
       return `${data.member} joined before the link stopped working. Remove them if you do not know them.`;
+    case "writes-missed":
+      return `Earlier changes by ${data.member} (${data.count}) arrived too late, and do not count. An admin can keep them within a week.`;
+    case "admission-cut":
+      return `${data.member} is out, because their invite no longer counts. You can let them back in under Members.`;
     case "clock-wrong":
       return "The clock of this device is wrong.";
     case "invalid-rows":

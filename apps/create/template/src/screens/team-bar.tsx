@@ -4,6 +4,7 @@ import { wordsFor } from "../problems.ts";
 import { CopyTeam } from "./copy-team.tsx";
 import { FinishReturn } from "./finish-return.tsx";
 import { Members } from "./members.tsx";
+import { MissedWrites } from "./missed-writes.tsx";
 import { NewTeam } from "./welcome.tsx";
 
 export function TeamBar() {
@@ -30,6 +31,7 @@ export function TeamBar() {
       {[...new Set(problems.map(wordsFor))].map((warning) => (
         <small key={warning}>{warning}</small>
       ))}
+      <MissedWrites />
       <FinishReturn />
       <Members />
       <CopyTeam />
