@@ -181,6 +181,21 @@ it.each([0, 1])("deletes no team while keeper %i cannot confirm its own", async 
   second.start();
   await (await share("club", second)).his.setPhrase(await ben.newPhrase());
   await [keeper, second][at]!.stop();
-  expect(await refusalOf(his.signOut())).toBe("only-here force");
+  expect(await refusalOf(his.signOut())).toBe("only-here retry force");
   expect(ben.node.entries()).toHaveLength(4);
+});
+
+it("signs out of the team that it has just forgotten", async () => {
+  const { his } = await scene(false);
+  await his.store.forget();
+  expect(await refusalOf(his.signOut())).toBe("");
+});
+
+it("leaves no team of an account if a forgotten one stops the sign-out", async () => {
+  const { keeper, ann, ben, his } = await scene(true);
+  const invite = await (await ann.create({ name: "club", token: keeper.token() })).invite();
+  await (await defineApp({ tables }).on({ device: ben.device }).join(invite)).store.forget();
+  await ben.account.confirmPhrase((await ben.account.showPhrase())!);
+  expect(await refusalOf(ben.account.signOut())).toBe("only-key make-link force");
+  await his.tables.posts.insert({ title: "Still here" });
 });

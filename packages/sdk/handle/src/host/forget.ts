@@ -13,7 +13,11 @@ export async function forgetAll(
   signal: AbortSignal,
 ): Promise<void> {
   const { node, words } = host;
-  if (!force && node.hasAccount) await (await node.account()).signOut(signal);
+  if (!force && node.hasAccount) {
+    // The account judges the copies that are here, and then leaves their teams. A refusal must come before that.
+    assertOtherKeys(host, [], named);
+    await (await node.account()).signOut(signal);
+  }
   const roots = node.entries().filter(({ row }) => row.parentHash === undefined);
   if (!force && roots.some(({ store }) => store && node.departures.stateOf(store)?.kind === "leaving"))
     throw new LatticeError(
@@ -46,7 +50,8 @@ export async function forgetAll(
   // The account goes last, because it lists the teams that are left.
   const teams = roots.filter((each) => !node.isOfAccount(each));
   if (!force) {
-    assertOtherKeys(host, roots, named);
+    const isOnlyTeam = named === undefined && roots.length + node.soleKeys.forgotten().length === 1;
+    if (!isOnlyTeam) assertOtherKeys(host, roots, named);
     // The first one is checked as it goes.
     for (const root of teams.slice(1)) await release(host, root, { force, isDryRun: true });
     signal.throwIfAborted();
@@ -60,8 +65,7 @@ export async function forgetAll(
 
 /** The user knows that they give up the team that the call names, but may not think of the others. */
 function assertOtherKeys({ node, words }: Host, roots: readonly Entry[], named: string | undefined): void {
-  const forgotten = node.soleKeys.forgotten();
-  if (named === undefined && roots.length + forgotten.length === 1) return;
+  const forgotten = node.soleKeys.forgotten().filter((id) => id !== named);
   const held = roots.filter((root) => idText(root.row.id) !== named && node.soleKeys.isOnlyKey(root));
   if (held.length + forgotten.length === 0) return;
   const names = [...held.map((root) => node.storeName(root)), ...forgotten];
