@@ -88,3 +88,20 @@ it("does not call a full account saved, and the advice makes room", LONG, async 
   await laptop.stop();
   expect(await read(await recover(), "flat", "of")).toBe("flat");
 });
+
+it("retires no device when a removal enters a missing team", LONG, async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase, recover } = await founder(mesh);
+  const last = await recover();
+  await last.node.forget(last.node.resolve("flat"), { force: true });
+  const { link } = await laptop.client.store.link({ store: "flat" });
+  for (const name of NAMES.slice(0, 28)) {
+    mesh.skip(60_000);
+    const device = await started(mesh, name);
+    await allOf(device.node.join(link, { phrase, sparesDevices: true }));
+    await device.stop();
+  }
+  await laptop.stop();
+  await last.client.node.removeFromAccount({ device: "laptop", phrase, force: true });
+  expect(devicesIn(last, "flat")).toHaveLength(29);
+});

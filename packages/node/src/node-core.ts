@@ -307,14 +307,13 @@ export class NodeCore implements AsyncDisposable {
     );
   }
 
-  /** Looks for members at the addresses in a link, and dials those that answer. Ignores an invite. */
+  /** Looks for members at the addresses in a link, and dials those that answer. For an invite, it only looks for a new keeper. */
   async findByLink(tokenText: string): Promise<void> {
     const link = decodeStoreLink(tokenText);
-    if (link === undefined) return;
     const { reach, connector, encryption, logged } = this.#parts;
     await Promise.all([
-      redialByLink(link, reach.dialler, connector),
-      encryption.keepers.follow(link).catch(logged("follow a link")),
+      link && redialByLink(link, reach.dialler, connector),
+      encryption.keepers.follow(link ?? decodeInviteToken(tokenText)).catch(logged("follow a link")),
     ]);
   }
 

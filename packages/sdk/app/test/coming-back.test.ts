@@ -22,7 +22,10 @@ it.each([
   { how: "left", on: "phone", uses: 5, admin: "first" },
   { how: "left", on: "fresh", uses: 5, admin: "away" },
   { how: "left", on: "laptop", uses: 5, admin: "admits" },
+  { how: "left", on: "laptop", uses: 1, admin: "admits" },
+  { how: "left", on: "phone", uses: 5, admin: "asked" },
   { how: "removed", on: "laptop", uses: 1, admin: "away" },
+  { how: "removed", on: "laptop", uses: 1, admin: "later" },
   { how: "removed", on: "laptop", uses: 5, admin: "asked" },
   { how: "removed", on: "fresh", uses: 1, admin: "asked" },
 ])("$how, back on $on, invite for $uses, admin $admin", async ({ how, on, uses, admin }) => {
@@ -63,14 +66,23 @@ it.each([
   if (on === "fresh") await appOn(on).recover({ phrase });
   if (admin === "away") await annGoes();
   if (admin === "asked" || admin === "admits") mesh.heal(mesh.device("ann"), mesh.device(on));
-  if (admin === "away" || admin === "asked") {
+  if (["away", "asked", "later"].includes(admin)) {
     expect(await refusalOf(appOn(on).join(link))).toBe("awaiting-admin: ask-readmission");
     await mesh.device(on).stop();
   }
   if (admin === "away") ann = (await mesh.node("ann").then(() => appOn("ann").resume()))!;
   if (admin === "admits") {
+    // This sync binds the phrase, if the invite has not done so.
+    await ann.synced();
     await (await appOn(on).join(link)).close();
-    expect(await ann.invites()).toContainEqual(expect.objectContaining({ state: "open", usedCount: 1 }));
+    expect(await ann.invites()).toContainEqual(
+      expect.objectContaining({ state: uses > 1 ? "open" : "used", usedCount: 1 }),
+    );
+  } else if (admin === "later") {
+    await mesh.node(on);
+    await mesh.pass(30_000);
+    mesh.heal(mesh.device("ann"), mesh.device(on));
+    await mesh.pass(120_000);
   } else {
     const warnings = await ann.readmit(
       admin === "asked" ? (await asksBack())!.advice[0]!.subject! : former[0]!,

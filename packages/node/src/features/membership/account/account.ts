@@ -48,7 +48,7 @@ import { deleteAccount, destroyTeam, leaveTeam, type PartingRequest } from "./pa
 import { recover, type RecoveryRequest } from "./recovery.ts";
 import { signOut } from "./sign-out.ts";
 import { TeamEntry, type TeamFailure } from "./team-entry.ts";
-import { listTeam, setAbsence, setEntering } from "./team-listing.ts";
+import { keepInvite, listTeam, setAbsence, setEntering } from "./team-listing.ts";
 import { Upkeep } from "./upkeep.ts";
 
 export interface NewAccountTeam extends Pick<NewTeam, "fill"> {
@@ -96,10 +96,6 @@ export class Account {
   /** Whether this is the account's root, and has no token of its own for that keeper. */
   isGuest(root: Store, keeper: PubKey): boolean {
     return this.isRoot(root) && !this.#own.notes.ownKeepers.has(bytesKey(keeper));
-  }
-
-  get isRecovering(): boolean {
-    return this.#parts.entry.recoveryCount > 0;
   }
 
   /** Undefined if this node has no account. */
@@ -206,6 +202,7 @@ export class Account {
     } catch (error) {
       if (codeIn(reasonOf(error))?.code === "awaiting-admin") {
         await setAbsence(own, token.genesisHash, "asked-back");
+        await keepInvite(own, token.genesisHash, invite);
         void this.#upkeep.chores.fetches.runAfresh();
       }
       throw error;

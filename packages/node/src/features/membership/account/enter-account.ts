@@ -14,7 +14,7 @@ export async function enterAccount(
     await own.choose(genesisHash);
     try {
       if (choices.name !== undefined) await own.ports.name.set(choices.name);
-      await lastOf(startJoin(token, choices, own.ports));
+      await lastOf(startJoin(token, { ...choices, sparesDevices: true }, own.ports));
     } finally {
       if (own.entry === undefined) await own.discard();
     }

@@ -1,12 +1,12 @@
 /** Brings the listed teams to a device that lacks them: as a member that another device has admitted, or with the phrase. */
 import type { Store } from "@lattice/kernel";
-import { bytesKey, LatticeError, reasonOf, storeIdOf, type Reason } from "@lattice/model";
+import { bytesKey, codeIn, LatticeError, reasonOf, storeIdOf, type Reason } from "@lattice/model";
 import { encodeStoreLink } from "@lattice/systemstore";
 import { Turns } from "../../../turns.ts";
 import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.ts";
 import { linksTo, type ListedTeam } from "./ledger.ts";
 import type { OwnAccount } from "./own-account.ts";
-import { absenceOf, listTeam } from "./team-listing.ts";
+import { absenceOf, keepInvite, keptInvite, listTeam } from "./team-listing.ts";
 
 export interface TeamFailure {
   readonly team: string;
@@ -50,7 +50,9 @@ export class TeamEntry {
     const fetch = (team: ListedTeam): Promise<unknown> =>
       this.#turns.take(
         team.genesisHash,
-        async () => isDue(team) && (await this.#enter(team, { isNew: isNew(team), signal })),
+        async () =>
+          isDue(team) &&
+          (await this.#enter(team, { isNew: isNew(team), signal }).catch(() => this.#askBack(team, signal))),
       );
     // `whyMissing` has the errors.
     await Promise.allSettled(due.map(fetch));
@@ -89,6 +91,22 @@ export class TeamEntry {
     return failures.sort((a, b) => (a.team < b.team ? -1 : 1));
   }
 
+  /** Shows the kept invite again, because an admin may be reachable now. */
+  async #askBack({ genesisHash }: ListedTeam, signal: AbortSignal): Promise<void> {
+    const own = this.#own;
+    const invite = keptInvite(own, genesisHash);
+    if (invite === "" || signal.aborted) return;
+    try {
+      const { entry } = await lastOf(startJoin(invite, { sparesInvite: true, signal }, own.ports));
+      this.#failures.delete(bytesKey(genesisHash));
+      await own.ports.adoption.adoptChildren(entry!.store!);
+    } catch (error) {
+      const { code } = codeIn(reasonOf(error)) ?? LatticeError.from(error);
+      const isOver = code.startsWith("invite-") || code === "removed" || code === "phrase-needed";
+      if (isOver && keptInvite(own, genesisHash) === invite) await keepInvite(own, genesisHash, "");
+    }
+  }
+
   async #enter(team: ListedTeam, choices: JoinChoices): Promise<Store> {
     const { reach } = this.#own.ports;
     const errors: unknown[] = [];
@@ -100,7 +118,11 @@ export class TeamEntry {
       }));
       try {
         const { entry } = await lastOf(
-          startJoin(encodeStoreLink({ ...link, members }), choices, this.#own.ports),
+          startJoin(
+            encodeStoreLink({ ...link, members }),
+            { ...choices, sparesDevices: true },
+            this.#own.ports,
+          ),
         );
         this.#failures.delete(bytesKey(team.genesisHash));
         await this.#own.ports.adoption.adoptChildren(entry!.store!);

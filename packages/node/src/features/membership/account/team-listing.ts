@@ -64,6 +64,17 @@ export function absenceOf({ ports }: OwnAccount, genesisHash: Hash): Absence {
 }
 
 export async function setAbsence(own: OwnAccount, genesisHash: Hash, absence: Absence): Promise<void> {
-  if (absenceOf(own, genesisHash) !== absence)
-    await own.ports.inventory.putSetting(`account-absence/${toHex(genesisHash)}`, absence);
+  if (absenceOf(own, genesisHash) === absence) return;
+  await keepInvite(own, genesisHash, "");
+  await own.ports.inventory.putSetting(`account-absence/${toHex(genesisHash)}`, absence);
+}
+
+/** The invite with which this device has asked to come back. Empty if there is none. */
+export function keptInvite({ ports }: OwnAccount, genesisHash: Hash): string {
+  return ports.inventory.setting(`account-invite/${toHex(genesisHash)}`) ?? "";
+}
+
+export async function keepInvite(own: OwnAccount, genesisHash: Hash, invite: string): Promise<void> {
+  if (keptInvite(own, genesisHash) !== invite)
+    await own.ports.inventory.putSetting(`account-invite/${toHex(genesisHash)}`, invite);
 }

@@ -29,7 +29,7 @@ import { NODE_NAME_CHARS_MAX, WAIT_MS_MAX } from "../../../limits.ts";
 import { ownActor } from "../people/actor.ts";
 import { recoveryKeysWith, recoveryOf, type Recovery } from "../people/boxes.ts";
 import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
-import { hasGoneAlone, hasLeft, keysToReadmit } from "../people/has-gone-alone.ts";
+import { hasGoneAlone, hasLeft, hasLeftOn, isBinding, keysToReadmit } from "../people/has-gone-alone.ts";
 import { assertMayDateChain, chainEndOf, ingestChain } from "../people/key-chain.ts";
 import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
@@ -125,7 +125,7 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
   if (isRetry || (request.sparesInvite === true && roster.can(peer, "read"))) return undefined;
   const isForGroup = (invite.uses ?? 1) > 1;
   if (isForGroup && roster.can(peer, "read")) return undefined;
-  if (isForGroup && system.admissionOf(peer) !== undefined && !hasLeft(system, peer))
+  if (isForGroup && system.admissionOf(peer) !== undefined && !hasLeftOn(system, peer))
     throw hasGoneAlone(system, peer) ? refusal("loneDevice") : askAdmin(joining, peer);
   if (system.admissionOf(peer) === undefined && !isForDevice(system, invite)) assertNewPerson(joining);
   if (invite.key !== undefined && system.admissionOf(peer) === undefined)
@@ -261,7 +261,9 @@ function assertSupported({ store, request }: Joining, level: number): void {
 
 /** An invite must not lift such a revocation, or a removed member could return with a token that it has kept. */
 function isRevokedSince(system: SystemState, { secretHash, key }: InviteState, member: PubKey): boolean {
-  const ids = system.standingOf(member)?.terms.flatMap((term) => term.revocations.map(({ id }) => id)) ?? [];
+  const revocations = system.standingOf(member)?.terms.flatMap((term) => term.revocations) ?? [];
+  // A binding can come at any time, and its step down is in this list too.
+  const ids = revocations.filter((each) => !isBinding(system, member, each)).map(({ id }) => id);
   if (ids.length === 0) return false;
   const inviteId = key === undefined ? system.inviteOp(secretHash)?.id : system.admissionOf(key as PubKey);
   assert(inviteId !== undefined, "a listed invite has an op that made it");

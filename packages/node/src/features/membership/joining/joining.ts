@@ -74,6 +74,8 @@ export interface JoinChoices {
   readonly force?: boolean | undefined;
   /** With a link: another device has admitted this node, so it has no earlier writes to wait for. */
   readonly isNew?: boolean | undefined;
+  /** With a phrase: removes no device to make room. An account does that in all its teams together. */
+  readonly sparesDevices?: boolean | undefined;
 }
 
 export interface JoinPorts extends SessionPorts {
@@ -87,7 +89,6 @@ export interface JoinPorts extends SessionPorts {
   readonly returns: Returns;
   readonly people: People;
   readonly retirements: Retirements;
-  readonly account: { readonly isRecovering: boolean };
   readonly encryption: Encryption;
 }
 
@@ -122,12 +123,22 @@ type Copy = Entry & { readonly store: Store };
 /** See `Node.join`. Throws at once if the name is invalid. */
 export function startJoin(
   tokenText: string,
-  { signal, name, sparesInvite, phrase, ownPhrase, force, isNew }: JoinChoices,
+  { signal, name, sparesInvite, phrase, ownPhrase, force, isNew, sparesDevices }: JoinChoices,
   ports: JoinPorts,
 ): AsyncIterable<JoinStep> {
   if (name !== undefined) checkName(name, "node");
   const nodeName = name ?? ports.name.value;
-  return joinStore(tokenText, { ...ports, nodeName, sparesInvite, phrase, ownPhrase, force, isNew, signal });
+  return joinStore(tokenText, {
+    ...ports,
+    nodeName,
+    sparesInvite,
+    phrase,
+    ownPhrase,
+    force,
+    isNew,
+    sparesDevices,
+    signal,
+  });
 }
 
 async function* joinStore(text: string, options: JoinOptions): AsyncIterable<JoinStep> {
@@ -190,7 +201,7 @@ async function createCopy({ consent }: In<"admitted">, join: Join): Promise<In<"
   const { genesis, contact, inviterAheadMs } = consent;
   assert(equalBytes(sha256(genesis.body), join.token.genesisHash), "a consent has a verified genesis");
   await join.rebuilds.restore(join.token.genesisHash, genesis, contact);
-  if (!("secret" in join.token)) await join.encryption.keepers.follow(join.token);
+  await join.encryption.keepers.follow(join.token);
   const copy = await begin(consent, join);
   if (inviterAheadMs !== undefined) join.clocks.checkOf(copy.store)?.note(contact, inviterAheadMs);
   return { kind: "syncing", copy, contact, takeKeys: expectKeys(copy.store, join) };
@@ -249,9 +260,8 @@ async function fetchLostWrites({ copy, contact }: In<"returning">, join: Join): 
 async function arrive({ copy, warnings }: In<"arriving">, join: Join): Promise<In<"done">> {
   const { people, clock, phrase, token, text } = join;
   const caveats = await arriveAsPerson(copy.store, { people, clock, phrase, isInvited: "secret" in token });
-  // An account makes room in all its teams together.
-  const isAlone = phrase !== undefined && !join.account.isRecovering;
-  const retired = isAlone ? await join.retirements.makeRoom([copy.store], { ...join, phrase }) : [];
+  const makesRoom = phrase !== undefined && join.sparesDevices !== true;
+  const retired = makesRoom ? await join.retirements.makeRoom([copy.store], { ...join, phrase }) : [];
   if (retired.length > 0) await join.encryption.keepers.tell(copy.store);
   return {
     kind: "done",

@@ -46,6 +46,11 @@ export function hasLeft(system: SystemState, member: PubKey): boolean {
   );
 }
 
+/** Whether its person has left on this device. Leaving revokes the other devices, and any of those may be stolen. */
+export function hasLeftOn(system: SystemState, device: PubKey): boolean {
+  return hasLeft(system, device) && endingsOf(system, device).every((each) => !revokeOf(system, each));
+}
+
 /**
  * When a person leaves, the last two keys step down: the phrase, and then one device. So a phrase that another phrase has
  * outlasted was replaced, and a device that any key has outlasted has signed out.
@@ -63,7 +68,7 @@ function isOutlasted(system: SystemState, key: PubKey): boolean {
 }
 
 /** Whether a revocation only holds a phrase to its own step down; see `bindRetiredPhrases`. */
-function isBinding(system: SystemState, key: PubKey, revocation: { id: Uint8Array }): boolean {
+export function isBinding(system: SystemState, key: PubKey, revocation: { id: Uint8Array }): boolean {
   const revoke = revokeOf(system, revocation);
   if (revoke?.isOfDevice !== true || !isPhrase(system, key)) return false;
   return endingsOf(system, key).some(

@@ -22,7 +22,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { OUTDATED, type SyncSession } from "@lattice/sync";
-import type { StoreLink } from "@lattice/systemstore";
+import type { InviteToken, StoreLink } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../feature.ts";
 import { CONFIRM_MS, CUT_WARNING_MS, KEEPER_WAIT_MS, KEEPERS_MAX, SYNC_WAIT_MS } from "../../../limits.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
@@ -31,7 +31,7 @@ import { Rescue, type RescueOptions } from "../../copies/custody/rescue.ts";
 import { risksText, type Risk } from "../../copies/custody/risk.ts";
 import { RESTORED_KEEPER_ADVICE } from "../../health/diagnosis/connection-steps.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
-import { askKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
+import { askKeeper, findKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
 import { KeeperList, keeperOp, type NamedKeeper } from "./keeper-list.ts";
 import { keeperStatuses, type KeeperStatus, type KeeperStatusPorts } from "./keeper-status.ts";
 import { membersNotMoved, notMovedText } from "./members-not-moved.ts";
@@ -109,16 +109,17 @@ export class Keepers implements NodeFeature {
   }
 
   /**
-   * If no keeper of a root answers, listens once to those that a link names. A dead keeper cannot name its successor. Anybody can
+   * If no keeper of a root answers, listens once to those that a link or an invite names. A dead keeper cannot name its successor. Anybody can
    * make a link, so they get no writes unless the log then names them.
    */
-  async follow({ genesisHash, members }: StoreLink & { readonly genesisHash: Hash }): Promise<void> {
+  async follow(token: InviteToken | (StoreLink & { readonly genesisHash: Hash })): Promise<void> {
     const { catalog, reach, clock } = this.#options;
-    const root = catalog.byGenesis(genesisHash)?.store;
+    const root = catalog.byGenesis(token.genesisHash)?.store;
     const kept = root && this.#kept.get(root);
-    if (root === undefined || kept === undefined || !root.system.isMember(root.author)) return;
+    if (root === undefined || kept === undefined || !root.roster.wasAdmitted(root.author)) return;
     const isUnknown = (peer: PubKey): boolean =>
       !kept.list.isNamed(peer) && !kept.list.isFormer(peer) && !root.roster.wasAdmitted(peer);
+    const members = "secret" in token ? (token.helpers ?? []) : token.members;
     const unknown = members.filter(({ peer, isKeeper }) => isKeeper === true && isUnknown(peer));
     if (unknown.length === 0 || (await this.untold(root)).length < this.identitiesOf(root).length) return;
     for (const { peer, addresses } of unknown) {
@@ -177,6 +178,12 @@ export class Keepers implements NodeFeature {
       ? reason`the keeper is added, but its old copy does not know this device: when an older member is online, ${ADD_AGAIN}`
       : reason`the keeper is added, but the first sync has failed: ${error}; ${next}`;
     throw withOutcome(new LatticeError("unavailable", error), "written", text);
+  }
+
+  /** Writes a keeper to a draft without asking it, so that the token stays unused. `name` must follow. */
+  async propose(draft: Store, choice: KeeperChoice): Promise<void> {
+    const { identity, addresses } = await findKeeper(choice, this.#options);
+    await draft.submitNote(keeperOp({ identity, addresses, isPresent: true }));
   }
 
   /** The first half of `add`: asks the keeper, and writes it to the root. */
