@@ -4,6 +4,7 @@ import { rows } from "@lattice/rows";
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { allOf } from "../../../../test/harness/nodes/steps.ts";
 import { kvstore } from "@lattice/kvstore";
 import { defineApp, problemOf, table, type Problem } from "../src/index.ts";
 
@@ -123,6 +124,7 @@ it.each([
   async (call, state, announced, people, later) => {
     await using all = await scene();
     const { mesh, keeper, join, stateOf, reopen } = all;
+    await savedPhrase(all.phone);
     const link = await all.ann.invite({ uses: 20 });
     await join("ben", link);
     const [invite] = await all.ann.invites();
@@ -168,10 +170,169 @@ it("reports and keeps the earlier writes of a lowered admin, but not the later o
     data: expect.objectContaining({ count: 1 }),
   });
   expect((await stateOf(ann)).problems).toContainEqual(missed);
-  expect(await ann.keepWrites("ben")).toBe(1);
+  const { advice } = (await ann.status.ready()).problems.find(({ code }) => code === "writes-missed")!;
+  expect(await ann.keepWrites(advice[0]!.subject!)).toBe(1);
   expect((await stateOf(ann)).problems).not.toContainEqual(missed);
   await ann.remove("ben");
   await ann.store.operations.keepWrites({ member: "ben", untilMs: Math.floor(mesh.clock.now()) });
   await ann.synced();
   expect(await ann.tables.rules.query().ready()).toMatchObject([{ title: "before" }]);
+});
+
+async function savedPhrase({ account }: Awaited<ReturnType<typeof scene>>["phone"]): Promise<string> {
+  const phrase = (await account.showPhrase())!;
+  await account.confirmPhrase(phrase);
+  return phrase;
+}
+
+it("a time names people who have only a phrase, and the writes of those who have left", async () => {
+  await using all = await scene();
+  const { mesh, on, ann, join } = all;
+  const ben = await join("ben", await ann.invite({ role: "admin" }));
+  await (await join("eve", await ben.invite())).leave();
+  await mesh.pass(3_000);
+  const removal = { member: "ben", sinceMs: Math.floor(mesh.clock.now()) };
+  await join("cara", await ben.invite());
+  const cara = await on("cara");
+  await savedPhrase(cara);
+  await cara.account.signOut();
+  await (await join("dan", await ben.invite())).leave();
+  expect(await ann.store.operations.revoke(removal).catch(problemOf)).toMatchObject({
+    code: "would-evict",
+    data: { members: "cara" },
+  });
+  const { warnings: losses } = await ann.store.operations.revoke({ ...removal, dryRun: true });
+  expect(losses.flatMap(({ code, data }) => (code === "would-cut" ? data.member : [])).sort()).toEqual([
+    "ben",
+    "cara",
+    "dan",
+  ]);
+});
+
+it("warns if the sync before a cut times out", async () => {
+  await using all = await scene();
+  const { mesh, ann, join } = all;
+  await join("ben", await ann.invite());
+  await ann.synced();
+  mesh.network.cut("keeper", "phone");
+  expect(codesOf(await ann.remove("ben", { force: true, dryRun: true }))).toContain("members-offline");
+});
+
+it("an offline uninvite of a link for a device keeps no unseen user", async () => {
+  await using all = await scene();
+  const { mesh, keeper, on, stateOf, reopen } = all;
+  await savedPhrase(all.phone);
+  const { token } = await mesh.device("phone").client.store.addDevice({ store: "flat" });
+  const [invite] = await all.ann.invites();
+  await mesh.device("phone").stop();
+  await (await on("other")).join(token);
+  await mesh.device("other").stop();
+  await keeper.stop();
+  const ann = await reopen("phone");
+  await ann.uninvite(invite!);
+  keeper.start();
+  await stateOf(ann);
+  expect((await ann.me.ready()).devices).toHaveLength(1);
+});
+
+it("closes a withdrawn link only after a sync with every keeper", async () => {
+  await using all = await scene();
+  const { mesh, keeper, join, stateOf, reopen } = all;
+  const second = mesh.keeper("second");
+  second.start();
+  await all.ann.store.addKeeper({ token: second.token() });
+  const link = await all.ann.invite({ uses: 20 });
+  const [invite] = await all.ann.invites();
+  await mesh.device("phone").stop();
+  await second.stop();
+  await join("cara", link);
+  await mesh.device("cara").stop();
+  await keeper.stop();
+  const ann = await reopen("phone");
+  await ann.uninvite(invite!);
+  second.start();
+  await stateOf(ann);
+  keeper.start();
+  await mesh.pass(60_000);
+  expect(await stateOf(ann)).toMatchObject({ people: ["cara", "phone"], tasks: ["cara"] });
+  const { system } = mesh.device("phone").node.resolve("flat").store!;
+  expect([...system.ops()].some(({ op }) => op.op.oneofKind === "revoke")).toBe(true);
+});
+
+it("a dry run names the teams that it cannot look into", async () => {
+  await using all = await scene();
+  const { on, phone } = all;
+  const phrase = await savedPhrase(phone);
+  const laptop = await on("laptop");
+  await laptop.recover({ phrase });
+  await (await laptop.resume())!.store.forget({ force: true });
+  const dryRun = async () =>
+    codesOf(await laptop.account.removeDevice("phone", { since: 1, phrase, dryRun: true }));
+  expect(await dryRun()).toContain("team-missing");
+  await laptop.recover({ phrase });
+  expect(await dryRun()).not.toContain("team-missing");
+});
+
+it("warns of a device that a readmission has revived after its removal from the account", async () => {
+  await using all = await scene();
+  const { mesh, on, ann, stateOf } = all;
+  const ben = await on("ben");
+  const his = await ben.join(await ann.invite());
+  const phrase = await savedPhrase(ben);
+  await (await on("lost")).recover({ phrase });
+  await mesh.pass(3_000);
+  await mesh.device("lost").stop();
+  await his.leave({ phrase });
+  await ben.account.removeDevice("lost", { phrase });
+  await stateOf(ann);
+  await ann.readmit((await ann.formerMembers.ready())[0]!);
+  const back = await ben.join(await ann.invite({ uses: 5 }));
+  const warning = async () =>
+    (await stateOf(back)).problems.find(({ code }) => code === "device-still-in-team");
+  await ben.account.removeDevice((await warning())!.advice[0]!.subject!, { phrase });
+  expect(await warning()).toBeUndefined();
+});
+
+it.each([
+  ["removed", "invite"],
+  ["removed", "find"],
+  ["left", "invite"],
+  ["left", "link"],
+])("an old copy finds the next keeper: %s, %s", async (how, way) => {
+  await using all = await scene();
+  const { mesh, keeper, on, ann, join, stateOf } = all;
+  await join("ben", await ann.invite());
+  if (how === "left") await mesh.device("ben").client.node.leaveTeam({ team: "flat" });
+  else await ann.remove("ben");
+  await mesh.pass(3_000);
+  await mesh.device("ben").stop();
+  const [[first], second] = [await ann.store.keepers(), mesh.keeper("second")];
+  second.start();
+  await ann.store.addKeeper({ token: second.token() });
+  await ann.store.removeKeeper(first!.key);
+  await keeper.stop();
+  await ann.readmit((await ann.formerMembers.ready())[0]!);
+  const [app, token] = [await on("ben"), await (way === "link" ? ann.link() : ann.invite())];
+  // An app that lists itself as a member first waits in real time, and then makes one of these calls.
+  const { node } = mesh.device("ben");
+  if (how === "removed") await (way === "find" ? node.findByLink(token) : allOf(node.join(token)));
+  const ben = how === "removed" ? (await app.resume())! : await app.join(token);
+  await ben.tables.tasks.insert({ title: "back" });
+  await mesh.pass(5_000);
+  expect((await stateOf(ann)).tasks).toEqual(["back", "ben"]);
+});
+
+it("an early time spares the keeper of a copied team with two children", async () => {
+  await using all = await scene();
+  const { mesh, keeper, on, phone, ann } = all;
+  const phrase = await savedPhrase(phone);
+  await mesh.device("phone").client.store.create({ name: "more", parent: "flat" });
+  const copy = await ann.copy({ name: "copy", token: keeper.token() });
+  await copy.confirmed();
+  await mesh.device("phone").stop();
+  const laptop = await on("laptop");
+  await laptop.recover({ phrase });
+  await laptop.account.removeDevice("phone", { since: 1, phrase, force: true });
+  const { node } = mesh.device("laptop");
+  expect(node.keepersOf(node.resolve("copy").store!)).toHaveLength(1);
 });

@@ -150,10 +150,11 @@ async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts)
     });
   });
   const teams = (await Promise.all(removals)).flat().sort((a, b) => (a.team < b.team ? -1 : 1));
-  if (plan.phrase === undefined)
-    for (const { listings } of missingTeams(own))
-      failures.push({ team: listings[0]!.name, error: needsPhrase("it is not on this device") });
-  const removal = { devices: plan.devices.map(plan.nameOf), teams, failures, warnings: plan.warnings };
+  const warnings = [...plan.warnings];
+  for (const team of missingTeams(own).map(({ listings }) => listings[0]!.name))
+    if (plan.phrase === undefined) failures.push({ team, error: needsPhrase("it is not on this device") });
+    else if (plan.isDryRun && plan.sinceMs !== undefined) warnings.push(notPreviewed(team));
+  const removal = { devices: plan.devices.map(plan.nameOf), teams, failures, warnings };
   return { kind: plan.isDryRun ? "done" : "untold", removal };
 }
 
@@ -284,6 +285,11 @@ function earlierSince({ system }: Store, device: PubKey): number | undefined {
     return op?.oneofKind === "revoke" && op.revoke.sinceMs > 0n ? Number(op.revoke.sinceMs) : [];
   });
   return times.length > 0 ? Math.min(...times) : undefined;
+}
+
+function notPreviewed(team: string): Reason {
+  const text = reason`"${team}" is not on this device, and may lose people and writes too: to see which, first ${advice("recover-account", "enter with the phrase")}`;
+  return coded("team-missing", { team }, text);
 }
 
 function needsPhrase(why: string): LatticeError {

@@ -56,12 +56,26 @@ function wouldEvict(names: readonly string[], isForced: boolean): Reason {
 export function cutWrites(
   root: Store,
   { cut, member, isDryRun }: { isDryRun: boolean; cut: CutPreview; member: PubKey | undefined },
-  { membership }: PreviewPorts,
+  ports: PreviewPorts,
 ): Reason[] {
   const count = cut.stores.reduce(
     (sum, { cutCount, finalCount }) => sum + cutCount + (isDryRun ? finalCount : 0),
     0,
   );
+  const ofDeparted = cut.departed.flatMap((key) => {
+    const tops = cut.stores.map(({ store }) =>
+      Math.max(0, ...store.history.local.tips(key).map(({ seq }) => seq)),
+    );
+    return wouldCut(root, { member: key, count: tops.reduce((sum, top) => sum + top, 0) }, ports);
+  });
+  return [...wouldCut(root, { member, count }, ports), ...ofDeparted];
+}
+
+function wouldCut(
+  root: Store,
+  { member, count }: { member: PubKey | undefined; count: number },
+  { membership }: PreviewPorts,
+): Reason[] {
   if (count === 0 || member === undefined) return [];
   const name = root.system.isMember(member)
     ? membership.labelOf(root, member)
@@ -110,7 +124,11 @@ export function unseenWarnings(
   { membership, connector, reach }: PreviewPorts & { readonly connector: Connector; readonly reach: Reach },
 ): Reason[] {
   const { roster, author } = root;
-  const isAway = (peer: PubKey): boolean => connector.session(root, peer)?.isLive !== true;
+  const isLive = (peer: PubKey): boolean => connector.session(root, peer)?.isLive === true;
+  // A session outlasts its network for a while, so after a timeout it proves nothing.
+  const keepers = membership.keepersOf(root);
+  const hasTimedOut = !isSynced && keepers.length > 0 && keepers.every(isLive);
+  const isAway = (peer: PubKey): boolean => hasTimedOut || !isLive(peer);
   const writers = targets.filter(
     (key) => root.system.isMember(key) && roster.can(key, "write") && !equalBytes(key, author) && isAway(key),
   );
@@ -118,7 +136,7 @@ export function unseenWarnings(
   const isPage = (peer: PubKey): boolean =>
     reach.book.isPage(peer) || reach.book.addresses(peer).length === 0;
   const mayHaveMore = (peer: PubKey): boolean =>
-    !isSynced || membership.keepersOf(root).length === 0 || ![peer, ...writers].every(isPage);
+    !isSynced || keepers.length === 0 || ![peer, ...writers].every(isPage);
   const away = membership
     .peersOf(root)
     .filter((peer) => isAway(peer) && mayHaveMore(peer) && !targets.some((key) => equalBytes(key, peer)));

@@ -1,6 +1,15 @@
 /** Shows what a revocation would keep and cut. */
-import { bytesKey, equalBytes, toHex, type Clock, type PubKey } from "@lattice/model";
+import {
+  bytesKey,
+  compareBytes,
+  equalBytes,
+  toHex,
+  type Clock,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
 import { cutTips, type Store } from "@lattice/kernel";
+import { isWithinCut } from "@lattice/kernel/internal";
 import { KeyKind, type Member } from "@lattice/systemstore";
 import { conditionOf } from "../joining/invites.ts";
 import type { Membership } from "../../../stores/membership.ts";
@@ -38,6 +47,8 @@ export interface CutPreview {
   readonly uncutChildren: readonly string[];
   /** Present members that have their role from the member. With `isCut`, they lose it. */
   readonly admitted: readonly (Member & { readonly isCut: boolean })[];
+  /** Former devices of other people. Their admission is cut, and with it all their writes. */
+  readonly departed: readonly PubKey[];
   /** Open invites of other admins. The member could use one under a new identity, if it has seen the token. */
   readonly openInviteCount: number;
 }
@@ -57,9 +68,14 @@ export function previewCut(
   const devices = targets.filter((key) => system.kindOf(key) === KeyKind.UNSPECIFIED);
   const isOwn = (key: Uint8Array): boolean =>
     targets.some((each) => equalBytes(system.personOf(each), system.personOf(key as PubKey)));
+  // A person who has signed out everywhere has only a phrase.
+  const isShown = (key: PubKey): boolean => system.isMember(key) || system.devicesOf(key).length === 0;
+  const nameOf = (key: PubKey): string =>
+    system.isMember(key) ? system.memberName(key) : system.personName(key);
   const admitted = dependents
-    .filter(({ key }) => system.isMember(key) && !isOwn(key))
-    .map(({ key, isCut }) => ({ key, role: system.roleNow(key), name: system.memberName(key), isCut }));
+    .filter(({ key }) => isShown(key) && !isOwn(key))
+    .map(({ key, isCut }) => ({ key, role: system.roleNow(key), name: nameOf(key), isCut }));
+  const departed = departedBeyond(stores[0]!, { targets, sinceMs }).filter((key) => !isOwn(key));
   const nowMs = ports.clock.now();
   const invites = system
     .invites()
@@ -81,6 +97,7 @@ export function previewCut(
     stores: stores.map(cutOf),
     uncutChildren: uncutChildren(stores, ports.catalog),
     admitted,
+    departed,
     openInviteCount: invites.length,
   };
 }
@@ -107,6 +124,25 @@ export function afterUndo(
       ports.catalog,
     ),
   };
+}
+
+function departedBeyond(root: Store, { targets, sinceMs }: Cutting): PubKey[] {
+  if (sinceMs === undefined) return [];
+  const { system } = root;
+  const tips = new Map(
+    targets.map((key) => [bytesKey(key), cutTips(root, key, sinceMs).map(({ intention }) => intention.id)]),
+  );
+  const grants = system
+    .allKeys()
+    .flatMap((key) => system.standingOf(key)?.terms.map(({ id, by }) => ({ key, id, by })) ?? []);
+  const isLost = new Map<string, boolean>();
+  // A grant is later than that of its author.
+  for (const { key, id, by } of grants.sort((a, b) => compareBytes(a.id, b.id))) {
+    const cut = tips.get(bytesKey(by));
+    const isCut = cut ? !isWithinCut(root, id as IntentionId, cut) : isLost.get(bytesKey(by)) === true;
+    isLost.set(bytesKey(key), isCut && isLost.get(bytesKey(key)) !== false);
+  }
+  return system.formerMembers().flatMap(({ key }) => (isLost.get(bytesKey(key)) === true ? key : []));
 }
 
 type Counts = Omit<StoreCut, "store" | "name">;

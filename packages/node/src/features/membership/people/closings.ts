@@ -24,6 +24,7 @@ import {
 import { INVITE_CLOSING_WAIT_MS } from "../../../limits.ts";
 import { ownActor } from "./actor.ts";
 import { systemStep, type Step } from "./key-chain.ts";
+import { isForDevice } from "./key-invites.ts";
 import { owesClosing, ticketClosing, ticketTermsOf } from "./tickets.ts";
 import { writeOf } from "./write-of.ts";
 
@@ -87,7 +88,7 @@ function olderClosing(
  * The keys of the invites that this node should close now. `nowMs` is 0 unless it has just synced. Two nodes that close an older invite
  * may keep different uses, and then none counts. So all but the inviter wait a long time there.
  */
-export function dueInvites(root: Store, nowMs: number): PubKey[] {
+export function dueInvites(root: Store, nowMs: number, { lacksKeeper = false } = {}): PubKey[] {
   const { system, roster, author } = root;
   return system.invites().flatMap(({ key: stored, inviter, usedBy, expiresMs, revoked }) => {
     const key = stored as PubKey | undefined;
@@ -100,8 +101,10 @@ export function dueInvites(root: Store, nowMs: number): PubKey[] {
       const isDead = isSynced && system.hasTickets() && (revoked || hasLostMaker(system, key));
       return (isDue || isDead) && needsClosing(system, { key, closer: author }) ? key : [];
     }
+    // A keeper admits people until it hears of the withdrawal.
+    const isWithdrawn = revoked && (!lacksKeeper || isForDevice(system, { key }));
     // With a second grant, the row may be a holder's own, with any expiry.
-    const isOver = isUsed || revoked || isLate || system.standingOf(key)!.terms.length > 1;
+    const isOver = isUsed || isWithdrawn || isLate || system.standingOf(key)!.terms.length > 1;
     if (!(isOwn && isUsed) && !(isSynced && isOver)) return [];
     const confirms = (term: weaver.Term): boolean =>
       owesClosing(root, term) && mayEndGrant(system, author, key, term);
@@ -126,6 +129,8 @@ export function mayCloseLater({ system, roster, author }: Store, key: PubKey): b
   return (
     invite?.usedBy.length === 0 &&
     system.isTicket(key) &&
+    // An unseen user of a leaked link would stay as a device of its maker.
+    !isForDevice(system, { key }) &&
     system.standingOf(key)!.terms.length === 1 &&
     (roster.can(author, "admin") || equalBytes(invite.inviter, author)) &&
     needsClosing(system, { key, closer: author })

@@ -27,6 +27,8 @@ import {
 import type { NodeFeature } from "../../../feature.ts";
 import { EXPIRED_INVITE_WARNING_MS } from "../../../limits.ts";
 import { checkName, type NodeName } from "../../../node-name.ts";
+import type { Connector } from "../../../sessions/connector.ts";
+import type { Membership } from "../../../stores/membership.ts";
 import type { Inventory } from "../../../stores/inventory.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Admissions } from "../joining/admissions.ts";
@@ -50,6 +52,8 @@ export interface PeopleOptions {
   readonly inventory: Inventory;
   readonly name: NodeName;
   readonly catalog: StoreCatalog;
+  readonly connector: Connector;
+  readonly membership: Membership;
   readonly admissions: Admissions;
   readonly upgrades: Upgrades;
   readonly account: { readonly exists: boolean };
@@ -275,9 +279,12 @@ export class People implements NodeFeature {
 
   /** Right after a sync, no earlier closing and no use is likely to be on its way. An invite with a use needs no wait. */
   async #closeInvites(root: Store, { isSynced }: { isSynced: boolean }): Promise<unknown> {
-    const { clock, random } = this.#options;
+    const { clock, random, connector, membership } = this.#options;
     if (!this.#mayWriteUnasked(root)) return;
-    const due = dueInvites(root, isSynced ? clock.now() : 0);
+    const lacksKeeper = membership
+      .keepersOf(root)
+      .some((key) => connector.session(root, key)?.isSame !== true);
+    const due = dueInvites(root, isSynced ? clock.now() : 0, { lacksKeeper });
     const closing = ownActor(root).write(due.flatMap((key) => closingSteps(root, key, random)));
     return await Promise.all([closing, isSynced && bindRetiredPhrases(root, random)]);
   }
