@@ -187,7 +187,7 @@ export interface StoreHandle<Client> extends AsyncDisposable {
    */
   invite(options?: InviteOptions & SignalOptions): Promise<string>;
   invites(options?: SignalOptions): Promise<InviteInfo[]>;
-  /** Withdraws an invite. Those whose join has reached this device stay. */
+  /** Withdraws an invite. People who have used it stay, even if this device is offline. A device that has used it unseen is cut. */
   uninvite(id: string, options: SignalOptions & DryRun): Promise<Problem[]>;
   uninvite(id: string, options?: SignalOptions): Promise<void>;
   /**
