@@ -73,7 +73,7 @@ export class LargeTeam {
       this.#write(inviter, [admission(invite, seat, { kind: KeyKind.INVITE, expiresMs: 0n, uses: 1 })]);
       const [signer, genesisId] = [newSigner(), this.#root.history.genesis.intention.id];
       const offer = { ...seat, genesisId, end: this.#endOf(invite), sealed: NOTHING, after: NOTHING };
-      const chain = await enrolByTicket(invite, offer, {
+      const chain = enrolByTicket(invite, offer, {
         signer,
         random,
         name: `device-${at}`,
