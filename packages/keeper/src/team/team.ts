@@ -139,14 +139,14 @@ export class Team {
     );
   }
 
-  /** Gives the seat of a device's person to an account. One that had it before is no guest here any more. */
+  /** A person has two seats, because their devices move to another account one by one. The one that was renewed last stays. */
   seat(peer: PubKey, id: string): void {
     const person = this.#root && toHex(this.#root.system.personOf(peer));
     const { guests = [] } = this.#record;
-    if (person === undefined || guests.some((each) => each.person === person && each.id === id)) return;
-    this.#change({
-      guests: [...guests.filter((each) => each.person !== person), { person, id, isPresent: true }],
-    });
+    const last = guests.findLast((each) => each.person === person);
+    if (person === undefined || last?.id === id) return;
+    const kept = guests.filter((each) => each.person !== person || each === last);
+    this.#change({ guests: [...kept, { person, id, isPresent: true }] });
     this.#options.onStanding();
   }
 
