@@ -4,7 +4,7 @@
  * Each version of a field goes into another op and supersedes nothing, so a conflict stays a conflict. The shown version comes
  * last, so it is shown again.
  */
-import { assert } from "@lattice/model";
+import { assert, compareBytes } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { CellWrite, RowsOp, RowWrite } from "./gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "./limits.ts";
@@ -12,14 +12,14 @@ import { shownName } from "./rules.ts";
 import { contentFields, PRESENT, REMOVED } from "./state/content.ts";
 import { rowKey } from "./state/keys.ts";
 import { allRows } from "./state/scan.ts";
-import { versionsOf, type StoredRow } from "./state/stored-row.ts";
+import { StoredRow, versionsOf } from "./state/stored-row.ts";
 import { documentName, textFieldsOf, textWriteOf } from "./text/document-name.ts";
 import { loadedEditing } from "./text/load-editing.ts";
 import { cellBytes, opOf, rowBytes } from "./write/submit.ts";
 
 type Warn = (text: string) => void;
 
-export function* recreate(read: StateReader, warn: Warn): Iterable<RowsOp> {
+export function* recreate(read: StateReader, warn: Warn, target?: StateReader): Iterable<RowsOp> {
   let rows: RowWrite[] = [];
   let bytes = 0;
   for (const row of allRows(read)) {
@@ -28,7 +28,8 @@ export function* recreate(read: StateReader, warn: Warn): Iterable<RowsOp> {
       warn(
         `the row "${row.id}" of "${shownName(row.table)}" is over its limits, so the copy has only the part that it shows`,
       );
-    for (const write of writesOf(read, row, warn)) {
+    const known = target && new StoredRow(target, row);
+    for (const write of known?.existence ? laterEdits(row, known) : writesOf(read, row, warn)) {
       const isRepeated = rows.length > 0 && rowKey(rows.at(-1)!) === rowKey(write);
       if (isRepeated || rows.length === BATCH_ROW_COUNT_MAX || bytes + rowBytes(write) > WRITE_BYTES_MAX) {
         yield opOf(rows);
@@ -39,6 +40,18 @@ export function* recreate(read: StateReader, warn: Warn): Iterable<RowsOp> {
     }
   }
   if (rows.length > 0) yield opOf(rows);
+}
+
+/** For a row that the target has had. A field that was written later here becomes a conflict there, so both values stay. */
+function laterEdits({ table, id, fields }: StoredRow, known: StoredRow): RowWrite[] {
+  const edits = [...fields].flatMap(([field, { content, register }]) => {
+    const other = known.fields.get(field);
+    const isLater = other === undefined || compareBytes(register.shown.id, other.register.shown.id) > 0;
+    const isNews = isLater && content !== (other?.content ?? REMOVED);
+    return isNews ? { field, element: "", ...contentFields(field, content), supersedes: [] } : [];
+  });
+  if (!known.exists || edits.length === 0) return [];
+  return split(edits).map((cells) => ({ table, id, isDeleted: false, supersedes: [], cells, texts: [] }));
 }
 
 function* writesOf(read: StateReader, row: StoredRow, warn: Warn): Iterable<RowWrite> {

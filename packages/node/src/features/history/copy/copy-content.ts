@@ -1,4 +1,4 @@
-/** Writes the content of one store into an empty one of the same type, in steps that let the node answer meanwhile. */
+/** Writes the content of one store into another of the same type, in steps that let the node answer meanwhile. */
 import { bytesKey, equalBytes, type Intention, type IntentionId } from "@lattice/model";
 import { decodeOps, StepBudget, type Store } from "@lattice/kernel";
 import { cipherOf, stateOf, decodePayload, openPayload } from "@lattice/kernel/internal";
@@ -14,6 +14,8 @@ interface CopyOptions {
 export interface StateCopyOptions extends CopyOptions {
   /** Whether to read the whole state into memory first, so that later writes do not matter. */
   readonly readsAtOnce: boolean;
+  /** Adds only what the target lacks. That happens in one step, because a repetition would skip half a row. */
+  readonly merges?: boolean;
   readonly warn: (text: string) => void;
 }
 
@@ -22,11 +24,15 @@ export class StateChanged extends Error {}
 
 /** Requires a type with `recreate`. Throws `StateChanged`, unless it reads at once. */
 export async function copyState(from: Store, to: Store, options: StateCopyOptions): Promise<void> {
-  const { readsAtOnce, warn, signal, rewrite } = options;
+  const { readsAtOnce, merges, warn, signal, rewrite } = options;
   if (from.type.beforeRecreate !== undefined) await from.type.beforeRecreate();
   await whenKeyed(to);
   const state = stateOf(from);
-  const payloads = from.type.recreate!(state.tables, warn) as Iterable<object>;
+  const payloads = from.type.recreate!(
+    state.tables,
+    warn,
+    merges ? stateOf(to).tables : undefined,
+  ) as Iterable<object>;
   const [{ version }, digest] = [from.history.local.summary(), state.digest()];
   const isUnchanged = (): boolean =>
     from.isOpen &&
@@ -41,7 +47,7 @@ export async function copyState(from: Store, to: Store, options: StateCopyOption
       writing.push(to.submit(rewrite?.(payload) ?? payload));
       // `submit` has already added the write to the log, unless it has failed.
       budget.spendOnRow(written.get(written.ownTip().id)!.intention.body.length);
-      if (!budget.isSpent) continue;
+      if (!budget.isSpent || merges) continue;
       await Promise.all(writing.splice(0));
       await pacer.pause();
       await whenKeyed(to);
