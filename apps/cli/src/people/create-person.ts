@@ -38,6 +38,7 @@ export async function createPerson(context: Context, args: CommandArguments): Pr
 
 export async function replacePhrase(context: Context, args: CommandArguments): Promise<void> {
   const { output, signal } = context;
+  await assertNoAccount(context);
   const old = wantsPhrase(args) && { oldPhrase: await readPhrase(context, args) };
   const phrase = await newPhrase(context, args, { replaces: true });
   const client = await context.client();
@@ -61,6 +62,7 @@ async function newPhrase(
   const deliver = deliveryOf(context, args.value("save-phrase"));
   const { node } = await context.client();
   // The node would refuse too, but only after the user has copied the words.
+  if (replaces) await assertNoAccount(context);
   if (!replaces && (await node.getStatus({}, { signal })).person?.hasPhrase === true)
     throw new LatticeError(
       "already-exists",
@@ -69,6 +71,14 @@ async function newPhrase(
   const { phrase } = await node.newPhrase({}, { signal }).catch(explainOldNode);
   await deliver(phrase);
   return phrase;
+}
+
+async function assertNoAccount({ client, signal }: Context): Promise<void> {
+  // A node without that call has no account.
+  const account = await (await client()).node.getAccount({}, { signal }).catch(() => undefined);
+  if (account === undefined || account.state === "none") return;
+  const next = account.phraseSaved ? '"account new-phrase" gives you a new one' : '"account phrase" shows it';
+  throw new LatticeError("failed-precondition", `this device has the phrase of its account: ${next}`);
 }
 
 export function deliveryOf(

@@ -17,6 +17,11 @@ export const SAVE_PHRASE_FLAG: Flag = {
   help: "write the phrase to a new file instead of showing it; - prints it",
 };
 
+export const WITHOUT_PHRASE_FLAG: Flag = {
+  name: "without-phrase",
+  help: "the phrase is lost: do what this device may, and name what remains",
+};
+
 export function phraseFlags(purpose: string): readonly Flag[] {
   return [{ name: "phrase", help: `${purpose}; asks for it unless LATTICE_PHRASE is set` }, PHRASE_FILE_FLAG];
 }

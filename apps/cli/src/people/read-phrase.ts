@@ -29,7 +29,7 @@ async function askForPhrase({ ask }: Context): Promise<string> {
   return (await ask(["Recovery phrase (not shown): "]))[0]!;
 }
 
-async function readText(context: Context, path: string): Promise<string> {
+export async function readText(context: Context, path: string): Promise<string> {
   const { readInput } = context.session.options;
   // A terminal would show the words.
   if (path === "-" && context.ask !== undefined) return await askForPhrase(context);

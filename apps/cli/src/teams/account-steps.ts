@@ -12,6 +12,7 @@ import { oneLine } from "../print/text.ts";
 import { rejectStraySecret } from "../line/pasted-secrets.ts";
 import { accountLines, teamLines } from "./account-lines.ts";
 import { assertConfirmed } from "./team-steps.ts";
+import { withMove } from "./with-move.ts";
 import { withPhrase } from "./with-phrase.ts";
 
 export async function showStatus(context: Context): Promise<void> {
@@ -29,7 +30,7 @@ export async function savePhrase(context: Context, args: CommandArguments): Prom
   else if (!(await takePhraseOff(context, args)))
     throw new LatticeError(
       "failed-precondition",
-      'the phrase is no longer on this device; "account phrase --phrase" checks your copy',
+      'the phrase is no longer on this device; "account phrase --phrase" checks your copy, and "account new-phrase" replaces a lost one',
     );
   const account = await node.getAccount({ refresh: true }, { signal });
   output.show("Account", account, () => []);
@@ -77,8 +78,16 @@ export async function joinAccount(context: Context, args: CommandArguments): Pro
     ]);
     if (!/^y(es)?$/i.test(answer!.trim())) throw new LatticeError("cancelled", "this device has not joined");
   }
+  if (args.has("bring-teams") && !wantsPhrase(args))
+    output.note("give the phrase of the device that has made the link");
+  const proof = args.has("bring-teams") && {
+    phrase: await readPhrase(context, args),
+    force: args.has("force"),
+  };
   context.progress("joining the account and its teams");
-  const linked = await node.joinAccount({ link: args.text("link") }, { signal }).catch(explainOldNode);
+  const linked = await withMove(context, args, (move) =>
+    node.joinAccount({ link: args.text("link"), ...proof, ...move }, { signal }),
+  );
   output.show("LinkedDevice", linked, () => teamLines(linked.account!, output.paint));
   reportLink(context, linked, "the rest follows when the other device is online");
 }
@@ -99,7 +108,9 @@ export async function recover(context: Context, args: CommandArguments): Promise
     phrase: await readPhrase(context, args),
   };
   context.progress("entering the account and its teams");
-  const reply = await node.recoverAccount(request, { signal }).catch(explainOldNode);
+  const reply = await withMove(context, args, (move) =>
+    node.recoverAccount({ ...request, ...move }, { signal }),
+  );
   output.show("RecoverAccountReply", reply, () => teamLines(reply.account!, output.paint));
   for (const text of reply.failures.length > 0 ? reply.failures : reply.account!.warnings) output.warn(text);
   if (reply.account!.devices.length > 1)
@@ -123,6 +134,24 @@ export async function save(context: Context, args: CommandArguments): Promise<vo
     args.value("save-phrase") !== undefined ||
     (context.ask !== undefined && session.options.console.isTerminal);
   if (account.phraseSaved || !canShow) return show(context, account);
+  await showWithPhrase(context, args, account);
+}
+
+export async function newPhrase(context: Context, args: CommandArguments): Promise<void> {
+  const [{ node }, { signal }] = [await context.client(), context];
+  // This throws if the words could not be shown.
+  deliveryOf(context, args.value("save-phrase"));
+  const account = await node.renewAccount({ force: args.has("force") }, { signal }).catch(explainOldNode);
+  await showWithPhrase(context, args, account);
+}
+
+/** Keeps the warnings that only the call has given. */
+async function showWithPhrase(
+  context: Context,
+  args: CommandArguments,
+  account: daemon.Account,
+): Promise<void> {
+  const [{ node }, { signal }] = [await context.client(), context];
   const before = (await node.getAccount({}, { signal })).warnings;
   await takePhraseOff(context, args);
   const now = await node.getAccount({ refresh: true }, { signal });

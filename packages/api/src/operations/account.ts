@@ -10,8 +10,17 @@ import { toStore } from "../stores/store-message.ts";
 import { findTeam, removalOf } from "../teams/find-team.ts";
 import type { Caller, Operations } from "./operation.ts";
 
-const PARTING = { kind: "write", defaults: { team: "", force: false }, optional: { phrase: "" } } as const;
-const OF_LINK = { kind: "write", defaults: { link: "" }, optional: { name: "" } } as const;
+const PARTING = {
+  kind: "write",
+  defaults: { team: "", force: false },
+  optional: { phrase: "", withoutPhrase: false },
+} as const;
+const MOVING = { name: "", bringTeams: false, oldPhrase: "" };
+const OF_LINK = {
+  kind: "write",
+  defaults: { link: "" },
+  optional: { ...MOVING, phrase: "", force: false },
+} as const;
 
 export const account: Operations<"account"> = {
   createTeam: {
@@ -88,8 +97,15 @@ export const account: Operations<"account"> = {
     async run(node, { keeper: address, ...choices }, caller) {
       const own = await namedAccount(node, caller);
       const keeper = address === "" ? undefined : { address, signal: caller.signal };
-      const [notes, reply] = [await own.save({ ...choices, keeper }), await toAccount(own)];
-      return { ...reply, warnings: [...notes, ...reply.warnings] };
+      return await withNotes(own, await own.save({ ...choices, keeper }));
+    },
+  },
+  renewAccount: {
+    kind: "write",
+    defaults: { force: false },
+    async run(node, { force }, { signal }) {
+      const own = await node.account();
+      return await withNotes(own, await own.renew({ force, signal }));
     },
   },
   linkDevice: {
@@ -113,21 +129,27 @@ export const account: Operations<"account"> = {
   },
   joinAccount: {
     ...OF_LINK,
-    async run(node, { link, name }, caller) {
-      const own = await namedAccount(node, caller);
-      const { isDone: done } = await own.join(link, { name, signal: caller.signal });
-      return { name: node.name, done, account: await toAccount(own) };
+    async run(node, { link, name, bringTeams, phrase, ...choices }, caller) {
+      const [own, { signal }] = [await namedAccount(node, caller), caller];
+      const join = (): Promise<{ isDone: boolean }> => own.join(link, { name, signal });
+      const { result, warnings } = bringTeams
+        ? await own.move({ ...choices, phrase: own.phraseOfLink(link, phrase), signal }, join)
+        : { result: await join(), warnings: [] };
+      return { name: node.name, done: result.isDone, account: await withNotes(own, warnings) };
     },
   },
   recoverAccount: {
     kind: "write",
     defaults: { phrase: "", keeper: "", force: false },
-    optional: { name: "" },
-    async run(node, { keeper, ...choices }, caller) {
+    optional: MOVING,
+    async run(node, { keeper, bringTeams, oldPhrase, ...choices }, caller) {
       const own = await namedAccount(node, caller);
-      const missing = await own.recover({ ...choices, keeper: keeper || undefined, signal: caller.signal });
+      const request = { ...choices, keeper: keeper || undefined, signal: caller.signal };
+      const { result: missing, warnings } = bringTeams
+        ? await own.move({ ...request, oldPhrase }, () => own.recover(request))
+        : { result: await own.recover(request), warnings: [] };
       const failures = missing.map((each) => coded("team-missing", { team: each.team }, failureText(each)));
-      return { account: await toAccount(own), failures };
+      return { account: await withNotes(own, warnings), failures };
     },
   },
   removeFromAccount: {
@@ -152,8 +174,8 @@ export const account: Operations<"account"> = {
   },
   deleteAccount: {
     ...PARTING,
-    run: async (node, { phrase, force }, { signal }) => ({
-      warnings: await (await node.account()).delete({ phrase, force, signal }),
+    run: async (node, choices, { signal }) => ({
+      warnings: await (await node.account()).delete({ ...choices, signal }),
     }),
   },
 };
@@ -166,6 +188,11 @@ export async function namedAccount(node: NodeCore, { hostName = "" }: Caller): P
 
 function failureText({ team, error }: TeamFailure): Reason {
   return reason`${team}: ${reasonOf(error)}`;
+}
+
+async function withNotes(own: Account, notes: readonly Reason[]): Promise<WithReasons<daemon.Account>> {
+  const reply = await toAccount(own);
+  return { ...reply, warnings: [...notes, ...reply.warnings] };
 }
 
 async function toAccount(own: Account, isFresh = false): Promise<WithReasons<daemon.Account>> {

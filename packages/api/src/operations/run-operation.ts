@@ -40,7 +40,9 @@ export async function runOperation<Name extends OperationName>(
 ): Outcome<Name> {
   const { kind, run: runEntry }: Operation<Name> = OPERATIONS[name];
   const run = (): Outcome<Name> =>
-    runEntry(node, request, caller).catch((error: unknown) => sayWherePhraseIs(node, error));
+    runEntry(node, request, caller).catch((error: unknown) =>
+      name === "joinAccount" ? Promise.reject(error as Error) : sayWherePhraseIs(node, error),
+    );
   await node.noticeClock();
   if (kind === "read") return await betweenSwitches(node, run, () => node.whenAllSwitched());
   await node.whenAllSwitched();
@@ -57,7 +59,7 @@ export async function runOperation<Name extends OperationName>(
   return reply;
 }
 
-/** Somebody who has never looked at their phrase cannot give it. */
+/** Somebody who has never looked at their phrase cannot give it. A move by link asks for the phrase of another account. */
 async function sayWherePhraseIs(node: NodeCore, cause: unknown): Promise<never> {
   const said = reasonOf(cause);
   if (codeIn(said)?.code !== "phrase-needed" || (await node.account()).unsavedPhrase === undefined)

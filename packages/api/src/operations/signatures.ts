@@ -16,7 +16,7 @@ export interface Topics {
   person: "newPhrase" | "createPerson" | "replacePhrase" | "renamePerson";
   account:
     | `${"create" | "copy" | "leave" | "destroy"}Team`
-    | `${"get" | "save" | "join" | "recover" | "removeFrom" | "delete"}Account`
+    | `${"get" | "save" | "join" | "recover" | "renew" | "removeFrom" | "delete"}Account`
     | `${"show" | "confirm"}Phrase`
     | "linkDevice"
     | "awaitLink";

@@ -97,6 +97,10 @@ export type AdviceKind =
   | "recover-account"
   | "delete-account"
   | "keep-account"
+  | "bring-teams"
+  | "give-former-phrase"
+  | "new-phrase"
+  | "without-phrase"
   | "list-teams"
   /** The subject is the name of the device. */
   | "remove-from-account"

@@ -6,6 +6,15 @@ export interface ProblemData {
   "account-deleted": Nothing;
   "account-ended": Nothing;
   "account-exists": Nothing;
+  "old-phrase-needed": Nothing;
+  "move-unfinished": Nothing;
+  "devices-not-moved": { devices: string };
+  "newer-phrase": { team: string; device: string };
+  "members-merged": { team: string };
+  "two-members": { team: string; member: string };
+  "keys-remain": { team: string; keys: string };
+  "member-without-device": { member: string };
+  outranked: { member: string };
   "account-not-deleted": Nothing;
   "account-not-found": Nothing;
   "account-not-kept": Nothing;

@@ -139,8 +139,10 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** Returns a text that leads to the team, for a `join` with a phrase. It grants nothing. */
   readonly link: () => Promise<string>;
 
-  /** Takes all devices of the person out of the team, and closes it. With a phrase, that is needed. Resolves with warnings. */
-  readonly leave: (options?: PhraseOptions & { readonly force?: boolean }) => Promise<Problem[]>;
+  /** Takes all devices of the person out of the team, and closes it. It needs the phrase, or `withoutPhrase` if that is lost. Resolves with warnings. */
+  readonly leave: (
+    options?: PhraseOptions & { readonly force?: boolean; readonly withoutPhrase?: boolean | undefined },
+  ) => Promise<Problem[]>;
   /** Ends the team for all its members, and closes it. Only an owner may do that. Resolves with warnings. */
   readonly destroy: () => Promise<Problem[]>;
   /**

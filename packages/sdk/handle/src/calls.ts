@@ -256,6 +256,7 @@ export interface InviteRequest {
 }
 
 export interface PartingRequest {
+  readonly withoutPhrase?: boolean | undefined;
   readonly phrase: string | undefined;
   readonly force: boolean;
 }

@@ -1,10 +1,24 @@
 /** The commands for the account of this node's person. */
-import { PHRASE_FILE_FLAG, phraseFlags, SAVE_PHRASE_FLAG } from "../../people/phrase-flags.ts";
+import {
+  PHRASE_FILE_FLAG,
+  phraseFlags,
+  SAVE_PHRASE_FLAG,
+  WITHOUT_PHRASE_FLAG,
+} from "../../people/phrase-flags.ts";
 import { PAGE_FLAG } from "../../people/show-invite.ts";
 import type { Command } from "../command.ts";
 import { CUT_FLAGS, FORCE_FLAG, KEEP_FLAG } from "../roles.ts";
 
 const load = () => import("../../teams/account-steps.ts");
+
+const MOVE_FLAGS = [
+  { name: "bring-teams", help: "move this device out of another account of yours, with its teams" },
+  {
+    name: "old-phrase-file",
+    value: "FILE",
+    help: "with --bring-teams: the phrase of the account that it leaves",
+  },
+];
 
 export const accountCommands: readonly Command[] = [
   {
@@ -21,6 +35,17 @@ export const accountCommands: readonly Command[] = [
     summary: "Show your recovery phrase, check your copy, and delete it from this device",
     flags: [SAVE_PHRASE_FLAG, ...phraseFlags("only check your copy")],
     run: async (context, args) => (await load()).savePhrase(context, args),
+  },
+  {
+    path: ["account", "new-phrase"],
+    json: "Account",
+    group: "account",
+    summary: "Get a new recovery phrase for all your teams, if the old one is lost",
+    flags: [
+      SAVE_PHRASE_FLAG,
+      { name: "force", help: "go on even if the old account cannot be synced first" },
+    ],
+    run: async (context, args) => (await load()).newPhrase(context, args),
   },
   {
     path: ["account", "link"],
@@ -41,7 +66,15 @@ export const accountCommands: readonly Command[] = [
     group: "account",
     summary: 'Make this a device of your account, with the result of "account link"',
     positionals: [{ name: "link" }],
-    flags: [{ name: "yes", help: "confirm that you have made the link yourself" }],
+    flags: [
+      { name: "yes", help: "confirm that you have made the link yourself" },
+      ...MOVE_FLAGS,
+      PHRASE_FILE_FLAG,
+      {
+        name: "force",
+        help: "with --bring-teams: go on without the old phrase, or without a sync of the old account",
+      },
+    ],
     secret: true,
     run: async (context, args) => (await load()).joinAccount(context, args),
   },
@@ -53,7 +86,11 @@ export const accountCommands: readonly Command[] = [
     positionals: [{ name: "keeper", optional: true }],
     flags: [
       PHRASE_FILE_FLAG,
-      { name: "force", help: "accept a keeper that lacks changes which the account knows" },
+      ...MOVE_FLAGS,
+      {
+        name: "force",
+        help: "accept a keeper that lacks changes which the account knows; with --bring-teams, also a lost old phrase",
+      },
     ],
     secret: true,
     run: async (context, args) => (await load()).recover(context, args),
@@ -95,6 +132,7 @@ export const accountCommands: readonly Command[] = [
     flags: [
       { name: "yes", help: "confirm it; this cannot be undone" },
       PHRASE_FILE_FLAG,
+      WITHOUT_PHRASE_FLAG,
       {
         name: "force",
         help: "go on even if a team is unreachable, or only another device may hold something",

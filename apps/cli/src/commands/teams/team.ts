@@ -1,5 +1,5 @@
 /** The commands for teams. Each acts for all devices of this node's account. */
-import { PHRASE_FILE_FLAG } from "../../people/phrase-flags.ts";
+import { PHRASE_FILE_FLAG, WITHOUT_PHRASE_FLAG } from "../../people/phrase-flags.ts";
 import type { Command, Positional } from "../command.ts";
 import { WINDOW_FLAG } from "../pruning.ts";
 
@@ -60,9 +60,14 @@ export const teamCommands: readonly Command[] = [
     path: ["team", "leave"],
     json: "PartingReply",
     group: "team",
-    summary: "Leave a team with all your devices; needs the phrase",
+    summary: "Leave a team with all your devices",
     positionals: TEAM,
-    flags: [YES, PHRASE_FILE_FLAG, { name: "force", help: "do not fetch what only your other devices hold" }],
+    flags: [
+      YES,
+      PHRASE_FILE_FLAG,
+      WITHOUT_PHRASE_FLAG,
+      { name: "force", help: "do not fetch what only your other devices hold" },
+    ],
     run: async (context, args) => (await load()).leaveTeam(context, args),
   },
   {

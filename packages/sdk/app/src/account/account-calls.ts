@@ -36,6 +36,9 @@ type AccountCalls = Omit<Account, "status" | "isSaved"> &
 
 const FORCED = { phrase: "string?", force: "boolean?" } as const;
 
+const PARTING = { ...FORCED, withoutPhrase: "boolean?" } as const;
+const MOVING = { ...FORCED, name: "string?", bringTeams: "boolean?", oldPhrase: "string?" } as const;
+
 export function accountCalls(place: AccountPlace): AccountCalls {
   const account = (): NonNullable<AppSchema["account"]> => {
     if (place.schema.account !== undefined) return place.schema.account;
@@ -55,6 +58,14 @@ export function accountCalls(place: AccountPlace): AccountCalls {
     await withCalls(await device(), (calls) =>
       calls.request(name, argument, { signal, isWrite: name !== "awaitLink" }),
     );
+  const operate = async <Name extends keyof Operations>(
+    name: Name,
+    given: Parameters<Operations[Name]>[0],
+    signal?: AbortSignal,
+  ) =>
+    (await request("operate", { name, store: "", request: given! }, signal)) as Awaited<
+      ReturnType<Operations[Name]>
+    >;
   const signOut: Account["signOut"] = async (options) => {
     const { device: own, previews } = await teamOptions();
     await saveEdits(options);
@@ -93,7 +104,13 @@ export function accountCalls(place: AccountPlace): AccountCalls {
     },
     linked: async (link, { signal } = {}) => await request("awaitLink", text("the link", link), signal),
     async joinAccount(link, options = {}) {
-      checkOptions("joinAccount", options, { name: "string?" });
+      checkOptions("joinAccount", options, MOVING);
+      if (options.bringTeams) {
+        const { signal, ...choices } = options;
+        await saveEdits(options);
+        const moved = await operate("joinAccount", { ...choices, link }, signal);
+        return { isDone: moved.done, problems: moved.account!.warnings };
+      }
       return await request(
         "joinAccount",
         { link: text("the link", link), name: options.name },
@@ -101,11 +118,20 @@ export function accountCalls(place: AccountPlace): AccountCalls {
       );
     },
     async recover(options) {
-      checkOptions("recover", options, { ...FORCED, phrase: "string", keeper: "string?", name: "string?" });
-      const { phrase, name, force = false, signal } = options;
+      checkOptions("recover", options, { ...MOVING, phrase: "string", keeper: "string?" });
+      const { phrase, name, bringTeams, oldPhrase, force = false, signal } = options;
       const given = options.keeper ?? account().keeper;
       const keeper = typeof given === "function" ? await given() : given;
-      return await request("recoverAccount", { phrase, keeper, name, force }, signal);
+      const wanted = { phrase, keeper, name, force };
+      if (!bringTeams) return await request("recoverAccount", wanted, signal);
+      await saveEdits(options);
+      const moved = await operate("recoverAccount", { ...wanted, bringTeams, oldPhrase }, signal);
+      return moved.account!.warnings;
+    },
+    async newPhrase(options = {}) {
+      checkOptions("newPhrase", options, { force: "boolean?" });
+      await saveEdits(options);
+      return (await operate("renewAccount", { force: options.force }, options.signal)).warnings;
     },
     async removeDevice(removed, options = {}) {
       checkOptions("removeDevice", options, {
@@ -120,21 +146,22 @@ export function accountCalls(place: AccountPlace): AccountCalls {
       const removal = { device: keyOf(removed), keep: keep.map(keyOf), keepAdmitted, sinceMs, phrase, force };
       // An older tab would ignore `keepAdmitted` in the named call, but it refuses this one.
       if (dryRun || keepAdmitted) {
-        const call = { name: "removeFromAccount", store: "", request: { ...removal, dryRun: true } };
-        const { warnings, teams, failures } = (await request("operate", call, signal)) as Awaited<
-          ReturnType<Operations["removeFromAccount"]>
-        >;
+        const { warnings, teams, failures } = await operate(
+          "removeFromAccount",
+          { ...removal, dryRun: true },
+          signal,
+        );
         if (dryRun)
           return [...warnings, ...teams.flatMap((team) => lossesIn(team.removal!, force)), ...failures];
       }
       return await request("removeFromAccount", removal, signal);
     },
     async leave(team, options = {}) {
-      checkOptions("leave", options, FORCED);
-      const { phrase, force = false, signal } = options;
+      checkOptions("leave", options, PARTING);
+      const { phrase, withoutPhrase, force = false, signal } = options;
       return await request(
         "leaveTeam",
-        { store: typeof team === "string" ? team : team.id, phrase, force },
+        { store: typeof team === "string" ? team : team.id, phrase, withoutPhrase, force },
         signal,
       );
     },
@@ -150,11 +177,15 @@ export function accountCalls(place: AccountPlace): AccountCalls {
     },
     signOut,
     async delete(options = {}) {
-      checkOptions("delete", options, FORCED);
-      const { phrase, force = false, signal } = options;
+      checkOptions("delete", options, PARTING);
+      const { phrase, withoutPhrase, force = false, signal } = options;
       await saveEdits({ force: true });
       return await withCalls(await device(), async (calls) => {
-        const problems = await calls.request("deleteAccount", { phrase, force }, { signal, isWrite: true });
+        const problems = await calls.request(
+          "deleteAccount",
+          { phrase, withoutPhrase, force },
+          { signal, isWrite: true },
+        );
         // A team that was never in the account stays on the device.
         if ((await calls.request("list", undefined)).length === 0) await signOut();
         return problems;

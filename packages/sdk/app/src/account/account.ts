@@ -38,6 +38,18 @@ interface Forced extends PhraseOptions {
   readonly force?: boolean | undefined;
 }
 
+interface Parting extends Forced {
+  /** The phrase is lost: the device does what it may, and `keys-remain` names the rest. */
+  readonly withoutPhrase?: boolean | undefined;
+}
+
+interface Moving {
+  /** Moves a device that has another account, with its teams and private tables. Open those tables again afterwards. Ask the user first. */
+  readonly bringTeams?: boolean | undefined;
+  /** That of the account which the device leaves, unless it is still on the device. If it is lost, pass `force`. */
+  readonly oldPhrase?: string | undefined;
+}
+
 export interface RemoveFromAccountOptions extends Forced {
   /** Also cuts the device's writes from this time on. */
   readonly since?: Date | number | undefined;
@@ -62,6 +74,8 @@ export interface Account<Schema extends AppSchema = AppSchema> {
   readonly showPhrase: () => Promise<string | undefined>;
   /** Checks what the user has typed back, and deletes the phrase from this device. */
   readonly confirmPhrase: (words: string) => Promise<void>;
+  /** For a lost phrase: moves to a fresh account, like `bringTeams`. `showPhrase` then has the new words. */
+  readonly newPhrase: (options?: Omit<Forced, "phrase">) => Promise<Problem[]>;
   /** Makes a link for `app.joinAccount` on another device. In a page, it leads to that page. It needs a confirmed phrase. */
   readonly link: (options?: SignalOptions & { readonly page?: string | undefined }) => Promise<string>;
   /** Waits for a device to use the link. `isDone` says whether all teams and their keepers know it. */
@@ -75,7 +89,7 @@ export interface Account<Schema extends AppSchema = AppSchema> {
     options?: RemoveFromAccountOptions,
   ) => Promise<Problem[]>;
   /** Like `team.leave`, also for a team that is missing or has ended. */
-  readonly leave: (team: TeamInfo | string, options?: Forced) => Promise<Problem[]>;
+  readonly leave: (team: TeamInfo | string, options?: Parting) => Promise<Problem[]>;
   /** Adds the teams from before the app had accounts. With a `token`, the account stays on that keeper without any team. */
   readonly save: (options?: Forced & { readonly token?: string | undefined }) => Promise<Problem[]>;
   /** A ZIP file with all rows and files of all teams and of the private tables. Throws if some cannot be fetched, unless `force` is set. */
@@ -83,7 +97,7 @@ export interface Account<Schema extends AppSchema = AppSchema> {
   /** Deletes all copies from this device. Without `force`, it throws unless the phrase and a keeper bring everything back. */
   readonly signOut: (options?: Omit<Forced, "phrase">) => Promise<void>;
   /** Leaves all teams, destroys those without other people and the account, and signs out. */
-  readonly delete: (options?: Forced) => Promise<Problem[]>;
+  readonly delete: (options?: Parting) => Promise<Problem[]>;
 }
 
 export interface DeviceName extends SignalOptions {
@@ -91,7 +105,7 @@ export interface DeviceName extends SignalOptions {
   readonly name?: string | undefined;
 }
 
-export interface RecoverOptions extends DeviceName {
+export interface RecoverOptions extends DeviceName, Moving {
   readonly phrase: string;
   /** Default: `account.keeper` of the app. */
   readonly keeper?: string | undefined;
@@ -104,8 +118,11 @@ export interface WithAccount<Schema extends AppSchema = AppSchema> {
   readonly account: Account<Schema>;
   /** By name. `resume({ store: id })` opens one. */
   readonly teams: Live<readonly TeamInfo[]>;
-  /** Makes this a device of the account that has made the link. `isDone` says whether it has all teams. Ask the user first. */
-  readonly joinAccount: (link: string, options?: DeviceName) => Promise<{ readonly isDone: boolean }>;
+  /** Makes this a device of the account that has made the link. `isDone` says whether it has all teams. Ask the user first. `bringTeams` needs the `phrase` of that account, and adds `problems`. */
+  readonly joinAccount: (
+    link: string,
+    options?: DeviceName & Moving & Forced,
+  ) => Promise<{ readonly isDone: boolean; readonly problems?: readonly Problem[] }>;
   /** Returns to the account and all its teams. Resolves with a problem for each team that is not back (repeating it finishes), and with `device-retired`. */
   readonly recover: (options: RecoverOptions) => Promise<Problem[]>;
 }

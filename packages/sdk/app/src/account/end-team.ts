@@ -13,12 +13,17 @@ interface OpenTeam {
 
 export function leave(
   team: OpenTeam,
-  options: { phrase?: string | undefined; force?: boolean; signal?: AbortSignal | undefined } = {},
+  options: {
+    phrase?: string | undefined;
+    withoutPhrase?: boolean | undefined;
+    force?: boolean;
+    signal?: AbortSignal | undefined;
+  } = {},
 ): Promise<Problem[]> {
-  checkOptions("leave", options, { phrase: "string?", force: "boolean?" });
-  const { phrase, force = false, signal } = options;
+  checkOptions("leave", options, { phrase: "string?", withoutPhrase: "boolean?", force: "boolean?" });
+  const { phrase, withoutPhrase, force = false, signal } = options;
   return end(team, (calls, store) =>
-    calls.request("leaveTeam", { store, phrase, force }, { signal, isWrite: true }),
+    calls.request("leaveTeam", { store, phrase, withoutPhrase, force }, { signal, isWrite: true }),
   );
 }
 

@@ -16,7 +16,7 @@ export function accountHandlers(host: Host, operate: Operate) {
   const dropping = async (team: string, end: () => Promise<{ warnings: Problem[] }>): Promise<Problem[]> => {
     const [genesisHash, { warnings }] = [await findTeam(node, team), await end()];
     const entry = node.entries().find(({ row }) => equalBytes(row.genesisHash, genesisHash));
-    if (entry !== undefined && warnings.length === 0) await node.forget(entry);
+    if (entry !== undefined && warnings.every(({ code }) => code === "keys-remain")) await node.forget(entry);
     return warnings;
   };
   return {

@@ -33,6 +33,7 @@ const LOCAL_METHODS: ReadonlySet<string> = new Set([
   "lattice.daemon.v1.NodeService/ShowPhrase",
   "lattice.daemon.v1.NodeService/ConfirmPhrase",
   "lattice.daemon.v1.NodeService/SaveAccount",
+  "lattice.daemon.v1.NodeService/RenewAccount",
   "lattice.daemon.v1.NodeService/LinkDevice",
   "lattice.daemon.v1.NodeService/JoinAccount",
   "lattice.daemon.v1.NodeService/RecoverAccount",

@@ -6,6 +6,7 @@ import { hasGoneAlone } from "../people/has-gone-alone.ts";
 import { isCovered, UPGRADE } from "../people/phrases.ts";
 import type { AccountKeepers } from "./account-keepers.ts";
 import { isDoubtful, type ListedTeam } from "./ledger.ts";
+import { MOVE_UNFINISHED, newerPhraseFindings } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import type { TeamEntry } from "./team-entry.ts";
 
@@ -41,6 +42,7 @@ export function accountFindings(parts: AccountParts): Reason[] {
     ...keeperFindings(root, parts),
     ...missing,
     ...others,
+    ...(own.former ? [MOVE_UNFINISHED] : []),
   ];
 }
 
@@ -92,6 +94,7 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
   return [
     ...kept,
     ...lost,
+    ...newerPhraseFindings(own, root),
     ...(isDoubtful(listed) ? [coded("team-doubtful", { team }, doubt)] : []),
     ...(phraseKey && !isCovered(root, phraseKey) ? [coded("team-not-in-account", { team }, uncovered)] : []),
   ];

@@ -7,6 +7,7 @@
  *   AccountKeepers  keeps it on the keepers of its teams
  *   TeamEntry       brings the listed teams to this device
  *   Upkeep          runs the last three in the background
+ *   Move            takes this device into another account
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -36,14 +37,17 @@ import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { isCovered } from "../people/phrases.ts";
 import { accountFindings, PHRASE_UNSAVED, teamFindings, type AccountParts } from "./account-findings.ts";
 import { AccountKeepers } from "./account-keepers.ts";
-import { assertNoAccountLink, linkOfTicket } from "./account-link.ts";
+import { assertNoAccountLink, linkOfTicket, ticketOfLink } from "./account-link.ts";
 import type { AccountPorts } from "./account-ports.ts";
 import { accountStatus, type AccountStatus } from "./account-status.ts";
 import { dataChildName } from "./data-store.ts";
 import { removeDevice, type Removal, type RemovalRequest } from "./device-removal.ts";
 import { isDoubtful } from "./ledger.ts";
 import { awaitLinked, joinByLink } from "./linking.ts";
-import { OwnAccount, phraseNeeded } from "./own-account.ts";
+import { lostPhrases, seniorPhrase } from "./move/former-phrases.ts";
+import { Move, type MoveRequest } from "./move/move.ts";
+import { pendingMove } from "./move/pending-move.ts";
+import { needsPhrase, OwnAccount, phraseNeeded } from "./own-account.ts";
 import { deleteAccount, destroyTeam, leaveTeam, type PartingRequest } from "./partings.ts";
 import { recover, type RecoveryRequest } from "./recovery.ts";
 import { signOut } from "./sign-out.ts";
@@ -66,6 +70,7 @@ export class Account {
   readonly #own: OwnAccount;
   readonly #parts: AccountParts;
   readonly #upkeep: Upkeep;
+  readonly #move: Move;
   /** What a join has left to the background. Never rejects. */
   #settling: Promise<void> | undefined;
   readonly feature: NodeFeature;
@@ -81,7 +86,11 @@ export class Account {
         : store === own.root
           ? accountFindings(this.#parts)
           : teamFindings(own, store);
-    this.feature = { ...this.#upkeep.feature(), findings };
+    this.#move = new Move(this.#upkeep);
+    const upkeep = this.#upkeep.feature();
+    const onStarted: NodeFeature["onStarted"] = () =>
+      own.former ? this.#move.goBack().then(upkeep.onStarted) : upkeep.onStarted?.();
+    this.feature = { ...upkeep, findings, onStarted };
   }
 
   /** Also while its root is not open. */
@@ -90,7 +99,8 @@ export class Account {
   }
 
   isRoot({ genesisHash }: { readonly genesisHash: Uint8Array }): boolean {
-    return this.#own.ports.inventory.setting("account") === toHex(genesisHash);
+    const { inventory } = this.#own.ports;
+    return [inventory.setting("account"), pendingMove(inventory)?.account].includes(toHex(genesisHash));
   }
 
   /** Whether this is the account's root, and has no token of its own for that keeper. */
@@ -127,13 +137,19 @@ export class Account {
     return await accountStatus(this.#parts);
   }
 
-  /** Returns the child of the account with this type, and creates it if necessary. */
-  async privateStore(type: string): Promise<Entry> {
-    const { factory, features } = this.#own.ports;
-    const wanted = { parent: this.#own.active(), name: dataChildName(type), type, windowMs: TEAM_WINDOW_MS };
-    const entry = await factory.ensureChild(wanted);
-    if (entry.store !== undefined) await features.emit("onCreated", entry.store);
-    return entry;
+  /** See `OwnAccount.privateStore`. */
+  privateStore(type: string): Promise<Entry> {
+    return this.#own.privateStore(type);
+  }
+
+  /** See the function `lostPhrases`. */
+  lostPhrases(root: Store): PubKey[] {
+    return lostPhrases(this.#own.notes, root);
+  }
+
+  /** See the function `seniorPhrase`. */
+  seniorPhrase(root: Store, phrase: string): string {
+    return seniorPhrase(this.#own.notes, root, phrase);
   }
 
   /** Yields whenever the teams or the devices may have changed. */
@@ -252,6 +268,7 @@ export class Account {
   }: Pick<NewAccountTeam, "phrase" | "keeper"> & { force?: boolean }): Promise<Reason[]> {
     const own = this.#own;
     const { people } = own.ports;
+    const moved = own.former ? await this.#finishMove(phrase ?? own.unsavedPhrase) : [];
     if (own.root === undefined && phrase !== undefined) await this.#findAccount(phrase, force === true);
     if (own.root === undefined && force === true && own.unsavedPhrase === undefined)
       await people.usePhrase(undefined);
@@ -270,7 +287,44 @@ export class Account {
     if (keeper !== undefined) await this.#parts.keepers.add(keeper);
     await this.settle(...own.teams());
     const warning = `in ${late.join(", ")}, the phrase can remove only the devices that you add from now on`;
-    return late.length > 0 ? [coded("phrase-added-late", { teams: late.join(", ") }, warning)] : [];
+    return late.length > 0
+      ? [...moved, coded("phrase-added-late", { teams: late.join(", ") }, warning)]
+      : moved;
+  }
+
+  async #finishMove(phrase: string | undefined): Promise<Reason[]> {
+    if (phrase === undefined) throw needsPhrase("finishing the move needs the phrase of the new account");
+    this.#own.assertPhrase(phrase);
+    return (await this.move({ phrase, signal: new AbortController().signal }, async () => undefined))
+      .warnings;
+  }
+
+  /** See `Move.run`. */
+  move<Result>(
+    request: MoveRequest,
+    enter: () => Promise<Result>,
+  ): Promise<{ result: Result; warnings: Reason[] }> {
+    return this.#move.run(request, enter);
+  }
+
+  /** Moves to a fresh account, whose phrase stays on this device until it is confirmed. Returns warnings. */
+  async renew(request: Pick<MoveRequest, "force" | "signal">): Promise<Reason[]> {
+    const own = this.#own;
+    own.active();
+    // A phrase that is still here is not lost, and may be that of an earlier attempt.
+    const phrase = own.unsavedPhrase ?? (await own.ports.people.newPhrase());
+    return (await this.#move.run({ ...request, phrase, isFresh: true }, () => this.ensure())).warnings;
+  }
+
+  /** Throws unless the link leads to the account of this phrase. Otherwise a stranger's link would get all teams. */
+  phraseOfLink(link: string, phrase: string | undefined): string {
+    const { genesisHash } = decodeInviteToken(ticketOfLink(link));
+    if (phrase === undefined)
+      throw needsPhrase("the phrase of the link's account must show that it is yours");
+    if (equalBytes(this.#own.genesisOf(phrase).hash, genesisHash)) return phrase;
+    const text =
+      "this is not the phrase of the account that has made the link: give that of the other device";
+    throw new LatticeError("permission-denied", coded("phrase-wrong", {}, text));
   }
 
   /** Another device of the person may have made the account already. If no keeper says so, two copies are founded and merge later. */

@@ -15,6 +15,8 @@ import {
   equalBytes,
   LatticeError,
   reason,
+  say,
+  toHex,
   type PubKey,
   type Reason,
 } from "@lattice/model";
@@ -24,10 +26,11 @@ import { assertNoEviction } from "../members/cut-warnings.ts";
 import { revocationsIn } from "../members/revocations.ts";
 import { RoleChanges } from "../members/role-changes.ts";
 import type { RoleOutcome, RoleRequest } from "../members/role-steps.ts";
-import { isCovered } from "../people/phrases.ts";
+import { isCovered, recoveryKeysFor } from "../people/phrases.ts";
 import { spareFounding } from "../people/spare-founding.ts";
 import { missingTeams, strangersIn, wasRemoved, type AccountParts } from "./account-findings.ts";
-import type { OwnAccount } from "./own-account.ts";
+import { keysAtHand } from "./move/former-phrases.ts";
+import { needsPhrase, type OwnAccount } from "./own-account.ts";
 import type { TeamFailure } from "./team-entry.ts";
 
 export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evictsAdmitted"> {
@@ -140,7 +143,9 @@ async function prepareTeams({ plan }: In<"out-of-account">, { own, entry }: Part
 
 async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts): Promise<RemovalState> {
   const { own, account } = parts;
-  const roots = own.ports.catalog.open().filter((root) => root.parent === undefined && root !== account);
+  const roots = own.ports.catalog
+    .open()
+    .filter((root) => root.parent === undefined && root !== account && root !== own.former);
   const removals = roots.map((root) => {
     const team = teamName(root);
     return removeFromTeam(own, root, plan).catch((error: unknown) => {
@@ -185,6 +190,9 @@ async function removeFromTeam(own: OwnAccount, root: Store, step: Plan): Promise
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
   }
   const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
+  // The account's phrase is added again below, so a warning that it goes would be wrong.
+  const phraseIds = (wasCovered ? recoveryKeysFor(root, phraseKey) : []).map((key) => toHex(key).slice(0, 8));
+  const isTrue = (said: Reason): boolean => !phraseIds.some((id) => say(said).includes(`phrase ${id}`));
   const done: TeamRemoval[] = [];
   for (const device of step.devices) {
     const isCutEnough = isCutSince(root, device, step.sinceMs);
@@ -195,7 +203,8 @@ async function removeFromTeam(own: OwnAccount, root: Store, step: Plan): Promise
       hasBelongedTo(root, device) || (device === step.device && hasBelongedTo(own.open(), device));
     if (isDone || isPlanned || !isOwn) continue;
     const names = new Map(system.memberKeys().map((key) => [bytesKey(key), system.deviceName(key)]));
-    const outcome = await removeFrom(own, root, { ...step, device });
+    const removed = await removeFrom(own, root, { ...step, device });
+    const outcome = { ...removed, warnings: removed.warnings?.filter(isTrue) ?? [] };
     const others = outcome.devices
       .filter((key) => !equalBytes(key, device))
       .map((key) => names.get(bytesKey(key)) || step.nameOf(key));
@@ -218,13 +227,9 @@ async function undoCheckpoints({ ports }: OwnAccount, root: Store, signal: Abort
 
 /** Ranks differ between teams, so each uses the phrase only if that outranks the device. */
 async function removeFrom(own: OwnAccount, root: Store, step: Step): Promise<RoleOutcome> {
-  const { system, roster, author } = root;
+  const { roster, author } = root;
   const { device, sinceMs, kept, isDryRun = false, force = false, signal } = step;
-  const { phraseKey } = own.notes;
-  const phraseHelps =
-    phraseKey !== undefined &&
-    isCovered(root, phraseKey) &&
-    system.recoveryKeysOf(author).some((key) => roster.mayRevoke(key, device));
+  const phraseHelps = keysAtHand(own.notes, root).some((key) => roster.mayRevoke(key, device));
   const phrase = phraseHelps ? step.phrase : undefined;
   if (phraseHelps && phrase === undefined && !equalBytes(device, author) && !roster.mayRevoke(author, device))
     throw needsPhrase(`${own.nameOf(device)} is older than this device`);
@@ -290,9 +295,4 @@ function earlierSince({ system }: Store, device: PubKey): number | undefined {
 function notPreviewed(team: string): Reason {
   const text = reason`"${team}" is not on this device, and may lose people and writes too: to see which, first ${advice("recover-account", "enter with the phrase")}`;
   return coded("team-missing", { team }, text);
-}
-
-function needsPhrase(why: string): LatticeError {
-  const text = reason`${why}: ${advice("give-phrase", "give the phrase")}`;
-  return new LatticeError("permission-denied", coded("phrase-needed", {}, text));
 }

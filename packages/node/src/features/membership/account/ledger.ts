@@ -1,14 +1,14 @@
 /**
  * Reads and writes the notes in the root of an account (accounts.md). Notes are only added, so a thief can hide no team.
  *
- * A revocation can cut honest notes too. So a cut listing still leads to its team, but nothing else follows from a cut note.
+ * A revocation can cut honest notes too. So a cut listing still leads to its team, and a former phrase still opens, but nothing else follows from a cut note.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf, keySourceOf, type KeySource, type Origin } from "@lattice/kernel/internal";
 import { bytesKey, compareBytes, equalBytes, type Hash, type PubKey } from "@lattice/model";
 import { account, weaver } from "@lattice/proto";
 import { decodeStoreLink, type StoreLink, type SystemOpAt } from "@lattice/systemstore";
-import { ACCOUNT_LINKS_MAX, ACCOUNT_TEAMS_MAX } from "../../../limits.ts";
+import { ACCOUNT_LINKS_MAX, ACCOUNT_TEAMS_MAX, FORMER_PHRASES_MAX } from "../../../limits.ts";
 import { isPhraseKeyOf } from "./account-genesis.ts";
 
 export type Note = account.AccountNote["note"];
@@ -34,6 +34,8 @@ export interface Notes {
   /** By the `bytesKey` of a genesis hash. */
   readonly teams: ReadonlyMap<string, ListedTeam>;
   readonly ownKeepers: ReadonlySet<string>;
+  /** Cut ones count too, because only such a phrase can remove the device that has noted it. */
+  readonly formerPhrases: readonly account.FormerPhrase[];
 }
 
 interface Opened {
@@ -97,7 +99,16 @@ export class Ledger {
     const teams = [...Map.groupBy(listings, ({ link }) => bytesKey(link.genesisHash))]
       .map(([key, own]) => [key, teamOf(own, gone.has(key))] as const)
       .sort(([, a], [, b]) => weightOf(a) - weightOf(b));
-    return { phraseKey, consents, ownKeepers, teams: new Map(teams.slice(0, ACCOUNT_TEAMS_MAX)) };
+    const formerPhrases = all
+      .flatMap(({ note }) => (note.oneofKind === "formerPhrase" ? note.formerPhrase : []))
+      .slice(0, FORMER_PHRASES_MAX);
+    return {
+      phraseKey,
+      formerPhrases,
+      consents,
+      ownKeepers,
+      teams: new Map(teams.slice(0, ACCOUNT_TEAMS_MAX)),
+    };
   }
 
   /** A thief can admit another person, who is no part of the account. */

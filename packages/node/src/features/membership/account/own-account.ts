@@ -14,6 +14,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { TICKET_LEVEL } from "@lattice/systemstore";
+import { TEAM_WINDOW_MS } from "../../../limits.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
 import { Turns } from "../../../turns.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
@@ -24,8 +25,9 @@ import { keysOfPhrase, newRecoveryKey } from "../people/phrase/phrase.ts";
 import { isCovered } from "../people/phrases.ts";
 import { ACCOUNT_TYPE, accountGenesis, accountSeed, isPhraseKeyOf } from "./account-genesis.ts";
 import type { AccountPorts } from "./account-ports.ts";
-import { hasNoData } from "./data-store.ts";
+import { dataChildName, hasNoData } from "./data-store.ts";
 import { Ledger, type ListedTeam, type Note, type Notes } from "./ledger.ts";
+import { pendingMove } from "./move/pending-move.ts";
 
 const STORE_NAME = "my-account";
 const NO_NOTES: Notes = {
@@ -33,6 +35,7 @@ const NO_NOTES: Notes = {
   consents: new Map(),
   teams: new Map(),
   ownKeepers: new Set(),
+  formerPhrases: [],
 };
 
 export class OwnAccount {
@@ -58,7 +61,16 @@ export class OwnAccount {
   }
 
   get notes(): Notes {
-    const { root } = this;
+    return this.notesOf(this.root);
+  }
+
+  /** The account that this device is moving out of. */
+  get former(): Store | undefined {
+    const hex = pendingMove(this.ports.inventory)?.account;
+    return hex ? this.ports.catalog.byGenesis(fromHex(hex) as Hash)?.store : undefined;
+  }
+
+  notesOf(root: Store | undefined): Notes {
     return root === undefined ? NO_NOTES : this.#ledgerOf(root).read();
   }
 
@@ -105,6 +117,7 @@ export class OwnAccount {
     if (root === undefined) return this.entry === undefined || this.entry.store !== undefined;
     return (
       unsavedPhrase !== undefined &&
+      this.former === undefined &&
       this.notes.teams.size === 0 &&
       root.system.children().length === catalog.below(root).length &&
       catalog.below(root).every(hasNoData) &&
@@ -131,6 +144,15 @@ export class OwnAccount {
     const [root, { ending }] = [this.open(), this];
     if (ending !== undefined) throw new LatticeError("failed-precondition", ending);
     return root;
+  }
+
+  /** Returns the child of the account with this type, and creates it if necessary. */
+  async privateStore(type: string): Promise<Entry> {
+    const { factory, features } = this.ports;
+    const wanted = { parent: this.active(), name: dataChildName(type), type, windowMs: TEAM_WINDOW_MS };
+    const entry = await factory.ensureChild(wanted);
+    if (entry.store !== undefined) await features.emit("onCreated", entry.store);
+    return entry;
   }
 
   write(note: Note): Promise<void> {
@@ -161,8 +183,10 @@ export class OwnAccount {
 
   /** The active roots other than the account, whether it lists them or not. */
   otherRoots(): Store[] {
-    const own = this.entry?.store;
-    return this.ports.catalog.open().filter((each) => !each.parent && each !== own && this.isActive(each));
+    const own = [this.entry?.store, this.former];
+    return this.ports.catalog
+      .open()
+      .filter((each) => !each.parent && !own.includes(each) && this.isActive(each));
   }
 
   /** The active roots that the account lists. */
@@ -226,7 +250,7 @@ export class OwnAccount {
     const { inventory } = this.ports;
     if (inventory.setting("account") === toHex(genesisHash)) return;
     if (!this.isUnused) {
-      const text = reason`this device has another account, and accounts never merge: use an empty data directory, or ${advice("delete-account", "delete this account")}`;
+      const text = reason`this device has another account: if both are yours, ${advice("bring-teams", "bring its teams along")}, which gives them to all devices of the account that it enters`;
       throw new LatticeError("already-exists", coded("account-exists", {}, text));
     }
     await this.discard();
@@ -261,22 +285,6 @@ export class OwnAccount {
     if (!isPhraseKeyOf(this.open(), keysOfPhrase(phrase).publicKey)) throw wrongPhrase();
   }
 
-  /** Returns the given phrase, or else the one that is still on this device. Throws if it is wrong, or if there is none. */
-  needPhrase(given: string | undefined, action: string): string {
-    const phrase = given ?? this.unsavedPhrase;
-    if (phrase === undefined)
-      throw new LatticeError(
-        "permission-denied",
-        coded(
-          "phrase-needed",
-          {},
-          reason`${action} needs the recovery phrase: ${advice("give-phrase", "give the phrase")}`,
-        ),
-      );
-    this.assertPhrase(phrase);
-    return phrase;
-  }
-
   /** Deletes the phrase from this device. Throws unless it is the account's. */
   async confirmPhrase(phrase: string): Promise<void> {
     this.assertPhrase(phrase);
@@ -297,4 +305,9 @@ export function phraseNeeded(): LatticeError {
 function wrongPhrase(): LatticeError {
   const text = "this is another recovery phrase than that of this device: check each word";
   return new LatticeError("permission-denied", coded("phrase-wrong", {}, text));
+}
+
+export function needsPhrase(why: string): LatticeError {
+  const text = reason`${why}: ${advice("give-phrase", "give the phrase")}`;
+  return new LatticeError("permission-denied", coded("phrase-needed", {}, text));
 }

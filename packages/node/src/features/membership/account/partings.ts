@@ -15,14 +15,16 @@ import {
   reason,
   reasonOf,
   type Hash,
+  type PubKey,
   type Reason,
 } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
 import { RoleChanges } from "../members/role-changes.ts";
 import { presentKeys } from "../people/grants.ts";
-import { isCovered } from "../people/phrases.ts";
 import { copyOf, missingTeams, type AccountParts } from "./account-findings.ts";
 import type { ListedTeam } from "./ledger.ts";
+import { keysAtHand } from "./move/former-phrases.ts";
+import { MOVE_UNFINISHED } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { setAbsence, setEntering } from "./team-listing.ts";
 
@@ -30,6 +32,8 @@ export interface PartingRequest {
   readonly phrase?: string | undefined;
   /** Goes ahead even if only another device of the person may hold something, or if a team cannot be reached. */
   readonly force?: boolean | undefined;
+  /** The phrase is lost, so this device does what it may. */
+  readonly withoutPhrase?: boolean | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -50,11 +54,12 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: Partin
   let seat: Seat = isMissing ? { kind: "missing", listed } : seatInCopy(own, team);
   if (seat.kind === "missing") seat = await enter(parts, seat.listed, request);
   if (seat.kind === "shut-out" && request.force !== true) throw shutOut(seat.root);
-  if (seat.kind === "member") await leave(own, seat.root, request);
+  const rest = seat.kind === "member" ? await leave(own, seat.root, request) : [];
+  if (seat.kind === "missing") rest.push(notEntered(seat.listed));
   await noteParting(own, team);
   const root = own.ports.catalog.byGenesis(team)?.store;
   const state = root && own.ports.departures.stateOf(root);
-  return state?.kind === "leaving" ? [coded("leaving", {}, state.text)] : [];
+  return state?.kind === "leaving" ? [coded("leaving", {}, state.text), ...rest] : rest;
 }
 
 function seatInCopy(own: OwnAccount, genesisHash: Hash): Seat {
@@ -66,7 +71,8 @@ function seatInCopy(own: OwnAccount, genesisHash: Hash): Seat {
 }
 
 async function enter({ own, entry }: AccountParts, team: ListedTeam, request: PartingRequest): Promise<Seat> {
-  const phrase = own.needPhrase(request.phrase, "leaving a team");
+  const phrase = phraseFor(own, request, "leaving a team");
+  if (phrase === undefined) return { kind: "missing", listed: team };
   const [failure] = await entry.enterAll({ phrase, signal: request.signal }, [team]);
   if (copyOf(own, team) !== undefined || request.force === true) return seatInCopy(own, team.genesisHash);
   throw unreachable(team.listings[0]!.name, failure?.error);
@@ -94,7 +100,9 @@ export async function deleteAccount(parts: AccountParts, request: PartingRequest
   const { own } = parts;
   const account = own.open();
   const isRemoved = own.ending !== undefined && codeIn(own.ending)?.code === "device-removed";
-  if (own.ending === undefined) await endAccount(parts, request);
+  if (own.former !== undefined && own.ending === undefined)
+    throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
+  const rest = own.ending === undefined ? await endAccount(parts, request) : [];
   const roots = [...own.notes.teams.values()].flatMap(
     ({ genesisHash }) => own.ports.catalog.byGenesis(genesisHash)?.store ?? [],
   );
@@ -107,6 +115,7 @@ export async function deleteAccount(parts: AccountParts, request: PartingRequest
   const livesOn =
     "the account itself is not deleted, because it had removed this device: use another one, or recover first";
   return [
+    ...rest,
     ...(isRemoved ? [coded("account-not-deleted", {}, livesOn)] : []),
     ...stays.map((team) =>
       coded("team-not-left", { team }, `this device is still a member of "${team}", and keeps its copy`),
@@ -114,46 +123,71 @@ export async function deleteAccount(parts: AccountParts, request: PartingRequest
   ];
 }
 
-async function endAccount({ own, entry }: AccountParts, request: PartingRequest): Promise<void> {
-  const phrase = own.needPhrase(request.phrase, "deleting an account");
+async function endAccount({ own, entry }: AccountParts, request: PartingRequest): Promise<Reason[]> {
+  const phrase = phraseFor(own, request, "deleting an account");
   await assertCurrent(own, own.open(), request);
-  const [failure] = await entry.enterAll({ phrase, signal: request.signal });
+  const [failure] = phrase === undefined ? [] : await entry.enterAll({ phrase, signal: request.signal });
   const missing = missingTeams(own)[0]?.listings[0]!.name;
-  if (missing !== undefined && request.force !== true) throw unreachable(missing, failure?.error);
-  await endTeams(own, { ...request, phrase });
+  if (missing !== undefined && phrase !== undefined && request.force !== true)
+    throw unreachable(missing, failure?.error);
+  const rest = [...missingTeams(own).map(notEntered), ...(await endTeams(own, request))];
   const account = own.ports.catalog.entryOf(own.open());
   assert(account !== undefined, "an open account is in the catalog");
   await own.ports.lifecycle.setStatus(account, "destroyed");
+  return rest;
 }
 
 /** Who else is in a team decides its fate, so all are brought up to date before any is changed. */
-async function endTeams(own: OwnAccount, request: PartingRequest): Promise<void> {
+async function endTeams(own: OwnAccount, request: PartingRequest): Promise<Reason[]> {
   const teams = own.teams();
   const reached = await Promise.all(teams.map((root) => assertCurrent(own, root, request)));
   // Without news, a team that seems to have nobody else must not be destroyed, so it stays as it is.
   const current = teams.filter((root, at) => reached[at] && own.isActive(root));
   for (const root of current.filter(isShared)) assertNotOnlyOwner(root);
+  const rest: Reason[] = [];
   for (const root of current)
-    if (isShared(root)) await leave(own, root, request).then(() => noteParting(own, root.genesisHash));
-    else if (root.roster.can(root.author, "own")) await destroyTeam(own, root.genesisHash);
+    if (isShared(root)) {
+      rest.push(...(await leave(own, root, request)));
+      await noteParting(own, root.genesisHash);
+    } else if (root.roster.can(root.author, "own")) await destroyTeam(own, root.genesisHash);
+  return rest;
 }
 
-async function leave(
-  own: OwnAccount,
-  root: Store,
-  { phrase: given, force = false, signal }: PartingRequest,
-): Promise<void> {
-  const { phraseKey } = own.notes;
+/** Returns a warning if older keys of the person remain, as they do without the oldest phrase. */
+async function leave(own: OwnAccount, root: Store, request: PartingRequest): Promise<Reason[]> {
+  const [{ system, roster, author }, { force = false, signal }] = [root, request];
   assertNotOnlyOwner(root);
-  const hasOthers = presentKeys(root.system, root.author).length > 1;
-  const phrase =
-    hasOthers && phraseKey && isCovered(root, phraseKey) ? own.needPhrase(given, "leaving a team") : given;
-  await new RoleChanges(own.ports).removeOwnKeys(root, {
-    phrase: hasOthers ? phrase : undefined,
-    force,
-    signal,
-  });
+  const others = (): PubKey[] => presentKeys(system, author).filter((key) => !equalBytes(key, author));
+  const atHand = keysAtHand(own.notes, root);
+  const isPartial = atHand.length > 0 || request.withoutPhrase === true;
+  const phraseHelps = atHand.some((key) => !roster.mayRevoke(author, key));
+  const given = others().length > 0 && !isPartial ? request.phrase : undefined;
+  const phrase = phraseHelps ? phraseFor(own, request, "leaving a team") : given;
+  await new RoleChanges(own.ports).removeOwnKeys(root, { phrase, force, signal, isPartial });
+  const names = others().map((key) =>
+    system.isMember(key) ? system.deviceName(key) || "a device" : "a recovery phrase",
+  );
+  const team = teamName(root);
   await own.ports.departures.leave(root, { signal });
+  return names.length === 0 ? [] : [remainder(team, [...new Set(names)].join(", "))];
+}
+
+/** Returns the given phrase, or the one that is still on this device. Undefined only if the caller says that it is lost. */
+function phraseFor(own: OwnAccount, request: PartingRequest, action: string): string | undefined {
+  const phrase = request.phrase ?? own.unsavedPhrase;
+  if (phrase !== undefined) own.assertPhrase(phrase);
+  if (phrase !== undefined || request.withoutPhrase === true) return phrase;
+  const text = reason`${action} needs the recovery phrase: ${advice("give-phrase", "give the phrase")}, or ${advice("without-phrase", "go on without it")} if it is lost`;
+  throw new LatticeError("permission-denied", coded("phrase-needed", {}, text));
+}
+
+function notEntered({ listings }: ListedTeam): Reason {
+  return remainder(listings[0]!.name, "all your devices that are in it, and the recovery phrase");
+}
+
+function remainder(team: string, keys: string): Reason {
+  const text = reason`this device cannot take these out of "${team}": ${keys}; ${advice("ask-admin", "ask an admin", "an admin")} to remove you`;
+  return coded("keys-remain", { team, keys }, text);
 }
 
 async function noteParting(own: OwnAccount, parting: Hash): Promise<void> {

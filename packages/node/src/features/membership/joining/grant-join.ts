@@ -214,11 +214,8 @@ function headsIn({ heads = NOTHING }: sync.JoinRequest): IntentionId[] {
  * A known member gets the role with its whole person. A device that has gone alone comes back as a person of its own. So does one that
  * no longer has its person's phrase, because that may have leaked, and brought the devices of a thief.
  */
-async function admitAsAdmin(
-  { store, peer, request }: Joining,
-  invite: InviteState,
-  name: string,
-): Promise<void> {
+async function admitAsAdmin(joining: Joining, invite: InviteState, name: string): Promise<void> {
+  const { store, peer, request } = joining;
   const { system, roster } = store;
   const { role, secretHash } = invite;
   const isFormer = system.isFormerMember(peer);
@@ -227,8 +224,10 @@ async function admitAsAdmin(
     .keysOf(peer)
     .flatMap((key) => (system.kindOf(key) === KeyKind.RECOVERY && recoveryOf(system, key)) || []);
   const returning = phrases.filter(({ key }) => all.some((each) => equalBytes(each, key)));
-  const isOwn =
-    returning.length > 0 && returning.every(({ tag }) => equalBytes(tag, request.phraseTag ?? NOTHING));
+  const shown = returning.filter(({ tag }) => equalBytes(tag, request.phraseTag ?? NOTHING));
+  const isOwn = shown.length > 0;
+  // After a move to another account, an admin must decide whether the other phrase may return too.
+  if (isFormer && isOwn && shown.length < returning.length) throw askAdmin(joining, peer);
   const isAlone = hasGoneAlone(system, peer) || (isFormer && phrases.length > 0 && !isOwn);
   const steps = (all.length === 0 || isAlone ? [peer] : all).flatMap((key) => {
     const isStale = isRevokedSince(system, invite, key);

@@ -25,6 +25,7 @@ import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import { teamName } from "../../../stores/store-name.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
 import { dataChildOf } from "../account/data-store.ts";
+import { devicelessPeople } from "./deviceless-people.ts";
 import type { SoleKeys } from "./sole-keys.ts";
 
 const DAY_MS = 86_400_000;
@@ -47,7 +48,9 @@ export class AdminWatch implements NodeFeature {
 
   findings(root: Store): Reason[] {
     if (!this.#isTeam(root)) return [];
-    return root.roster.can(root.author, "admin") ? this.#ofAdmin(root) : this.#ofMember(root);
+    return root.roster.can(root.author, "admin")
+      ? [...this.#ofAdmin(root), ...devicelessPeople(root, this.#ports.clock.now())]
+      : this.#ofMember(root);
   }
 
   /** Later writes replace the tips, so the start of a silence is saved. */

@@ -1,8 +1,8 @@
 /** Makes a person the only owner. */
-import { equalBytes, LatticeError, type Clock, type PubKey, type Random } from "@lattice/model";
+import { equalBytes, LatticeError, type PubKey, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { KeyKind, Role } from "@lattice/systemstore";
-import { actorOf, type Actor } from "../people/actor.ts";
+import type { Actor } from "../people/actor.ts";
 import { isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { closingSteps } from "../people/closings.ts";
 import type { Revoker } from "./revoker.ts";
@@ -19,12 +19,11 @@ import {
 /** All other owners become admins, so that it outranks them. */
 export async function handOver(
   root: Store,
-  request: Pick<Acting, "member" | "phrase" | "isDryRun" | "isSynced">,
-  { revoker, clock, random }: { revoker: Revoker; clock: Clock; random: Random },
+  request: Pick<Acting, "member" | "actor" | "isDryRun" | "isSynced">,
+  { revoker, random }: { revoker: Revoker; random: Random },
 ): Promise<RoleOutcome> {
   const { system, roster } = root;
-  const { member, isDryRun, isSynced } = request;
-  const actor = actorOf(root, request.phrase, clock);
+  const { member, actor, isDryRun, isSynced } = request;
   const from = roleOfPerson(root, member);
   if (from === Role.UNSPECIFIED || isOwnPerson(root, member))
     throw new LatticeError("invalid-argument", "first place can go only to another person that is a member");

@@ -56,6 +56,7 @@ export interface RevokerOptions extends PreviewPorts {
   readonly upgrades: Upgrades;
   readonly childCuts: ChildCuts;
   readonly pruning: Pruning;
+  readonly account: { lostPhrases(root: Store): readonly PubKey[] };
 }
 
 export interface Revoked {
@@ -183,9 +184,11 @@ export class Revoker {
       warnings: [
         ...(request.isDryRun === true ? cutErasures(root, plan, this.#options) : []),
         ...(request.keepsAdmitted === true || isConfirmed ? [] : evictions(root, cut, request)),
-        ...(isConfirmed
-          ? []
-          : cutWrites(root, { cut, member: targets[0], isDryRun: request.isDryRun === true }, this.#options)),
+        ...cutWrites(
+          root,
+          { cut, member: isConfirmed ? undefined : targets[0], isDryRun: request.isDryRun === true },
+          this.#options,
+        ),
         ...(request.sinceMs === undefined ? [] : undoneChanges(root, plan)),
         ...(mayAdminister(role) ? [] : unseenWarnings(root, request, this.#options)),
         ...(!request.isSynced && plan.invitesToClose().some(isOpen) ? [unseenJoins(root)] : []),
@@ -221,7 +224,13 @@ export class Revoker {
         ),
       ),
     ]);
-    for (const id of ids.slice(confirmations.length).slice(0, revocations.length)) assertEffect(root, { id });
+    for (const [at, id] of ids.slice(confirmations.length).slice(0, revocations.length).entries()) {
+      // A revocation that cannot reach the grants from before a readmission shows as void, although it ends the present one.
+      const { revocations: ending = [] } = root.system.standingOf(targets[at]!)?.terms.at(-1) ?? {};
+      const isDone =
+        ending.some((each) => equalBytes(each.id, id)) && root.system.roleNow(targets[at]!) <= request.role;
+      if (!isDone) assertEffect(root, { id });
+    }
   }
 
   /** A member that is not an admin removes only its own devices, in a store that has its fence. */
@@ -256,10 +265,17 @@ export class Revoker {
     const { system, roster, author } = root;
     if (roster.mayRevoke(actor.key, target)) return;
     const name = this.#options.membership.labelOf(root, target);
-    const phrases = system.recoveryKeysOf(author);
+    const [all, lost] = [system.recoveryKeysOf(author), this.#options.account.lostPhrases(root)];
+    const phrases = all.filter((key) => !lost.some((each) => equalBytes(each, key)));
     const refuse = (why: Reason): LatticeError => new LatticeError("permission-denied", why);
     if (!equalBytes(actor.key, author))
-      throw refuse(`the recovery phrase does not outrank ${name}: ask an owner that does`);
+      throw refuse(
+        coded(
+          "outranked",
+          { member: name },
+          `the recovery phrase does not outrank ${name}: ask an owner that does`,
+        ),
+      );
     if (phrases.some((key) => equalBytes(key, target)))
       throw refuse(
         coded(
@@ -278,9 +294,11 @@ export class Revoker {
       );
     const remedy = equalBytes(target, root.history.genesis.intention.author)
       ? reason`it has created the store, so nobody outranks it; use that device, or ${advice("copy-store", "copy the store")} if it is stolen`
-      : "use an older device, or ask an admin that outranks it";
+      : lost.length > 0
+        ? reason`that takes your older phrase or an admin that outranks it; if there is neither, and it is stolen, ${advice("copy-store", "copy the store")}`
+        : "use an older device, or ask an admin that outranks it";
     if (!equalBytes(target, author) && equalBytes(system.personOf(target), system.personOf(author)))
-      throw refuse(reason`${name} is older than this node: ${remedy}`);
+      throw refuse(coded("outranked", { member: name }, reason`${name} is older than this node: ${remedy}`));
     assertOutranks(root, target);
   }
 }

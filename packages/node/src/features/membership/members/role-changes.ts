@@ -29,7 +29,7 @@ import {
 import type { Features } from "../../../feature.ts";
 import { Rescue, type Rescued, type RescueOptions } from "../../copies/custody/rescue.ts";
 import { risksText } from "../../copies/custody/risk.ts";
-import { actorOf } from "../people/actor.ts";
+import { actorOf, ownActor, type Actor } from "../people/actor.ts";
 import { isUnconfirmed, lastingKeys, presentKeys } from "../people/grants.ts";
 import { mayCloseLater, needsClosing, withdrawInvite } from "../people/closings.ts";
 import { unseenJoins } from "./cut-warnings.ts";
@@ -53,7 +53,11 @@ import {
 } from "./role-steps.ts";
 import { syncBeforeCut } from "./sync-before-cut.ts";
 
-export type RoleChangesOptions = RevokerOptions & RescueOptions & { readonly features: Features };
+export type RoleChangesOptions = RevokerOptions &
+  RescueOptions & {
+    readonly features: Features;
+    readonly account: { seniorPhrase(root: Store, phrase: string): string };
+  };
 
 export class RoleChanges {
   readonly #options: RoleChangesOptions;
@@ -69,7 +73,7 @@ export class RoleChanges {
   /** Changes the role in the root of `store`. Resolves when that is on disk. */
   async change(store: Store, request: RoleRequest): Promise<RoleOutcome> {
     const root = this.#options.catalog.openRootOf(store);
-    const actor = actorOf(root, request.phrase, this.#options.clock);
+    const actor = this.#actorOf(root, request.phrase);
     const mayCut =
       (request.role < Math.max(Role.READER, roleOfPerson(root, request.member)) ||
         request.sinceMs !== undefined) &&
@@ -87,17 +91,18 @@ export class RoleChanges {
       ...rest
     }: Omit<RoleRequest, "role" | "signal"> & { readonly force: boolean; readonly signal: AbortSignal },
   ): Promise<RoleOutcome> {
-    const { catalog, membership, clock } = this.#options;
+    const { catalog, membership, features, account } = this.#options;
     const root = catalog.openRootOf(store);
     const request = {
       ...rest,
       signal,
       role: Role.UNSPECIFIED,
-      actor: actorOf(root, rest.phrase, clock),
+      actor: this.#actorOf(root, rest.phrase),
       force,
       isSynced: await this.#sync(root, { ...rest, force, signal }),
     };
-    if (rest.phrase !== undefined) await this.#options.features.emit("onPhraseUsed", root, rest.phrase);
+    if (rest.phrase !== undefined)
+      await features.emit("onPhraseUsed", root, account.seniorPhrase(root, rest.phrase));
     let outcome = await this.#change(root, { ...request, isDryRun: true });
     const members = outcome.devices;
     if (request.isDryRun === true)
@@ -174,7 +179,7 @@ export class RoleChanges {
     const isSynced = await this.#sync(root, request);
     return await handOver(
       root,
-      { ...request, isSynced },
+      { ...request, isSynced, actor: this.#actorOf(root, request.phrase) },
       {
         ...this.#options,
         revoker: this.#revoker,
@@ -182,19 +187,24 @@ export class RoleChanges {
     );
   }
 
-  /** Takes out every key of this node's person except the node itself, which then leaves as usual. */
+  /** Takes out every key of this node's person except the node itself, which then leaves as usual. With `isPartial`, older keys may stay. */
   async removeOwnKeys(
     store: Store,
-    request: Pick<RoleRequest, "phrase"> & { force: boolean; signal: AbortSignal },
+    request: Pick<RoleRequest, "phrase"> & { force: boolean; signal: AbortSignal; isPartial?: boolean },
   ): Promise<void> {
     const root = this.#options.catalog.openRootOf(store);
-    const { system, author } = root;
+    const { system, roster, author } = root;
     if (presentKeys(system, author).every((key) => equalBytes(key, author))) return;
-    const actor = actorOf(root, request.phrase, this.#options.clock);
+    const given = this.#actorOf(root, request.phrase);
+    // A phrase that this device has added ranks below it.
+    const actor = roster.mayRevoke(author, given.key) ? ownActor(root) : given;
     const isSynced = await this.#sync(root, { ...request, member: author });
     assertNotLastOwner(root, { isPerson: true });
     const targets = presentKeys(system, author).filter(
-      (key) => !equalBytes(key, author) && !equalBytes(key, actor.key),
+      (key) =>
+        !equalBytes(key, author) &&
+        !equalBytes(key, actor.key) &&
+        (request.isPartial !== true || roster.mayRevoke(actor.key, key)),
     );
     const revocation = { ...request, actor, targets, role: Role.UNSPECIFIED, isSynced };
     const remove = async (): Promise<void> => {
@@ -206,6 +216,11 @@ export class RoleChanges {
     const members = devicesAmong(root, targets);
     if (request.force || members.length === 0) return await remove();
     assertNoRisk(await this.#rescue.run(root, { ...request, members }, remove), this.#namesOf(root, members));
+  }
+
+  #actorOf(root: Store, phrase: string | undefined): Actor {
+    const { account, clock } = this.#options;
+    return actorOf(root, phrase && account.seniorPhrase(root, phrase), clock);
   }
 
   #sync(root: Store, { member, device, force, signal }: Omit<RoleRequest, "role">): Promise<boolean> {

@@ -124,7 +124,7 @@ export class People implements NodeFeature {
     if (this.#options.account.exists && !equalBytes(this.#phraseKey ?? phraseKey, phraseKey))
       throw new LatticeError(
         "failed-precondition",
-        reason`the phrase of an account cannot be replaced: ${advice("delete-account", "delete the account")}, and make a new one`,
+        reason`the phrase of an account cannot be replaced in place: ${advice("new-phrase", "move to an account with a new phrase")}`,
       );
   }
 

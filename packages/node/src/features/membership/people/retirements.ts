@@ -33,7 +33,7 @@ import { closingsOf } from "./closings.ts";
 import { freePlaces } from "./grants.ts";
 
 export interface RetirementsOptions extends RoleChangesOptions {
-  readonly account: { readonly root: Store | undefined };
+  readonly account: RoleChangesOptions["account"] & { readonly root: Store | undefined };
   readonly logged: Logged;
 }
 

@@ -130,6 +130,7 @@ import type { LinkedDevice } from "./daemon.ts";
 import type { AccountLinkRequest } from "./daemon.ts";
 import type { InviteReply } from "./daemon.ts";
 import type { LinkDeviceRequest } from "./daemon.ts";
+import type { RenewAccountRequest } from "./daemon.ts";
 import type { SaveAccountRequest } from "./daemon.ts";
 import type { ConfirmPhraseRequest } from "./daemon.ts";
 import type { Account } from "./daemon.ts";
@@ -230,6 +231,10 @@ export interface INodeServiceClient {
      * @generated from protobuf rpc: SaveAccount
      */
     saveAccount(input: SaveAccountRequest, options?: RpcOptions): UnaryCall<SaveAccountRequest, Account>;
+    /**
+     * @generated from protobuf rpc: RenewAccount
+     */
+    renewAccount(input: RenewAccountRequest, options?: RpcOptions): UnaryCall<RenewAccountRequest, Account>;
     /**
      * @generated from protobuf rpc: LinkDevice
      */
@@ -431,108 +436,115 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
         return stackIntercept<SaveAccountRequest, Account>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: RenewAccount
+     */
+    renewAccount(input: RenewAccountRequest, options?: RpcOptions): UnaryCall<RenewAccountRequest, Account> {
+        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RenewAccountRequest, Account>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: LinkDevice
      */
     linkDevice(input: LinkDeviceRequest, options?: RpcOptions): UnaryCall<LinkDeviceRequest, InviteReply> {
-        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        const method = this.methods[17], opt = this._transport.mergeOptions(options);
         return stackIntercept<LinkDeviceRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: AwaitLink
      */
     awaitLink(input: AccountLinkRequest, options?: RpcOptions): UnaryCall<AccountLinkRequest, LinkedDevice> {
-        const method = this.methods[17], opt = this._transport.mergeOptions(options);
+        const method = this.methods[18], opt = this._transport.mergeOptions(options);
         return stackIntercept<AccountLinkRequest, LinkedDevice>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: JoinAccount
      */
     joinAccount(input: AccountLinkRequest, options?: RpcOptions): UnaryCall<AccountLinkRequest, LinkedDevice> {
-        const method = this.methods[18], opt = this._transport.mergeOptions(options);
+        const method = this.methods[19], opt = this._transport.mergeOptions(options);
         return stackIntercept<AccountLinkRequest, LinkedDevice>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RecoverAccount
      */
     recoverAccount(input: RecoverAccountRequest, options?: RpcOptions): UnaryCall<RecoverAccountRequest, RecoverAccountReply> {
-        const method = this.methods[19], opt = this._transport.mergeOptions(options);
+        const method = this.methods[20], opt = this._transport.mergeOptions(options);
         return stackIntercept<RecoverAccountRequest, RecoverAccountReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveFromAccount
      */
     removeFromAccount(input: RemoveFromAccountRequest, options?: RpcOptions): UnaryCall<RemoveFromAccountRequest, RemoveFromAccountReply> {
-        const method = this.methods[20], opt = this._transport.mergeOptions(options);
+        const method = this.methods[21], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveFromAccountRequest, RemoveFromAccountReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: DeleteAccount
      */
     deleteAccount(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply> {
-        const method = this.methods[21], opt = this._transport.mergeOptions(options);
+        const method = this.methods[22], opt = this._transport.mergeOptions(options);
         return stackIntercept<PartingRequest, PartingReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListTypes
      */
     listTypes(input: ListTypesRequest, options?: RpcOptions): UnaryCall<ListTypesRequest, ListTypesReply> {
-        const method = this.methods[22], opt = this._transport.mergeOptions(options);
+        const method = this.methods[23], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListTypesRequest, ListTypesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Events
      */
     events(input: EventsRequest, options?: RpcOptions): ServerStreamingCall<EventsRequest, NodeEvent> {
-        const method = this.methods[23], opt = this._transport.mergeOptions(options);
+        const method = this.methods[24], opt = this._transport.mergeOptions(options);
         return stackIntercept<EventsRequest, NodeEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Join
      */
     join(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress> {
-        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
         return stackIntercept<JoinStoreRequest, JoinProgress>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ConnectPeer
      */
     connectPeer(input: ConnectPeerRequest, options?: RpcOptions): UnaryCall<ConnectPeerRequest, ConnectPeerReply> {
-        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConnectPeerRequest, ConnectPeerReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: WebLink
      */
     webLink(input: WebLinkRequest, options?: RpcOptions): UnaryCall<WebLinkRequest, WebLinkReply> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<WebLinkRequest, WebLinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PairDevice
      */
     pairDevice(input: PairDeviceRequest, options?: RpcOptions): UnaryCall<PairDeviceRequest, PairDeviceReply> {
-        const method = this.methods[27], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<PairDeviceRequest, PairDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListDevices
      */
     listDevices(input: ListDevicesRequest, options?: RpcOptions): UnaryCall<ListDevicesRequest, ListDevicesReply> {
-        const method = this.methods[28], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListDevicesRequest, ListDevicesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveDevice
      */
     removeDevice(input: RemoveDeviceRequest, options?: RpcOptions): UnaryCall<RemoveDeviceRequest, RemoveDeviceReply> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveDeviceRequest, RemoveDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ClusterStatus
      */
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply> {
-        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        const method = this.methods[31], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClusterStatusRequest, ClusterStatusReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -541,7 +553,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: SearchCluster
      */
     searchCluster(input: SearchClusterRequest, options?: RpcOptions): UnaryCall<SearchClusterRequest, SearchClusterReply> {
-        const method = this.methods[31], opt = this._transport.mergeOptions(options);
+        const method = this.methods[32], opt = this._transport.mergeOptions(options);
         return stackIntercept<SearchClusterRequest, SearchClusterReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -550,7 +562,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: GetClusterKey
      */
     getClusterKey(input: GetClusterKeyRequest, options?: RpcOptions): UnaryCall<GetClusterKeyRequest, ClusterKey> {
-        const method = this.methods[32], opt = this._transport.mergeOptions(options);
+        const method = this.methods[33], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetClusterKeyRequest, ClusterKey>("unary", this._transport, method, opt, input);
     }
 }

@@ -289,6 +289,12 @@ export interface PartingRequest {
      * @generated from protobuf field: bool force = 3
      */
     force: boolean;
+    /**
+     * The phrase is lost: do what this device may, and warn of what remains.
+     *
+     * @generated from protobuf field: optional bool without_phrase = 4
+     */
+    withoutPhrase?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.PartingReply
@@ -433,6 +439,17 @@ export interface SaveAccountRequest {
 export interface LinkDeviceRequest {
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.RenewAccountRequest
+ */
+export interface RenewAccountRequest {
+    /**
+     * Go on even if private tables cannot be brought up to date.
+     *
+     * @generated from protobuf field: bool force = 1
+     */
+    force: boolean;
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.AccountLinkRequest
  */
 export interface AccountLinkRequest {
@@ -443,11 +460,35 @@ export interface AccountLinkRequest {
      */
     link: string;
     /**
-     * A new name for the device that joins. AwaitLink ignores it.
+     * A new name for the device that joins. AwaitLink ignores all but the link.
      *
      * @generated from protobuf field: optional string name = 2
      */
     name?: string;
+    /**
+     * Move this device out of another account, with its teams and private tables.
+     *
+     * @generated from protobuf field: optional bool bring_teams = 3
+     */
+    bringTeams?: boolean;
+    /**
+     * With bring_teams: the phrase of that other account, unless it is still on this node.
+     *
+     * @generated from protobuf field: optional string old_phrase = 4
+     */
+    oldPhrase?: string;
+    /**
+     * With bring_teams: the phrase of the link's account.
+     *
+     * @generated from protobuf field: optional string phrase = 5
+     */
+    phrase?: string;
+    /**
+     * With bring_teams: go on without the old phrase, or if private tables cannot be brought up to date.
+     *
+     * @generated from protobuf field: optional bool force = 6
+     */
+    force?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.LinkedDevice
@@ -483,7 +524,7 @@ export interface RecoverAccountRequest {
      */
     keeper: string;
     /**
-     * Accept a keeper that lacks changes which the account knows.
+     * Accept a keeper that lacks changes which the account knows. With bring_teams, also as in AccountLinkRequest.
      *
      * @generated from protobuf field: bool force = 3
      */
@@ -494,6 +535,18 @@ export interface RecoverAccountRequest {
      * @generated from protobuf field: optional string name = 4
      */
     name?: string;
+    /**
+     * Move this device out of another account, with its teams and private tables.
+     *
+     * @generated from protobuf field: optional bool bring_teams = 5
+     */
+    bringTeams?: boolean;
+    /**
+     * With bring_teams: the phrase of that other account, unless it is still on this node.
+     *
+     * @generated from protobuf field: optional string old_phrase = 6
+     */
+    oldPhrase?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RecoverAccountReply
@@ -5324,7 +5377,8 @@ class PartingRequest$Type extends MessageType<PartingRequest> {
         super("lattice.daemon.v1.PartingRequest", [
             { no: 1, name: "team", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "without_phrase", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -5441,11 +5495,27 @@ class LinkDeviceRequest$Type extends MessageType<LinkDeviceRequest> {
  */
 export const LinkDeviceRequest = /* @__PURE__ */ new LinkDeviceRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class RenewAccountRequest$Type extends MessageType<RenewAccountRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RenewAccountRequest", [
+            { no: 1, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RenewAccountRequest
+ */
+export const RenewAccountRequest = /* @__PURE__ */ new RenewAccountRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class AccountLinkRequest$Type extends MessageType<AccountLinkRequest> {
     constructor() {
         super("lattice.daemon.v1.AccountLinkRequest", [
             { no: 1, name: "link", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "name", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "name", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "bring_teams", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "old_phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "force", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -5474,7 +5544,9 @@ class RecoverAccountRequest$Type extends MessageType<RecoverAccountRequest> {
             { no: 1, name: "phrase", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "keeper", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 4, name: "name", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 4, name: "name", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "bring_teams", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "old_phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -8042,6 +8114,7 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "ShowPhrase", options: { "lattice.options.v1.summary": "Show the phrase of the account; empty once it is confirmed" }, I: NewPhraseRequest, O: NewPhraseReply },
     { name: "ConfirmPhrase", options: { "lattice.options.v1.summary": "Check a copy of the account's phrase, and delete it from this node" }, I: ConfirmPhraseRequest, O: Account },
     { name: "SaveAccount", options: { "lattice.options.v1.summary": "Add this node's root stores to the account" }, I: SaveAccountRequest, O: Account },
+    { name: "RenewAccount", options: { "lattice.options.v1.summary": "Move this device and its teams to an account with a new phrase" }, I: RenewAccountRequest, O: Account },
     { name: "LinkDevice", options: { "lattice.options.v1.summary": "Create a link that adds a device to the account and all its teams; it lasts ten minutes" }, I: LinkDeviceRequest, O: InviteReply },
     { name: "AwaitLink", options: { "lattice.options.v1.summary": "Wait until a device has used a link, and has been admitted to all teams" }, I: AccountLinkRequest, O: LinkedDevice },
     { name: "JoinAccount", options: { "lattice.options.v1.summary": "Make this node a device of the account that has made a link" }, I: AccountLinkRequest, O: LinkedDevice },

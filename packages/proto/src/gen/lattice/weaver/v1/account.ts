@@ -68,8 +68,31 @@ export interface AccountNote {
          */
         ownKeeper: Uint8Array;
     } | {
+        oneofKind: "formerPhrase";
+        /**
+         * @generated from protobuf field: lattice.weaver.v1.FormerPhrase former_phrase = 6
+         */
+        formerPhrase: FormerPhrase;
+    } | {
         oneofKind: undefined;
     };
+}
+/**
+ * The phrase of an account from which a device has moved to this one.
+ *
+ * @generated from protobuf message lattice.weaver.v1.FormerPhrase
+ */
+export interface FormerPhrase {
+    /**
+     * @generated from protobuf field: bytes phrase_key = 1
+     */
+    phraseKey: Uint8Array;
+    /**
+     * Its words, sealed to the phrase key of this account. Empty if the device lacked them.
+     *
+     * @generated from protobuf field: bytes sealed = 2
+     */
+    sealed: Uint8Array;
 }
 /**
  * Its author lets any person that has the device add it.
@@ -168,7 +191,8 @@ class AccountNote$Type extends MessageType<AccountNote> {
             { no: 2, name: "consent", kind: "message", oneof: "note", T: () => StandingConsent },
             { no: 3, name: "listing", kind: "message", oneof: "note", T: () => Listing },
             { no: 4, name: "parting", kind: "scalar", oneof: "note", T: 12 /*ScalarType.BYTES*/ },
-            { no: 5, name: "own_keeper", kind: "scalar", oneof: "note", T: 12 /*ScalarType.BYTES*/ }
+            { no: 5, name: "own_keeper", kind: "scalar", oneof: "note", T: 12 /*ScalarType.BYTES*/ },
+            { no: 6, name: "former_phrase", kind: "message", oneof: "note", T: () => FormerPhrase }
         ]);
     }
     create(value?: PartialMessage<AccountNote>): AccountNote {
@@ -213,6 +237,12 @@ class AccountNote$Type extends MessageType<AccountNote> {
                         ownKeeper: reader.bytes()
                     };
                     break;
+                case /* lattice.weaver.v1.FormerPhrase former_phrase */ 6:
+                    message.note = {
+                        oneofKind: "formerPhrase",
+                        formerPhrase: FormerPhrase.internalBinaryRead(reader, reader.uint32(), options, (message.note as any).formerPhrase)
+                    };
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -240,6 +270,9 @@ class AccountNote$Type extends MessageType<AccountNote> {
         /* bytes own_keeper = 5; */
         if (message.note.oneofKind === "ownKeeper")
             writer.tag(5, WireType.LengthDelimited).bytes(message.note.ownKeeper);
+        /* lattice.weaver.v1.FormerPhrase former_phrase = 6; */
+        if (message.note.oneofKind === "formerPhrase")
+            FormerPhrase.internalBinaryWrite(message.note.formerPhrase, writer.tag(6, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -250,6 +283,61 @@ class AccountNote$Type extends MessageType<AccountNote> {
  * @generated MessageType for protobuf message lattice.weaver.v1.AccountNote
  */
 export const AccountNote = /* @__PURE__ */ new AccountNote$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class FormerPhrase$Type extends MessageType<FormerPhrase> {
+    constructor() {
+        super("lattice.weaver.v1.FormerPhrase", [
+            { no: 1, name: "phrase_key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "sealed", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<FormerPhrase>): FormerPhrase {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.phraseKey = new Uint8Array(0);
+        message.sealed = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<FormerPhrase>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: FormerPhrase): FormerPhrase {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes phrase_key */ 1:
+                    message.phraseKey = reader.bytes();
+                    break;
+                case /* bytes sealed */ 2:
+                    message.sealed = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: FormerPhrase, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes phrase_key = 1; */
+        if (message.phraseKey.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.phraseKey);
+        /* bytes sealed = 2; */
+        if (message.sealed.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.sealed);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.FormerPhrase
+ */
+export const FormerPhrase = /* @__PURE__ */ new FormerPhrase$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class StandingConsent$Type extends MessageType<StandingConsent> {
     constructor() {

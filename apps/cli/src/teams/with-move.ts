@@ -1,0 +1,30 @@
+import { codeIn, reasonOf } from "@lattice/model";
+import type { CommandArguments } from "../commands/command.ts";
+import { explainOldNode } from "../compat/old-node.ts";
+import type { Context } from "../line/context.ts";
+import { readText } from "../people/read-phrase.ts";
+
+interface MoveFields {
+  readonly bringTeams?: boolean;
+  readonly oldPhrase?: string;
+}
+
+/** Adds the flags of a move to a call. Asks for the old phrase only if the node turns out to need it. */
+export async function withMove<Reply>(
+  context: Context,
+  args: CommandArguments,
+  call: (fields: MoveFields) => Promise<Reply>,
+): Promise<Reply> {
+  if (!args.has("bring-teams")) return await call({}).catch(explainOldNode);
+  const path = args.value("old-phrase-file");
+  try {
+    return await call({ bringTeams: true, ...(path && { oldPhrase: await readText(context, path) }) });
+  } catch (error) {
+    if (codeIn(reasonOf(error))?.code !== "old-phrase-needed" || context.ask === undefined)
+      return explainOldNode(error);
+    context.progress(undefined);
+    const [oldPhrase] = await context.ask(["Phrase of the account that this device leaves (not shown): "]);
+    if (!oldPhrase?.trim()) throw error;
+    return await call({ bringTeams: true, oldPhrase });
+  }
+}

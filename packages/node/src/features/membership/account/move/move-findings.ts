@@ -1,0 +1,42 @@
+/** What a move leaves to its user: on the device that has moved, and on those that have not. */
+import type { Store } from "@lattice/kernel";
+import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { teamName } from "../../../../stores/store-name.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { keysAtHand, newerPhraseIn } from "./former-phrases.ts";
+
+export const MOVE_UNFINISHED: Reason = coded(
+  "move-unfinished",
+  {},
+  reason`this device has not finished its move from another account: ${advice("save-account", "save the account")}`,
+);
+
+export function moveWarnings(own: OwnAccount, former: Store): Reason[] {
+  const isLeft = (key: PubKey): boolean => !own.devices.some((each) => equalBytes(each, key));
+  const devices = former.system
+    .memberKeys()
+    .filter(isLeft)
+    .map((key) => nameIn(former, key))
+    .join(", ");
+  const isLate = (root: Store): boolean =>
+    !keysAtHand(own.notes, root).some((key) => root.roster.mayRevoke(key, root.author));
+  const teams = own.teams().filter(isLate).map(teamName).join(", ");
+  const left = reason`still in the old account: ${devices}; to move each one, ${advice("link-device", "make a link")} here, and ${advice("bring-teams", "bring its teams along")} when it joins`;
+  const late = `in ${teams}, the old phrase still works, and the new one can remove only the devices that you add from now on`;
+  return [
+    ...(devices ? [coded("devices-not-moved", { devices }, left)] : []),
+    ...(teams ? [coded("phrase-added-late", { teams }, late)] : []),
+  ];
+}
+
+export function newerPhraseFindings(own: OwnAccount, root: Store): Reason[] {
+  const key = newerPhraseIn(own.notes, root);
+  if (key === undefined) return [];
+  const device = nameIn(root, root.system.op(root.system.admissionOf(key)!)!.author as PubKey);
+  const text = reason`${device} has given you a newer phrase: if that was you, make a link there, join with it here, and ${advice("bring-teams", "bring the teams along")}; otherwise ${advice("remove-from-account", "remove that device", device)}`;
+  return [coded("newer-phrase", { team: teamName(root), device }, text)];
+}
+
+function nameIn({ system }: Store, device: PubKey): string {
+  return system.deviceName(device) || toHex(device).slice(0, 8);
+}

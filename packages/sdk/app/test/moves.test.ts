@@ -1,0 +1,222 @@
+/** A device moves into another account of its user, or does without a lost phrase. */
+import { LocalDevice } from "@lattice/handle/host";
+import { kvstore } from "@lattice/kvstore";
+import { rows } from "@lattice/rows";
+import { expect, it, vi } from "vitest";
+import { z } from "zod";
+import { failureOf } from "../../../../test/harness/failure-of.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { defineApp, file, problemOf, table, type Problem } from "../src/index.ts";
+
+const costs = table({ amount: z.number() }, { write: "author" });
+const notes = table({ text: z.string(), scan: file() });
+
+const codesOf = (problems: readonly Problem[] = []) => problems.map(({ code }) => code);
+
+async function refusalOf(call: Promise<unknown>): Promise<string> {
+  const { code, advice } = problemOf(await failureOf(call));
+  return `${code}: ${advice.map(({ kind }) => kind).join()}`;
+}
+
+function scene() {
+  const mesh = new Mesh({ types: [rows, kvstore] });
+  const keeper = mesh.keeper();
+  keeper.start();
+  const defined = defineApp({ tables: { costs }, account: { keeper: keeper.address(), tables: { notes } } });
+  async function start(name: string) {
+    const node = await mesh.node(name);
+    await node.setName(name);
+    const running = { node, close: async () => undefined };
+    const app = defined.on({
+      device: new LocalDevice({ start: async () => running, erase: () => undefined }),
+    });
+    const status = () => mesh.device(name).client.node.getAccount({ refresh: true });
+    return {
+      ...app,
+      node,
+      status,
+      found: (team: string) => app.create({ name: team, token: keeper.token({ account: team }) }),
+      teamNames: async () => (await status()).teams.map((each) => `${each.name}: ${each.state}`),
+      async savePhrase() {
+        const phrase = (await app.account.showPhrase())!;
+        await app.account.confirmPhrase(phrase);
+        return phrase;
+      },
+      people(team: string) {
+        const { system } = node.open(team);
+        const groups = Map.groupBy(system.memberKeys(), (key) => system.personOf(key).join());
+        return [...groups.values()]
+          .map((keys) =>
+            keys
+              .map((key) => system.deviceName(key))
+              .sort()
+              .join(),
+          )
+          .sort();
+      },
+    };
+  }
+  return { mesh, keeper, start, [Symbol.asyncDispose]: () => mesh[Symbol.asyncDispose]() };
+}
+
+it("joins two accounts, with their teams, private rows and files, and one phrase then removes both devices", async () => {
+  await using world = scene();
+  const [laptop, desk, next] = [
+    await world.start("laptop"),
+    await world.start("desk"),
+    await world.start("next"),
+  ];
+  await Promise.all([laptop.found("flat"), desk.found("club")]);
+  const [first, second] = [(await laptop.account.open())!, (await desk.account.open())!];
+  for (const id of ["both", "deleted"]) await first.tables.notes.insert({ id, text: "laptop" });
+  await first.tables.notes.delete("deleted");
+  await world.mesh.pass(1_000);
+  for (const id of ["both", "deleted"]) await second.tables.notes.insert({ id, text: "desk" });
+  await second.tables.notes.insert({ id: "own", text: "bill", scan: await second.upload(new Blob(["pdf"])) });
+  const [phrase, oldPhrase] = [await laptop.savePhrase(), await desk.savePhrase()];
+  const link = await laptop.account.link();
+  const join = (options: object) => desk.joinAccount(link, { bringTeams: true, ...options });
+  expect(await refusalOf(desk.joinAccount(link))).toBe("account-exists: bring-teams");
+  expect(await refusalOf(join({}))).toBe("phrase-needed: give-phrase");
+  expect(await refusalOf(join({ phrase: oldPhrase }))).toBe("phrase-wrong: ");
+  expect(await refusalOf(join({ phrase }))).toBe("old-phrase-needed: give-former-phrase,force");
+  expect(await join({ phrase, oldPhrase })).toEqual({ isDone: true, problems: [] });
+  await world.mesh.pass(10_000);
+  for (const each of [laptop, desk]) {
+    expect(await each.teamNames()).toEqual(["club: member", "flat: member"]);
+    expect(await each.status()).toMatchObject({ saved: true, warnings: [] });
+  }
+  for (const name of ["laptop", "desk"]) await world.mesh.device(name).stop();
+
+  expect(await next.recover({ phrase })).toEqual([]);
+  for (const name of ["laptop", "desk"]) await next.account.removeDevice(name, { phrase });
+  expect([next.people("flat"), next.people("club")]).toEqual([["next"], ["next"]]);
+  expect(await next.status()).toMatchObject({ saved: true, warnings: [] });
+  const { notes: found } = (await next.account.open())!.tables;
+  expect(await found.get("deleted")).toBeUndefined();
+  expect((await found.get("both"))!.text).toBe("desk");
+  expect(await (await found.get("own"))!.scan!.blob().then((blob) => blob.text())).toBe("pdf");
+});
+
+it.each(["writer", "admin"] as const)("makes one member of two, if the second is a %s", async (role) => {
+  await using world = scene();
+  const [ann, laptop, phone] = [
+    await world.start("ann"),
+    await world.start("laptop"),
+    await world.start("phone"),
+  ];
+  const team = await ann.found("flat");
+  await ann.savePhrase();
+  const id = await (await laptop.join(await team.invite())).tables.costs.insert({ amount: 1 });
+  const second = await phone.join(await team.invite({ role }));
+  const other = await second.tables.costs.insert({ amount: 2 });
+  const phrase = await laptop.savePhrase();
+  expect(codesOf(await phone.recover({ phrase, bringTeams: true }))).toEqual(["members-merged"]);
+  await second.tables.costs.update(id, { amount: 10 });
+  const later = await second.tables.costs.insert({ amount: 3 });
+  await world.mesh.pass(5_000);
+  expect(ann.people("flat")).toEqual(["ann", "laptop,phone"]);
+  expect((await team.store.people()).map((each) => each.role).sort()).toEqual(["owner", role].sort());
+  expect(await team.formerMembers.ready()).toEqual([]);
+  const found = await Promise.all([id, other, later].map((each) => team.tables.costs.get(each)));
+  expect(found.map((row) => row?.amount)).toEqual([10, 2, 3]);
+  for (const each of [team, second]) expect((await each.store.status()).warnings).toEqual([]);
+  await laptop.account.removeDevice("phone", { phrase });
+  expect(laptop.people("flat")).toEqual(["ann", "laptop"]);
+});
+
+it("replaces a lost paper, and tells the other device, which works on until it follows", async () => {
+  await using world = scene();
+  const [laptop, desk, next] = [
+    await world.start("laptop"),
+    await world.start("desk"),
+    await world.start("next"),
+  ];
+  await laptop.found("flat");
+  await desk.recover({ phrase: await laptop.savePhrase() });
+  expect(codesOf(await laptop.account.newPhrase())).toEqual([
+    "devices-not-moved",
+    "phrase-added-late",
+    "phrase-unsaved",
+  ]);
+  const phrase = await laptop.savePhrase();
+  await world.mesh.pass(3_000);
+  expect(await desk.status()).toMatchObject({
+    saved: true,
+    warnings: [expect.stringContaining("laptop has given you a newer phrase")],
+  });
+  await desk.recover({ phrase, bringTeams: true });
+  await next.recover({ phrase });
+  await world.mesh.pass(3_000);
+  for (const each of [laptop, desk, next])
+    expect(await each.status()).toMatchObject({ saved: true, warnings: [] });
+  expect(next.people("flat")).toEqual(["desk,laptop,next"]);
+  await laptop.account.removeDevice("desk", { phrase });
+  expect(laptop.people("flat")).toEqual(["laptop,next"]);
+  expect(await refusalOf(next.account.removeDevice("laptop", { phrase }))).toBe("outranked: copy-store");
+});
+
+it("gives a thief nothing that outlasts the removal of the stolen device", async () => {
+  await using world = scene();
+  const [laptop, phone, thief] = [
+    await world.start("laptop"),
+    await world.start("phone"),
+    await world.start("thief"),
+  ];
+  await laptop.found("flat");
+  const phrase = await laptop.savePhrase();
+  await phone.recover({ phrase });
+  await phone.account.newPhrase();
+  await thief.recover({ phrase: await phone.savePhrase() });
+  await laptop.account.removeDevice("phone", { phrase, force: true });
+  expect(laptop.people("flat")).toEqual(["laptop"]);
+  expect(laptop.node.open("flat").system.recoveryKeys()).toHaveLength(1);
+  expect(await laptop.status()).toMatchObject({ saved: true, warnings: [] });
+});
+
+it("stays in the old account if it cannot enter the new one, and finishes a move that has broken off", async () => {
+  await using world = scene();
+  const laptop = await world.start("laptop");
+  let desk = await world.start("desk");
+  await Promise.all([laptop.found("flat"), desk.found("club")]);
+  const [phrase, oldPhrase] = [await laptop.savePhrase(), await desk.account.showPhrase()];
+  const unknown = await desk.node.people.newPhrase();
+  expect(await refusalOf(desk.recover({ phrase: unknown, bringTeams: true }))).toMatch(/^account-not-found/);
+  expect([await desk.teamNames(), await desk.account.showPhrase()]).toEqual([["club: member"], oldPhrase]);
+  vi.spyOn(desk.node.people, "cover").mockRejectedValue(new Error("no power"));
+  await failureOf(desk.recover({ phrase, bringTeams: true }));
+  await world.mesh.device("desk").stop();
+  desk = await world.start("desk");
+  expect(await desk.status()).toMatchObject({ saved: false });
+  expect(await refusalOf(desk.account.signOut())).toMatch(/save-account/);
+  await desk.account.save({ phrase });
+  expect(await desk.teamNames()).toEqual(["club: member", "flat: member"]);
+  expect(await desk.status()).toMatchObject({ saved: true, warnings: [] });
+});
+
+it.each(["leave", "delete"] as const)(
+  "can %s without the phrase, and an admin removes the rest",
+  async (call) => {
+    await using world = scene();
+    const [ann, laptop, phone] = [
+      await world.start("ann"),
+      await world.start("laptop"),
+      await world.start("phone"),
+    ];
+    const team = await ann.found("flat");
+    const own = await laptop.join(await team.invite());
+    await phone.recover({ phrase: await laptop.savePhrase() });
+    const part = call === "leave" ? own.leave : laptop.account.delete;
+    expect(await refusalOf(part())).toBe("phrase-needed: give-phrase,without-phrase");
+    expect(await part({ withoutPhrase: true })).toMatchObject([
+      { code: "keys-remain", data: { team: "flat", keys: "a recovery phrase" } },
+    ]);
+    await world.mesh.pass(3_000);
+    expect(ann.people("flat")).toEqual(["ann"]);
+    const warning = (await team.store.status()).problems!.find(
+      ({ code }) => code === "member-without-device",
+    )!;
+    await team.remove(warning.advice[0]!.subject!);
+    expect(ann.node.open("flat").system.recoveryKeys()).toHaveLength(1);
+  },
+);
