@@ -110,19 +110,26 @@ it.each(["writer", "admin"] as const)("makes one member of two, if the second is
   const id = await (await laptop.join(await team.invite())).tables.costs.insert({ amount: 1 });
   const second = await phone.join(await team.invite({ role }));
   const other = await second.tables.costs.insert({ amount: 2 });
+  await laptop.account.rename("Ben");
+  await phone.account.rename("Benny");
   const phrase = await laptop.savePhrase();
   expect(codesOf(await phone.recover({ phrase, bringTeams: true }))).toEqual(["members-merged"]);
   await second.tables.costs.update(id, { amount: 10 });
   const later = await second.tables.costs.insert({ amount: 3 });
   await world.mesh.pass(5_000);
   expect(ann.people("flat")).toEqual(["ann", "laptop,phone"]);
-  expect((await team.store.people()).map((each) => each.role).sort()).toEqual(["owner", role].sort());
+  expect((await team.store.people()).map((each) => `${each.name} ${each.role}`).sort()).toEqual([
+    `Ben ${role}`,
+    "ann owner",
+  ]);
   expect(await team.formerMembers.ready()).toEqual([]);
-  const found = await Promise.all([id, other, later].map((each) => team.tables.costs.get(each)));
+  const late = await (await world.start("late")).join(await team.invite());
+  await world.mesh.pass(3_000);
+  const found = await Promise.all([id, other, later].map((each) => late.tables.costs.get(each)));
   expect(found.map((row) => row?.amount)).toEqual([10, 2, 3]);
   for (const each of [team, second]) expect((await each.store.status()).warnings).toEqual([]);
   await laptop.account.removeDevice("phone", { phrase });
-  expect(laptop.people("flat")).toEqual(["ann", "laptop"]);
+  expect(laptop.people("flat")).toEqual(["ann", "laptop", "late"]);
 });
 
 it("replaces a lost paper, and tells the other device, which works on until it follows", async () => {

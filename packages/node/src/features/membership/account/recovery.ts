@@ -67,6 +67,6 @@ function blameKeeper(cause: unknown): never {
   if (codeIn(reasonOf(cause))?.code === "nobody-reachable")
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, reasonOf(cause)), { cause });
   if (LatticeError.from(cause).code !== "invite-invalid") throw cause;
-  const text = reason`the keeper has no account with this phrase: check the phrase, or try the keeper of another team; if a team has changed its keeper, get its link from a member and ${advice("recover", "join with it and the phrase")}, which brings back the team but no private tables`;
+  const text = reason`the keeper has no account with this phrase: check the phrase, or try the keeper of another team; if a team has changed its keeper, get its link from a member and ${advice("recover", "join with it and the phrase")}, which brings back the team but no private tables, and then ${advice("save-account", "save the account")}`;
   throw new LatticeError("not-found", coded("account-not-found", {}, text), { cause });
 }

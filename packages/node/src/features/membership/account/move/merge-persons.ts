@@ -31,6 +31,7 @@ export async function mergePersons(
   const { system, roster, author, genesisHash } = root;
   const { signer, random, catalog, clock } = ports;
   const [role, team, name] = [roster.roleOf(second.key), teamName(root), system.personName(second.key)];
+  const firstName = system.isPersonNamed(first.key) ? system.personName(first.key) : undefined;
   const isAdmin = mayAdminister(role);
   if (isAdmin) {
     const lower = presentKeys(system, first.key).filter((key) => !roster.hasRole(key, role));
@@ -66,6 +67,12 @@ export async function mergePersons(
     ...(isAdmin ? [revoke(), admit()] : [admit(), revoke()]),
     isLast && stepDownAs(root, second, { role: Role.UNSPECIFIED, random }),
   ]);
+  // A name that this device has given its old person now counts for the new one.
+  if (firstName !== undefined && firstName !== system.personName(first.key))
+    await root.submitSystem({
+      oneofKind: "setMemberName",
+      setMemberName: { name: firstName, isOfPerson: true },
+    });
   if (!isLast) return [twoMembers(root, second.key)];
   const lowered = roster.roleOf() < role ? ", and you have the lower of the two roles" : "";
   const text = `you are now one member of "${team}"${lowered}. Rows that only their author may edit stay those of the second one, "${name}": admins can edit them, and you can copy them`;
