@@ -42,6 +42,14 @@ const OF_ERRORS: Remedies = {
     ({ town, device }) =>
     () =>
       savePhrase(town, device),
+  "bring-teams":
+    ({ choices }) =>
+    () =>
+      (choices.bringTeams = true),
+  "without-phrase":
+    ({ choices }) =>
+    () =>
+      (choices.withoutPhrase = true),
   "keep-admitted":
     ({ choices }) =>
     () =>
@@ -87,6 +95,7 @@ const OF_WARNINGS: Remedies = {
     (at.device.human.uses === "command" || at.problem.code !== "team-not-kept") &&
     asAdmin(at, "addKeeper", (edge, { id, keeper }) => edge.addKeeper(id, at.town.token(keeper))),
   "remove-from-account": (at) =>
+    !at.device.human.hasLostKeys &&
     !at.device.human.devices.some(({ name, key }) => name === at.subject || key.startsWith(at.subject)) &&
     (() =>
       pursue({
@@ -136,7 +145,10 @@ export async function pursue<T>(goal: Goal<T>): Promise<{ result: T; choices: Ch
       return { ...outcome, choices };
     }
     tell(lineOf(outcome));
-    if (isImpossible?.(outcome) === true) return void town.world.trace.count("impossible goals");
+    if (isImpossible?.(outcome) === true) {
+      town.world.trace.count("impossible goals");
+      return undefined;
+    }
     const steps = stepsFor(outcome, { town, device, club, choices }, { ...OF_ERRORS, ...goal.remedies });
     const step = steps.find(({ kind }) => !taken.includes(kind)) ?? steps[0];
     if (step === undefined || taken.length === STEPS_MAX)

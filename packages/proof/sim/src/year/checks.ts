@@ -25,6 +25,8 @@ async function assertMembers(town: Town, device: Device, club: Club): Promise<vo
   if (shown.name !== club.name) throw new Violation("lost", `${club.name} is named "${shown.name}"`);
   for (const human of town.humans) {
     const [role, found] = [club.roles.get(human), shown.people.find(({ name }) => name === human.name)?.role];
+    if (shown.people.some(({ name }) => name === `second ${human.name}`))
+      throw new Violation("twice", `${device.name} shows ${human.name} twice in ${club.name}`);
     if (found !== role)
       throw new Violation(
         found ? "role" : "evicted",
@@ -36,7 +38,8 @@ async function assertMembers(town: Town, device: Device, club: Club): Promise<vo
 /** Only the same person can edit such a row. */
 export async function assertOwnsRows(town: Town, device: Device, club: Club): Promise<void> {
   const row = club.rows.find(
-    (each) => each.isConfirmed && each.table === "costs" && each.device.human === device.human,
+    (each) =>
+      each.isConfirmed && !each.isOrphan && each.table === "costs" && each.device.human === device.human,
   );
   if (row !== undefined && membersOf(club, "writer").includes(device.human))
     await pursue({ town, device, club, what: "edit", attempt: (edge) => edge.edit(club.id, row) });
@@ -44,7 +47,7 @@ export async function assertOwnsRows(town: Town, device: Device, club: Club): Pr
 
 /** Somebody without a team is rightly warned that their account will end. */
 export async function assertCalm(town: Town, device: Device): Promise<void> {
-  if (town.clubsOf(device.human).length === 0) return;
+  if (town.clubsOf(device.human).length === 0 || device.human.hasLostKeys) return;
   const [first] = await warningsOn(town, device);
   if (first?.problem.code === "files-not-kept" && town.mayLackFiles) return;
   if (first !== undefined) throw new Violation("nagging", `${device.name}: ${lineOf(first.problem)}`);

@@ -16,6 +16,10 @@ export interface Human {
   isSaved: boolean;
   /** They open no device, whoever asks. */
   isAway: boolean;
+  /** The phrase that they have lost keeps its rank. */
+  hasLostPaper?: boolean;
+  /** A lost device of theirs is still in a team, because only their lost phrase could remove it. */
+  hasLostKeys?: boolean;
 }
 
 export interface Device {
@@ -26,6 +30,8 @@ export interface Device {
   /** Undefined while it is off. */
   edge: Edge | undefined;
   isOffline: boolean;
+  /** It is older than the present phrase, and the one before is lost. */
+  outranksPaper: boolean;
 }
 
 export interface Club {
@@ -46,6 +52,8 @@ export interface Row extends NewRow {
   readonly atMs: number;
   hasFile: boolean;
   isConfirmed: boolean;
+  /** Its author was a second member, who has ended since. */
+  isOrphan?: boolean;
 }
 
 const ROLES: readonly (Role | undefined)[] = [undefined, "reader", "writer", "admin", "owner"];

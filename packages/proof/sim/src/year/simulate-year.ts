@@ -14,21 +14,50 @@ import type { LifeOutcome } from "../life/team.ts";
 import type { Events } from "../pairs.ts";
 import { settled } from "../scheduler.ts";
 import { watchForBugs } from "../watch-for-bugs.ts";
-import { everybodyDropsBy, savePhrase } from "./advice.ts";
+import { everybodyDropsBy, savePhrase as writeDown } from "./advice.ts";
 import { assertCalm, assertNothingLost } from "./checks.ts";
 import { simulateTimers } from "./edges/app-timers.ts";
-import * as devices from "./events/devices.ts";
-import * as keepers from "./events/keepers.ts";
-import * as members from "./events/members.ts";
-import * as teams from "./events/teams.ts";
+import { losePaper, startSecondAccount } from "./events/accounts.ts";
+import {
+  clearBrowser,
+  linkDevice,
+  loseDevice,
+  loseEverything,
+  savePhrase,
+  signOut,
+  stayAway,
+} from "./events/devices.ts";
+import { backUpKeeper, fillKeeper, letWeeksPass, moveKeeper, restoreKeeper } from "./events/keepers.ts";
+import { blunder, changeRole, handOver, leave, remove, withdraw } from "./events/members.ts";
+import { comeBack, create, join, reopenLink, write } from "./events/teams.ts";
 import { Town, type Turn } from "./town.ts";
 import type { YearEvent, YearPlan } from "./year-plan.ts";
 
 const EVENTS: Readonly<Record<YearEvent, (turn: Turn) => Promise<void>>> = {
-  ...teams,
-  ...members,
-  ...devices,
-  ...keepers,
+  create,
+  join,
+  reopenLink,
+  write,
+  withdraw,
+  changeRole,
+  remove,
+  leave,
+  comeBack,
+  handOver,
+  savePhrase,
+  linkDevice,
+  losePaper,
+  startSecondAccount,
+  loseDevice,
+  clearBrowser,
+  stayAway,
+  signOut,
+  moveKeeper,
+  backUpKeeper,
+  restoreKeeper,
+  fillKeeper,
+  letWeeksPass,
+  blunder,
 };
 /** Keepers run for an hour whenever days pass. */
 const STUCK_MS = 4 * 3_600_000;
@@ -40,6 +69,8 @@ export const YEAR_EVENTS: Events = {
     "done setRole",
     "done handOver",
     "done joinAccount",
+    "done newPhrase",
+    "done move",
     "done removeDevice",
     "done signOut",
     "done removeKeeper",
@@ -66,7 +97,7 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
   try {
     for (const keeper of town.keepers) keeper.start();
     for (const { kind, pick } of plan.actions) {
-      if (town.clubs.length === 0) await world.finish(teams.create(turnOf(-1)));
+      if (town.clubs.length === 0) await world.finish(create(turnOf(-1)));
       world.tell(undefined, `--- ${kind}`);
       await world.finish(perform(kind, turnOf(pick)), STUCK_MS);
     }
@@ -78,6 +109,7 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
   const outcome = world.outcome();
   // An app's module remembers its open teams, which must not outlive this run.
   world.violation = undefined;
+  // The outcome is known already.
   await Promise.allSettled([world.finish(town.close(...town.devices).then(() => world.pause(10_000)))]);
   await settled();
   for (const end of endings) end();
@@ -97,7 +129,7 @@ async function endOfYear(turn: Turn): Promise<void> {
   town.world.tell(undefined, "--- the year ends");
   await town.close(...town.devices);
   for (const device of town.devices.filter(({ human }) => human.paper === undefined))
-    await town.visit(device, () => savePhrase(town, device));
+    await town.visit(device, () => writeDown(town, device));
   for (let round = 0; round < 2; round++) await everybodyDropsBy(town);
   await town.skipDays(8);
   await everybodyDropsBy(town);
@@ -105,6 +137,6 @@ async function endOfYear(turn: Turn): Promise<void> {
     await town.visit(device, () => assertNothingLost(town, device).then(() => assertCalm(town, device)));
   const human = random.pick(town.humans.filter(({ isSaved }) => isSaved));
   if (human === undefined) return;
-  await devices.loseEverything(turn, human);
+  await loseEverything(turn, human);
   await assertNothingLost(town, human.devices[0]!);
 }

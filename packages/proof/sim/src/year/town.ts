@@ -14,7 +14,7 @@ const NAMES = ["ann", "ben", "cara", "dan", "eve", "finn", "gus", "hana"];
 const HOUR_MS = 3_600_000;
 export const DAY_MS: number = 24 * HOUR_MS;
 /** How long a person looks at a device. */
-export const GLANCE_MS = 3_000;
+const GLANCE_MS = 3_000;
 
 /** One event, and the source of its choices. */
 export interface Turn {
@@ -88,6 +88,7 @@ export class Town {
       host,
       edge: undefined,
       isOffline: false,
+      outranksPaper: false,
     });
     this.#wire();
     return human.devices.at(-1)!;

@@ -14,6 +14,8 @@ const WEIGHTS = {
   handOver: 2,
   savePhrase: 2,
   linkDevice: 5,
+  losePaper: 5,
+  startSecondAccount: 7,
   loseDevice: 8,
   clearBrowser: 1,
   stayAway: 4,

@@ -83,7 +83,8 @@ export function appEdge(node: Node, { hasAccounts, isOffline, keeperToken }: App
     },
     saveAccount: account.save,
     linkDevice: () => account.link(),
-    joinAccount: app.joinAccount,
+    joinAccount: async (link, choices) => (await app.joinAccount(link, choices)).problems ?? [],
+    newPhrase: account.newPhrase,
     recover: app.recover,
     removeDevice: ({ device: lost, sinceMs: since, ...choices }) =>
       account.removeDevice(lost, { since, ...choices }),

@@ -2,7 +2,6 @@
 import type { Scheduler } from "../../scheduler.ts";
 
 export function simulateTimers(scheduler: Scheduler, wallMs: () => number): () => void {
-  /* oxlint-disable no-restricted-globals, no-restricted-properties, unbound-method */
   const [real, now] = [{ setTimeout, clearTimeout, console }, Date.now];
   Date.now = wallMs;
   Object.assign(globalThis, {

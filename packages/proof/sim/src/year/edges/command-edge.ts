@@ -13,6 +13,7 @@ const STORED = { notes: "notes", costs: "costs@author", prices: "prices@admins" 
 
 interface Warned {
   readonly warnings?: readonly Reason[];
+  readonly account?: Warned;
   readonly failures?: readonly Reason[];
   readonly teams?: readonly { readonly removal?: Warned }[];
 }
@@ -62,7 +63,8 @@ export function commandEdge(node: Node): Edge {
     },
     saveAccount: ({ token: keeper, ...choices }) => call("saveAccount", { keeper, ...choices }),
     linkDevice: async () => (await client.node.linkDevice({})).token,
-    joinAccount: (link) => call("joinAccount", { link }),
+    joinAccount: (link, choices) => call("joinAccount", { link, ...choices }),
+    newPhrase: (choices) => call("renewAccount", choices),
     recover: (wanted) => call("recoverAccount", wanted),
     removeDevice: (change) => call("removeFromAccount", { ...change, sinceMs: BigInt(change.sinceMs) }),
     async insert(store, { table, text, hasFile }) {
@@ -116,7 +118,7 @@ export function commandEdge(node: Node): Edge {
   };
 }
 
-function problemsIn({ warnings = [], failures = [], teams = [] }: Warned): Problem[] {
-  const own = [...failures, ...warnings].map((said) => problemIn(said));
+function problemsIn({ warnings = [], failures = [], teams = [], account }: Warned): Problem[] {
+  const own = [...failures, ...warnings, ...(account?.warnings ?? [])].map((said) => problemIn(said));
   return [...own, ...teams.flatMap(({ removal = {} }) => problemsIn(removal))];
 }

@@ -5,6 +5,9 @@ import type { Problem, Role } from "@lattice/app";
 export interface Choices {
   phrase?: string | undefined;
   force?: boolean;
+  bringTeams?: boolean;
+  oldPhrase?: string;
+  withoutPhrase?: boolean;
   keepAdmitted?: boolean;
 }
 
@@ -48,7 +51,8 @@ export interface Edge {
   savePhrase(): Promise<string>;
   saveAccount(choices: Choices & { token?: string }): Promise<unknown>;
   linkDevice(): Promise<string>;
-  joinAccount(link: string): Promise<unknown>;
+  joinAccount(link: string, choices?: Choices): Warnings;
+  newPhrase(choices: Choices): Warnings;
   recover(wanted: Choices & { phrase: string; keeper: string }): Warnings;
   removeDevice(change: Choices & { device: string; sinceMs: number; keep: string[] }): Warnings;
   /** The command cannot do that. */

@@ -36,9 +36,10 @@ export async function loseDevice(turn: Turn): Promise<void> {
   const { town, random } = turn;
   const human = withAccount(turn);
   const lost = random.pick(human.devices);
-  const sinceMs = random.chance(0.4)
-    ? 0
-    : Math.floor(town.world.wallMs - random.pick([1_000, DAY_MS, 365 * DAY_MS]));
+  const sinceMs =
+    random.chance(0.4) || lost.outranksPaper
+      ? 0
+      : Math.floor(town.world.wallMs - random.pick([1_000, DAY_MS, 365 * DAY_MS]));
   await lose(town, lost);
   const device = human.devices[0] ?? (await recover(turn, human));
   if (device === undefined) return;
@@ -50,12 +51,20 @@ export async function loseDevice(turn: Turn): Promise<void> {
     device,
     what,
     remedies: FORCE,
+    isImpossible: ({ code }) => code === "outranked" && lost.outranksPaper,
     attempt: (edge, choices) => edge.removeDevice({ ...choices, device: lost.name, sinceMs, keep }),
   });
-  if (done!.result.some(({ code }) => code === "would-cut"))
+  if (done === undefined) return void (human.hasLostKeys = true);
+  if (done.result.some(({ code }) => code === "would-cut"))
     for (const club of town.clubs)
       giveUp(club, (row) => row.device === lost && row.atMs >= (sinceMs || Infinity));
-  for (const { code, data } of done!.result) {
+  for (const { code, data } of done.result) {
+    if (code === "would-cut")
+      for (const each of town.clubs)
+        giveUp(
+          each,
+          ({ device: { human: author } }) => !each.roles.has(author) && data.member.startsWith(author.name),
+        );
     const club = code === "would-undo" && town.clubs.find(({ name }) => name === data.team);
     if (!club) continue;
     giveUp(club, (row) => data.members.includes(row.device.human.name) && row.atMs >= sinceMs);
@@ -137,7 +146,7 @@ async function lose(town: Town, device: Device): Promise<void> {
 async function recover(turn: Turn, human: Human): Promise<Device | undefined> {
   const { town } = turn;
   const { paper: phrase } = human;
-  if (phrase === undefined) return void (await vanish(turn, human));
+  if (phrase === undefined) return await vanish(turn, human);
   const device = town.newDevice(human);
   for (const keeper of new Set([town.keeper, ...town.keepers])) {
     const isImpossible = ({ code }: Problem): boolean =>
@@ -169,17 +178,18 @@ async function recoverByLinks(
     membersOf(club)
       .flatMap(({ devices }) => devices)
       .find((each) => each !== device);
-  if (!town.clubsOf(human).every(helperIn)) return void (await vanish(turn, human));
+  if (!town.clubsOf(human).every(helperIn)) return await vanish(turn, human);
   for (const club of town.clubsOf(human)) {
     const link = await town.visit(helperIn(club)!, (edge) => edge.link(club.id));
     await pursue({ town, device, club, what: "recoverTeam", attempt: (edge) => edge.join(link, { phrase }) });
   }
+  await pursue({ town, device, what: "saveAccount", attempt: (edge) => edge.saveAccount({ phrase }) });
   await town.visit(device, () => look(town, device));
   return device;
 }
 
 /** The teams of somebody who is gone for good must be able to go on. */
-async function vanish(turn: Turn, human: Human): Promise<void> {
+async function vanish(turn: Turn, human: Human): Promise<undefined> {
   const { town } = turn;
   town.world.tell(human, "has no way back");
   await town.close(...human.devices);
@@ -228,7 +238,7 @@ async function carryOn(turn: Turn, old: Club): Promise<void> {
   town.ended.push(old);
 }
 
-function withAccount({ town, random }: Turn): Human {
+export function withAccount({ town, random }: Turn): Human {
   return random.pick(
     town.humans.filter((each) => each.uses !== "plain app" && town.clubsOf(each).length > 0),
   );

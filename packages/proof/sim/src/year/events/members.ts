@@ -55,7 +55,7 @@ export async function remove(turn: Turn): Promise<void> {
 export async function handOver(turn: Turn): Promise<void> {
   const club = turn.random.pick(turn.town.clubs);
   const [[admin], member] = [membersOf(club, "owner"), heirOf(club)];
-  if (admin === undefined || member === undefined) return;
+  if (admin === undefined || member === undefined || admin.hasLostPaper) return;
   await unaware(turn, { club, admin, member }, `handOver ${member.name}`, async (edge, choices) => {
     const warnings = await edge.handOver(club.id, { ...choices, member: member.name });
     club.roles.set(member, "owner").set(admin, "admin");
@@ -66,14 +66,16 @@ export async function handOver(turn: Turn): Promise<void> {
 export async function leave(turn: Turn): Promise<void> {
   const club = turn.random.pick(turn.town.clubs);
   const mayGo = (human: Human): boolean =>
-    human !== membersOf(club)[0] || (club.roles.get(human) === "owner" && heirOf(club) !== undefined);
+    human !== membersOf(club)[0] ||
+    (club.roles.get(human) === "owner" && !human.hasLostPaper && heirOf(club) !== undefined);
   const human = turn.random.pick(membersOf(club).filter(mayGo));
   if (human === undefined) return;
   await depart(turn, club, turn.random.pick(human.devices));
   if (turn.random.chance(0.5)) await comeBack(turn, club);
 }
 
-export async function depart({ town, random }: Turn, club: Club, device: Device): Promise<void> {
+export async function depart(turn: Turn, club: Club, device: Device): Promise<void> {
+  const { town, random } = turn;
   const at = { town, device, club };
   const nameOwner = async (heir = heirOf(club)!): Promise<void> => {
     await town.goOnline(device);
@@ -87,7 +89,7 @@ export async function depart({ town, random }: Turn, club: Club, device: Device)
   await town.goOnline(device);
   await look(town, device);
   if (random.chance(0.2)) town.goOffline(device);
-  await pursue({
+  const done = await pursue({
     ...at,
     what: "leave",
     attempt: (edge, choices) => edge.leave(club.id, choices),
@@ -95,6 +97,15 @@ export async function depart({ town, random }: Turn, club: Club, device: Device)
   });
   part(club, device.human, { key: device.key, wasRemoved: false });
   await town.visit(device, () => look(town, device));
+  const [admin] = membersOf(club, "owner");
+  if (admin === undefined || !done!.result.some(({ code }) => code === "keys-remain")) return;
+  const asked = { town, club, device: admin.devices[0]!, what: "remove the rest", remedies: FORCE };
+  await town.visit(asked.device, () =>
+    pursue({
+      ...asked,
+      attempt: (edge, choices) => edge.remove(club.id, { ...choices, member: device.human.name }),
+    }),
+  );
 }
 
 /** Mistaken input is refused. The checks at the end show that it has changed nothing. */

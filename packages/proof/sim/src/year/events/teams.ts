@@ -59,6 +59,11 @@ export async function join(
 export async function comeBack(turn: Turn, club = turn.random.pick(turn.town.clubs)): Promise<void> {
   const human = turn.random.pick([...club.former.keys()]);
   if (human === undefined) return;
+  if (human.hasLostPaper && !club.former.get(human)!.wasRemoved)
+    return turn.town.world.trace.meetKnownFault(
+      "return",
+      "a device that has left without the oldest phrase counts as signed out",
+    );
   await enter(turn, { club, human, uses: turn.random.pick([1, GROUP_SIZE]) });
   turn.town.world.trace.count("returns");
 }
@@ -74,7 +79,14 @@ export async function enter(
   const ask = (): Promise<string> => askForInvite(turn, club, { role, uses });
   let invite = (uses > 1 && club.groupLink) || (await ask());
   const readmit = (): Promise<unknown> =>
-    askAdmin(turn, club, { what: "readmit", attempt: (edge) => edge.readmit(club.id, former!.key) });
+    askAdmin(turn, club, {
+      what: "readmit",
+      // A device that has kept its invite gets in as soon as it reaches an admin.
+      attempt: async (edge) =>
+        (await edge.show(club.id))!.people.some(({ name }) => name === human.name)
+          ? []
+          : await edge.readmit(club.id, former!.key),
+    });
   await town.close(device);
   town.connect(device);
   await pursue({
@@ -152,6 +164,7 @@ export async function reopenLink(turn: Turn): Promise<void> {
     club,
     remedies,
     what: "reopen",
+    isImpossible: ({ code }) => code === "already-member",
     attempt: (edge, choices) => edge.join(link, choices),
   });
   await town.visit(device, () => look(town, device).then(() => assertOwnsRows(town, device, club)));
