@@ -45,7 +45,7 @@ import {
 } from "./cut-warnings.ts";
 import { afterUndo, previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
 import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
-import { timeOf } from "./revocations.ts";
+import { revocationsIn, timeOf } from "./revocations.ts";
 import { seenWrites } from "./seen-writes.ts";
 import { undoneChanges } from "./undone-changes.ts";
 
@@ -171,6 +171,14 @@ export class Revoker {
     );
     // Such a caller shows the preview itself.
     const isConfirmed = request.evictsAdmitted === true;
+    const isRepeated = revocationsIn(root.system)
+      .values()
+      .some(
+        ({ member, untilMs, role: left }) =>
+          left === Role.UNSPECIFIED &&
+          untilMs === request.sinceMs &&
+          targets.some((key) => equalBytes(key, member)),
+      );
     const isOpen = (key: PubKey): boolean => root.system.invite(keyInviteId(key))?.usedBy.length === 0;
     return {
       cut,
@@ -186,7 +194,11 @@ export class Revoker {
         ...(request.keepsAdmitted === true || isConfirmed ? [] : evictions(root, cut, request)),
         ...cutWrites(
           root,
-          { cut, member: isConfirmed ? undefined : targets[0], isDryRun: request.isDryRun === true },
+          {
+            cut,
+            member: isConfirmed || isRepeated ? undefined : targets[0],
+            isDryRun: request.isDryRun === true,
+          },
           this.#options,
         ),
         ...(request.sinceMs === undefined ? [] : undoneChanges(root, plan)),
