@@ -185,6 +185,8 @@ export const ACCOUNT_TEAMS_MAX = 256;
 /** The links to one team that a recovery tries, and the members that a link in an account names besides the keepers. */
 export const ACCOUNT_LINKS_MAX = 4;
 export const LISTED_MEMBERS_MAX = 3;
+/** A keeper or a device that has been silent for this many days no longer counts as a copy of an account. */
+export const HOLDER_SILENT_DAYS = 7;
 /** The first and the longest pause before a device tries again to fetch a team, or to give its account to a keeper. */
 export const ACCOUNT_RETRY_MS_MIN = 1_000;
 export const ACCOUNT_RETRY_MS_MAX = 5 * 60_000;

@@ -84,9 +84,16 @@ async function assertNoAccount({ client, signal }: Context): Promise<void> {
 export function deliveryOf(
   context: Context,
   path: string | undefined,
+  keepers: readonly string[] = [],
 ): (phrase: string) => Promise<void> | void {
   const { ask, output } = context;
   const { console } = context.session.options;
+  const notes =
+    keepers.length === 0
+      ? []
+      : [
+          `a recovery also needs the address of a keeper, so keep it with the phrase: ${oneLine(keepers.join(" or "))}`,
+        ];
   if (path === "-" && output.json)
     throw new UsageError("use either --json or --save-phrase -, not both: both write to standard output");
   if (path !== undefined)
@@ -94,8 +101,9 @@ export function deliveryOf(
       if (path === "-") output.line(phrase);
       else writeSecretFile(path, `${phrase}\n`);
       output.note("keep the phrase secret and away from this device: anyone who has it can act as you");
+      for (const text of notes) output.note(text);
     };
   if (ask === undefined || !console.isTerminal)
     throw new UsageError("there is no terminal to show the recovery phrase; use --save-phrase FILE");
-  return (phrase) => showUntilCopied(context, phrase, ask);
+  return (phrase) => showUntilCopied(context, { phrase, notes }, ask);
 }

@@ -11,11 +11,15 @@ const ENTER_SCREEN = "\u001b[?1049h\u001b[H\u001b[2J";
 const LEAVE_SCREEN = "\u001b[H\u001b[2J\u001b[?1049l";
 
 /** Repeats until the user types the right words or cancels. */
-export async function showUntilCopied(context: Context, phrase: string, ask: Ask): Promise<void> {
+export async function showUntilCopied(
+  context: Context,
+  { phrase, notes }: { phrase: string; notes: readonly string[] },
+  ask: Ask,
+): Promise<void> {
   const words = phrase.split(" ");
   let opening = "Write down these words in this order, and keep them away from your devices.";
   for (;;) {
-    await show(context, { words, opening, ask });
+    await show(context, { words, opening, notes, ask });
     const places = drawPlaces(words.length);
     const prompts = places.map((at) => `Word ${at + 1} of your copy (not shown): `);
     const answers = await ask(prompts);
@@ -27,7 +31,12 @@ export async function showUntilCopied(context: Context, phrase: string, ask: Ask
 
 async function show(
   { output, session }: Context,
-  { words, opening, ask }: { words: readonly string[]; opening: string; ask: Ask },
+  {
+    words,
+    opening,
+    notes,
+    ask,
+  }: { words: readonly string[]; opening: string; notes: readonly string[]; ask: Ask },
 ): Promise<void> {
   const hasScreens = session.options.env["TERM"] !== "dumb";
   const cells = words.map((word, at) => `${String(at + 1).padStart(4)}. ${word}`);
@@ -35,6 +44,7 @@ async function show(
   if (hasScreens) output.content(utf8(ENTER_SCREEN));
   try {
     output.lines([opening, "", ...alignRows([...rows.values()]), ""]);
+    for (const text of notes) output.line(`Note: ${text}`);
     output.line("Anyone who has them can act as you. Lattice keeps no copy.");
     await ask(["Press Enter when you have them. "]);
   } finally {

@@ -86,6 +86,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "join-team": 'use "team join"',
   "link-device": 'use "account link"',
   "recover-account": 'run "account recover"',
+  "restore-account": 'run "account restore DIR" with a backup',
   "delete-account": 'run "account delete"',
   "keep-account": 'run "account save --keeper TOKEN"',
   "bring-teams": 'add "--bring-teams"',

@@ -1,25 +1,40 @@
+import { equalBytes } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { Paint } from "../print/paint.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
 import { shortHex } from "../print/value.ts";
 
-export function teamLines({ teams }: daemon.Account, paint: Paint): string[] {
+export function teamLines({ teams, devices }: daemon.Account, paint: Paint): string[] {
   const head = ["TEAM", "ID", "ROLE", "COPY"].map((label) => paint("title", label));
-  const rows = teams.map((team) => [oneLine(team.name), shortHex(team.id), team.role || "-", copyText(team)]);
+  const rows = teams.map((team) => [
+    oneLine(team.name),
+    shortHex(team.id),
+    team.role || "-",
+    copyText(team, devices),
+  ]);
   return rows.length === 0 ? [] : alignRows([head, ...rows]);
 }
 
 export function accountLines(account: daemon.Account, paint: Paint): string[] {
-  const { name, saved, phraseSaved, devices, teams } = account;
+  const { name, saved, phraseSaved, devices, teams, keepers } = account;
+  const copies = devices.filter(({ hasEverything }) => hasEverything);
   const sections = {
     name: name === "" ? [] : [oneLine(name)],
-    saved: [saved ? "yes: the phrase and a keeper's address bring back all teams" : "no"],
+    saved: [
+      saved
+        ? "yes: the phrase and a keeper's address bring back all teams"
+        : copies.length > 0
+          ? "no: not on a keeper"
+          : "no",
+    ],
+    copies: copies.length === 0 ? [] : [`everything is also on ${namesOf(copies)}`],
     phrase: [phraseSaved ? "written down" : "only on this device"],
+    keepers: keepers.map(oneLine),
     devices: devices.map(
       (device) => `${shortHex(device.peer)}  ${oneLine(device.name)}${device.self ? " (this one)" : ""}`,
     ),
-    teams: teams.map((team) => `${oneLine(team.name)}: ${copyText(team)}`),
+    teams: teams.map((team) => `${oneLine(team.name)}: ${copyText(team, devices)}`),
   };
   return alignRows(
     Object.entries(sections).flatMap(([label, texts]) =>
@@ -28,8 +43,18 @@ export function accountLines(account: daemon.Account, paint: Paint): string[] {
   );
 }
 
-function copyText({ state, saved }: daemon.AccountTeam): string {
+function copyText(
+  { state, saved, copies }: daemon.AccountTeam,
+  devices: readonly daemon.AccountDevice[],
+): string {
   if (state === "missing") return "not on this device";
   if (state === "ended") return "destroyed, or this device was removed";
-  return saved ? "on a keeper" : "not all on a keeper";
+  if (saved) return "on a keeper";
+  const holders = devices.filter(({ peer }) => copies.some((each) => equalBytes(each, peer)));
+  if (holders.length > 0) return `also on ${namesOf(holders)}`;
+  return devices.length > 1 ? "not all on a keeper or another device" : "not all on a keeper";
+}
+
+function namesOf(devices: readonly daemon.AccountDevice[]): string {
+  return devices.map(({ name }) => oneLine(name)).join(", ");
 }

@@ -43,7 +43,8 @@ async function takePhraseOff(context: Context, args: CommandArguments): Promise<
   const [{ node }, { signal }] = [await context.client(), context];
   const { phrase } = await node.showPhrase({}, { signal }).catch(explainOldNode);
   if (phrase === "") return false;
-  await deliveryOf(context, args.value("save-phrase"))(phrase);
+  const { keepers } = await node.getAccount({}, { signal });
+  await deliveryOf(context, args.value("save-phrase"), keepers)(phrase);
   await node.confirmPhrase({ phrase }, { signal });
   return true;
 }

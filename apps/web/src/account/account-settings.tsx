@@ -13,19 +13,26 @@ import { sentence } from "../text/sentence.ts";
 import { shownText } from "../text/shown-text.ts";
 
 export function AccountSettings({ account }: { readonly account: daemon.Account }): ReactNode {
-  const { state, saved, phraseSaved, teams, devices, warnings } = account;
+  const { state, saved, phraseSaved, teams, devices, keepers, warnings } = account;
   const openDialog = useOpenDialog();
   const save = useMutation({ mutationFn: () => lattice.node.saveAccount({}), onSuccess: reloadStores });
   const here = (actions: ReactNode): ReactNode => (isOtherDevice() ? null : actions);
   const needsPhrase = state === "ended" || teams.some((team) => team.state === "missing");
+  const copies = devices.filter(({ hasEverything }) => hasEverything).map(({ name }) => name);
+  const facts = [
+    ...(copies.length > 0 ? [`Everything is also on ${copies.join(", ")}.`] : []),
+    ...(keepers.length > 0 ? [`Keep this address with the phrase: ${keepers.join(" or ")}.`] : []),
+  ];
   const verdict = saved
     ? "It brings back all your teams, with the address of a keeper."
-    : "It would not bring everything back yet.";
+    : copies.length > 0
+      ? "It brings back all your teams, with the address of another device."
+      : "It would not bring everything back yet.";
   return (
     <>
       <Setting
         name="Recovery phrase"
-        help={shownText([verdict, ...warnings.map(sentence)].join(" "))}
+        help={shownText([verdict, ...facts, ...warnings.map(sentence)].join(" "))}
         actions={here(
           <>
             {phraseSaved ? null : (

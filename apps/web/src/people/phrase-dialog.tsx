@@ -116,6 +116,7 @@ function Explanation({ isReplacing }: { readonly isReplacing: boolean }): ReactN
 }
 
 function Words({ words }: { readonly words: readonly string[] }): ReactNode {
+  const keepers = useAccount().data?.keepers ?? [];
   return (
     <>
       <p tabIndex={-1} autoFocus className="phrase-intro">
@@ -126,6 +127,9 @@ function Words({ words }: { readonly words: readonly string[] }): ReactNode {
           <li key={at}>{word}</li>
         ))}
       </ol>
+      {keepers.length === 0 ? null : (
+        <p>A recovery also needs the address of a keeper, so write it down too: {keepers.join(" or ")}</p>
+      )}
       <Notice kind="warning">Anyone who has these words can act as you and remove your devices.</Notice>
     </>
   );

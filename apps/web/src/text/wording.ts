@@ -33,6 +33,7 @@ export const PAGE_WORDING: Wording = {
   "recover-account": "choose “Recover” under You on the home page",
   // The page has no controls for these.
   "remove-from-account": (device) => `run "lattice account remove-device${device && ` ${device}`}"`,
+  "restore-account": 'run "lattice account restore DIR" with a backup',
   "delete-account": 'run "lattice account delete"',
 
   "add-keeper": "add a keeper's token under Settings",

@@ -70,7 +70,16 @@ export const account: Operations<"account"> = {
     run: async (node, { refresh }) =>
       node.hasAccount
         ? await toAccount(await node.account(), refresh)
-        : { state: "none", name: "", phraseSaved: false, saved: false, teams: [], devices: [], warnings: [] },
+        : {
+            state: "none",
+            name: "",
+            phraseSaved: false,
+            saved: false,
+            teams: [],
+            devices: [],
+            warnings: [],
+            keepers: [],
+          },
   },
   showPhrase: {
     kind: "write",
@@ -196,7 +205,9 @@ async function withNotes(own: Account, notes: readonly Reason[]): Promise<WithRe
 }
 
 async function toAccount(own: Account, isFresh = false): Promise<WithReasons<daemon.Account>> {
-  const { state, name, isPhraseSaved, isSaved, teams, devices, warnings } = await own.status({ isFresh });
+  const { state, name, isPhraseSaved, isSaved, teams, devices, keepers, warnings } = await own.status({
+    isFresh,
+  });
   return {
     state,
     name,
@@ -207,8 +218,15 @@ async function toAccount(own: Account, isFresh = false): Promise<WithReasons<dae
       id: storeIdOf(genesisHash),
       role: roleName(role),
       saved,
+      copies: [...team.copies],
     })),
-    devices: devices.map(({ key: peer, name: device, isSelf: self }) => ({ peer, name: device, self })),
+    devices: devices.map(({ key: peer, name: device, isSelf: self, hasEverything }) => ({
+      peer,
+      name: device,
+      self,
+      ...(hasEverything && { hasEverything }),
+    })),
+    keepers: [...keepers],
     warnings: [...warnings],
   };
 }

@@ -95,6 +95,7 @@ export type AdviceKind =
   | "join-team"
   | "link-device"
   | "recover-account"
+  | "restore-account"
   | "delete-account"
   | "keep-account"
   | "bring-teams"

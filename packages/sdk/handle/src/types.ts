@@ -82,6 +82,8 @@ export interface AccountDevice {
   readonly key: string;
   readonly name: string;
   readonly isThisDevice: boolean;
+  /** Set for another device that has confirmed all teams and the private tables, with their files. */
+  readonly hasEverything?: boolean;
 }
 
 export type Role = "reader" | "writer" | "admin" | "owner";

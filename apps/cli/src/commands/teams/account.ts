@@ -82,7 +82,7 @@ export const accountCommands: readonly Command[] = [
     path: ["account", "recover"],
     json: "RecoverAccountReply",
     group: "account",
-    summary: "Return to all your teams with the phrase and the address of a keeper",
+    summary: "Get all teams back with the phrase, from a keeper or another device",
     positionals: [{ name: "keeper", optional: true }],
     flags: [
       PHRASE_FILE_FLAG,

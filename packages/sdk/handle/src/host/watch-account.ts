@@ -39,15 +39,20 @@ export async function* watchAccount(host: Host, signal: AbortSignal): AsyncItera
 }
 
 async function statusOf(account: Account): Promise<AccountStatus> {
-  const { teams, devices, warnings, ...facts } = await account.status();
+  const { teams, devices, warnings, keepers: _keepers, ...facts } = await account.status();
   return {
     ...facts,
-    teams: teams.map(({ genesisHash, role, ...team }) => ({
+    teams: teams.map(({ genesisHash, role, copies: _copies, ...team }) => ({
       id: idText(storeIdOf(genesisHash)),
       ...team,
       role: ROLES[role],
     })),
-    devices: devices.map(({ key, name, isSelf }) => ({ key: toHex(key), name, isThisDevice: isSelf })),
+    devices: devices.map(({ key, name, isSelf, hasEverything }) => ({
+      key: toHex(key),
+      name,
+      isThisDevice: isSelf,
+      ...(hasEverything && { hasEverything }),
+    })),
     problems: warnings.map((said) => problemIn(said)),
   };
 }

@@ -6,15 +6,23 @@ import type { NodeFeature } from "../../../feature.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Holdings } from "../receipts/holdings.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
+import type { FetchModes } from "./fetch-modes.ts";
 
 interface FilesFeatureOptions {
   readonly files: Files | undefined;
   readonly catalog: StoreCatalog;
+  readonly fetchModes: FetchModes;
   readonly holdings: Holdings;
   readonly upgrades: Upgrades;
 }
 
-export function filesFeature({ files, catalog, holdings, upgrades }: FilesFeatureOptions): NodeFeature {
+export function filesFeature({
+  files,
+  catalog,
+  fetchModes,
+  holdings,
+  upgrades,
+}: FilesFeatureOptions): NodeFeature {
   if (files === undefined) return {};
   const allowFiles = (store: Store, options?: { newcomer: PubKey }): Promise<void> =>
     store.gate.check("automatic-write") ? Promise.resolve() : upgrades.allowFiles(store, options);
@@ -22,7 +30,12 @@ export function filesFeature({ files, catalog, holdings, upgrades }: FilesFeatur
     attach: (store) => files.add(store),
     detach: (store) => files.drop(store),
     stop: () => files.close(),
-    onHello: ({ store, peer }) => files.wake(store, peer),
+    onStarted: () => catalog.open().forEach((store) => fetchModes.follow(store)),
+    onSystemChanged: (store) => fetchModes.follow(store),
+    onHello: ({ store, peer }) => {
+      fetchModes.follow(store);
+      files.wake(store, peer);
+    },
     onAbsent: (store, member) => files.forgetHolder(store, member),
     onCreated: (store) => upgrades.allowFiles(store),
     // A new copy may still lack this node's earlier writes if its peers are just as new. A write would then fork its log.

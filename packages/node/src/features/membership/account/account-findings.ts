@@ -29,7 +29,7 @@ export function accountFindings(parts: AccountParts): Reason[] {
   if (own.isUnused) return [];
   const missing = missingTeams(own).map((listed) => {
     const [team, why] = [listed.listings[0]!.name, entry.whyMissing(listed) || "it has not been fetched"];
-    const text = reason`team "${team}" is not on this device (${why}): start the device that has linked this one, or ${advice("recover-account", "enter with the phrase")}; if you are no longer in it, ${advice("leave-team", "leave it", team)}`;
+    const text = reason`team "${team}" is not on this device (${why}): start a device that has it, and ${advice("recover-account", "enter with the phrase")} if it stays away; if you are no longer in it, ${advice("leave-team", "leave it", team)}`;
     return coded("team-missing", { team }, text);
   });
   const others = strangersIn(root).map((key) => {

@@ -7,6 +7,10 @@ export function linkOfTicket(token: string): string {
   return token.replace(/^lattice/, "latticeaccount");
 }
 
+export function isAccountLink(text: string): boolean {
+  return HEAD.test(text);
+}
+
 /** Throws `invalid-argument` if the text is not a link. */
 export function ticketOfLink(link: string): string {
   if (HEAD.test(link)) return link.replace(HEAD, "lattice");

@@ -2,6 +2,7 @@ import type { Signer } from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import type { Logged } from "../../../error-log.ts";
 import type { Features } from "../../../feature.ts";
+import type { LastSeen } from "../../../sessions/last-seen.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
 import type { Repairs } from "../../../stores/repairs.ts";
 import type { Startup } from "../../../stores/startup.ts";
@@ -33,5 +34,6 @@ export type AccountPorts = JoinPorts &
     readonly copyGuard: CopyGuard;
     readonly departures: Departures;
     readonly lifecycle: Lifecycle;
+    readonly lastSeen: LastSeen;
     readonly logged: Logged;
   };

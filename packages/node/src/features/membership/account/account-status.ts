@@ -13,13 +13,17 @@ import {
 } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
-import { hasAllWrites, type Standing } from "../../copies/custody/standing.ts";
+import { hasAllWrites } from "../../copies/custody/standing.ts";
 import { freePlaces } from "../people/grants.ts";
 import { isCovered } from "../people/phrases.ts";
 import { accountFindings, copyOf, teamFindings, type AccountParts } from "./account-findings.ts";
 import type { ListedTeam } from "./ledger.ts";
 import type { OwnAccount } from "./own-account.ts";
+import { devicesWithAll, hasSecondDevice, isOnKeeper, silentKeepers } from "./sources/holders.ts";
+import { writtenAddress } from "./sources/written-address.ts";
 import { entering, isListedAsItIs } from "./team-listing.ts";
+
+const ADD_KEEPER = reason`an admin can ${advice("add-keeper", "add a keeper")}`;
 
 export interface AccountTeam {
   readonly genesisHash: Hash;
@@ -29,12 +33,16 @@ export interface AccountTeam {
   readonly role: Role;
   /** Whether a keeper has all of it, and the account leads there. */
   readonly isSaved: boolean;
+  /** The other devices that have confirmed all its writes and files. */
+  readonly copies: readonly PubKey[];
 }
 
 export interface AccountDevice {
   readonly key: PubKey;
   readonly name: string;
   readonly isSelf: boolean;
+  /** Whether it is another device, and has confirmed all teams and the private tables, with their files. */
+  readonly hasEverything: boolean;
 }
 
 export interface AccountStatus {
@@ -46,6 +54,8 @@ export interface AccountStatus {
   readonly isSaved: boolean;
   readonly teams: readonly AccountTeam[];
   readonly devices: readonly AccountDevice[];
+  /** One address for each keeper of the account. A recovery needs one of them. */
+  readonly keepers: readonly string[];
   readonly warnings: readonly Reason[];
 }
 
@@ -62,6 +72,10 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
       teams.some(({ genesisHash, isSaved }) => !isSaved && equalBytes(genesisHash, team.genesisHash)),
     );
   const absentFiles = await Promise.all(unsaved.map((team) => absentFilesOf(own, team)));
+  const copies = [
+    own.root && listsAll && !own.ending ? await devicesWithAll(own, own.root) : [],
+    ...teams.filter(({ state }) => state !== "ended").map((team) => team.copies),
+  ];
   const { root, ending, unsavedPhrase, entry } = own;
   const isPhraseSaved = root !== undefined && unsavedPhrase === undefined;
   return {
@@ -77,7 +91,13 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
       own.former === undefined &&
       teams.every(({ state, isSaved }) => isSaved || state === "ended"),
     teams: teams.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))),
-    devices: own.devices.map((key) => ({ key, name: own.nameOf(key), isSelf: equalBytes(key, self) })),
+    devices: own.devices.map((key) => ({
+      key,
+      name: own.nameOf(key),
+      isSelf: equalBytes(key, self),
+      hasEverything: copies.every((holders) => holders.some((each) => equalBytes(each, key))),
+    })),
+    keepers: root ? own.encryption.keepers.listOf(root).present.map(writtenAddress) : [],
     warnings: [
       ...(entry !== undefined && entry.store === undefined
         ? [reason`the account is not open: ${entry.problem}`]
@@ -85,7 +105,11 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
       ...accountFindings(parts),
       ...(root === undefined || ending !== undefined
         ? []
-        : [...own.encryption.keepers.findings(root), ...retirements.crowding(root)]),
+        : [
+            ...own.encryption.keepers.findings(root),
+            ...retirements.crowding(root),
+            ...silenceOfAccount(own, root),
+          ]),
       ...(root && clock.now() < parts.entry.retired.untilMs ? parts.entry.retired.lines : []),
       ...own
         .otherRoots()
@@ -108,15 +132,30 @@ function warningsOfTeam(own: OwnAccount, root: Store): Reason[] {
     const text = reason`it is not in the account, so a recovery needs its link: ${advice("save-account", "save the account")}`;
     return [...teamFindings(own, root), coded("team-not-in-account", { team }, text)];
   }
-  const text = reason`it has no keeper, so the phrase alone does not bring it back: an admin can ${advice("add-keeper", "add a keeper")}`;
-  const hasKeeper = own.ports.membership.keepersOf(root).length > 0;
   return [
     ...teamFindings(own, root),
     ...disputesIn(own, root),
     ...own.encryption.keepers.losses(root),
     ...own.ports.retirements.crowding(root),
-    ...(hasKeeper ? [] : [coded("team-not-kept", { team }, text)]),
+    ...lackOfCopies(own, root),
   ];
+}
+
+function lackOfCopies(own: OwnAccount, root: Store): Reason[] {
+  if (own.ports.membership.keepersOf(root).length > 0) return silentKeepers(own, root, ADD_KEEPER);
+  if (hasSecondDevice(own, root)) return [];
+  const link = advice("link-device", "link one");
+  const remedy = own.devices.length > 1 ? reason`start another device of yours, or ${link}` : link;
+  const ofDevice =
+    own.ports.transport.isPage === true ? "" : reason`; for a copy on a second device, ${remedy}`;
+  const text = reason`it has no keeper, so the phrase alone does not bring it back: ${ADD_KEEPER}${ofDevice}`;
+  return [coded("team-not-kept", { team: teamName(root) }, text)];
+}
+
+/** The account follows a team to its next keeper, so the warning of that team is enough. */
+function silenceOfAccount(own: OwnAccount, root: Store): Reason[] {
+  if (own.teams().some((team) => own.ports.membership.keepersOf(team).length > 0)) return [];
+  return silentKeepers(own, root, advice("keep-account", "give the account a token of its own"));
 }
 
 /** Waiting does not help if their only holder is gone, so the team would never be saved, and nothing would say why. */
@@ -144,6 +183,7 @@ async function teamOf(own: OwnAccount, { genesisHash, listings }: ListedTeam): P
     name: root?.system.name() || listings[0]!.name,
     role: Role.UNSPECIFIED,
     isSaved: false,
+    copies: [],
   };
   if (root === undefined) return { ...base, state: "missing" };
   if (!own.isActive(root)) return { ...base, state: "ended" };
@@ -159,6 +199,7 @@ async function teamOf(own: OwnAccount, { genesisHash, listings }: ListedTeam): P
       freePlaces(root) > 0 &&
       disputesIn(own, root).length === 0 &&
       (await isOnKeeper(own, root)),
+    copies: await devicesWithAll(own, root),
   };
 }
 
@@ -168,22 +209,4 @@ function disputesIn({ ports }: OwnAccount, root: Store): Reason[] {
     .below(root)
     .flatMap((child) => ports.pruning.findings(child))
     .filter((each) => adviceIn(each).some(({ kind }) => kind === "prune"));
-}
-
-async function isOnKeeper(
-  { ports }: OwnAccount,
-  root: Store,
-  counts = (_keeper: PubKey): boolean => true,
-): Promise<boolean> {
-  if (!ports.membership.keepersOf(root).some(counts)) return false;
-  const keepers = async (): Promise<Standing[]> =>
-    (await ports.custody.report(root)).standings.filter(({ key, isKeeper }) => isKeeper && counts(key));
-  const isComplete = ({ verdict }: Standing): boolean => verdict === "complete";
-  await ports.repairs.whenAllSwitched();
-  const known = await keepers();
-  // Nobody says unasked which files it holds.
-  if (known.some(isComplete) || !known.some((each) => each.isOnline && hasAllWrites(each)))
-    return known.some(isComplete);
-  await ports.custody.refresh(root);
-  return root.isOpen && (await keepers()).some(isComplete);
 }

@@ -108,6 +108,11 @@ export class Account {
     return this.isRoot(root) && !this.#own.notes.ownKeepers.has(bytesKey(keeper));
   }
 
+  /** Whether this is the account's root, or a team that it lists. */
+  includes(root: Store): boolean {
+    return this.isRoot(root) || this.#own.listed(root)?.isGone === false;
+  }
+
   /** Undefined if this node has no account. */
   get root(): Store | undefined {
     return this.#own.root;

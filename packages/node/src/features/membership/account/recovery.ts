@@ -1,20 +1,17 @@
 /** Brings back an account and its teams with the phrase (accounts.md). */
-import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, LatticeError, reason, reasonOf } from "@lattice/model";
 import { encodeStoreLink } from "@lattice/systemstore";
 import { RETIRED_NOTICE_MS } from "../../../limits.ts";
 import type { JoinChoices } from "../joining/joining.ts";
-import { findKeeper } from "../../secrecy/keepers/ask-keeper.ts";
-import type { NamedKeeper } from "../../secrecy/keepers/keeper-list.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { enterAccount } from "./enter-account.ts";
-import type { OwnAccount } from "./own-account.ts";
+import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
 import type { TeamFailure } from "./team-entry.ts";
 import type { Upkeep } from "./upkeep.ts";
 
 export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "signal"> {
   readonly phrase: string;
-  /** An address or a token of a keeper. A node that has the account, or has imported it, needs none. */
+  /** An address or a token of a keeper, or an address or a link of another device. A node that has the account, or has imported it, needs none. */
   readonly keeper?: string | undefined;
 }
 
@@ -29,12 +26,7 @@ export async function recover(
   try {
     const copy = own.ports.catalog.byGenesis(hash)?.store;
     if (copy === undefined || copy !== own.root || own.ending !== undefined || copy.gate.find("locked")) {
-      const keepers = await keepersToAsk(own, copy, { keeper, ...choices });
-      const members = keepers.map(({ identity, addresses }) => ({
-        peer: identity,
-        addresses,
-        isKeeper: true,
-      }));
+      const members = await sourcesOfAccount(own, copy, { keeper, ...choices });
       const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
       await enterAccount(upkeep, { genesisHash: hash, token }, { ...choices, phrase }).catch(blameKeeper);
     }
@@ -52,21 +44,10 @@ export async function recover(
   }
 }
 
-async function keepersToAsk(
-  { ports, encryption }: OwnAccount,
-  copy: Store | undefined,
-  { keeper: address, signal }: Omit<RecoveryRequest, "phrase">,
-): Promise<readonly NamedKeeper[]> {
-  if (address !== undefined) return [await findKeeper({ address, signal }, ports)];
-  if (copy !== undefined) return encryption.keepers.listOf(copy).present;
-  const text = "give the address of a keeper that one of your teams is on";
-  throw new LatticeError("invalid-argument", coded("keeper-needed", {}, text));
-}
-
 function blameKeeper(cause: unknown): never {
   if (codeIn(reasonOf(cause))?.code === "nobody-reachable")
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, reasonOf(cause)), { cause });
   if (LatticeError.from(cause).code !== "invite-invalid") throw cause;
-  const text = reason`the keeper has no account with this phrase: check the phrase, or try the keeper of another team; if a team has changed its keeper, get its link from a member and ${advice("recover", "join with it and the phrase")}, which brings back the team but no private tables, and then ${advice("save-account", "save the account")}`;
+  const text = reason`the keeper or device has no account with this phrase: check the phrase, or try another device of yours or the keeper of another team; if a team has changed its keeper, get its link from a member and ${advice("recover", "join with it and the phrase")}, which brings back the team but no private tables, and then ${advice("save-account", "save the account")}`;
   throw new LatticeError("not-found", coded("account-not-found", {}, text), { cause });
 }

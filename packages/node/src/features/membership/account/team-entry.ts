@@ -7,6 +7,7 @@ import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.t
 import { linksTo, type ListedTeam } from "./ledger.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { absenceOf, keepInvite, keptInvite, listTeam } from "./team-listing.ts";
+import { sourcesOfTeam } from "./sources/whom-to-ask.ts";
 
 export interface TeamFailure {
   readonly team: string;
@@ -108,14 +109,9 @@ export class TeamEntry {
   }
 
   async #enter(team: ListedTeam, choices: JoinChoices): Promise<Store> {
-    const { reach } = this.#own.ports;
     const errors: unknown[] = [];
     for (const link of linksTo(team)) {
-      // The account's keeper may have been reached at an address that the link lacks.
-      const members = link.members.map((each) => ({
-        ...each,
-        addresses: [...new Set([...reach.book.contact(each.peer).proven, ...each.addresses])],
-      }));
+      const members = sourcesOfTeam(this.#own, link);
       try {
         const { entry } = await lastOf(
           startJoin(

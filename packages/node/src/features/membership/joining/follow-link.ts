@@ -26,30 +26,41 @@ export interface FollowOptions {
   readonly dialler: Dialler;
   readonly clock: Clock;
   readonly signal: AbortSignal | undefined;
+  /** Another device is about to admit this node, so a refusal may not last. */
+  readonly isNew?: boolean | undefined;
 }
-
-const REFUSED = "it does not know this node";
 
 /** Throws `permission-denied` or `unavailable`. */
 export async function followLink(
   link: StoreLink & { genesisHash: Hash },
-  { self, dialler, clock, signal }: FollowOptions,
+  { self, dialler, clock, signal, isNew }: FollowOptions,
 ): Promise<Named> {
   const members = otherMembers(link, self);
+  const [awaited, refusing] = [new Set(members), new Set<Named>()];
   const ask = async (member: Named, over: AbortSignal): Promise<Named> => {
     const relays = members.filter((other) => other !== member);
     for (;;) {
       const channel = await dialler.openInvited(member, SYNC_PROTOCOL, { relays, signal: over });
       const verdict = await probeMembership(channel, link.genesisHash, over);
       if (verdict === "accepted") return member;
-      if (verdict === "refused") throw new LatticeError("permission-denied", REFUSED);
-      // The member is dialling this node at the same time, or prefers a recent session with the old one.
+      if (verdict === "refused") refusing.add(member);
+      // A dial to a dead member takes long, and the others can be asked again meanwhile.
+      if (verdict === "refused" && (isNew !== true || [...awaited].every((each) => refusing.has(each))))
+        throw refusal();
+      // Without a refusal, the member is dialling this node at the same time, or prefers a recent session with the old one.
       await withTimeout({ clock, timeoutMs: SIMULTANEOUS_MS / 4, signal: over }, (pause) => nextAbort(pause));
     }
   };
   try {
     return await withTimeout({ clock, timeoutMs: DIAL_WAIT_MS, signal }, (over) =>
-      Promise.any(members.map((member) => ask(member, over))),
+      Promise.any(
+        members.map((member) =>
+          ask(member, over).catch((error: unknown) => {
+            awaited.delete(member);
+            throw refusing.has(member) ? refusal() : error;
+          }),
+        ),
+      ),
     );
   } catch (error) {
     signal?.throwIfAborted();
@@ -65,6 +76,10 @@ export function otherMembers(link: StoreLink, self: PubKey): [Named, ...Named[]]
   if (first !== undefined) return [first, ...others];
   const text = reason`the link names no other member: ask one to ${advice("make-link", "make a link")}, or ${advice("import", "import an export")}`;
   throw new LatticeError("failed-precondition", coded("link-needed", {}, text));
+}
+
+function refusal(): LatticeError {
+  return new LatticeError("permission-denied", "it does not know this node");
 }
 
 function whyFailed(error: unknown): Reason {

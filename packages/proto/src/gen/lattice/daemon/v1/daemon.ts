@@ -337,7 +337,7 @@ export interface Account {
      */
     phraseSaved: boolean;
     /**
-     * The phrase and the address of a keeper would bring back all teams as they are now.
+     * The phrase and the address of a keeper would bring back all teams as they are now. A keeper counts until it has been silent for seven days.
      *
      * @generated from protobuf field: bool saved = 4
      */
@@ -354,6 +354,12 @@ export interface Account {
      * @generated from protobuf field: repeated string warnings = 7
      */
     warnings: string[];
+    /**
+     * One address for each keeper of the account. A recovery needs one of them.
+     *
+     * @generated from protobuf field: repeated string keepers = 8
+     */
+    keepers: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountTeam
@@ -383,6 +389,12 @@ export interface AccountTeam {
      * @generated from protobuf field: bool saved = 5
      */
     saved: boolean;
+    /**
+     * The other devices of the account that have confirmed all its writes and files.
+     *
+     * @generated from protobuf field: repeated bytes copies = 6
+     */
+    copies: Uint8Array[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountDevice
@@ -400,6 +412,12 @@ export interface AccountDevice {
      * @generated from protobuf field: bool self = 3
      */
     self: boolean;
+    /**
+     * Set for another device that has confirmed all teams and the private tables, with their files.
+     *
+     * @generated from protobuf field: optional bool has_everything = 4
+     */
+    hasEverything?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ConfirmPhraseRequest
@@ -518,7 +536,7 @@ export interface RecoverAccountRequest {
      */
     phrase: string;
     /**
-     * The address or a token of a keeper that one of the teams is on. A node that has the account needs none.
+     * The address or a token of a keeper that one of the teams is on, or the address or a link of another device. A node that has the account needs none.
      *
      * @generated from protobuf field: string keeper = 2
      */
@@ -5420,7 +5438,8 @@ class Account$Type extends MessageType<Account> {
             { no: 4, name: "saved", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "teams", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AccountTeam },
             { no: 6, name: "devices", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AccountDevice },
-            { no: 7, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 7, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 8, name: "keepers", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -5436,7 +5455,8 @@ class AccountTeam$Type extends MessageType<AccountTeam> {
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "state", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 5, name: "saved", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 5, name: "saved", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "copies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
 }
@@ -5450,7 +5470,8 @@ class AccountDevice$Type extends MessageType<AccountDevice> {
         super("lattice.daemon.v1.AccountDevice", [
             { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "self", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "self", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "has_everything", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
