@@ -63,7 +63,8 @@ export function parseAddresses(text: string, defaultPort?: number): string[] {
     HOST_AND_PORT.exec(ipVersion(text) === 6 ? `[${text}]` : text) ?? [];
   const where = { host: ipv6 ?? name ?? "", port: Number(port) };
   const addresses = text.startsWith("/")
-    ? [text]
+    ? // The status of a node lists its addresses with commas.
+      [text.replace(/,$/, "")]
     : [formatEndpoint({ carrier: "quic", ...where }), formatEndpoint({ carrier: "tcp", ...where })];
   const endpoints = addresses.map(parseEndpoint).filter((endpoint) => endpoint !== undefined);
   if (isWildcard(endpoints[0]?.host ?? ""))

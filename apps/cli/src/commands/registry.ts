@@ -33,6 +33,7 @@ import { restoreCommand } from "./restore.ts";
 import { roleCommands } from "./roles.ts";
 import { shellCommands } from "./shell.ts";
 import { storeCommands } from "./store.ts";
+import { accountBackupCommands } from "./teams/account-backup.ts";
 import { accountCommands } from "./teams/account.ts";
 import { teamCommands } from "./teams/team.ts";
 import { transferCommands } from "./transfer.ts";
@@ -41,6 +42,7 @@ import { whyCommands } from "./why.ts";
 export const COMMANDS: readonly Command[] = [
   ...teamCommands,
   ...accountCommands,
+  ...accountBackupCommands,
   ...nodeCommands,
   ...deviceCommands,
   ...identityCommands,

@@ -29,11 +29,35 @@ interface Part {
 }
 
 export async function exportStore(context: Context, args: CommandArguments): Promise<void> {
-  const { output } = context;
-  const path = args.text("file");
   const format = formatOf(context, args);
   checkFlags(format, args);
-  const { parts, noun } = await contentOf(context, args, format);
+  await writeExport(context, args, {
+    path: args.text("file"),
+    format,
+    ...(await contentOf(context, args, format)),
+  });
+}
+
+/** Writes a signed export of another store than the selected one. */
+export function exportSigned(
+  context: Context,
+  args: CommandArguments,
+  { store, path }: { store: daemon.Store; path: string },
+): Promise<void> {
+  return writeExport(context, args, {
+    path,
+    format: "lattice",
+    parts: signedParts(context, args, store),
+    noun: "intention",
+  });
+}
+
+async function writeExport(
+  context: Context,
+  args: CommandArguments,
+  { path, format, parts, noun }: { path: string; format: Format; parts: AsyncIterable<Part>; noun: string },
+): Promise<void> {
+  const { output } = context;
   const total = { count: 0, bytes: 0 };
   const missing: string[] = [];
   async function* counting(): AsyncGenerator<Uint8Array> {
@@ -98,10 +122,14 @@ function formatOf({ session }: Context, args: CommandArguments): Format {
   return format;
 }
 
-async function* signedParts(context: Context, args: CommandArguments): AsyncGenerator<Part> {
+async function* signedParts(
+  context: Context,
+  args: CommandArguments,
+  root?: daemon.Store,
+): AsyncGenerator<Part> {
   const { output, signal } = context;
-  const store = storeKey(await context.store());
-  const since = await earlierHeader(context, args);
+  const store = storeKey(root ?? (await context.store()));
+  const since = root ? undefined : await earlierHeader(context, args);
   const request = { store, acceptAhead: args.has("accept-ahead"), ...(since && { since }) };
   for await (const part of (await context.client()).store.export(request, { signal })) {
     for (const text of part.warnings) output.warn(text);

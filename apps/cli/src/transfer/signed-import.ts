@@ -1,6 +1,16 @@
 /** Imports signed exports in an order in which each finds what it builds on. It verifies all files first. */
 import { importExport, verifyExport } from "@lattice/rpc/backup";
-import { advises, counted, formatStoreId, LatticeError, sha256, storeIdOf, toHex } from "@lattice/model";
+import {
+  advises,
+  codeIn,
+  counted,
+  formatStoreId,
+  LatticeError,
+  reasonOf,
+  sha256,
+  storeIdOf,
+  toHex,
+} from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
 import { escapeText } from "../print/text.ts";
@@ -9,7 +19,7 @@ import { ImportTrial } from "./import-trial.ts";
 import type { InputFile } from "./input-file.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 
-interface Verified {
+export interface Verified {
   readonly file: InputFile;
   readonly header: daemon.ExportHeader;
 }
@@ -24,23 +34,23 @@ export async function importSigned(
   const { signal } = context;
   const hasSnapshots = waiting.some(({ header }) => header.stores.some(({ window }) => window?.partCount));
   const needsKeys = phrase !== undefined || (hasSnapshots && waiting.length > 1);
-  const earlyCounts = needsKeys ? await importRoots(context, waiting, phrase) : undefined;
+  const early = needsKeys ? await importRoots(context, waiting) : undefined;
+  if (early !== undefined && phrase !== undefined) await recoverRoots(context, early.roots, phrase);
   const warnings = new Map<string, readonly string[]>();
   while (waiting.length > 0) {
     const { store } = await context.client();
     const next = await takeImportable(waiting, (header) => store.checkImport(header, { signal }));
     // Only the last warnings of a store count, because a later file can admit this node.
-    warnings.set(idOf(next.header.stores[0]!), await importOne(context, next, earlyCounts?.get(next)));
+    warnings.set(idOf(next.header.stores[0]!), await importOne(context, next, early?.counts.get(next)));
   }
   for (const text of [...warnings.values()].flat()) context.output.warn(text);
 }
 
-/** A snapshot opens only with the keys in its root, which a later file or the phrase may bring. Returns what was new in each file. */
-async function importRoots(
+/** A snapshot opens only with the keys in its root, which a later file or the phrase may bring. `counts` has what was new in each file. */
+export async function importRoots(
   context: Context,
   all: readonly Verified[],
-  phrase: string | undefined,
-): Promise<Map<Verified, number>> {
+): Promise<{ counts: Map<Verified, number>; roots: Map<string, daemon.Store> }> {
   const { signal } = context;
   const waiting = all.filter(({ header }) => header.stores[0]!.window === undefined);
   const [counts, roots] = [new Map<Verified, number>(), new Map<string, daemon.Store>()];
@@ -57,11 +67,41 @@ async function importRoots(
     counts.set(next, newCount);
     if (store.parentId.length === 0) roots.set(storeKey(store), store);
   }
-  if (phrase !== undefined) for (const store of roots.keys()) await recover(context, { store, phrase });
-  return counts;
+  return { counts, roots };
 }
 
-async function recover(
+async function recoverRoots(
+  context: Context,
+  roots: ReadonlyMap<string, daemon.Store>,
+  phrase: string,
+): Promise<void> {
+  const [{ node }, { output, signal }] = [await context.client(), context];
+  const account = await node.getAccount({}, { signal }).catch((error: unknown) => {
+    // An older node has no accounts.
+    if (LatticeError.from(error).code !== "unimplemented") throw error;
+  });
+  if (account?.state === "none" && (await adoptAccount(context, { phrase })))
+    output.note('this node is one of your devices now; "account status" shows the others');
+  for (const store of roots.keys()) await recoverRoot(context, { store, phrase });
+}
+
+/** Enters the account of a phrase, and its teams. Undefined if this node has no copy of that account. */
+export async function adoptAccount(
+  context: Context,
+  request: { phrase: string; force?: boolean },
+): Promise<daemon.RecoverAccountReply | undefined> {
+  const [{ node }, { output, signal }] = [await context.client(), context];
+  context.progress("recovering with the phrase");
+  try {
+    const reply = await node.recoverAccount(request, { signal });
+    for (const text of reply.failures) output.warn(text);
+    return reply;
+  } catch (error) {
+    return codeIn(reasonOf(error))?.code === "keeper-needed" ? undefined : explainOldNode(error);
+  }
+}
+
+export async function recoverRoot(
   context: Context,
   { store, phrase }: { store: string; phrase: string },
 ): Promise<void> {
@@ -97,7 +137,7 @@ export async function describeSigned(context: Context, files: readonly InputFile
 }
 
 /** Returns the oldest first. */
-async function verifyAll(
+export async function verifyAll(
   context: Context,
   files: readonly InputFile[],
   verify: (file: AsyncIterable<Uint8Array>) => Promise<daemon.ExportHeader>,
@@ -149,7 +189,11 @@ async function takeImportable(
 }
 
 /** Returns the node's warnings. */
-async function importOne(context: Context, verified: Verified, earlyCount = 0): Promise<readonly string[]> {
+export async function importOne(
+  context: Context,
+  verified: Verified,
+  earlyCount = 0,
+): Promise<readonly string[]> {
   const { session, signal } = context;
   const { file, header } = verified;
   const client = await context.client();
@@ -161,7 +205,8 @@ async function importOne(context: Context, verified: Verified, earlyCount = 0): 
   const { store, warnings, ...imported } = await file.named(importing);
   const newCount = earlyCount + imported.newCount;
   // If no store can be selected, for whatever reason, the imported one takes its place.
-  if ((await session.seekStore(signal).catch(() => undefined)) === undefined) session.select(store);
+  if (store.ofAccount !== true && (await session.seekStore(signal).catch(() => undefined)) === undefined)
+    session.select(store);
   show(context, verified, {
     text: `imported ${contentOf(header)} from ${file.name}, ${newCount} new`,
     newCount,

@@ -47,6 +47,19 @@ it("knows a team and its data by one name, and an id means one store", async () 
   expect(await ann.answer("team", "list")).toMatch(/COPY\nflat [^\n]*$/);
 });
 
+it("shows the keeper's address beside the phrase and in the status, and recovers with it", async () => {
+  const [ann, next, paper] = [
+    await started("ann"),
+    await started("next"),
+    join(temporaryDirectory(), "paper"),
+  ];
+  await ann.answer("team", "create", "flat", "--keeper", await newToken());
+  const { err } = await ann.run(["account", "phrase", "--save-phrase", paper]);
+  const address = /keep it with the phrase: (127\.0\.0\.1:\d+)$/m.exec(err)![1]!;
+  expect(await ann.answer("account", "status")).toContain(`keepers  ${address}\n`);
+  expect(await next.answer("account", "recover", address, "--phrase-file", paper)).toContain("flat");
+});
+
 it("points to a team's data where a command leaves it out", async () => {
   const ann = await started("ann");
   await ann.answer("team", "create", "flat");

@@ -25,6 +25,8 @@ export async function recover(
   entry.recoveryCount += 1;
   try {
     const copy = own.ports.catalog.byGenesis(hash)?.store;
+    // A join with the phrase may have entered it like any other store.
+    if (copy !== undefined && own.isActive(copy)) await own.inTurn(() => own.choose(hash));
     if (copy === undefined || copy !== own.root || own.ending !== undefined || copy.gate.find("locked")) {
       const members = await sourcesOfAccount(own, copy, { keeper, ...choices });
       const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });

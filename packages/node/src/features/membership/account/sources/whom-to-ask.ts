@@ -75,6 +75,6 @@ function sourceOf({ identity, addresses }: NamedKeeper): Sources[number] {
 
 function hintAtPort(cause: unknown): never {
   if (codeIn(reasonOf(cause))?.code !== "keeper-unreachable") throw cause;
-  const text = reason`${reasonOf(cause)}; for a device of yours, give the whole address that ${ITS_STATUS} shows`;
+  const text = reason`${reasonOf(cause)}; for a device of yours, give an address with its port, as ${ITS_STATUS} shows it`;
   throw new LatticeError("unavailable", text, { cause });
 }

@@ -1,0 +1,36 @@
+/** The commands that save a whole account in a directory, and bring it back. */
+import { PHRASE_FILE_FLAG } from "../../people/phrase-flags.ts";
+import type { Command } from "../command.ts";
+
+export const accountBackupCommands: readonly Command[] = [
+  {
+    path: ["account", "backup"],
+    json: { text: 'one per file, as for "store export"' },
+    group: "account",
+    summary: "Save your account and all teams, with their files, in a directory",
+    positionals: [{ name: "dir" }],
+    flags: [
+      { name: "force", help: "replace an earlier backup in DIR" },
+      { name: "accept-ahead", help: "go on even if unsent writes are dated ahead" },
+      {
+        name: "accept-incomplete",
+        help: "succeed even if this device lacks a team, a child store or a file",
+      },
+    ],
+    run: async (context, args) =>
+      (await import("../../teams/back-up-account.ts")).backUpAccount(context, args),
+  },
+  {
+    path: ["account", "restore"],
+    json: { text: 'one per file, as for "store import"' },
+    group: "account",
+    summary: "Get your account and all teams back from a backup, with the phrase",
+    positionals: [{ name: "dir" }],
+    flags: [
+      PHRASE_FILE_FLAG,
+      { name: "force", help: "accept a team that lacks changes which the account knows" },
+    ],
+    run: async (context, args) =>
+      (await import("../../teams/restore-account.ts")).restoreAccount(context, args),
+  },
+];

@@ -1,0 +1,69 @@
+/** Implements `account backup`. */
+import { mkdirSync } from "node:fs";
+import { equalBytes, LatticeError } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { CommandArguments } from "../commands/command.ts";
+import { explainOldNode } from "../compat/old-node.ts";
+import type { Context } from "../line/context.ts";
+import { oneLine } from "../print/text.ts";
+import { exportSigned } from "../transfer/export.ts";
+import { writeError } from "../written-files.ts";
+import { backupFileOf, backupFilesIn } from "./backup-files.ts";
+import { succeeds } from "./succeeds.ts";
+
+export async function backUpAccount(context: Context, args: CommandArguments): Promise<void> {
+  const [client, { output, signal }, directory] = [await context.client(), context, args.text("dir")];
+  const account = await client.node.getAccount({}, { signal }).catch(explainOldNode);
+  if (account.state === "none")
+    throw new LatticeError("failed-precondition", 'this device has no account: run "account save" first');
+  const roots = rootsToSave((await client.store.list({ rootsOnly: true }, { signal })).stores);
+  const others = new Set(prepare(directory, { mayReplace: args.has("force") }));
+  const missing = account.teams.filter(({ state }) => state === "missing");
+  for (const { name } of missing)
+    output.warn(`${oneLine(name)} is not on this device: run "account recover", or add --accept-incomplete`);
+  const failed = args.has("accept-incomplete") ? [] : missing.map(({ name }) => name);
+  for (const store of roots.filter((root) => !missing.some(({ id }) => equalBytes(id, root.id)))) {
+    const path = backupFileOf(directory, store);
+    others.delete(path);
+    if (!(await succeeds(context, store.name, exportSigned(context, args, { store, path }))))
+      failed.push(store.name);
+    else if (store.encrypted !== true)
+      output.note(`${oneLine(store.name)} is not encrypted, and neither is its file`);
+  }
+  for (const path of others)
+    output.warn(`${path} is not from this backup: move it away, unless a restore should import it too`);
+  if (!account.phraseSaved)
+    output.warn('a restore needs the recovery phrase, which is only on this device: run "account phrase"');
+  if (failed.length > 0)
+    throw new LatticeError(
+      "unavailable",
+      `the backup lacks all or part of ${oneLine(failed.join(", "))}: follow the warnings, and repeat it with --force`,
+    );
+  output.note('"account restore" brings it back, with your recovery phrase');
+}
+
+/** The account comes first, because a recovery refuses a team that is older than its listing there. */
+function rootsToSave(stores: readonly daemon.Store[]): daemon.Store[] {
+  return stores
+    .filter(
+      ({ parentId, status, ofAccount }) =>
+        parentId.length === 0 && (ofAccount === true || !["destroyed", "left"].includes(status)),
+    )
+    .sort((a, b) => Number(b.ofAccount === true) - Number(a.ofAccount === true));
+}
+
+/** Returns the exports that are there already. */
+function prepare(directory: string, { mayReplace }: { mayReplace: boolean }): string[] {
+  const earlier = backupFilesIn(directory);
+  if (earlier.length > 0 && !mayReplace)
+    throw new LatticeError(
+      "already-exists",
+      `${directory} already has a backup: choose another directory, or add --force`,
+    );
+  try {
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    throw writeError(directory, error);
+  }
+  return earlier;
+}

@@ -1,0 +1,92 @@
+/** Implements `account restore`. */
+import { codeIn, LatticeError, reasonOf } from "@lattice/model";
+import { verifyExport } from "@lattice/rpc/backup";
+import type { CommandArguments } from "../commands/command.ts";
+import type { Context } from "../line/context.ts";
+import { readPhrase } from "../people/read-phrase.ts";
+import { InputFile } from "../transfer/input-file.ts";
+import {
+  adoptAccount,
+  importOne,
+  importRoots,
+  recoverRoot,
+  verifyAll,
+  type Verified,
+} from "../transfer/signed-import.ts";
+import { teamLines } from "./account-lines.ts";
+import { backupFilesIn } from "./backup-files.ts";
+import { succeeds } from "./succeeds.ts";
+
+export async function restoreAccount(context: Context, args: CommandArguments): Promise<void> {
+  const directory = args.text("dir");
+  const paths = backupFilesIn(directory);
+  if (paths.length === 0)
+    throw new LatticeError(
+      "not-found",
+      `${directory} has no backup: name the directory that "account backup" has written`,
+    );
+  const request = { phrase: await readPhrase(context, args), force: args.has("force") };
+  const [files, intact]: [InputFile[], Verified[]] = [[], []];
+  const verify = async (path: string): Promise<void> => {
+    files.push(await InputFile.open(context, path));
+    intact.push(...(await verifyAll(context, files.slice(-1), verifyExport)));
+  };
+  try {
+    for (const path of paths) await succeeds(context, "", verify(path));
+    intact.sort((a, b) => Number(a.header.createdMs - b.header.createdMs));
+    const isWhole = await restore(context, intact, request);
+    await report(context);
+    if (!isWhole || intact.length < paths.length)
+      throw new LatticeError(
+        "unavailable",
+        "not everything is back: follow the warnings and repeat the command, or restore another backup too",
+      );
+  } finally {
+    for (const file of files) await file[Symbol.asyncDispose]();
+  }
+}
+
+/** Returns whether all teams and files are back. */
+async function restore(
+  context: Context,
+  all: readonly Verified[],
+  request: { phrase: string; force: boolean },
+): Promise<boolean> {
+  const { counts, roots } = await importRoots(context, all);
+  const reply = await adoptAccount(context, request).catch(explainOtherAccount);
+  if (reply === undefined)
+    throw new LatticeError(
+      "not-found",
+      'the backup has no account with this phrase: check each word; if the file of the account is lost, run "store import --phrase" with the others',
+    );
+  const listed = new Set(reply.account!.teams.map(({ id }) => String(id)));
+  // The phrase need not cover a store outside the account.
+  for (const [store, { id, name }] of roots)
+    if (!listed.has(String(id)))
+      await succeeds(context, name || store, recoverRoot(context, { store, ...request }));
+  let isWhole = reply.failures.length === 0;
+  for (const each of all) {
+    const importing = importOne(context, each, counts.get(each)).then((warnings) =>
+      warnings.forEach((text) => context.output.warn(text)),
+    );
+    if (!(await succeeds(context, "", importing))) isWhole = false;
+  }
+  return isWhole;
+}
+
+/** The roots of the backup are here by now, so a recovery needs no address. */
+function explainOtherAccount(cause: unknown): never {
+  if (codeIn(reasonOf(cause))?.code !== "account-exists") throw cause;
+  const text =
+    'this device has another account: if both are yours, run "account recover --bring-teams", and then restore again';
+  throw new LatticeError("already-exists", text, { cause });
+}
+
+async function report({ client, output, signal }: Context): Promise<void> {
+  const account = await (await client()).node.getAccount({}, { signal });
+  if (!output.json) output.lines(teamLines(account, output.paint));
+  output.note(
+    'if another device or member still runs and is not found, run "peer connect" with the address from its "node status"',
+  );
+  output.note('sync with those first, then remove lost devices with "account remove-device"');
+}

@@ -1,0 +1,141 @@
+/** One person's machines without a keeper: their copies on each other, and in a backup. */
+import { readdirSync, truncateSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { IN_PROCESS, newNode, temporaryDirectory } from "../../../../test/harness/daemons/index.ts";
+import { until } from "../../../../test/harness/until.ts";
+
+const PHOTO = "pixel".repeat(120_000);
+
+async function started(name: string) {
+  const node = newNode(IN_PROCESS);
+  await node.start();
+  await node.answer("node", "set-name", name);
+  return node;
+}
+
+type Machine = Awaited<ReturnType<typeof started>>;
+
+async function household() {
+  const [laptop, folder] = [await started("laptop"), temporaryDirectory()];
+  const [photo, paper, backup] = [join(folder, "photo"), join(folder, "paper"), join(folder, "backup")];
+  writeFileSync(photo, PHOTO);
+  await laptop.answer("team", "create", "shop", "--type", "rows");
+  await laptop.answer("insert", "orders", "--new", "id=1", "item=tea");
+  await laptop.answer("team", "create", "flat");
+  // An erasure puts a snapshot into the backup.
+  await laptop.answer("put", "pin", "1234", "--team", "flat");
+  await laptop.answer("--team", "flat", "store", "erase", "pin", "--yes");
+  await laptop.answer("put", "photo", `@${photo}`, "--team", "flat");
+  await laptop.answer(
+    "--store",
+    "my-account",
+    "store",
+    "create",
+    "diary",
+    "--type",
+    "rows",
+    "--window",
+    "30d",
+  );
+  await laptop.answer("--store", "my-account/diary", "insert", "days", "--new", "id=1", "mood=fine");
+  await laptop.answer("account", "phrase", "--save-phrase", paper);
+  await laptop.answer("account", "backup", backup);
+  const files = readdirSync(backup)
+    .sort()
+    .map((name) => join(backup, name));
+  return { laptop, backup, files, phrase: ["--phrase-file", paper] };
+}
+
+async function expectAll(machine: Machine): Promise<void> {
+  expect(await machine.answer("team", "list")).toMatch(/flat .* owner .*\nshop .* owner /);
+  expect(await machine.answer("--team", "shop", "list", "orders")).toContain("tea");
+  expect((await machine.answer("--team", "flat", "get", "photo")) === PHOTO).toBe(true);
+  expect(await machine.answer("--store", "my-account/diary", "list", "days")).toContain("fine");
+}
+
+async function addressOf(machine: Machine): Promise<string> {
+  return /\/ip4\/\S+/.exec(await machine.answer("node", "status"))![0];
+}
+
+it.each(["account restore", "store import"])(
+  "gets everything back with %s, and goes on from there",
+  async (command) => {
+    const { laptop, backup, files, phrase } = await household();
+    await laptop.stop();
+    const [next, phone] = [await started("next"), await started("phone")];
+    const words = [...command.split(" "), ...(command === "store import" ? files : [backup]), ...phrase];
+    await next.answer(...words);
+    await next.answer(...words);
+    await expectAll(next);
+    await next.answer("account", "remove-device", "laptop", ...phrase);
+    await phone.answer("account", "join", await next.answer("account", "link", "--no-wait"), "--yes");
+    await until(() => expectAll(phone));
+  },
+);
+
+it("adopts an account that the node has entered like any other store", async () => {
+  const { laptop, phrase } = await household();
+  const next = await started("next");
+  await next.answer(
+    "person",
+    "recover",
+    await laptop.answer("--store", "my-account", "peer", "link"),
+    ...phrase,
+  );
+  await next.answer("account", "recover", ...phrase);
+  await expectAll(next);
+});
+
+it("meets a surviving device after a restore", async () => {
+  const { laptop, backup, phrase } = await household();
+  const [desktop, next] = [await started("desktop"), await started("next")];
+  await desktop.answer("account", "recover", await addressOf(laptop), ...phrase);
+  await laptop.stop();
+  await desktop.answer("put", "rent", "900", "--team", "flat");
+  await next.answer("account", "restore", backup, ...phrase);
+  await next.answer("peer", "connect", await addressOf(desktop));
+  await until(async () => expect(await next.answer("get", "rent", "--team", "flat")).toBe("900"));
+});
+
+it("says what is wrong with a backup, and restores its intact part", async () => {
+  const { laptop, backup, files, phrase } = await household();
+  expect((await laptop.run(["account", "backup", backup])).err).toContain("add --force");
+  await laptop.answer("account", "backup", backup, "--force");
+  await laptop.stop();
+  const next = await started("next");
+  expect((await next.run(["account", "backup", backup])).err).toContain("has no account");
+  expect((await next.run(["account", "restore", files[0]!, ...phrase])).err).toContain("has no backup");
+  truncateSync(files[1]!, 200);
+  const wrong = await next.run(
+    ["account", "restore", backup, "--phrase-file", "-"],
+    `${"abandon ".repeat(11)}about`,
+  );
+  expect(wrong.err).toContain("no account with this phrase");
+  const { code, out, err } = await next.run(["account", "restore", backup, ...phrase]);
+  expect([code, out.match(/ owner /g)?.length]).toEqual([1, 1]);
+  expect(err).toContain(files[1]);
+});
+
+it("recovers from another device, names it as a copy, and does not warn the pair", async () => {
+  const { laptop, phrase } = await household();
+  const desktop = await started("desktop");
+  expect((await desktop.run(["account", "recover", ...phrase])).err).toContain('its "node status"');
+  const recovery = await desktop.run(["account", "recover", await addressOf(laptop), ...phrase]);
+  expect([recovery.code, recovery.err]).toEqual([0, expect.not.stringContaining("warning")]);
+  await until(async () =>
+    expect(await laptop.answer("account", "status")).toMatch(
+      /everything is also on desktop[^]*flat: also on desktop/,
+    ),
+  );
+  for (const line of [
+    "account status",
+    "team list",
+    "account save",
+    `account phrase ${phrase.join(" ")}`,
+    "team create yard",
+  ])
+    expect((await laptop.run(line.split(" "))).err, line).not.toContain("warning");
+  await laptop.stop();
+  await expectAll(desktop);
+});
