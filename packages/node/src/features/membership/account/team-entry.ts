@@ -5,6 +5,7 @@ import { encodeStoreLink } from "@lattice/systemstore";
 import { Turns } from "../../../turns.ts";
 import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.ts";
 import { linksTo, type ListedTeam } from "./ledger.ts";
+import { withFormerPhrases } from "./move/former-phrases.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { absenceOf, keepInvite, keptInvite, listTeam } from "./team-listing.ts";
 import { sourcesOfTeam } from "./sources/whom-to-ask.ts";
@@ -74,7 +75,7 @@ export class TeamEntry {
         !own.ports.departures.isOutside(copy) &&
         !copy.gate.find("locked");
       if (copy !== undefined && team.isGone && !isIn) return;
-      const root = isIn ? copy : await this.#enter(team, choices);
+      const root = isIn ? copy : await this.#recover(team, choices);
       await own.ports.custody.catchUp(root, choices.signal ?? new AbortController().signal);
       if (team.isGone && own.writable && own.isActive(root)) await listTeam(own, root, [own.ports.self]);
     };
@@ -90,6 +91,18 @@ export class TeamEntry {
     );
     choices.signal?.throwIfAborted();
     return failures.sort((a, b) => (a.team < b.team ? -1 : 1));
+  }
+
+  /** A stolen device can remove a phrase that it has added in a move, but not the one before. */
+  async #recover(team: ListedTeam, choices: JoinChoices & { readonly phrase: string }): Promise<Store> {
+    const errors: unknown[] = [];
+    for (const phrase of withFormerPhrases(this.#own.notes, choices.phrase)) {
+      const root = await this.#enter(team, { ...choices, phrase }).catch(
+        (error: unknown) => void errors.push(error),
+      );
+      if (root !== undefined) return root;
+    }
+    throw errors[0];
   }
 
   /** Shows the kept invite again, because an admin may be reachable now. */
