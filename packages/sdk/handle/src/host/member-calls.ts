@@ -27,7 +27,8 @@ export function memberHandlers(host: Host, operate: Operate) {
   return {
     invite,
     inviteGroup: invite,
-    addDevice: async (request, signal) => (await noting("addDevice", request, signal)).token,
+    addDevice: async ({ store, isForPage }, signal) =>
+      (await noting("addDevice", { store, isForPage }, signal)).token,
     invites: async (request) =>
       (await operate("listInvites", request)).invites.map((each) => ({
         id: each.invite,
