@@ -1,18 +1,29 @@
 /** Errors of the command line. Each prints one line on stderr and sets the exit code. */
 import { LatticeError, reasonOf, say, type ErrorCode } from "@lattice/model";
+import { hideTokens } from "@lattice/model/internal/pasted";
 import { plainPaint, type Paint } from "./print/paint.ts";
 import { jsonText, oneLine } from "./print/text.ts";
 import { COMMAND_WORDING } from "./print/wording.ts";
 
 export const EXIT_FAILURE = 1;
 const EXIT_USAGE = 2;
+/** Base32 that is neither a word nor hex. */
+const TOKEN_LINE = /\b(?=[a-z]*[2-7])(?=[a-f2-7]*[g-z])[a-z2-7]{32,}\b/gi;
 
 /** The command line is invalid. No request was sent. */
 export class UsageError extends LatticeError {
   constructor(message: string, usage?: string) {
     const stop = message.endsWith("?") ? "" : ";";
-    super("invalid-argument", usage === undefined ? message : `${message}${stop} usage: ${usage}`);
+    super(
+      "invalid-argument",
+      hideSecrets(usage === undefined ? message : `${message}${stop} usage: ${usage}`),
+    );
   }
+}
+
+/** Also hides the lines of a wrapped token, which arrive as arguments or commands without its head. */
+export function hideSecrets(text: string): string {
+  return hideTokens(text).replace(TOKEN_LINE, "…");
 }
 
 /** An error that was already printed. It only sets the exit code. */

@@ -37,3 +37,10 @@ test("the format and the level of a log can be chosen", () => {
   expect(logged({ level: "error" })).toHaveLength(1);
   expect(logged({ level: "debug" })).toHaveLength(3);
 });
+
+test("a log shows only the head of a token", () => {
+  const errors = new Sink();
+  const text = `no lattice2${"b2".repeat(32)}\n> ${"x7".repeat(32)} here`;
+  openLog({ errors }, { level: "info", format: "json" })("warn", "warning", { text });
+  expect(JSON.parse(errors.text)).toMatchObject({ text: "no lattice2… here" });
+});

@@ -10,6 +10,7 @@ import {
   type Reason,
   type Wording,
 } from "./reasons/reason.ts";
+import { hideTokens } from "./text/pasted.ts";
 
 export type { AdviceKind };
 export type { ProblemCode, ProblemData } from "./reasons/problem-data.ts";
@@ -68,7 +69,7 @@ const BRAND = Symbol.for("lattice.error");
 /**
  * The error that all asynchronous and public functions throw. `message` says in one line what is wrong and,
  * if possible, what to do. If it was given as a `Reason`, `details.advice` has the advice in it, and `details.problem` its code and data, as JSON.
- * An error that quotes its cause has those of the cause, unless it has its own.
+ * An error that quotes its cause has those of the cause, unless it has its own. A secret token in the message is cut to its head.
  *
  * `instanceof LatticeError` also recognizes errors of other copies of this package, for example from a store
  * type's dependencies, unless this copy does not know their code.
@@ -79,7 +80,7 @@ export class LatticeError extends Error {
   readonly details: Readonly<Record<string, string>>;
 
   constructor(code: ErrorCode, message: Reason, options: LatticeErrorOptions = {}) {
-    super(say(message), options.cause === undefined ? undefined : { cause: options.cause });
+    super(hideTokens(say(message)), options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     const [advice, problem] = [adviceIn(message), codeIn(message)];
     const { cause } = options;
@@ -88,8 +89,8 @@ export class LatticeError extends Error {
       ...(quoted["advice"] && { advice: quoted["advice"] }),
       ...(quoted["problem"] && { problem: quoted["problem"] }),
       ...options.details,
-      ...(advice.length > 0 && { advice: JSON.stringify(advice) }),
-      ...(problem && { problem: JSON.stringify(problem) }),
+      ...(advice.length > 0 && { advice: hideTokens(JSON.stringify(advice)) }),
+      ...(problem && { problem: hideTokens(JSON.stringify(problem)) }),
     };
   }
 

@@ -1,5 +1,6 @@
 /** Parses, formats and classifies the addresses of nodes, which are multiaddrs. Pure. */
 import { advice, LatticeError, reason } from "@lattice/model";
+import { hideTokens } from "@lattice/model/internal/pasted";
 import { isForBrowsers, parseBrowserEndpoint, webSocketAddress } from "./browser-address.ts";
 import { ipVersion, subnets } from "./ip.ts";
 
@@ -72,7 +73,8 @@ export function parseAddresses(text: string, defaultPort?: number): string[] {
       "invalid-argument",
       `nobody can dial "${text}"; use the address of the machine or its router`,
     );
-  if (endpoints.length > 0) return endpoints.map(formatEndpoint);
+  // A short token has the form of a name, and must not reach a name server.
+  if (endpoints.length > 0 && hideTokens(text) === text) return endpoints.map(formatEndpoint);
   throw new LatticeError(
     "invalid-argument",
     reason`"${text}" is not the address of a node; write HOST:PORT or [IPV6]:PORT with a port from 1 to 65535, or an address from ${advice("show-node", "the status of the node")}`,

@@ -5,7 +5,7 @@ export const INVITE_DEFAULT_MS = 7 * 24 * 60 * 60 * 1000;
 export const EXPIRES_MS_MAX = 8_640_000_000_000_000;
 export const SECRET_BYTES = 32;
 /** Longer tokens are rejected. A usual one has about 200 bytes. */
-export const TOKEN_CHARS_MAX = 4096;
+export { TOKEN_CHARS_MAX } from "@lattice/model/internal/whole-token";
 export const TOKEN_ADDRESSES_MAX = 16;
 /** Members that a token names beside its inviter. They are left out if it would no longer fit a QR code. */
 export const TOKEN_HELPERS_MAX = 7;

@@ -154,7 +154,7 @@ export const peerCommands: readonly Command[] = [
     path: ["peer", "uninvite"],
     json: "UninviteReply",
     group: "peer",
-    summary: "Withdraw an invite; the start of its id is enough",
+    summary: "Withdraw an invite; give the invite or the start of its id",
     writes: true,
     positionals: [{ name: "invite" }],
     async run(context, args) {

@@ -1,8 +1,10 @@
 /** The table of all commands, and how to find one. */
 import { didYouMean } from "@lattice/model";
+import { wholeToken } from "@lattice/model/internal/whole-token";
 import { UsageError } from "../errors.ts";
 import { takeFlags, unknownFlag, type FlagValues } from "../line/flags.ts";
-import { rejectPhraseIn } from "../people/phrase-flags.ts";
+import { isPastedToken, joinToken, joinTokenFlags } from "../line/pasted-words.ts";
+import { rejectPhraseIn, rejectPhraseInProse } from "../people/phrase-flags.ts";
 import {
   CommandArguments,
   isOfNode,
@@ -132,9 +134,10 @@ export function parseCommand(
   command: Command,
   words: readonly string[],
 ): { args: CommandArguments; given: FlagValues } {
-  if (isAboutPeople(command)) rejectPhraseIn(words.slice(command.path.length));
+  const own = joinTokenFlags(command, words.slice(command.path.length));
+  if (isAboutPeople(command)) (isPastedToken(command, own) ? rejectPhraseInProse : rejectPhraseIn)(own);
   const flags = [...lineFlagsOf(command), ...(command.parsesItself === true ? [] : (command.flags ?? []))];
-  const given = takeFlags(words.slice(command.path.length), flags);
+  const given = takeFlags(own, flags);
   if (given.switches.has("help")) return { args: emptyArguments(), given };
   if (command.parsesItself === true) {
     const positionals = new Map([["words", [...given.words, ...(given.literal ?? [])]]]);
@@ -151,7 +154,11 @@ export function parseCommand(
   }
   // Commands that pass their words on must also pass on `--`.
   const literal = given.literal === undefined ? [] : [...(rest ? ["--"] : []), ...given.literal];
-  const positionals = assign(command, [...given.words, ...literal]);
+  const all = [...given.words, ...literal];
+  const positionals = assign(command, isPastedToken(command, all) ? [joinToken(all)] : all);
+  // All members see a name, and so do lists and warnings.
+  if (wholeToken(positionals.get("name")?.join(" ") ?? "") !== undefined)
+    throw new UsageError("NAME cannot be an invite, a link or a token", usageOf(command));
   return { args: new CommandArguments({ ...given, positionals }), given };
 }
 

@@ -27,6 +27,7 @@ import { rejectJoinedWords, takeFlags, type FlagValues } from "./flags.ts";
 import { commandHelp, fullHelp, methodHelp, methodListHelp, prefixHelp, shortHelp } from "./help.ts";
 import { bytesFormOf, LINE_FLAGS } from "./invocation.ts";
 import { chooseVariant, methodFlagsOf } from "./method-flags.ts";
+import { rejectSecretAsCommand } from "./pasted-secrets.ts";
 import { teamAsStore } from "./team-flag.ts";
 import { callForPages, moreText, type Answer, type PageCall } from "../session/method-pages.ts";
 import { isSearch, runSearch } from "../session/search.ts";
@@ -117,6 +118,7 @@ async function runMethod(session: Session, words: readonly string[], running: Ru
   }
   rejectHalfCommand(words);
   const name = words[0]!;
+  rejectSecretAsCommand(name);
   rejectJoinedWords(name);
   const given = takeFlags(await withTeamFlag(session, words, running.signal), LINE_FLAGS);
   const context = contextOf(session, given, { ...running, isAboutData: true });

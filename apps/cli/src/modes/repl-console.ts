@@ -99,6 +99,11 @@ export class ReplConsole implements Console {
     reader.prompt();
   }
 
+  /** The text of the line that is not entered yet. */
+  get typed(): string {
+    return this.#interface?.line ?? "";
+  }
+
   /** Discards the typed text and shows a new prompt. Returns whether there was any text. */
   discardTyped(): boolean {
     const reader = this.#interface;

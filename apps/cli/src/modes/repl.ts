@@ -16,6 +16,7 @@ import { untilAborted } from "../session/subscriptions.ts";
 import { isUnfinished, joinLines, splitWords, tokenize } from "../line/tokenizer.ts";
 import type { World } from "../world.ts";
 import { hasSecret } from "../line/pasted-secrets.ts";
+import { isPastedToken, isWrapped } from "../line/pasted-words.ts";
 import type { ReplConsole } from "./repl-console.ts";
 
 const PROMPT_DIGITS = 4;
@@ -50,7 +51,7 @@ class Repl {
   readonly #session: Session;
   readonly #console: ReplConsole;
   readonly #lines: string[] = [];
-  /** Lines that are not complete yet because of an open quote or a backslash at the end. */
+  /** Lines that are not complete yet because of an open quote, a backslash at the end or a wrapped token. */
   #begun: string | undefined;
   #isClosed = false;
   #wake = Promise.withResolvers<void>();
@@ -66,8 +67,10 @@ class Repl {
     for (;;) {
       const line = await this.#nextLine();
       if (line === undefined) break;
-      const whole = joinLines(this.#begun, line);
-      this.#begun = isUnfinished(whole) && !this.#isClosed ? whole : undefined;
+      const whole = withApostrophes(joinLines(this.#begun, line));
+      const goesOn =
+        (isUnfinished(whole) && !this.#isClosed) || isWrapped(whole, this.#lines[0] ?? this.#console.typed);
+      this.#begun = goesOn ? whole : undefined;
       if (this.#begun !== undefined) continue;
       await this.#runLine(whole);
       if (this.#session.hasQuit) break;
@@ -151,6 +154,13 @@ class Repl {
     const place = current === undefined ? "" : `:${storeHex(current).slice(0, PROMPT_DIGITS)}`;
     return `${paint("prompt", `lattice${place}>`)} `;
   }
+}
+
+/** In a sentence around a token, the apostrophe of "here's" opens no quote. */
+function withApostrophes(line: string): string {
+  const { words, open } = splitWords(line);
+  const command = open === "'" ? findCommand(words) : undefined;
+  return command && isPastedToken(command, words) ? line.replace(/\b'\b/g, "’") : line;
 }
 
 function isSecret(line: string): boolean {

@@ -36,6 +36,11 @@ export function looksLikePhrase(words: readonly string[]): boolean {
   return plain.length >= PHRASE_WORD_COUNT;
 }
 
+/** A sentence around a token has many words too. Unlike a phrase, it also has very short and very long ones. */
+export function rejectPhraseInProse(words: readonly string[]): void {
+  for (const part of words.join(" ").split(/\b(?:[a-z]{1,2}|\w{9,})\b/i)) rejectPhraseIn([part]);
+}
+
 /** Otherwise the phrase could become a name that all members see, or a part of an error in a log. */
 export function rejectPhraseIn(words: readonly string[]): void {
   if (!looksLikePhrase(words)) return;

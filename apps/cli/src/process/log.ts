@@ -2,6 +2,7 @@
  * Logs the events of a node to stderr, one line each: text for people, JSON for programs.
  */
 import type { Log, LogLevel } from "@lattice/model";
+import { hideTokens } from "@lattice/model/internal/pasted";
 import { streamOutput } from "./log-output.ts";
 import { oneLine } from "../print/text.ts";
 import type { World } from "../world.ts";
@@ -25,7 +26,7 @@ export function openLog({ errors }: Pick<World, "errors">, { level: least, forma
     write({ time: new Date(), level: "warn", message, fields: {} }),
   );
   return (level, message, fields = {}) => {
-    if (shown.has(level)) output(write({ time: new Date(), level, message, fields }));
+    if (shown.has(level)) output(hideTokens(write({ time: new Date(), level, message, fields })));
   };
 }
 

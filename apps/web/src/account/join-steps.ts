@@ -1,9 +1,10 @@
 /** Chooses the call for what the user has pasted, and reports each like a join. */
+import { tokenKind } from "@lattice/model/internal/pasted";
 import { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 
 export function isAccountLink(token: string): boolean {
-  return /latticeaccount2/i.test(token);
+  return tokenKind(token) === "account";
 }
 
 export async function* joinSteps(
@@ -11,7 +12,8 @@ export async function* joinSteps(
   options: { readonly signal: AbortSignal },
 ): AsyncIterable<daemon.JoinProgress> {
   const [{ node }, { token, phrase }] = [lattice, request];
-  if (phrase !== undefined && !/lattice(link1|[12])/i.test(token)) {
+  const kind = tokenKind(token);
+  if (phrase !== undefined && kind !== "invite" && kind !== "link") {
     const { failures, account } = await node.recoverAccount({ phrase, keeper: token }, options);
     return yield done(failures.length > 0 ? failures : account!.warnings);
   }

@@ -1,17 +1,19 @@
 /** Signs in and out. The node exchanges a token, link or pairing code for a cookie that scripts cannot read. */
 import { LatticeError } from "@lattice/model/errors";
+import { unwrap } from "@lattice/model/internal/pasted";
 
 const SESSION = "/api/session";
 const HTTP_UNAUTHORIZED = 401;
 
 /** Takes the token or a login link. Throws `unauthenticated` if it is wrong. */
 export async function signIn(text: string): Promise<void> {
-  const code = /[?&]token=([^&#\s]+)/.exec(text)?.[1];
+  const code = /[?&]token=([\w-]+)/.exec(text)?.[1];
   if (code !== undefined)
     return await send(`/?token=${code}`, {}, "this link was already used or has expired: get a new one");
+  const token = unwrap(text);
   // `fetch` refuses other characters in a header.
-  if (!/^[ -~]+$/.test(text.trim())) throw new LatticeError("unauthenticated", "wrong token");
-  await send(SESSION, { method: "POST", headers: { authorization: `Bearer ${text.trim()}` } }, "wrong token");
+  if (!/^[ -~]+$/.test(token)) throw new LatticeError("unauthenticated", "wrong token");
+  await send(SESSION, { method: "POST", headers: { authorization: `Bearer ${token}` } }, "wrong token");
 }
 
 /** Throws `unauthenticated` if the code is wrong. */

@@ -1,8 +1,9 @@
 /** The operations that make, list and withdraw invites. */
 import { parseRole, type Store } from "@lattice/kernel";
 import { advice, LatticeError, reason, toHex, type Hash } from "@lattice/model";
+import { tokenKind, unwrap } from "@lattice/model/internal/pasted";
 import { conditionOf, isForDevice, LinkReminders, RoleChanges } from "@lattice/node";
-import { roleName } from "@lattice/systemstore";
+import { decodeInviteToken, inviteId, roleName } from "@lattice/systemstore";
 import { CANDIDATES_MAX } from "../limits.ts";
 import { pageOf } from "../list-page.ts";
 import { assertOnline, deliverInvite } from "../members/deliver-invite.ts";
@@ -81,14 +82,15 @@ export const invites: Operations<"invites"> = {
 };
 
 function findInvite({ system }: Store, text: string): Hash {
-  const prefix = text.trim().toLowerCase();
+  const prefix =
+    tokenKind(text) === "invite" ? toHex(inviteId(decodeInviteToken(text))) : unwrap(text).toLowerCase();
   const found = system
     .invites()
     .filter(({ secretHash }) => prefix !== "" && toHex(secretHash).startsWith(prefix));
   if (found[0] === undefined)
     throw new LatticeError(
       "not-found",
-      reason`no invite starts with "${text}": ${advice("list-invites", "see the list of invites")}`,
+      reason`no invite starts with "${prefix}": ${advice("list-invites", "see the list of invites")}`,
     );
   if (found.length === 1) return found[0].secretHash;
   const names = found.slice(0, CANDIDATES_MAX).map(({ secretHash }) => toHex(secretHash).slice(0, 16));

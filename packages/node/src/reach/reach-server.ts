@@ -1,6 +1,7 @@
 /** The part of `Reach` that a page lacks: relaying, holes through routers, the search on the local network, and port mapping. Service. */
 import type { Store } from "@lattice/kernel";
 import { advice, LatticeError, reason, type PubKey } from "@lattice/model";
+import { unwrap } from "@lattice/model/internal/pasted";
 import { attemptsText, parseAnnounced, UnreachableError, type Channel, type Traversal } from "@lattice/net";
 import type { NodeFeature } from "../feature.ts";
 import { conditionOf } from "../features/membership/joining/invites.ts";
@@ -51,7 +52,7 @@ export class ReachServer implements NodeFeature {
   async connect(text: string, signal?: AbortSignal): Promise<PubKey> {
     const { transport } = this.#reach.options;
     const { traversal } = transport;
-    const addresses = parseAnnounced(text.trim());
+    const addresses = parseAnnounced(unwrap(text));
     if (traversal === undefined || transport.identify === undefined)
       throw new LatticeError("unimplemented", "this transport cannot dial an address");
     if (addresses.some((address) => traversal.listening.includes(address)))

@@ -1,5 +1,6 @@
 /** Invites in links: `https://example.org/notes#lattice1…`. Browsers do not send what follows `#` to any server. */
 import { inviteIn } from "@lattice/handle";
+import { tokenInLink } from "@lattice/model/internal/pasted";
 
 /**
  * Returns the invite in the address of this page, and removes it from the address bar and from this entry of the
@@ -17,7 +18,7 @@ export function takeInvite(): string | undefined {
  * this browser creates or joins.
  */
 export function takeAccountLink(): string | undefined {
-  const link = "history" in globalThis ? /#(latticeaccount2\w+)\s*$/i.exec(location.href)?.[1] : undefined;
+  const link = "history" in globalThis ? tokenInLink(location.href, ["account"]) : undefined;
   if (link !== undefined) history.replaceState(history.state, "", location.href.split("#", 1)[0]);
   return link;
 }

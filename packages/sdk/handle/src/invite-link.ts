@@ -1,10 +1,9 @@
 /** Invites in links: `https://example.org/notes#lattice1…`. Browsers do not send what follows `#` to any server. */
 import { LatticeError } from "@lattice/model/errors";
-
-const FRAGMENT = /#(lattice(?:link)?[12]\w*)\s*$/i;
+import { tokenInLink } from "@lattice/model/internal/pasted";
 
 export function inviteIn(link: string): string | undefined {
-  return FRAGMENT.exec(link)?.[1];
+  return tokenInLink(link, ["invite", "link"]);
 }
 
 /** Returns the start of a link to a page, which an invite completes. */

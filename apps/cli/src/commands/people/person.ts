@@ -1,4 +1,5 @@
 /** Commands for the person that this node belongs to. */
+import { tokenKind } from "@lattice/model/internal/pasted";
 import { explainOldNode } from "../../compat/old-node.ts";
 import { UsageError } from "../../errors.ts";
 import type { Context } from "../../line/context.ts";
@@ -58,7 +59,7 @@ export const personCommands: readonly Command[] = [
     secret: true,
     async run(context, args) {
       const token = args.maybeText("link") ?? (await linkOfCopy(context));
-      if (!/latticelink1/i.test(token))
+      if (tokenKind(token) !== "link")
         throw new UsageError('LINK must start with "latticelink1": ask any member to run "peer link"');
       const { readPhrase } = await import("../../people/read-phrase.ts");
       await join(context, { token, phrase: await readPhrase(context, args), force: args.has("force") });

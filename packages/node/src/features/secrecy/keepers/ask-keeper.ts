@@ -11,6 +11,7 @@ import {
   type Clock,
   type Hash,
 } from "@lattice/model";
+import { unwrap } from "@lattice/model/internal/pasted";
 import { attemptsText, parseAnnounced, UnreachableError, type Channel, type Transport } from "@lattice/net";
 import { keepers, sync } from "@lattice/proto";
 import { DIAL_WAIT_MS, KEEPER_PORT } from "../../../limits.ts";
@@ -52,7 +53,7 @@ export function parseKeeperChoice({
       "invalid-argument",
       'give the token of a keeper, which starts with "latticekeeper1"',
     );
-  const typed = ofAddress !== undefined || address === "" ? [] : parseAnnounced(address.trim(), KEEPER_PORT);
+  const typed = ofAddress !== undefined || address === "" ? [] : parseAnnounced(unwrap(address), KEEPER_PORT);
   const given = ofToken ?? ofAddress;
   return { ...given, addresses: [...typed, ...(given?.addresses ?? [])] };
 }

@@ -4681,7 +4681,7 @@ export interface UninviteRequest {
      */
     store: string;
     /**
-     * First hex digits of the invite's id.
+     * The invite, or the first hex digits of its id.
      *
      * @generated from protobuf field: string invite = 2
      */
