@@ -52,7 +52,7 @@ export const ENVIRONMENT_ROWS: readonly (readonly [name: string, meaning: string
   ["LATTICE_WEB", "default for --web: a port, or off"],
 ];
 
-/** Must fit 24 lines of 80 columns. Its methods are those of the default store type. */
+/** Must fit 24 lines of 80 columns. */
 const FIRST_STEPS = `Run a node on each machine. Then type "lattice COMMAND", or use the prompt:
   lattice --daemon   Run a node, and leave it running; --data DIR picks a folder
   lattice            Open a prompt on that node; --embedded starts its own
@@ -65,10 +65,11 @@ Start a team, and add people or your own devices:
   account join LINK  On the other device, join all your teams with that link
   account status     Show your teams and devices
 
-Use the data, online or offline:
+Use the data, even offline. A team has keys, or tables if made with --type rows:
   put KEY VALUE      Set a key to a value
   get KEY            Print the value of a key
-  list [PREFIX]      List keys and their values
+  insert TABLE A=1   Add a row to a table; "tables" lists the tables
+  list [PREFIX]      List keys and their values; "list TABLE" lists rows
   node link          Print a link to the web page of this node
 
 Learn more:

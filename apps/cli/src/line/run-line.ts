@@ -38,9 +38,12 @@ import { jsonText } from "../print/text.ts";
 import type { Session } from "../session/session.ts";
 import { dataStore } from "../session/data-store.ts";
 import { storeKey } from "../session/store-key.ts";
-import { defaultMethods, type StoreMethod } from "../session/store-methods.ts";
+import { defaultMethods, shippedMethod, type StoreMethod } from "../session/store-methods.ts";
 import { describeEnd, untilAborted, type StreamSource } from "../session/subscriptions.ts";
 import { writeAndWait } from "../session/wait.ts";
+
+const ALIKE_COUNT_MAX = 3;
+const PURPOSES = { command: "to write", query: "to read", stream: "to follow changes" } as const;
 
 export async function runWords(
   session: Session,
@@ -203,7 +206,7 @@ async function readInput(session: Session, words: readonly string[]): Promise<Ui
   return session.options.readInput?.();
 }
 
-/** Throws if the store has no such method, or if there is no store. Help then uses the default store type. */
+/** Throws if the store has no such method, or if there is no store. Help then uses the shipped store types. */
 async function findMethod(
   context: Context,
   name: string,
@@ -213,17 +216,33 @@ async function findMethod(
   try {
     store = await context.store();
   } catch (error) {
-    const method = isForHelp ? (await defaultMethods()).get(name) : undefined;
-    if (method !== undefined) return method;
+    const method = await shippedMethod(name);
+    if (method !== undefined && isForHelp) return method;
     rejectProgramName(name);
-    throw unknownWithoutStore(name, error);
+    throw unknownWithoutStore(name, error, { isMethod: method !== undefined });
   }
   const methods = await context.session.methodsOf(store, context.signal);
   const method = methods.get(name);
   if (method !== undefined) return method;
   rejectProgramName(name);
+  const foreign = await shippedMethod(name);
+  if (foreign !== undefined) throw ofOtherType(foreign, store, methods);
   const hint = suggestCommand(name, methods.keys());
   throw new UsageError(`unknown command "${name}"${hint === "" ? "; help --all lists the commands" : hint}`);
+}
+
+/** A service lists its main methods first. */
+function ofOtherType(
+  { name, kind }: StoreMethod,
+  { type }: daemon.Store,
+  methods: ReadonlyMap<string, StoreMethod>,
+): UsageError {
+  const alike = [...methods.values()].filter((method) => method.kind === kind).slice(0, ALIKE_COUNT_MAX);
+  const names = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(
+    alike.map((method) => `"${method.name}"`),
+  );
+  const hint = names === "" ? "" : `; ${PURPOSES[kind]}, use ${names}`;
+  return new UsageError(`this store has the type ${type}, which has no "${name}"${hint} (see: help --all)`);
 }
 
 /** People paste lines for the shell at the prompt. */
@@ -243,8 +262,8 @@ async function methodToCall(session: Session, context: Context, name: string): P
 }
 
 /** If the name resembles a command, a typing error is more likely than a missing store. */
-function unknownWithoutStore(name: string, error: unknown): unknown {
-  const meant = nearest(name, firstWords());
+function unknownWithoutStore(name: string, error: unknown, { isMethod }: { isMethod: boolean }): unknown {
+  const meant = isMethod ? undefined : nearest(name, firstWords());
   if (meant !== undefined) return new UsageError(`unknown command "${name}"; did you mean "${meant}"?`);
   if (!(error instanceof LatticeError) || error.code !== "failed-precondition") return error;
   return new LatticeError(error.code, `"${name}" may be a method of a store, but ${error.message}`, {

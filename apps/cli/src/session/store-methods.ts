@@ -6,6 +6,7 @@ import { hasPresence, helpOf, isRepeated, SUMMARY_OPTION } from "@lattice/rpc/re
 import { daemon } from "@lattice/proto";
 import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
+import type { shippedStoreTypes } from "@lattice/runtime/offered-types";
 import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import { UsageError } from "../errors.ts";
 import {
@@ -67,7 +68,19 @@ export async function describeMethods(
 
 /** Returns the methods of the default store type, without a node. */
 export async function defaultMethods(): Promise<ReadonlyMap<string, StoreMethod>> {
-  const { service, methods } = (await import("@lattice/runtime/offered-types")).shippedStoreTypes[0]!;
+  return methodsOfType((await import("@lattice/runtime/offered-types")).shippedStoreTypes[0]!);
+}
+
+/** Returns the method of the first shipped store type that has it, without a node. */
+export async function shippedMethod(name: string): Promise<StoreMethod | undefined> {
+  const types = (await import("@lattice/runtime/offered-types")).shippedStoreTypes;
+  return types.map((type) => methodsOfType(type).get(name)).find((method) => method !== undefined);
+}
+
+function methodsOfType({
+  service,
+  methods,
+}: (typeof shippedStoreTypes)[number]): ReadonlyMap<string, StoreMethod> {
   const described = Array.from(methods.values(), ({ kind, info }) => ({
     name: info.name,
     kind,

@@ -53,3 +53,19 @@ test("the default type's methods have the same help without a node, without a st
   for (const name of (await defaultMethods()).keys())
     expect(await withoutNode(`help ${name}`)).toBe((await node.run(["help", name])).out);
 });
+
+test.each([
+  ["rows", "put", 'write, use "insert", "update" or "delete"'],
+  ["rows", "search", 'read, use "tables", "fields" or "list"'],
+  ["kvstore", "insert", 'write, use "put", "delete" or "delete-prefix"'],
+  ["kvstore", "tables", 'read, use "get", "get-version" or "list"'],
+  ["logstore", "watch", 'follow changes, use "follow"'],
+])("a team of the type %s says what to use instead of %s", async (type, name, hint) => {
+  const node = await RealNode.serving("ann");
+  await node.answer(`team create home --type ${type}`);
+  for (const line of [`${name} a b`, `help ${name}`, `${name} --help`])
+    expect(await node.run(line)).toMatchObject({
+      code: 2,
+      err: `error: this store has the type core:${type}, which has no "${name}"; to ${hint} (see: help --all)\n`,
+    });
+});
