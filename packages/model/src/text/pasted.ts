@@ -25,7 +25,8 @@ const GAP = /(?:[\s\p{Cf}\ufffd>]|%20|%0a|%0d|%3e)+/gu;
 const HEAD = Object.keys(KINDS)
   .map((head) => head.split("").join(" ?"))
   .join("|");
-const REST = `((?:(?! (?:${HEAD}))[a-z\\d ])*)`;
+/** Includes padding, which makes a token invalid. */
+const REST = `((?:(?! (?:${HEAD}))[a-z\\d= ])*)`;
 /** Each message starts with its first field, which is `bi` to `bl` in base32. So a team can be named "lattice2". */
 const TOKEN = new RegExp(`(?<![a-z])(${HEAD})(?= ?b ?[i-l](?: ?[a-z\\d]){24})${REST}`, "g");
 /** The start of a token that is cut off or mistyped, but not a host such as `lattice1.example.org`. */
