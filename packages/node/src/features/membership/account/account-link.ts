@@ -9,7 +9,7 @@ export function linkOfTicket(token: string): string {
 }
 
 export function isAccountLink(text: string): boolean {
-  return HEAD.test(text);
+  return tokenBody(HEAD, text) !== undefined;
 }
 
 /** Throws `invalid-argument` if the text is not a link. */
@@ -21,7 +21,7 @@ export function ticketOfLink(link: string): string {
 }
 
 export function assertNoAccountLink(text: string): void {
-  if (tokenBody(HEAD, text) === undefined) return;
+  if (!isAccountLink(text)) return;
   const said = reason`this link adds a device to somebody's account: if that is yours, ${advice("join-account", "join the account")}`;
   throw new LatticeError("invalid-argument", coded("link-for-account", {}, said));
 }
