@@ -190,8 +190,6 @@ export const HOLDER_SILENT_DAYS = 7;
 /** The first and the longest pause before a device tries again to fetch a team, or to give its account to a keeper. */
 export const ACCOUNT_RETRY_MS_MIN = 1_000;
 export const ACCOUNT_RETRY_MS_MAX = 5 * 60_000;
-/** Each one costs a decryption whenever the phrase is used. */
-export const FORMER_PHRASES_MAX = 64;
 /** How often a device tells a keeper again which team its account is a guest of. */
 export const GUEST_RENEWAL_MS = 7 * 24 * 60 * 60_000;
 /** How long both devices wait for the teams to follow a link. */

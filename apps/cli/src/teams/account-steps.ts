@@ -12,7 +12,7 @@ import { oneLine } from "../print/text.ts";
 import { rejectStraySecret } from "../line/pasted-secrets.ts";
 import { accountLines, teamLines } from "./account-lines.ts";
 import { assertConfirmed } from "./team-steps.ts";
-import { withMove } from "./with-move.ts";
+import { confirmMove, withMove } from "./with-move.ts";
 import { withPhrase } from "./with-phrase.ts";
 
 export async function showStatus(context: Context): Promise<void> {
@@ -71,7 +71,8 @@ export async function linkDevice(context: Context, args: CommandArguments): Prom
 export async function joinAccount(context: Context, args: CommandArguments): Promise<void> {
   rejectStraySecret("account join", args.text("link"));
   const [{ node }, { ask, output, signal }] = [await context.client(), context];
-  if (args.has("yes") || ask === undefined)
+  if (args.has("bring-teams")) await confirmMove(context, args);
+  else if (args.has("yes") || ask === undefined)
     assertConfirmed(args, "the maker of this link gets all teams that this device creates or joins");
   else {
     const [answer] = await ask([
@@ -103,6 +104,7 @@ function reportLink({ output }: Context, { name, done, account }: daemon.LinkedD
 
 export async function recover(context: Context, args: CommandArguments): Promise<void> {
   const [{ node }, { output, signal }] = [await context.client(), context];
+  if (args.has("bring-teams")) await confirmMove(context, args);
   const request = {
     keeper: args.maybeText("keeper") ?? "",
     force: args.has("force"),
@@ -113,7 +115,10 @@ export async function recover(context: Context, args: CommandArguments): Promise
     node.recoverAccount({ ...request, ...move }, { signal }),
   );
   output.show("RecoverAccountReply", reply, () => teamLines(reply.account!, output.paint));
-  for (const text of reply.failures.length > 0 ? reply.failures : reply.account!.warnings) output.warn(text);
+  for (const text of reply.failures.length > 0 && !args.has("bring-teams")
+    ? reply.failures
+    : reply.account!.warnings)
+    output.warn(text);
   if (reply.account!.devices.length > 1)
     output.note(
       'your other devices are still members: see "account status", and "account remove-device" for lost ones',

@@ -1,12 +1,22 @@
-import { codeIn, reasonOf } from "@lattice/model";
+import { codeIn, LatticeError, reasonOf } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { readText } from "../people/read-phrase.ts";
+import { assertConfirmed } from "./team-steps.ts";
 
 interface MoveFields {
   readonly bringTeams?: boolean;
   readonly oldPhrase?: string;
+}
+
+/** A stranger can send words together with a link. */
+export async function confirmMove({ ask }: Context, args: CommandArguments): Promise<void> {
+  const effect =
+    "the other account gets this device's teams, private tables and phrase for good, so never use words that somebody has sent you";
+  if (args.has("yes") || ask === undefined) return assertConfirmed(args, effect);
+  const [answer] = await ask([`Note: ${effect}. Are both accounts yours? [y/N] `]);
+  if (!/^y(es)?$/i.test(answer!.trim())) throw new LatticeError("cancelled", "this device has not moved");
 }
 
 /** Adds the flags of a move to a call. Asks for the old phrase only if the node turns out to need it. */

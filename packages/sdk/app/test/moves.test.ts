@@ -6,10 +6,10 @@ import { expect, it, vi } from "vitest";
 import { z } from "zod";
 import { failureOf } from "../../../../test/harness/failure-of.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { defineApp, file, problemOf, table, type Problem } from "../src/index.ts";
+import { defineApp, file, problemOf, richText, table, type Problem } from "../src/index.ts";
 
 const costs = table({ amount: z.number() }, { write: "author" });
-const notes = table({ text: z.string(), scan: file() });
+const notes = table({ text: z.string(), scan: file(), body: richText() });
 
 const codesOf = (problems: readonly Problem[] = []) => problems.map(({ code }) => code);
 
@@ -163,6 +163,37 @@ it("replaces a lost paper, and tells the other device, which works on until it f
   expect(await refusalOf(next.account.removeDevice("laptop", { phrase }))).toBe("outranked: copy-store");
 });
 
+it("keeps the private edits that two devices have made between their moves", async () => {
+  await using world = scene();
+  const [laptop, desk] = [await world.start("laptop"), await world.start("desk")];
+  const notesOn = async ({ account }: typeof desk) => (await account.open())!.tables.notes;
+  const edit = async (device: typeof desk, text: string) => {
+    const own = await notesOn(device);
+    await own.update("plan", { text });
+    const body = await (await own.get("plan"))!.body.open();
+    body.doc.getText().insert(0, `${text} `);
+    await body.close();
+    await world.mesh.pass(1_000);
+  };
+  await laptop.found("flat");
+  await (await notesOn(laptop)).insert({ id: "plan", text: "" });
+  await edit(laptop, "first");
+  await desk.recover({ phrase: await laptop.savePhrase() });
+  await laptop.account.newPhrase();
+  await edit(desk, "desk");
+  await edit(laptop, "laptop");
+  await desk.recover({ phrase: await laptop.savePhrase(), bringTeams: true });
+  await world.mesh.pass(3_000);
+  const found = await notesOn(laptop);
+  expect(await found.get("plan")).toMatchObject({
+    text: "laptop",
+    $conflicts: { text: [{ value: "laptop" }, { value: "desk" }] },
+  });
+  expect((await (await found.get("plan"))!.body.open()).doc.getText().toJSON()).toMatch(
+    /^(desk laptop|laptop desk) first $/,
+  );
+});
+
 it("gives a thief nothing that outlasts the removal of the stolen device", async () => {
   await using world = scene();
   const [laptop, phone, thief] = [
@@ -186,17 +217,22 @@ it("stays in the old account if it cannot enter the new one, and finishes a move
   const laptop = await world.start("laptop");
   let desk = await world.start("desk");
   await Promise.all([laptop.found("flat"), desk.found("club")]);
-  const [phrase, oldPhrase] = [await laptop.savePhrase(), await desk.account.showPhrase()];
+  const [phrase, oldPhrase] = [await laptop.savePhrase(), (await desk.account.showPhrase())!];
   const unknown = await desk.node.people.newPhrase();
   expect(await refusalOf(desk.recover({ phrase: unknown, bringTeams: true }))).toMatch(/^account-not-found/);
   expect([await desk.teamNames(), await desk.account.showPhrase()]).toEqual([["club: member"], oldPhrase]);
-  vi.spyOn(desk.node.people, "cover").mockRejectedValue(new Error("no power"));
-  await failureOf(desk.recover({ phrase, bringTeams: true }));
+  await desk.savePhrase();
+  const account = await desk.node.account();
+  const recover = account.recover.bind(account);
+  vi.spyOn(account, "recover").mockImplementation((request) =>
+    recover(request).then(() => Promise.reject(new Error("no power"))),
+  );
+  await failureOf(desk.recover({ phrase, oldPhrase, bringTeams: true }));
   await world.mesh.device("desk").stop();
   desk = await world.start("desk");
   expect(await desk.status()).toMatchObject({ saved: false });
   expect(await refusalOf(desk.account.signOut())).toMatch(/save-account/);
-  await desk.account.save({ phrase });
+  expect(await desk.account.save({ phrase })).toEqual([]);
   expect(await desk.teamNames()).toEqual(["club: member", "flat: member"]);
   expect(await desk.status()).toMatchObject({ saved: true, warnings: [] });
 });

@@ -87,6 +87,7 @@ export const accountCommands: readonly Command[] = [
     flags: [
       PHRASE_FILE_FLAG,
       ...MOVE_FLAGS,
+      { name: "yes", help: "with --bring-teams: confirm that both accounts are yours" },
       {
         name: "force",
         help: "accept a keeper that lacks changes which the account knows; with --bring-teams, also a lost old phrase",

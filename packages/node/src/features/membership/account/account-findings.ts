@@ -42,7 +42,7 @@ export function accountFindings(parts: AccountParts): Reason[] {
     ...keeperFindings(root, parts),
     ...missing,
     ...others,
-    ...(own.former ? [MOVE_UNFINISHED] : []),
+    ...(own.isMoving ? [MOVE_UNFINISHED] : []),
   ];
 }
 

@@ -88,7 +88,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
       isKept &&
       freePlaces(root) > 0 &&
       listsAll &&
-      own.former === undefined &&
+      !own.isMoving &&
       teams.every(({ state, isSaved }) => isSaved || state === "ended"),
     teams: teams.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))),
     devices: own.devices.map((key) => ({

@@ -89,7 +89,7 @@ export class Account {
     this.#move = new Move(this.#upkeep);
     const upkeep = this.#upkeep.feature();
     const onStarted: NodeFeature["onStarted"] = () =>
-      own.former ? this.#move.goBack().then(upkeep.onStarted) : upkeep.onStarted?.();
+      own.isMoving ? this.#move.goBack().then(upkeep.onStarted) : upkeep.onStarted?.();
     this.feature = { ...upkeep, findings, onStarted };
   }
 
@@ -273,7 +273,7 @@ export class Account {
   }: Pick<NewAccountTeam, "phrase" | "keeper"> & { force?: boolean }): Promise<Reason[]> {
     const own = this.#own;
     const { people } = own.ports;
-    const moved = own.former ? await this.#finishMove(phrase ?? own.unsavedPhrase) : [];
+    const moved = own.isMoving ? await this.#finishMove(phrase ?? own.unsavedPhrase) : [];
     if (own.root === undefined && phrase !== undefined) await this.#findAccount(phrase, force === true);
     if (own.root === undefined && force === true && own.unsavedPhrase === undefined)
       await people.usePhrase(undefined);

@@ -3,6 +3,7 @@ import { decodeOps, type Store } from "@lattice/kernel";
 import { cipherOf, SEALED_EXTRA_BYTES } from "@lattice/kernel/internal";
 import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
 
+export const ROWS_TYPE = "core:rows";
 /** Released apps look for this child. */
 const TABLES_CHILD = "app-tables";
 
@@ -10,7 +11,7 @@ const TABLES_CHILD = "app-tables";
 const emptyCounts = new WeakMap<Store, number>();
 
 export function dataChildName(type: string): string {
-  return type === "core:rows" ? TABLES_CHILD : "team-data";
+  return type === ROWS_TYPE ? TABLES_CHILD : "team-data";
 }
 
 /** Undefined unless the entry is the root of such a team, and this node has the child. A released root may have tables of its own. */

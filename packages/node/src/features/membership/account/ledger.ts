@@ -8,7 +8,7 @@ import { cipherOf, keySourceOf, type KeySource, type Origin } from "@lattice/ker
 import { bytesKey, compareBytes, equalBytes, type Hash, type PubKey } from "@lattice/model";
 import { account, weaver } from "@lattice/proto";
 import { decodeStoreLink, type StoreLink, type SystemOpAt } from "@lattice/systemstore";
-import { ACCOUNT_LINKS_MAX, ACCOUNT_TEAMS_MAX, FORMER_PHRASES_MAX } from "../../../limits.ts";
+import { ACCOUNT_LINKS_MAX, ACCOUNT_TEAMS_MAX } from "../../../limits.ts";
 import { isPhraseKeyOf } from "./account-genesis.ts";
 
 export type Note = account.AccountNote["note"];
@@ -99,9 +99,9 @@ export class Ledger {
     const teams = [...Map.groupBy(listings, ({ link }) => bytesKey(link.genesisHash))]
       .map(([key, own]) => [key, teamOf(own, gone.has(key))] as const)
       .sort(([, a], [, b]) => weightOf(a) - weightOf(b));
-    const formerPhrases = all
-      .flatMap(({ note }) => (note.oneofKind === "formerPhrase" ? note.formerPhrase : []))
-      .slice(0, FORMER_PHRASES_MAX);
+    const formerPhrases = all.flatMap(({ note }) =>
+      note.oneofKind === "formerPhrase" ? note.formerPhrase : [],
+    );
     return {
       phraseKey,
       formerPhrases,

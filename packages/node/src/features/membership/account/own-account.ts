@@ -64,6 +64,10 @@ export class OwnAccount {
     return this.notesOf(this.root);
   }
 
+  get isMoving(): boolean {
+    return pendingMove(this.ports.inventory) !== undefined;
+  }
+
   /** The account that this device is moving out of. */
   get former(): Store | undefined {
     const hex = pendingMove(this.ports.inventory)?.account;
@@ -117,7 +121,7 @@ export class OwnAccount {
     if (root === undefined) return this.entry === undefined || this.entry.store !== undefined;
     return (
       unsavedPhrase !== undefined &&
-      this.former === undefined &&
+      !this.isMoving &&
       this.notes.teams.size === 0 &&
       root.system.children().length === catalog.below(root).length &&
       catalog.below(root).every(hasNoData) &&

@@ -100,7 +100,7 @@ export async function deleteAccount(parts: AccountParts, request: PartingRequest
   const { own } = parts;
   const account = own.open();
   const isRemoved = own.ending !== undefined && codeIn(own.ending)?.code === "device-removed";
-  if (own.former !== undefined && own.ending === undefined)
+  if (own.isMoving && own.ending === undefined)
     throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
   const rest = own.ending === undefined ? await endAccount(parts, request) : [];
   const roots = [...own.notes.teams.values()].flatMap(

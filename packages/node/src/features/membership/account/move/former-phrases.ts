@@ -1,7 +1,7 @@
 /** A phrase that a move has added ranks below the device. So the account keeps the older phrase, sealed to its own (accounts.md). */
 import type { Store } from "@lattice/kernel";
 import { open, seal } from "@lattice/keyring/hpke";
-import { equalBytes, SEED_BYTES, utf8, type PubKey } from "@lattice/model";
+import { equalBytes, SEED_BYTES, utf8, type PubKey, type Random } from "@lattice/model";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { recoveryKeysFor } from "../../people/phrases.ts";
 import type { Notes } from "../ledger.ts";
@@ -18,14 +18,17 @@ export async function noteFormerPhrase(
   const { random, people } = own.ports;
   const known = own.notes.formerPhrases.filter((each) => equalBytes(each.phraseKey, phraseKey));
   if (known.some((each) => words === undefined || each.sealed.length > 0)) return;
-  const options = { info: CONTEXT, entropy: random.bytes(SEED_BYTES) };
-  const sealed =
-    words === undefined ? new Uint8Array(0) : seal(people.newcomer.phraseKey!, utf8(words), options);
+  const sealed = sealPhrase(words, people.newcomer.phraseKey!, random);
   await own.write({ oneofKind: "formerPhrase", formerPhrase: { phraseKey, sealed } });
 }
 
+export function sealPhrase(words: string | undefined, phraseKey: Uint8Array, random: Random): Uint8Array {
+  if (words === undefined) return new Uint8Array(0);
+  return seal(phraseKey, utf8(words), { info: CONTEXT, entropy: random.bytes(SEED_BYTES) });
+}
+
 /** The phrase itself, and then those that it opens. */
-export function withFormerPhrases({ formerPhrases }: Notes, phrase: string): string[] {
+export function withFormerPhrases({ formerPhrases }: Pick<Notes, "formerPhrases">, phrase: string): string[] {
   const keys = keysOfPhrase(phrase);
   const opened = formerPhrases.flatMap(({ phraseKey, sealed }) => {
     try {

@@ -75,7 +75,7 @@ export async function mergePersons(
     });
   if (!isLast) return [twoMembers(root, second.key)];
   const lowered = roster.roleOf() < role ? ", and you have the lower of the two roles" : "";
-  const text = `you are now one member of "${team}"${lowered}. Rows that only their author may edit stay those of the second one, "${name}": admins can edit them, and you can copy them`;
+  const text = `you are now one member of "${team}"${lowered}. Its invites for groups have ended. Rows that only their author may edit stay those of the second one, "${name}": admins can edit them, and you can copy them`;
   return [coded("members-merged", { team }, text)];
 }
 
@@ -94,6 +94,9 @@ export function mayMerge(root: Store, { first, second }: Record<"first" | "secon
 
 export function twoMembers(root: Store, second: PubKey): Reason {
   const [team, member] = [teamName(root), root.system.personName(second)];
-  const text = reason`you are still two members of "${team}": when no device of yours uses "${member}" any more, ${advice("ask-admin", "ask an admin", "an admin")} to remove it`;
+  const first = isOwnPerson(root, second)
+    ? "when all has synced, empty this device and link it again"
+    : `move the other devices of "${member}" too, if they still exist`;
+  const text = reason`you are still two members of "${team}": ${first}; if "${member}" remains, ${advice("ask-admin", "ask an admin", "an admin")} to remove it`;
   return coded("two-members", { team, member }, text);
 }

@@ -7,7 +7,7 @@
  * `PendingMove` is saved in the two middle states. The old account is never written to, so its other devices work on.
  */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, fromHex, LatticeError, reason, toHex, type Reason } from "@lattice/model";
+import { advice, coded, fromHex, LatticeError, reason, toHex, type Hash, type Reason } from "@lattice/model";
 import { Turns } from "../../../../turns.ts";
 import { isOwnPerson } from "../../members/role-steps.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
@@ -18,7 +18,7 @@ import type { OwnAccount } from "../own-account.ts";
 import { removeCopy } from "../partings.ts";
 import { listTeam } from "../team-listing.ts";
 import type { Upkeep } from "../upkeep.ts";
-import { noteFormerPhrase, seniorPhrase, withFormerPhrases } from "./former-phrases.ts";
+import { noteFormerPhrase, sealPhrase, seniorPhrase, withFormerPhrases } from "./former-phrases.ts";
 import { actorsOf, mayMerge, mergePersons, twoMembers } from "./merge-persons.ts";
 import { MOVE_UNFINISHED, moveWarnings } from "./move-findings.ts";
 import { pendingMove, setPendingMove } from "./pending-move.ts";
@@ -89,7 +89,7 @@ export class Move {
   async #prepare({ phrase, force, isFresh, signal, ...request }: Request): Promise<Reason[]> {
     const own = this.#own;
     const { custody, membership } = own.ports;
-    if (own.former !== undefined) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
+    if (own.isMoving) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
     const [account, oldPhrase] = [own.open(), request.oldPhrase ?? own.unsavedPhrase];
     if (oldPhrase !== undefined) own.assertPhrase(oldPhrase);
     const [isSynced] = await Promise.all(
@@ -126,24 +126,35 @@ export class Move {
     });
   }
 
-  async #begin(account: string, { phrase, isFresh }: Request): Promise<void> {
+  async #begin(account: string, { phrase, oldPhrase, isFresh }: Request): Promise<void> {
     const { ports, unsavedPhrase = "" } = this.#own;
     const { inventory, people } = ports;
     const phraseKey = toHex(people.newcomer.phraseKey ?? new Uint8Array(0));
-    await setPendingMove(inventory, { account: inventory.setting("account")!, phraseKey, unsavedPhrase });
+    const { publicKey } = keysOfPhrase(phrase);
+    const sealed = toHex(sealPhrase(oldPhrase ?? (unsavedPhrase || undefined), publicKey, ports.random));
+    await setPendingMove(inventory, {
+      account: inventory.setting("account")!,
+      phraseKey,
+      unsavedPhrase,
+      sealed,
+    });
     await inventory.putSetting("account", account);
     await inventory.putSetting("account-phrase", isFresh ? phrase : "");
-    await people.usePhrase(keysOfPhrase(phrase).publicKey);
+    await people.usePhrase(publicKey);
   }
 
-  async #finish({ phrase, signal, ...request }: Request): Promise<Reason[]> {
+  async #finish({ phrase, signal }: Request): Promise<Reason[]> {
     const own = this.#own;
     const { inventory, people } = own.ports;
     const [move, { former }] = [pendingMove(inventory), own];
     if (move === undefined) return [];
     own.active();
     await people.usePhrase(keysOfPhrase(phrase).publicKey);
-    const oldPhrase = request.oldPhrase ?? (move.unsavedPhrase || undefined);
+    const entry = own.ports.catalog.byGenesis(fromHex(move.account) as Hash);
+    if (entry !== undefined && former === undefined)
+      throw new LatticeError("failed-precondition", reason`the old account is not open: ${entry.problem}`);
+    const formerPhrases = [{ phraseKey: fromHex(move.phraseKey), sealed: fromHex(move.sealed) }];
+    const [, oldPhrase] = withFormerPhrases({ formerPhrases }, phrase);
     const warnings = former ? await this.#takeOver(former, { phrase, oldPhrase, signal }) : [];
     await setPendingMove(inventory, undefined);
     this.#upkeep.noteChange();
@@ -154,6 +165,7 @@ export class Move {
   async #takeOver(former: Store, { phrase, oldPhrase, signal }: MoveRequest): Promise<Reason[]> {
     const own = this.#own;
     const notes = own.notesOf(former);
+    await Promise.all(own.otherRoots().map((root) => own.ports.custody.catchUp(root, signal)));
     for (const words of oldPhrase === undefined ? [] : withFormerPhrases(notes, oldPhrase))
       await noteFormerPhrase(own, keysOfPhrase(words).publicKey, words);
     for (const { phraseKey } of [notes, ...notes.formerPhrases])

@@ -6,6 +6,8 @@ export interface PendingMove {
   readonly account: string;
   readonly phraseKey: string;
   readonly unsavedPhrase: string;
+  /** The old phrase, sealed to the new one, in hex. Empty if it is lost. */
+  readonly sealed: string;
 }
 
 export function pendingMove(inventory: Inventory): PendingMove | undefined {

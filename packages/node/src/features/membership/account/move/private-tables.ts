@@ -1,12 +1,10 @@
 /** Takes the private tables of an account along to another one. */
 import type { Store } from "@lattice/kernel";
-import type { Reason } from "@lattice/model";
+import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { copyState } from "../../../history/copy/copy-content.ts";
 import { fetchFiles, recodeFiles } from "../../../history/copy/copy-files.ts";
-import { dataChildName, hasNoData } from "../data-store.ts";
+import { dataChildName, hasNoData, ROWS_TYPE } from "../data-store.ts";
 import type { OwnAccount } from "../own-account.ts";
-
-const ROWS = "core:rows";
 
 /** Resolves with whether this device then has all their files. */
 export async function fetchPrivateFiles(
@@ -25,11 +23,19 @@ export async function copyPrivateTables(
   former: Store,
   signal: AbortSignal,
 ): Promise<Reason[]> {
-  const { files, custody } = own.ports;
+  const { files, custody, membership } = own.ports;
   const tables = tablesOf(own, former);
   if (tables === undefined || hasNoData(tables)) return [];
-  await own.privateStore(ROWS);
-  await custody.catchUp(own.open(), signal);
+  await own.privateStore(ROWS_TYPE);
+  // Rows that have not arrived would count as new. An account without a keeper may have lost its other devices for good.
+  if (
+    !(await custody.catchUp(own.open(), signal)) &&
+    own.devices.length > 1 &&
+    membership.keepersOf(own.open()).length > 0
+  ) {
+    const text = reason`the private tables of the new account have not synced: ${advice("retry", "try again")} when its keeper is online`;
+    throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
+  }
   const [from, to, warnings] = [tablesOf(own, former)!, tablesOf(own, own.open())!, [] as Reason[]];
   const source = await files?.ifUsed(from);
   const both = source && { source, target: await files!.of(to) };
@@ -58,6 +64,6 @@ export function hasOnlyTables(own: OwnAccount, account: Store): boolean {
 
 function tablesOf({ ports }: OwnAccount, account: Store): Store | undefined {
   const isIt = ({ type, genesisHash }: Store): boolean =>
-    type.type === ROWS && account.system.child(genesisHash)?.alias === dataChildName(ROWS);
+    type.type === ROWS_TYPE && account.system.child(genesisHash)?.alias === dataChildName(ROWS_TYPE);
   return ports.catalog.below(account).find(isIt);
 }
