@@ -92,6 +92,7 @@ const OF_WARNINGS: Remedies = {
   "readmit-or-revoke": (at) => OF_WARNINGS.readmit!(at),
   // The starter has no screen for a keeper that has lost the team.
   "add-keeper": (at) =>
+    at.town.usesKeepers &&
     (at.device.human.uses === "command" || at.problem.code !== "team-not-kept") &&
     asAdmin(at, "addKeeper", (edge, { id, keeper }) => edge.addKeeper(id, at.town.token(keeper))),
   "remove-from-account": (at) =>
@@ -115,7 +116,7 @@ const OF_WARNINGS: Remedies = {
     const isMissed = town
       .clubsOf(device.human)
       .some(({ name }) => name === Reflect.get(problem.data, "team"));
-    const keeper = town.keeper.address();
+    const keeper = town.usesKeepers ? town.keeper.address() : "";
     return (
       isMissed &&
       phrase !== undefined &&

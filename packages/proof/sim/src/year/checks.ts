@@ -48,9 +48,11 @@ export async function assertOwnsRows(town: Town, device: Device, club: Club): Pr
 /** Somebody without a team is rightly warned that their account will end. */
 export async function assertCalm(town: Town, device: Device): Promise<void> {
   if (town.clubsOf(device.human).length === 0 || device.human.hasLostKeys) return;
+  // So is somebody whose only copy is one machine.
+  if (!town.usesKeepers && device.human.devices.length === 1) return;
   const [first] = await warningsOn(town, device);
   if (first?.problem.code === "files-not-kept" && town.mayLackFiles) return;
   if (first !== undefined) throw new Violation("nagging", `${device.name}: ${lineOf(first.problem)}`);
-  if (device.human.paper !== undefined && !(await device.edge!.account()).isSaved)
+  if (town.usesKeepers && device.human.paper !== undefined && !(await device.edge!.account()).isSaved)
     throw new Violation("nagging", `${device.name} does not show its account as saved`);
 }

@@ -59,6 +59,14 @@ const EVENTS: Readonly<Record<YearEvent, (turn: Turn) => Promise<void>>> = {
   letWeeksPass,
   blunder,
 };
+const NEED_KEEPERS: readonly YearEvent[] = [
+  "clearBrowser",
+  "stayAway",
+  "moveKeeper",
+  "backUpKeeper",
+  "restoreKeeper",
+  "fillKeeper",
+];
 /** Keepers run for an hour whenever days pass. */
 const STUCK_MS = 4 * 3_600_000;
 
@@ -121,7 +129,7 @@ async function perform(kind: YearEvent, turn: Turn): Promise<void> {
   const { town, random } = turn;
   for (const device of town.devices)
     await (random.fork(device.name).chance(0.2) ? town.goOnline(device) : town.close(device));
-  await EVENTS[kind](turn);
+  await EVENTS[town.usesKeepers || !NEED_KEEPERS.includes(kind) ? kind : "loseDevice"](turn);
 }
 
 async function endOfYear(turn: Turn): Promise<void> {

@@ -33,6 +33,8 @@ export class Town {
   readonly ended: Club[] = [];
   /** The one that the app's server has tokens for. */
   keeper: SimKeeper;
+  /** Otherwise all use the command, and their machines run whenever somebody waits for a sync. */
+  readonly usesKeepers: boolean;
   /** A keeper has lost its data, so some files may be nowhere. */
   mayLackFiles = false;
   readonly #counts = new Map<string, number>();
@@ -41,6 +43,7 @@ export class Town {
     this.world = new Team({ seed, roles: [], isEncrypted: true, actions: [], untilMs: 0 }, options);
     const { queue: scheduler, network, random, keeper } = this.world;
     const other = new SimKeeper({ name: "other keeper", scheduler, network, random: random.fork("other") });
+    this.usesKeepers = random.fork("keepers").chance(0.75);
     this.keepers = [(this.keeper = keeper!), other];
   }
 
@@ -60,11 +63,19 @@ export class Town {
 
   /** Like the starter's, it is for a new customer, and lasts an hour. */
   token(keeper = this.keeper, quotaBytes = 2 ** 40): string {
+    if (!this.usesKeepers) return "";
     const untilMs = Math.floor(this.world.wallMs) + HOUR_MS;
     return keeper.token(quotaBytes, { account: this.next("customer"), untilMs });
   }
 
-  newHuman(uses: Human["uses"]): Human {
+  /** What a recovery asks: the keeper, or else the link of a device that still works. */
+  async addressFor(survivor: Device): Promise<string> {
+    if (this.usesKeepers) return this.keeper.address();
+    return await (await this.goOnline(survivor)).link("my-account");
+  }
+
+  newHuman(wanted: Human["uses"]): Human {
+    const uses = this.usesKeepers ? wanted : "command";
     const number = Number(this.next(""));
     const name = NAMES[number - 1] ?? `guest${number}-`;
     const human = { name, uses, devices: [], paper: undefined, isSaved: false, isAway: false };
@@ -141,6 +152,7 @@ export class Town {
 
   async goOnline(device: Device): Promise<Edge> {
     this.connect(device);
+    if (!this.usesKeepers) for (const each of this.devices) if (!each.isOffline) await this.open(each);
     // A page does that when the network returns, and when its tab is shown.
     device.host.machine.node?.redial();
     const edge = await this.open(device);

@@ -91,8 +91,12 @@ export function commandEdge(node: Node): Edge {
       const parts = await allOf(downloadFile(client, { store: dataOf(team), file: row.files[0]! }));
       return new TextDecoder().decode(concatBytes(...parts));
     },
-    isKept: async (store) =>
-      (await client.store.listKeepers({ store })).keepers.some(({ verdict }) => verdict === "complete"),
+    async isKept(store) {
+      const { keepers } = await client.store.listKeepers({ store });
+      if (keepers.length > 0) return keepers.some(({ verdict }) => verdict === "complete");
+      const { teams } = await client.node.getAccount({ refresh: true });
+      return teams.some(({ id, copies }) => idText(id) === store && copies.length > 0);
+    },
     async show(store) {
       const found = (await client.store.list({})).stores.find(({ id }) => idText(id) === store);
       if (found?.status !== "") return undefined;

@@ -63,7 +63,7 @@ export interface Edge {
   edit(team: string, row: NewRow & { id: string }): Promise<unknown>;
   /** The text of a row, or of its file. Undefined if there is no such row. */
   read(team: string, row: NewRow & { id: string }): Promise<string | undefined>;
-  /** Whether a keeper has all of the team that this device has. */
+  /** Whether a keeper has all of the team that this device has. Without one, whether another own device has. */
   isKept(team: string): Promise<boolean>;
   /** Undefined if the device is not in the team. */
   show(team: string): Promise<ShownTeam | undefined>;

@@ -63,7 +63,7 @@ async function move(
   { device, maker, oldPhrase }: { device: Device; maker: Device; oldPhrase: string | undefined },
 ): Promise<void> {
   const link = random.chance(0.5) && (await (await town.goOnline(maker)).linkDevice());
-  const wanted = { phrase: device.human.paper!, keeper: town.keeper.address() };
+  const wanted = { phrase: device.human.paper!, keeper: await town.addressFor(maker) };
   const attempt: Goal<unknown>["attempt"] = (edge, choices) =>
     link ? edge.joinAccount(link, choices) : edge.recover({ ...choices, ...wanted });
   const remedies: Goal<unknown>["remedies"] = {

@@ -14,9 +14,9 @@ export async function savePhrase(turn: Turn): Promise<void> {
   await turn.town.visit(device, () => writeDown(turn.town, device));
 }
 
-export async function linkDevice(turn: Turn): Promise<void> {
+export async function linkDevice(turn: Turn, human = withAccount(turn)): Promise<void> {
   const { town, random } = turn;
-  const maker = random.pick(withAccount(turn).devices);
+  const maker = random.pick(human.devices);
   const link = await pursue({
     town,
     device: maker,
@@ -40,8 +40,10 @@ export async function loseDevice(turn: Turn): Promise<void> {
     random.chance(0.4) || lost.outranksPaper
       ? 0
       : Math.floor(town.world.wallMs - random.pick([1_000, DAY_MS, 365 * DAY_MS]));
+  if (!town.usesKeepers) await awaitSecondCopy(turn, lost);
   await lose(town, lost);
-  const device = human.devices[0] ?? (await recover(turn, human));
+  if (!town.usesKeepers) await replace(turn, human);
+  const device = human.devices.at(-1) ?? (await recover(turn, human));
   if (device === undefined) return;
   const keep = human.devices.map(({ name }) => name).filter((name) => name !== device.name);
   await town.goOnline(device);
@@ -76,6 +78,28 @@ export async function loseDevice(turn: Turn): Promise<void> {
   }
   await town.visit(device, () => look(town, device));
   await town.visit(device, () => assertNothingLost(town, device));
+}
+
+async function awaitSecondCopy(turn: Turn, device: Device): Promise<void> {
+  const [{ town }, { human }] = [turn, device];
+  if (human.devices.length === 1) await linkDevice(turn, human);
+  await everybodyDropsBy(town);
+  for (const { id, name } of town.clubsOf(human))
+    if (!(await town.visit(device, (edge) => edge.isKept(id))))
+      throw new Violation("nagging", `${device.name} names no second copy of ${name}`);
+}
+
+/** A new machine gets everything from one that is left. */
+async function replace(turn: Turn, human: Human): Promise<void> {
+  const { town, random } = turn;
+  if (random.chance(0.5)) return await linkDevice(turn, human);
+  const wanted = { phrase: human.paper!, keeper: await town.addressFor(random.pick(human.devices)) };
+  await pursue({
+    town,
+    device: town.newDevice(human),
+    what: "recover from a device",
+    attempt: (edge) => edge.recover(wanted),
+  });
 }
 
 /** Safari does that to a site that was not opened for a week. */

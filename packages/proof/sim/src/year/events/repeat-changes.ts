@@ -9,7 +9,7 @@ export async function repeatChanges(town: Town, device: Device, club: Club): Pro
     pursue({ town, device, club, what: `${what} again`, attempt, remedies: FORCE });
   const [{ id }, open] = [club, await town.goOnline(device)];
   const [wanted, keepers] = [toHex(club.keeper.signer.publicKey), await open.keepers(id)];
-  if (!keepers.includes(wanted))
+  if (town.usesKeepers && !keepers.includes(wanted))
     await repeat("addKeeper", (edge) => edge.addKeeper(id, town.token(club.keeper)));
   for (const keeper of keepers.filter((each) => each !== wanted))
     await repeat("removeKeeper", (edge, choices) => edge.removeKeeper(id, { ...choices, keeper }));
