@@ -37,7 +37,7 @@ export const transferCommands: readonly Command[] = [
   {
     path: ["store", "import"],
     json: {
-      text: 'one per file: {"file", "format", "store", "total_count", "written_count", "invalid_count"}',
+      text: 'one per file: {"file", "format", "store", "total_count", "written_count", "invalid_count"}, and "deleted_count" with --delete-others',
     },
     group: "store",
     summary: "Import signed exports, or keys or rows from .jsonl or .csv files",
@@ -49,6 +49,8 @@ export const transferCommands: readonly Command[] = [
       ...phraseFlags("signed exports: make this node a device of the person with this recovery phrase"),
       TABLE,
       { name: "new", help: "JSON Lines, CSV: allow a new table, new fields and new kinds of values" },
+      { name: "append", help: "JSON Lines, CSV: add lines without an id even if the table has equal rows" },
+      { name: "delete-others", help: "JSON Lines, CSV: delete the rows of the table that the file lacks" },
       { name: "key", value: "NAME", help: "JSON Lines, CSV: the field or column with the keys or ids" },
       { name: "value", value: "NAME", help: "JSON Lines, CSV: the field or column with the values" },
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: put TEXT before each key" },

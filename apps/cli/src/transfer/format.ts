@@ -19,7 +19,18 @@ const FORMAT_BY_EXTENSION: Readonly<Record<string, Format>> = {
 const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Format[]; text: string }[] = [
   { flags: ["since", "accept-ahead", "accept-incomplete"], formats: ["lattice"], text: "signed exports" },
   {
-    flags: ["key", "value", "prefix", "encoding", "skip-invalid", "restart", "table", "new"],
+    flags: [
+      "key",
+      "value",
+      "prefix",
+      "encoding",
+      "skip-invalid",
+      "restart",
+      "table",
+      "new",
+      "append",
+      "delete-others",
+    ],
     formats: ["jsonl", "csv", "tsv"],
     text: "JSON Lines and CSV",
   },

@@ -20,6 +20,8 @@ export async function importFiles(context: Context, args: CommandArguments): Pro
       files.push(await InputFile.open(context, path));
     const formats = await Promise.all(files.map((file) => file.named(formatOf(file, args))));
     for (const format of formats) checkFlags(format, args);
+    if (args.has("delete-others") && (files.length > 1 || args.has("skip-invalid")))
+      throw new UsageError("--delete-others needs all rows to keep: give one file, without --skip-invalid");
     const signed = files.filter((_, at) => formats[at] === "lattice");
     // Waiting covers this node's own writes to the selected store, but an export has any authors and stores.
     if (signed.length > 0 && args.values("wait").length > 0)

@@ -14,6 +14,7 @@ import { ResumePoint } from "./resume-point.ts";
 import type { RowSource } from "./row-source.ts";
 import { StoreCalls } from "./store-calls.ts";
 import { StoredEntries } from "./stored-entries.ts";
+import { rememberColumns } from "./tables/column-order.ts";
 import { readRows } from "./tables/read-rows.ts";
 import { Table } from "./tables/table.ts";
 import { openText } from "./text-file.ts";
@@ -33,6 +34,7 @@ export class PlainImport {
   #firstInvalidLine = Infinity;
   #validCount = 0;
   #invalidCount = 0;
+  #deletedCount = 0;
 
   constructor(context: Context, args: CommandArguments, file: InputFile) {
     this.#context = context;
@@ -52,6 +54,7 @@ export class PlainImport {
       written_count: writtenCount,
       invalid_count: this.#invalidCount,
       ...(table && { table: table.name }),
+      ...(this.#args.has("delete-others") && { deleted_count: this.#deletedCount }),
     };
     if (output.json) return output.document({ file: this.#file.path, format, store: calls.id, ...counts });
     const verb = this.#args.has("dry-run") ? "would import" : "imported";
@@ -59,7 +62,10 @@ export class PlainImport {
       this.#invalidCount === 0 ? "" : `, without ${counted(this.#invalidCount, "invalid line")}`;
     const what = table ? counted(this.#validCount, "row") : counted(this.#validCount, "entry", "entries");
     const place = table ? ` into ${table.name}${changesText(table.counts)}` : "";
-    output.line(escapeText(`${verb} ${what} from ${this.#file.name}${place}${skipped}`));
+    const deleted = this.#args.has("delete-others")
+      ? `, and ${this.#args.has("dry-run") ? "delete" : "deleted"} ${counted(this.#deletedCount, "other row")}`
+      : "";
+    output.line(escapeText(`${verb} ${what} from ${this.#file.name}${place}${skipped}${deleted}`));
   }
 
   /** A table writes no row that it already has, so an interrupted import needs no resume point. */
@@ -72,7 +78,12 @@ export class PlainImport {
       { write: (entries) => table.check(entries, { allowsNew: args.has("new") }) },
       { written: () => undefined, refused: (line, error) => this.#onRefusedInCheck(line, error) },
     );
-    await this.#check(source, checker);
+    await this.#check(source, checker).catch((error: unknown) => {
+      if (LatticeError.from(error).details["unknown"] === "table" && args.value("table") === undefined)
+        this.#note("the table is named like the file; --table chooses another");
+      throw error;
+    });
+    this.#deletedCount = source.obsolete.length;
     if (args.has("dry-run")) return 0;
     const writer = new BatchWriter(table, {
       written: () => undefined,
@@ -83,6 +94,8 @@ export class PlainImport {
         rows.filter((row) => "entry" in row).filter(({ line }) => !this.#refusedLines.has(line)),
       );
     await writer.finish();
+    if (source.columns !== undefined) await rememberColumns(table, source.columns);
+    await table.delete(source.obsolete);
     return table.counts.inserted + table.counts.updated;
   }
 

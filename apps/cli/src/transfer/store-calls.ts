@@ -33,6 +33,14 @@ export class StoreCalls {
     return found.length === 1 ? found[0] : undefined;
   }
 
+  /** Returns the id of this node's person in the store. */
+  async person(): Promise<Uint8Array | undefined> {
+    const { client, signal } = this.#context;
+    const { peers } = await (await client()).store.listPeers({ store: this.id }, { signal });
+    const own = peers.find(({ self }) => self);
+    return own?.person?.id ?? own?.peer;
+  }
+
   /** Shows the warnings of the first reply that has any. */
   async call({ rpc, request, reply }: StoreMethod, fields: Record<string, unknown>): Promise<object> {
     const { client, output, signal, stale } = this.#context;

@@ -16,6 +16,8 @@ const KEPT_QUOTES =
 export interface CsvLine {
   readonly line: number;
   readonly cells: Readonly<Record<string, string>>;
+  /** The same, before `--missing` and decimal signs change them. */
+  readonly written: Readonly<Record<string, string>>;
   readonly doubt: string | undefined;
 }
 
@@ -136,7 +138,11 @@ export class CsvFile {
         this.#open.has(at) && this.#choices.missing.has(cells[at]?.trim() ?? "") ? "" : (cells[at] ?? "");
       return [name, this.#converters.get(at)?.(cell) ?? cell] as const;
     });
-    return { line, cells: Object.fromEntries(fields), doubt: strayQuotes && KEPT_QUOTES };
+    const converted = Object.fromEntries(fields);
+    const written = fields.every(([, cell], at) => cell === (cells[at] ?? ""))
+      ? converted
+      : Object.fromEntries(fields.map(([name], at) => [name, cells[at] ?? ""]));
+    return { line, cells: converted, written, doubt: strayQuotes && KEPT_QUOTES };
   }
 
   #columnProblemOf(record: CsvRecord): string | undefined {

@@ -1,27 +1,14 @@
-/**
- * Converts between values and the cells of CSV, which has no types. An empty cell is a missing field.
- *
- * In an export, each cell speaks for itself: it is JSON if it looks like JSON, and so some texts need quotes. In other
- * files, the column decides, so that the postal code 12345 is a text like the 01234 above it.
- */
+/** Reads the cells of CSV, which has no types, and writes the names of its columns. */
 import { jsonOfWord, valueOfWord } from "../../fields/json-words.ts";
 import type { Json } from "../../fields/json.ts";
-import { decodePrintable, escapeCode, escapeText, jsonText } from "../../print/text.ts";
+import { escapeCode, escapeText, jsonText } from "../../print/text.ts";
 import { isFormula } from "../csv/formulas.ts";
 
 /** As spreadsheets and people write them, but JSON does not: `1.2345E+03`, `.5`. `12e34` may be a code. */
 const SPELLED_NUMBER = /^-?(\d\.\d{1,16}e[-+]?\d{1,2}|\d{1,15}e[-+]\d{1,2}|\.\d{1,15})$/i;
-
-export function cellOfValue(
-  value: Json | undefined,
-  { isId, guards }: { isId: boolean; guards: boolean },
-): string {
-  if (typeof value !== "string") return value === undefined ? "" : jsonText(value);
-  const json = jsonOfWord(value);
-  const isMisread = isId ? typeof json === "string" : json !== undefined || /^(true|false)$/i.test(value);
-  const isPlain = value.trim() !== "" && decodePrintable(Buffer.from(value)) === value;
-  return isPlain && !isMisread && !(guards && isFormula(value)) ? value : jsonText(value);
-}
+/** Spreadsheets save truth values in their own language. */
+const TRUE = /^(true|wahr|vrai|verdadero|verdadeiro|vero|waar|prawda)$/i;
+const FALSE = /^(false|falsch|faux|falso|onwaar|fałsz)$/i;
 
 /** A header loses spaces and quotes when it is read, so a name that has any at its ends is written as `$` and JSON. */
 export function cellOfName(name: string): string {
@@ -37,6 +24,11 @@ export function nameOfCell(cell: string): string {
 /** A spreadsheet saves `true` as `TRUE`. */
 export function valueOfCell(cell: string): Json {
   return /^(true|false)$/i.test(cell) ? cell.toLowerCase() === "true" : valueOfWord(cell);
+}
+
+/** For a column that is known to hold truth values. */
+export function booleanOf(cell: string): boolean | undefined {
+  return TRUE.test(cell) || (FALSE.test(cell) ? false : undefined);
 }
 
 /** Returns the value of a cell in a column that is not text. */

@@ -4,7 +4,7 @@ import type { CsvFile } from "../csv/csv-file.ts";
 import { withoutThousands } from "../csv/decimal-commas.ts";
 import { valueOfTypedCell } from "./cells.ts";
 
-interface Cell {
+export interface Cell {
   readonly line: number;
   readonly text: string;
 }
@@ -82,12 +82,12 @@ export function notesOn(
   return [...ofLines, ...ofCells];
 }
 
-function remedyFor(name: string, text: string): string {
+export function remedyFor(name: string, text: string): string {
   if (MISSING.test(text)) return `--missing '${text}' reads such cells as empty`;
   if (withoutThousands(text) !== text) return `--decimal point reads it as ${withoutThousands(text)}`;
   return `correct that cell, or confirm the text with --text ${quoted(name)}`;
 }
 
-function quoted(text: string): string {
+export function quoted(text: string): string {
   return JSON.stringify(cutText(text, SHOWN_LENGTH_MAX, () => 1));
 }

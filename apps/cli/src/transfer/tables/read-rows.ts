@@ -1,16 +1,17 @@
 /** Reads the rows of a table from JSON Lines or CSV. The key of each entry is its id, and the value is the whole row. */
-import { sha256, toHex, utf8 } from "@lattice/model";
+import { counted, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
-import { jsonOfWord } from "../../fields/json-words.ts";
-import { CsvFile, type CsvLine } from "../csv/csv-file.ts";
-import { hasOnePoint } from "../csv/decimal-commas.ts";
-import { findName, TOTAL, type Fields, type Row } from "../entry-fields.ts";
+import { CsvFile } from "../csv/csv-file.ts";
+import type { Fields, Problem, Row } from "../entry-fields.ts";
 import type { PlainFormat } from "../format.ts";
 import { digitsOf, jsonLines, type JsonLine } from "../read-json-lines.ts";
 import type { RowSource } from "../row-source.ts";
 import type { TextFile } from "../text-file.ts";
-import { nameOfCell, valueOfCell, valueOfTypedCell } from "./cells.ts";
-import { isSpoiled, notesOn, surveyColumns } from "./column-survey.ts";
+import { amountOf } from "./amounts.ts";
+import { valueOfTypedCell } from "./cells.ts";
+import { csvRows } from "./csv-rows.ts";
+import { matchLines, printOf, type LinePrint } from "./match-lines.ts";
+import { fieldOf, type HeldRow, type RowLine, type RowLines } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 
 interface Input {
@@ -19,76 +20,50 @@ interface Input {
   readonly table: Table;
 }
 
-export async function readRows(input: Input, format: PlainFormat): Promise<RowSource> {
-  if (format !== "jsonl") return await readCsvRows(input, format);
-  const key = input.args.value("key");
-  const toRow = rowMaker(input, key ?? "id");
-  const rowOf = ({ line, fields }: JsonLine): Row =>
-    key === undefined || Object.hasOwn(fields, key)
-      ? toRow(line, fields)
-      : { line, problem: `"${key}" is missing` };
-  return {
-    notes: [],
-    uniqueKey: key ?? "id",
-    async *rows(activity) {
-      for await (const lines of jsonLines(input.text, activity))
-        yield lines.map((each) => ("problem" in each ? each : rowOf(each)));
-    },
-  };
+export interface TableSource extends RowSource {
+  readonly columns: readonly string[] | undefined;
+  /** The ids of the rows to delete. */
+  readonly obsolete: readonly string[];
 }
 
-async function readCsvRows(input: Input, format: "csv" | "tsv"): Promise<RowSource> {
-  const { text, args, table } = input;
-  const file = await CsvFile.open(text, args, { format, isTable: true });
-  const { names } = file.layout;
-  const key = file.column(args.value("key")) ?? findName(names, "id") ?? "id";
-  const isExport = names.includes("$created") && names.includes("$kinds");
-  const declared = new Set(args.values("text").map((name) => file.column(name)));
-  const kinds = isExport ? new Map<string, string[]>() : await table.kinds();
-  const heldKinds = (name: string): readonly string[] =>
-    (kinds.get(name) ?? []).filter((kind) => kind !== "null");
-  const isText = (name: string): boolean =>
-    name === key || declared.has(name) || (heldKinds(name).length > 0 && heldKinds(name).every(isTextKind));
-  await file.findDecimalCommas((name) => !isText(name), { isExport, isTable: true });
-  const open = isExport ? [] : names.filter((name) => !isText(name));
-  const unsure = open.filter((name) => heldKinds(name).length === 0 || heldKinds(name).some(isTextKind));
-  const { surveys, firstLine } = await surveyColumns(file, open);
-  const guessed = surveys
-    .filter(({ name, valueCount, textCount }) => unsure.includes(name) && valueCount > 0 && textCount === 0)
-    .map(({ name }) => name)
-    .filter((name) => !file.ambiguous.has(name));
-  const typed = new Set(open.filter((name) => !unsure.includes(name) || guessed.includes(name)));
-  if (guessed.length > 0)
-    file.notes.push(
-      `taken as numbers or other JSON values: ${guessed.join(", ")}; --text NAME keeps a column as text`,
+export async function readRows({ text, args, table }: Input, format: PlainFormat): Promise<TableSource> {
+  const file =
+    format === "jsonl"
+      ? jsonRows(text, args.value("key"))
+      : await csvRows(await CsvFile.open(text, args, { format, isTable: true }), args, table);
+  const { named, prints, names, notes } = await scan(file);
+  const [appends, deletes] = [args.has("append"), args.has("delete-others")];
+  const rows =
+    prints.length > 0 || deletes || file.isExport ? await table.rows() : new Map<string, HeldRow>();
+  const own = await table.ownPrefix();
+  for (const id of named) if (rows.has(own + id)) named.add(own + id);
+  const ids = await matchLines(prints, table, { digest: text.digest, named, names, appends });
+  const matched = new Set(ids.values().filter((id) => rows.has(id)));
+  const others = [...rows.keys()].filter((id) => !named.has(id) && !matched.has(id));
+  if (matched.size > 0 && !appends)
+    notes.push(
+      `the table already has ${counted(matched.size, "line")} without an id, and keeps later edits of such rows; --append adds the lines of another file even if they are equal`,
     );
-  const spoiled = surveys.filter((survey) => isSpoiled(survey) && !file.ambiguous.has(survey.name));
-  const outcome = (name: string): string => (typed.has(name) ? "mixes numbers and text" : "stays text");
-  file.notes.push(...notesOn(spoiled, { firstLine, outcome }));
-  if (spoiled.some(({ name }) => !typed.has(name)) && !args.has("dry-run"))
-    file.notes.push("a table keeps a column of text as it is, so repeat the import with another --table");
+  if (others.length > 0 && !deletes && file.isExport)
+    notes.push(
+      `the table keeps ${counted(others.length, "row")} that the file lacks; --delete-others deletes such rows`,
+    );
+  else if (others.length > 0 && !deletes && !appends && ids.size > matched.size)
+    notes.push(
+      `the table keeps ${counted(others.length, "row")} that the file lacks, and an edited line without an id is a new row; to change rows, edit an export`,
+    );
 
-  const valueOf = (name: string, cell: string): unknown => {
-    if (cell === "") return undefined;
-    if (file.ambiguous.has(name) && hasOnePoint(cell)) return cell;
-    if (isExport && name === key) return typeof jsonOfWord(cell) === "string" ? jsonOfWord(cell) : cell;
-    if (isExport && !declared.has(name)) return valueOfCell(cell);
-    return typed.has(name) ? valueOfTypedCell(cell) : cell;
-  };
-  const toRow = rowMaker(input, key);
-  const rowOf = ({ line, cells, doubt }: CsvLine): Row => {
-    const row = toRow(
-      line,
-      Object.fromEntries(names.map((name) => [nameOfCell(name), valueOf(name, cells[name]!)])),
-    );
-    const total = TOTAL.test(cells[names[0]!]!)
-      ? "a row of totals is imported like any other row"
-      : undefined;
-    return "problem" in row ? row : { ...row, doubt: doubt ?? total };
+  const rowOf = (line: RowLine): Row => {
+    if (line.fields["id"] !== undefined)
+      return { line: line.line, problem: `the ids come from "${file.key}", so "id" needs another name` };
+    const id = line.id ?? ids.get(line.line)!;
+    return entryOf(line, id, matched.has(id) ? uneditedFields(line, rows.get(id)!) : line.fields);
   };
   return {
-    notes: file.notes,
-    uniqueKey: key,
+    notes: [...file.notes, ...notes],
+    uniqueKey: file.key,
+    columns: file.columns,
+    obsolete: deletes ? others : [],
     async *rows(activity) {
       for await (const lines of file.lines(activity))
         yield lines.map((each) => ("problem" in each ? each : rowOf(each)));
@@ -96,30 +71,69 @@ async function readCsvRows(input: Input, format: "csv" | "tsv"): Promise<RowSour
   };
 }
 
-function isTextKind(kind: string): boolean {
-  return kind === "string" || kind === "text";
+function jsonRows(text: TextFile, chosen: string | undefined): RowLines {
+  const key = chosen ?? "id";
+  const rowOf = ({ line, fields: all }: JsonLine): RowLine | Problem => {
+    if (chosen !== undefined && !Object.hasOwn(all, key)) return { line, problem: `"${key}" is missing` };
+    const { [key]: given = null, ...fields } = all;
+    const id = typeof given === "string" ? given : digitsOf(given);
+    if (id === undefined && given !== null)
+      return { line, problem: `the id ("${key}") must be text or a number` };
+    return { line, id: id || undefined, fields, written: fields };
+  };
+  return {
+    notes: [],
+    key,
+    isExport: false,
+    async *lines(activity) {
+      for await (const lines of jsonLines(text, activity))
+        yield lines.map((each) => ("problem" in each ? each : rowOf(each)));
+    },
+  };
 }
 
-/**
- * A row without an id gets one from the file's content and its line. So it has the same id when an interrupted import
- * runs again, and the rows keep their order.
- */
-function rowMaker({ text, table }: Input, key: string): (line: number, fields: Fields) => Row {
-  const prefix = toHex(sha256(utf8(`${text.digest} ${table.name}`))).slice(0, 13);
-  return (line, { [key]: given, ...fields }) => {
-    const id = given ?? prefix + String(line).padStart(9, "0");
-    const idText = typeof id === "string" ? id : digitsOf(id);
-    if (idText === undefined) return { line, problem: `the id ("${key}") must be text or a number` };
-    if (fields["id"] !== undefined)
-      return { line, problem: `the ids come from "${key}", so "id" needs another name` };
-    let rounded: string | undefined;
-    const json = JSON.stringify({ id: idText, ...fields }, (name, value: unknown) => {
-      const digits = digitsOf(value);
-      if (digits !== undefined && /^-?[1-9]\d*$/.test(digits) && String(Number(digits)) !== digits)
-        rounded = `the number ${digits} in "${name}" would be rounded: write it in quotes, as text`;
-      return value;
-    });
-    if (rounded !== undefined) return { line, problem: rounded };
-    return { line, entry: { key: utf8(idText), value: utf8(json) }, doubt: undefined };
+async function scan(
+  file: RowLines,
+): Promise<{ named: Set<string>; prints: LinePrint[]; names: string[]; notes: string[] }> {
+  const [named, names] = [new Set<string>(), new Set<string>()];
+  const prints: LinePrint[] = [];
+  const remarks = new Map<string, { line: number; moreCount: number }>();
+  for await (const lines of file.lines("comparing")) {
+    for (const each of lines.filter((line) => "fields" in line)) {
+      if (each.id === undefined) prints.push(printOf(each));
+      else named.add(each.id);
+      for (const name of Object.keys(each.fields)) names.add(name);
+      for (const remark of each.remarks ?? [])
+        if (remarks.has(remark)) remarks.get(remark)!.moreCount++;
+        else remarks.set(remark, { line: each.line, moreCount: 0 });
+    }
+  }
+  const notes = Array.from(
+    remarks,
+    ([remark, { line, moreCount }]) =>
+      `line ${line}${moreCount > 0 ? ` and ${moreCount} more` : ""}: ${remark}`,
+  );
+  return { named, prints, names: [...names], notes };
+}
+
+/** An old line must not undo an edit of its row. But other flags, such as `--decimal`, may correct how a cell was read. */
+function uneditedFields({ fields, written }: RowLine, row: HeldRow): Fields {
+  const isCorrected = ([name, value]: [string, unknown]): boolean => {
+    const [cell, held] = [fieldOf(written, name), fieldOf(row, name)];
+    if (typeof cell !== "string" || held === undefined || held === value) return false;
+    return [cell, valueOfTypedCell(cell), amountOf(cell)?.point, amountOf(cell)?.comma].includes(held);
   };
+  return Object.fromEntries(Object.entries(fields).filter(isCorrected));
+}
+
+function entryOf({ line, doubt }: RowLine, id: string, fields: Fields): Row {
+  let rounded: string | undefined;
+  const json = JSON.stringify({ ...fields, id }, (name, value: unknown) => {
+    const digits = digitsOf(value);
+    if (digits !== undefined && /^-?[1-9]\d*$/.test(digits) && String(Number(digits)) !== digits)
+      rounded = `the number ${digits} in "${name}" would be rounded: write it in quotes, as text`;
+    return value;
+  });
+  if (rounded !== undefined) return { line, problem: rounded };
+  return { line, entry: { key: utf8(id), value: utf8(json) }, doubt };
 }

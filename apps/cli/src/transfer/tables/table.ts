@@ -1,18 +1,22 @@
 /** Reads and writes many rows of one table. It finds the methods for that by their messages (docs/build/store-types.md). */
 import { basename, extname } from "node:path";
 import { isRepeated, jsonFormOf } from "@lattice/rpc/reflecting";
-import { LatticeError } from "@lattice/model";
+import { LatticeError, toHex } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
+import { explainOldLoad } from "../../compat/old-load.ts";
 import { UsageError } from "../../errors.ts";
-import type { Json } from "../../fields/json.ts";
 import type { MessageType } from "../../fields/message.ts";
 import type { StoreMethod } from "../../session/store-methods.ts";
 import type { Entry } from "../key-value-store.ts";
 import type { StoreCalls } from "../store-calls.ts";
+import type { HeldRow } from "./row-lines.ts";
+
+/** Calls in flight share one sync of the disk. */
+const DELETION_COUNT_MAX = 50;
 
 export interface TablePage {
   /** Each has its `id`, its fields, and what else an import needs under names that start with `$`. */
-  readonly rows: readonly Readonly<Record<string, Json>>[];
+  readonly rows: readonly HeldRow[];
   /** The files that the rows leave out. */
   readonly fileCount: number;
   /** The fields of which the rows have only one version. */
@@ -28,14 +32,17 @@ interface Methods {
 
 export class Table {
   readonly id: string;
+  readonly type: string;
   readonly name: string;
   readonly #calls: StoreCalls;
   readonly #methods: Methods;
+  #rows: Map<string, HeldRow> | undefined;
   /** What the writes so far have done. */
   readonly counts = { inserted: 0, updated: 0, unchanged: 0 };
 
   private constructor(calls: StoreCalls, name: string, methods: Methods) {
     this.id = calls.id;
+    this.type = calls.type;
     this.name = name;
     this.#calls = calls;
     this.#methods = methods;
@@ -52,7 +59,7 @@ export class Table {
     const isFound = dump !== undefined && load !== undefined;
     const [flags, others] = isFound
       ? [["value", "prefix"], "key-value stores"]
-      : [["table", "new", "text"], "tables"];
+      : [["table", "new", "text", "append", "delete-others"], "tables"];
     const given = flags.find((flag) => args.has(flag) || args.values(flag).length > 0);
     if (given !== undefined)
       throw new UsageError(`--${given} works only for ${others}, and this is a ${calls.type}`);
@@ -60,6 +67,29 @@ export class Table {
     const name = args.value("table") ?? (path === "-" ? undefined : basename(path, extname(path)));
     if (name === undefined) throw new UsageError("name the table with --table");
     return new Table(calls, name, { dump, load });
+  }
+
+  /** Another table of the store. */
+  sibling(name: string): Table {
+    return new Table(this.#calls, name, this.#methods);
+  }
+
+  /** Returns the rows by id, as they were at the first call. */
+  async rows(): Promise<ReadonlyMap<string, HeldRow>> {
+    if (this.#rows !== undefined) return this.#rows;
+    const found = new Map<string, HeldRow>();
+    try {
+      for await (const { rows } of this.pages()) for (const row of rows) found.set(row["id"] as string, row);
+    } catch (error) {
+      if (!isNewTable(error)) throw error;
+    }
+    return (this.#rows = found);
+  }
+
+  /** Under the rule `author`, the ids of a person's rows start with that of the person. */
+  async ownPrefix(): Promise<string> {
+    const person = this.name.endsWith("@author") ? await this.#calls.person() : undefined;
+    return person === undefined ? "" : `${toHex(person).slice(0, 32)}-`;
   }
 
   async *pages(): AsyncGenerator<TablePage> {
@@ -72,7 +102,7 @@ export class Table {
         rows: string[];
         next: Uint8Array;
       };
-      yield { ...page, rows: page.rows.map((row) => JSON.parse(row) as Record<string, Json>) };
+      yield { ...page, rows: page.rows.map((row) => JSON.parse(row) as HeldRow) };
       cursor = page.next;
     } while (cursor.length > 0);
   }
@@ -102,23 +132,44 @@ export class Table {
     for (const name of ["inserted", "updated", "unchanged"] as const) this.counts[name] += counts[name];
   }
 
+  async delete(ids: readonly string[]): Promise<void> {
+    if (ids.length === 0) return;
+    const method = this.#calls.find(
+      ({ rpc, request }) => /^delete$/i.test(rpc) && has(request, "table", "id"),
+    );
+    if (method === undefined)
+      throw new UsageError(`a ${this.type} cannot delete rows: leave out --delete-others`);
+    for (let at = 0; at < ids.length; at += DELETION_COUNT_MAX)
+      await Promise.all(
+        ids
+          .slice(at, at + DELETION_COUNT_MAX)
+          .map((id) => this.#calls.call(method, { table: this.name, id })),
+      );
+  }
+
   async #load(
     entries: readonly Entry[],
     options: { new: boolean; dryRun: boolean },
   ): Promise<Table["counts"]> {
     const rows = entries.map(({ value }) => Buffer.from(value).toString());
-    return (await this.#calls.call(this.#methods.load, {
-      table: this.name,
-      rows,
-      ...options,
-    })) as Table["counts"];
+    return (await this.#calls
+      .call(this.#methods.load, {
+        table: this.name,
+        rows,
+        ...options,
+      })
+      .catch(explainOldLoad)) as Table["counts"];
   }
 }
 
 /** The check of the rows says whether a new table is allowed. */
 function noFields(error: unknown): object {
-  if (error instanceof LatticeError && error.code === "not-found") return { fields: [] };
+  if (isNewTable(error)) return { fields: [] };
   throw error;
+}
+
+function isNewTable(error: unknown): boolean {
+  return error instanceof LatticeError && error.code === "not-found";
 }
 
 function has({ fields }: MessageType, ...names: readonly string[]): boolean {

@@ -5,12 +5,11 @@ import type { Context } from "../../line/context.ts";
 import { jsonText } from "../../print/text.ts";
 import { csvLine, csvStart } from "../csv/write-csv.ts";
 import type { PlainFormat } from "../format.ts";
-import { cellOfValue, cellOfName } from "./cells.ts";
-import type { Table, TablePage } from "./table.ts";
-
-const LAST_COLUMNS = ["$created", "$kinds"];
-
-type Row = TablePage["rows"][number];
+import { cellOfName } from "./cells.ts";
+import { orderColumns } from "./column-order.ts";
+import { cellsOfRow, LAST_COLUMNS } from "./export-cells.ts";
+import type { HeldRow } from "./row-lines.ts";
+import type { Table } from "./table.ts";
 
 export async function* tableParts(
   context: Context,
@@ -20,7 +19,7 @@ export async function* tableParts(
   const names = format === "jsonl" ? [] : await columnsOf(table);
   const delimiter = format === "tsv" ? "\t" : ",";
   const guards = !args.has("bare");
-  const lineOf = (row: Row): string =>
+  const lineOf = (row: HeldRow): string =>
     format === "jsonl" ? `${jsonText(row)}\n` : csvLine(cellsOf(row, names, guards), delimiter);
   const total = { count: 0, fileCount: 0, conflictCount: 0, textCount: 0 };
   if (format !== "jsonl")
@@ -50,13 +49,11 @@ export async function* tableParts(
 async function columnsOf(table: Table): Promise<string[]> {
   const names = new Set<string>();
   for await (const { rows } of table.pages()) for (const row of rows) for (const name in row) names.add(name);
-  for (const name of ["id", ...LAST_COLUMNS]) names.delete(name);
-  return ["id", ...[...names].toSorted(), ...LAST_COLUMNS];
+  return ["id", ...(await orderColumns(table, names)), ...LAST_COLUMNS];
 }
 
-function cellsOf(row: Row, names: readonly string[], guards: boolean): string[] {
-  const values = new Map(Object.entries(row));
-  if (names.filter((name) => values.has(name)).length < values.size)
+function cellsOf(row: HeldRow, names: readonly string[], guards: boolean): string[] {
+  if (names.filter((name) => Object.hasOwn(row, name)).length < Object.keys(row).length)
     throw new LatticeError("conflict", "the table got a new field during the export: try again");
-  return names.map((name) => cellOfValue(values.get(name), { isId: name === "id", guards }));
+  return cellsOfRow(row, names, guards);
 }

@@ -8,7 +8,8 @@ import { assertAllowed, checkSize, opOf, rowBytes, type Context } from "../write
 import { freshId, idIn, recordOf, type PlainRecord } from "./commands.ts";
 import { TableEditor } from "./table-editor.ts";
 
-type NamedRecord = PlainRecord & { readonly id: string };
+type LoadedRecord = PlainRecord & { readonly unset: readonly string[] };
+type NamedRecord = LoadedRecord & { readonly id: string };
 
 interface Batch {
   readonly rows: RowWrite[];
@@ -30,12 +31,12 @@ export async function load(context: Context, request: LoadRequest): Promise<Load
 
 /** New ids are sorted, so that the rows keep their order. */
 async function parse(context: Context, rows: readonly string[]): Promise<NamedRecord[]> {
-  const records: PlainRecord[] = [];
+  const records: LoadedRecord[] = [];
   const fresh: string[] = [];
   const places = new Map<string, number>();
   for (const [at, json] of rows.entries()) {
     const record = numbered(at, () => {
-      const parsed = recordOf(json);
+      const parsed = withUnset(recordOf(json));
       if (parsed.id === undefined || !places.has(parsed.id)) return parsed;
       throw new LatticeError("invalid-argument", `it has the same id as row ${places.get(parsed.id)! + 1}`);
     });
@@ -45,6 +46,12 @@ async function parse(context: Context, rows: readonly string[]): Promise<NamedRe
   }
   fresh.sort().reverse();
   return records.map((record) => ({ ...record, id: record.id ?? fresh.pop()! }));
+}
+
+function withUnset({ values: { $unset: unset = [], ...values }, ...record }: PlainRecord): LoadedRecord {
+  if (Array.isArray(unset) && unset.every((name) => typeof name === "string"))
+    return { ...record, values, unset };
+  throw new LatticeError("invalid-argument", '$unset must be an array of fields, such as ["title"]');
 }
 
 class Loader {

@@ -32,13 +32,17 @@ type Context = QueryContext<v1.RowsOp>;
 const KEY_BYTES_MAX = 1024;
 /** Reading a rich text parses it, which the search does not count. */
 const ROWS_PER_TURN = 50;
+/** Imports keep the order of columns in this table. It is listed only on request. */
+const COLUMN_ORDERS = "$columns";
 
 /** Beyond the size of a reply, the tables come without their fields. */
 export function tables({ read }: Context, { prefix }: v1.TablesRequest): v1.TablesReply {
   let bytes = 0;
   const start = prefix.split("@")[0]!;
   const all = start.length > NAME_BYTES_MAX ? [] : tableNames(read, start);
-  const names = all.filter((table) => nameOfTable(read, table).startsWith(prefix));
+  const names = all.filter(
+    (table) => nameOfTable(read, table).startsWith(prefix) && (table !== COLUMN_ORDERS || prefix !== ""),
+  );
   return {
     tables: names.map((name) => {
       const own = bytes > 2 * REPLY_BYTES_MAX ? [] : fieldsOf(read, name);

@@ -26,7 +26,7 @@ export interface TablesRequest {
  */
 export interface TablesReply {
     /**
-     * Those that have rows.
+     * Those that have rows. `$columns`, in which imports keep the order of columns, is listed only with a prefix.
      *
      * @generated from protobuf field: repeated lattice.rows.v1.Table tables = 1
      */
@@ -429,7 +429,7 @@ export interface LoadRequest {
     /**
      * A row with the `id` of an existing one updates it. A row without an `id` gets a new one. `$created` is the time of a new
      * row, in milliseconds or as in ISO 8601. `$kinds` says which fields are a "set", a rich "text", a rich text of "blocks",
-     * or a plain "value". By default, the other rows of the table decide.
+     * or a plain "value". By default, the other rows of the table decide. `$unset` is an array of fields to remove.
      *
      * @generated from protobuf field: repeated string rows = 2
      */

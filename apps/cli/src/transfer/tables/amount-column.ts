@@ -1,0 +1,71 @@
+/** Decides whether a column of amounts becomes numbers. That needs one unit, and one way to read all its cells. */
+import { amountOf, type Amount, type DecimalSign } from "./amounts.ts";
+import { quoted, remedyFor, type Cell } from "./column-survey.ts";
+
+type Example = Cell & Amount;
+
+export interface Verdict {
+  /** Undefined if the amounts stay text. */
+  readonly sign?: DecimalSign;
+  readonly note: string;
+}
+
+export class AmountColumn {
+  readonly #name: string;
+  readonly #signs: readonly DecimalSign[];
+  readonly #firstByUnit = new Map<string, Example>();
+  /** The first cell that each sign cannot read. */
+  readonly #misfits = new Map<DecimalSign, Cell>();
+  #ambiguous: Example | undefined;
+  /** The amounts, less the other texts. */
+  #lead = 0;
+
+  constructor(name: string, decimal: string | undefined) {
+    this.#name = name;
+    this.#signs = decimal === "point" || decimal === "comma" ? [decimal] : ["point", "comma"];
+  }
+
+  add(line: number, text: string): void {
+    const amount = amountOf(text);
+    this.#lead += amount === undefined ? -1 : 1;
+    for (const sign of this.#signs)
+      if (amount?.[sign] === undefined && !this.#misfits.has(sign)) this.#misfits.set(sign, { line, text });
+    if (amount === undefined || text === "0") return;
+    if (!this.#firstByUnit.has(amount.unit)) this.#firstByUnit.set(amount.unit, { line, text, ...amount });
+    if (amount.point !== amount.comma) this.#ambiguous ??= { line, text, ...amount };
+  }
+
+  /** Returns undefined if this is not a column of amounts. */
+  verdict({ holdsText }: { holdsText: boolean }): Verdict | undefined {
+    const [first, second] = [...this.#firstByUnit.values()].filter(({ unit }) => unit !== "");
+    if (first === undefined || this.#lead < 0) return undefined;
+    const staysText = (why: string): Verdict => ({
+      note: `column "${this.#name}" stays text, which does not compare like numbers, because ${why}`,
+    });
+    if (holdsText) return staysText("the table has it as text; for numbers, import into another --table");
+    // Beside percentages, 5 may be 5% or 500%.
+    const rival = second ?? (first.unit === "%" ? this.#firstByUnit.get("") : undefined);
+    if (rival !== undefined)
+      return staysText(
+        `${placeOf(first)} and ${placeOf(rival)} have different units; move the units to a column of their own`,
+      );
+    const [sign, other] = this.#signs.filter((each) => !this.#misfits.has(each));
+    if (sign === undefined) {
+      const misfit = [...this.#misfits.values()].at(-1)!;
+      return staysText(`${placeOf(misfit)} is not like its amounts; ${remedyFor(this.#name, misfit.text)}`);
+    }
+    const ambiguous = other && this.#ambiguous;
+    if (ambiguous !== undefined)
+      return staysText(
+        `${placeOf(ambiguous)} is ambiguous; --decimal point reads it as ${ambiguous.point}, and --decimal comma as ${ambiguous.comma}`,
+      );
+    return {
+      sign,
+      note: `column "${this.#name}" is taken as numbers, so ${quoted(first.text)} is ${first[sign]}; --text NAME keeps a column as text`,
+    };
+  }
+}
+
+function placeOf({ line, text }: Cell): string {
+  return `${quoted(text)} in line ${line}`;
+}

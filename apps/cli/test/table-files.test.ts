@@ -1,0 +1,272 @@
+/** Tables that go through spreadsheets, and files that are imported again. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { sha256, toHex, utf8 } from "@lattice/model";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { isRespelling } from "../src/transfer/tables/respelling.ts";
+import { RealNode } from "./real-node.ts";
+
+let node: RealNode;
+let file: string;
+let table: string;
+let tableCount = 0;
+
+beforeAll(async () => {
+  node = await RealNode.open();
+  file = join(mkdtempSync(join(tmpdir(), "lattice-files-")), "file.csv");
+  await node.answer("store create main --root --type rows");
+});
+
+beforeEach(nextTable);
+
+afterAll(async () => {
+  await node[Symbol.asyncDispose]();
+  rmSync(join(file, ".."), { recursive: true });
+});
+
+function nextTable(): void {
+  table = `t${++tableCount}`;
+}
+
+/** Returns the notes and the result. */
+async function take(content: string, flags = "", on = node): Promise<string> {
+  writeFileSync(file, content);
+  const { code, out, err } = await on.run(`store import ${file} --table ${table} ${flags}`.trim());
+  expect(code, err).toBe(0);
+  return err + out;
+}
+
+async function exported(on = node): Promise<string> {
+  await on.answer(`store export ${file} --table ${table} --force`);
+  return readFileSync(file, "utf8").slice(1).replaceAll("\r\n", "\n");
+}
+
+async function rows(): Promise<{ id: string; [name: string]: unknown }[]> {
+  return (JSON.parse(await node.answer(`dump ${table} --all --json`)) as { rows: [] }).rows;
+}
+
+async function values(): Promise<object[]> {
+  return (await rows()).map(({ id: _id, $created: _created, ...fields }) => fields);
+}
+
+async function column(name: string): Promise<unknown[]> {
+  return (await rows()).map((row) => row[name]);
+}
+
+describe("an export", () => {
+  const BOOKS = "id,title,price,lent,code\na,1902,1.5,true,007\nb,Emma,2,false,12\nc,TRUE,3,,x\n";
+
+  test("has the cells and the order of the imported file", async () => {
+    const content =
+      'id,title,unused,2b,author\na,1902,,1,TRUE\nb,"""Hi""",,2,null\nc,[1],,3,Bo\nd,x,,4,007\n';
+    await take(content, "--new");
+    await take("id,author,title\nd,007,x\n");
+    expect((await exported()).replace(/,(\$created|\d{4}-).*/g, "")).toBe(content);
+    expect(await node.answer("tables")).not.toContain("$columns");
+    await node.answer(`update ${table} a added=1 --new`);
+    expect(await exported()).toMatch(/^id,title,unused,2b,author,added,\$created,\$kinds\n/);
+    await take("id,added,author,title,2b\na,1,TRUE,1902,1\n");
+    expect(await exported()).toMatch(/^id,added,author,title,2b,\$created/);
+  });
+
+  test("takes edited, emptied and added cells, and doubles nothing when repeated", async () => {
+    await take(BOOKS, "--new");
+    const edited = (await exported())
+      .replace("Emma,2,false", '1984,"$1,200.00",TRUE')
+      .replace("1902,1.5", ",1.5");
+    const sheet = `${edited},2001,4,FALSE,5\n`;
+    expect(await take(sheet)).toContain("(1 new, 2 changed, 1 unchanged)");
+    expect(await values()).toEqual([
+      { price: 1.5, lent: true, code: "007" },
+      { title: "1984", price: 1200, lent: true, code: "12" },
+      { title: "TRUE", price: 3, code: "x" },
+      { title: "2001", price: 4, lent: false, code: "5" },
+    ]);
+    expect(await take(sheet)).toContain("(0 new, 0 changed, 4 unchanged)");
+  });
+
+  test("deletes the rows that it lacks only on request", async () => {
+    await take(BOOKS, "--new");
+    const sheet = (await exported()).replace(/^b,.*\n/m, "");
+    expect(await take(sheet)).toContain("keeps 1 row that the file lacks; --delete-others");
+    expect(await take(sheet, "--delete-others --dry-run")).toContain("and delete 1 other row");
+    for (const more of ["--skip-invalid", file])
+      expect((await node.run(`store import ${file} ${more} --table ${table} --delete-others`)).code).toBe(2);
+    expect(await column("id")).toEqual(["a", "b", "c"]);
+    await take(sheet, "--delete-others");
+    expect(await column("id")).toEqual(["a", "c"]);
+  });
+
+  test("survives a spreadsheet with decimal commas", async () => {
+    await take("id,n,ok,day,zip\n007,1.125,true,2026-01-31,01234\n08,2,false,2026-01-02,x\n", "--new");
+    const sheet = [
+      "id;n;ok;day;zip;$created;$kinds",
+      '7;1,125;WAHR;31.01.2026;1234;2026/01/02 10:11:12.123;"{""id"":""007"",""zip"":""string""}"',
+      '8;2,5;WAHR;01.02.2026;1,5;2026/01/02;"{""id"":""08""}"',
+    ].join("\n");
+    expect(await exported()).toContain('"{""id"":""007"",""zip"":""string""}"');
+    expect(await take(sheet)).toContain('line 2: column "zip" only spells');
+    expect(await values()).toEqual([
+      { n: 1.125, ok: true, day: "2026-01-31", zip: "01234" },
+      { n: 2.5, ok: true, day: "01.02.2026", zip: "1,5" },
+    ]);
+    await take(sheet, "--text zip");
+    expect(await column("zip")).toEqual(["1234", "1,5"]);
+    nextTable();
+    await take(sheet, "--new");
+    expect((await rows())[0]).toMatchObject({ id: "007", n: 1.125, $created: "2026-01-02T10:11:12.123Z" });
+  });
+
+  test("shows by its other dates whether the day comes first", async () => {
+    await take("id,day\na,2026-01-31\nb,2026-01-02\nc,2026-03-04\n", "--new");
+    const sheet = (await exported()).replace(/,2026-(..)-(..),/g, ",$2/$1/2026,");
+    await take(sheet.replace("04/03", "03/04"));
+    expect(await column("day")).toEqual(["2026-01-31", "2026-01-02", "03/04/2026"]);
+  });
+
+  test("keeps its formulas without its last columns", async () => {
+    await take("id,phone,n\na,+49 30 1,1\n", "--new");
+    expect(await take('id,phone,n\na,"""+49 30 1""",\n')).toContain("an empty cell keeps the table's value");
+    expect(await values()).toEqual([{ phone: "+49 30 1", n: 1 }]);
+  });
+
+  test("that was renamed says how to choose the table", async () => {
+    writeFileSync(file, BOOKS);
+    expect(await node.refusal(`store import ${file}`)).toContain("--table chooses another");
+  });
+
+  test("of release 0.4 has the same values", async () => {
+    const cells = ['"""1902"""', "1902", "007", '""""""', '"""=1"""', "'=1", "$5", '"1,5"', "1E+21", "null"];
+    const content = `id,v,$created,$kinds\n${cells.map((cell, at) => `${at},${cell},2026-01-02T00:00:00.000Z,\n`).join("")}`;
+    await take(content, "--new");
+    expect(await column("v")).toEqual(["1902", 1902, "007", "", "=1", "'=1", "$5", "1,5", "1E+21", null]);
+    expect(await take(content)).toContain("(0 new, 0 changed, 10 unchanged)");
+  });
+
+  test.each([
+    ["007", "7", "07"],
+    ["1.50", "1.5", "1.6"],
+    ["12345678901234567890", "1.23457E+19", "12345678901234567891"],
+    ["4111111111111119", "4111111111111110", "4111111111111118"],
+    ["12e34", "1.2E+35", "12e35"],
+    ["2026-01-02", "1/2/26", "2/1/26"],
+    ["01/02/2026", "2026/01/02", "01/02/1926"],
+    ["2026-01-02 15:04:05", "1/2/2026 3:04 PM", "1/2/2026"],
+    ["31/01/2026", "2026/01/31", "2026/01/30"],
+    ["10:30", "10:30:00", "10:30:01"],
+    ["true", "TRUE", "FALSE"],
+    ["$12.50", "12.5", "€12.50"],
+    ["12%", "12.00%", "12"],
+    ["'tis", "tis", "Tis"],
+    [0.1 + 0.2, "0.3", "0"],
+    [1 / 30, "0.033333333", "0.03"],
+    [1_767_225_600_123, "1.76723E+12", "1767225600000"],
+  ])("may have %s as %s, but %s is an edit", (value, saved, edited) => {
+    expect([saved, edited].map((cell) => isRespelling(cell, value, false))).toEqual([true, false]);
+  });
+});
+
+describe("a file without ids", () => {
+  const bank = (...payees: string[]): string =>
+    `payee,amount\n${payees.map((each) => `${each},$3.50\n`).join("")}`;
+
+  test.each([
+    ["at the end", "tea tea rent bus", "bus"],
+    ["at the top", "bus tea tea rent", "bus"],
+    ["in the middle", "tea bus tea rent", "bus"],
+    ["that equals others", "tea tea tea rent", "tea"],
+    ["after the oldest have gone", "rent bus", "bus"],
+  ])("adds only a new line %s", async (_where, payees, added) => {
+    await take(bank("tea", "tea", "rent"), "--new");
+    expect(await take(bank(...payees.split(" ")))).toContain("(1 new, 0 changed");
+    expect(await column("payee")).toEqual(["tea", "tea", "rent", added]);
+  });
+
+  test("leaves edits alone, and is recognized in another layout or format", async () => {
+    await take(bank("tea", "rent"), "--new");
+    await node.answer(`update ${table} ${(await rows())[0]!.id} payee=Teahouse tag=food --new`);
+    await take(bank("bus", "tea", "rent"));
+    await take("amount;payee\r\n3,50;rent\r\n");
+    await take('{"amount":3.50,"payee":"bus"}', "--format jsonl");
+    expect(await column("payee")).toEqual(["Teahouse", "rent", "bus"]);
+  });
+
+  test("is corrected by other flags", async () => {
+    await take("k,n\na,12.000\n", "--new");
+    await take("k,n\na,12.000\n", "--decimal comma");
+    expect(await column("n")).toEqual([12_000]);
+  });
+
+  test("says that an edited line is new, and can be appended once", async () => {
+    await take(bank("tea", "rent"), "--new");
+    expect(await take(bank("tea", "Rent"))).toContain("an edited line without an id is a new row");
+    await take(bank("tea"), "--append");
+    await take(bank("tea"), "--append");
+    expect(await node.answer(`count ${table} payee=tea`)).toBe("2");
+  });
+
+  test("doubles nothing that release 0.4 has imported", async () => {
+    const digest = (text: string): string => toHex(sha256(utf8(text)));
+    const start = digest(`${digest(bank("tea", "tea"))} ${table}`).slice(0, 13);
+    for (const line of [2, 3])
+      await node.answer(
+        `insert ${table} --new {"id":"${start}00000000${line}","payee":"tea","amount":"$3.50"}`,
+      );
+    expect(await take(bank("bus", "tea", "tea"))).toContain("the table has it as text");
+    await node.answer(`update ${table} ${start}000000002 payee=Teahouse`);
+    await take(bank("tea", "tea"));
+    expect(await values()).toEqual(["Teahouse", "tea", "bus"].map((payee) => ({ payee, amount: "$3.50" })));
+  });
+
+  test("keeps the equal rows of two authors apart, who share the order of columns", async () => {
+    await using ben = await RealNode.open("ben");
+    table = "costs@author";
+    await take(bank("tea"), "--new");
+    await ben.answer(`join ${await node.answer("peer invite")}`);
+    await ben.answer("store sync");
+    expect(await exported(ben)).toMatch(/^id,payee,amount,/);
+    await take(bank("tea"), "", ben);
+    await take(bank("bus", "tea"), "", ben);
+    expect(await ben.answer(`count ${table}`)).toBe("3");
+  });
+});
+
+describe("a column of amounts", () => {
+  const prices = (cells: readonly string[]): string =>
+    `item,price\n${cells.map((cell) => `x,"${cell}"\n`).join("")}`;
+
+  test.each([
+    ["$12.50|$1,200|-$3|$-4|($5.00)|6", [12.5, 1200, -3, -4, -5, 6]],
+    ["12,50 €|1.200\u00a0€|3,00- €|", [12.5, 1200, -3, undefined]],
+    ["CHF 1’200.50|+2 CHF", [1200.5, 2]],
+    ["R$ 1.200,50", [1200.5]],
+    ["7%|1.1 %|0", [0.07, 0.011, 0]],
+  ])("becomes numbers: %s", async (cells, numbers) => {
+    expect(await take(prices(cells.split("|")), "--new")).toContain('"price" is taken as numbers');
+    expect(await column("price")).toEqual(numbers);
+  });
+
+  test("compares as numbers", async () => {
+    await take(prices(["$9.00", "$12.50", "$120.00"]), "--new");
+    expect(await node.answer(`count ${table} price.gt=100`)).toBe("1");
+    expect(await node.refusal(`count ${table} price.gt=$100`)).toContain("holds numbers");
+  });
+
+  test.each([
+    ["$1,200|$3", "--decimal point", [1200, 3]],
+    ["$1.50|n/a", "--missing n/a", [1.5, undefined]],
+    ["$1.50|$2,50", "--text price", ["$1.50", "$2,50"]],
+  ])("stays text until a flag explains it: %s", async (cells, flag, numbers) => {
+    expect((await take(prices(cells.split("|")), "--new")).replace(/['"]/g, "")).toContain(flag);
+    expect(await column("price")).toEqual(cells.split("|"));
+    nextTable();
+    expect(await take(prices(cells.split("|")), `--new ${flag}`)).not.toContain("stays text");
+    expect(await column("price")).toEqual(numbers);
+  });
+
+  test.each(["$5|€5", "5%|5"])("stays text with different units: %s", async (cells) => {
+    expect(await take(prices(cells.split("|")), "--new")).toContain("different units");
+    expect(await column("price")).toEqual(cells.split("|"));
+  });
+});
