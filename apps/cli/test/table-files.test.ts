@@ -154,6 +154,9 @@ describe("an export", () => {
     ["01/02/2026", "2026/01/02", "01/02/1926"],
     ["2026-01-02 15:04:05", "1/2/2026 3:04 PM", "1/2/2026"],
     ["31/01/2026", "2026/01/31", "2026/01/30"],
+    ["Jan 5, 2026", "5-Jan-26", "5-Jun-26"],
+    ["1/2", "2026/01/02", "1/3"],
+    ["3-4", "4-Mar", "4-3"],
     ["10:30", "10:30:00", "10:30:01"],
     ["true", "TRUE", "FALSE"],
     ["$12.50", "12.5", "€12.50"],
@@ -190,6 +193,17 @@ describe("a file without ids", () => {
     await take("amount;payee\r\n3,50;rent\r\n");
     await take('{"amount":3.50,"payee":"bus"}', "--format jsonl");
     expect(await column("payee")).toEqual(["Teahouse", "rent", "bus"]);
+  });
+
+  test("is recognized after a spreadsheet has respelled its dates, and with another column", async () => {
+    await take("day,payee\n2026-01-02,Café\n2026-01-31,rent\n", "--new");
+    await take("day,payee,tag\n2/1/26,Café,\n1/2/26,Cafe\u0301 ,food\n1/31/26,rent,\n", "--new");
+    expect(await values()).toEqual([
+      { day: "2026-01-02", payee: "Café", tag: "food" },
+      { day: "2026-01-31", payee: "rent" },
+      { day: "2/1/26", payee: "Café" },
+    ]);
+    expect(await take("day,payee\n01/02/2026,Café\n")).toContain("is a new row");
   });
 
   test("is corrected by other flags", async () => {

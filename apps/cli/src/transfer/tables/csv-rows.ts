@@ -75,10 +75,13 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
       ],
     };
   };
+  const columns = others.map(nameOfCell).filter(isField);
+  const hasAll = kinds.size > 0 && kinds.keys().every((name) => columns.includes(name));
   return {
     notes: file.notes,
     key,
-    columns: others.map(nameOfCell).filter(isField),
+    columns,
+    added: hasAll ? columns.filter((name) => !kinds.has(name)) : [],
     isExport,
     async *lines(activity) {
       for await (const lines of file.lines(activity))

@@ -9,6 +9,7 @@ import { hash } from "node:crypto";
 import { withDecimalPoint } from "../csv/decimal-commas.ts";
 import type { Fields } from "../entry-fields.ts";
 import { digitsOf } from "../read-json-lines.ts";
+import { dateKeys, isMoment } from "./moments.ts";
 import { fieldOf, isField, type RowLine } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 
@@ -18,7 +19,13 @@ const ID = /^r(\d{8})([0-9a-f]{13})$/;
 export interface LinePrint {
   readonly line: number;
   readonly written: string;
-  readonly values: string;
+  readonly values: Values;
+}
+
+interface Values {
+  /** Without the dates, which a spreadsheet spells in its own way. */
+  readonly digest: string;
+  readonly dates: readonly string[];
 }
 
 interface FileFacts {
@@ -31,8 +38,10 @@ interface FileFacts {
   readonly appends: boolean;
 }
 
-export function printOf({ line, written, fields }: RowLine): LinePrint {
-  return { line, written: hashOf(written), values: hashOf(fields) };
+/** The `added` columns are new to the table, so its rows cannot have their values. */
+export function printOf({ line, written, fields }: RowLine, added: readonly string[]): LinePrint {
+  const names = Object.keys(fields).filter((name) => !added.includes(name));
+  return { line, written: hashOf(pairsOf(written, Object.keys(written))), values: valuesOf(fields, names) };
 }
 
 /** Returns the id for each line. */
@@ -62,9 +71,16 @@ export async function matchLines(
     ({ written }) => written,
     (id) => partsOf(id)[2],
   );
+  const held = new Map(Array.from(free, (id) => [id, valuesOf(rows.get(id)!, names)]));
   pair(
-    ({ values }) => values,
-    (id) => hashOf(rows.get(id)!, names),
+    ({ values }) => keyOf(values),
+    (id) => keyOf(held.get(id)!),
+  );
+  const inFile = dateKeys(prints.flatMap(({ values }) => values.dates));
+  const inTable = dateKeys([...held.values()].flatMap(({ dates }) => dates));
+  pair(
+    ({ values }) => keyOf(values, inFile),
+    (id) => keyOf(held.get(id)!, inTable),
   );
 
   let number = [...rows.keys(), ...named].reduce(
@@ -76,16 +92,33 @@ export async function matchLines(
   return ids;
 }
 
-/** Equal values have equal hashes, in any order of the fields. */
-function hashOf(fields: Fields, names: readonly string[] = Object.keys(fields)): string {
-  const pairs = names
+function valuesOf(fields: Fields, names: readonly string[]): Values {
+  const isDate = (value: unknown): value is string => typeof value === "string" && isMoment(value);
+  const pairs = pairsOf(fields, names);
+  return {
+    digest: hashOf(pairs.map(([name, value]) => (isDate(value) ? [name] : [name, value]))),
+    dates: pairs.map(([, value]) => value).filter(isDate),
+  };
+}
+
+function keyOf({ digest, dates }: Values, keyOfDate: (text: string) => string = String): string {
+  return [digest, ...dates.map(keyOfDate)].join("\n");
+}
+
+function pairsOf(fields: Fields, names: readonly string[]): [string, unknown][] {
+  return names
     .filter((name) => isField(name) && fieldOf(fields, name) !== undefined)
     .toSorted()
     .map((name) => [name, fields[name]]);
+}
+
+/** Ids contain this hash, so it must not change. */
+function hashOf(pairs: readonly unknown[]): string {
   return shortHash(
     JSON.stringify(pairs, (_name, value: unknown) => {
       // The first import may give decimal points to a column that stays text. Later ones leave it as written.
-      if (typeof value === "string") return value.includes(",") ? withDecimalPoint(value) : value;
+      if (typeof value === "string")
+        return (value.includes(",") ? withDecimalPoint(value) : value).trim().normalize();
       return digitsOf(value) === undefined ? value : Number(digitsOf(value));
     }),
   );

@@ -57,7 +57,7 @@ export async function readRows({ text, args, table }: Input, format: PlainFormat
     if (line.fields["id"] !== undefined)
       return { line: line.line, problem: `the ids come from "${file.key}", so "id" needs another name` };
     const id = line.id ?? ids.get(line.line)!;
-    return entryOf(line, id, matched.has(id) ? uneditedFields(line, rows.get(id)!) : line.fields);
+    return entryOf(line, id, matched.has(id) ? uneditedFields(line, rows.get(id)!, file.added) : line.fields);
   };
   return {
     notes: [...file.notes, ...notes],
@@ -84,6 +84,7 @@ function jsonRows(text: TextFile, chosen: string | undefined): RowLines {
   return {
     notes: [],
     key,
+    added: [],
     isExport: false,
     async *lines(activity) {
       for await (const lines of jsonLines(text, activity))
@@ -100,7 +101,7 @@ async function scan(
   const remarks = new Map<string, { line: number; moreCount: number }>();
   for await (const lines of file.lines("comparing")) {
     for (const each of lines.filter((line) => "fields" in line)) {
-      if (each.id === undefined) prints.push(printOf(each));
+      if (each.id === undefined) prints.push(printOf(each, file.added));
       else named.add(each.id);
       for (const name of Object.keys(each.fields)) names.add(name);
       for (const remark of each.remarks ?? [])
@@ -117,8 +118,9 @@ async function scan(
 }
 
 /** An old line must not undo an edit of its row. But other flags, such as `--decimal`, may correct how a cell was read. */
-function uneditedFields({ fields, written }: RowLine, row: HeldRow): Fields {
+function uneditedFields({ fields, written }: RowLine, row: HeldRow, added: readonly string[]): Fields {
   const isCorrected = ([name, value]: [string, unknown]): boolean => {
+    if (added.includes(name)) return true;
     const [cell, held] = [fieldOf(written, name), fieldOf(row, name)];
     if (typeof cell !== "string" || held === undefined || held === value) return false;
     return [cell, valueOfTypedCell(cell), amountOf(cell)?.point, amountOf(cell)?.comma].includes(held);

@@ -2,12 +2,11 @@
 import type { Json } from "../../fields/json.ts";
 import { amountOf } from "./amounts.ts";
 import { booleanOf } from "./cells.ts";
+import { isMoment, isSameMoment } from "./moments.ts";
 
 const NUMBER = /^[-+]?(\d+([.,]\d*)?|\.\d+)(e[-+]?\d+)?$/i;
 /** Without zeros at its ends. A cell that has them was typed on purpose. */
 const SAVED_NUMBER = /^-?(0|[1-9]\d*)([.,]\d*[1-9])?$|^-?\d([.,]\d+)?E[-+]\d+$/;
-const MOMENT =
-  /^(?:(\d{1,4})([-/.])(\d\d?)\2(\d{1,4}))?[T ]?(?:(\d\d?):(\d\d)(?::(\d\d(?:\.\d+)?))? ?([AP]M|Z)?)?$/i;
 /** Spreadsheets show this many digits of a fraction, or more. They keep 15 of a whole number. */
 const SHOWN_DIGIT_COUNT = 9;
 const KEPT_DIGIT_COUNT = 15;
@@ -27,10 +26,7 @@ export function isRespelling(cell: string, value: Json | undefined, isDayFirst: 
 /** Whether a spreadsheet may take this text for a number, a date or a truth value. */
 export function looksTyped(text: string): boolean {
   return (
-    NUMBER.test(text.trim()) ||
-    amountOf(text) !== undefined ||
-    (text !== "" && MOMENT.test(text)) ||
-    /^(true|false)$/i.test(text)
+    NUMBER.test(text.trim()) || amountOf(text) !== undefined || isMoment(text) || /^(true|false)$/i.test(text)
   );
 }
 
@@ -63,29 +59,4 @@ function isRounded(cell: string, number: number): boolean {
 
 function numberOf(text: string): number {
   return Number(text.replace(",", "."));
-}
-
-function isSameMoment(cell: string, text: string, isDayFirst: boolean): boolean {
-  const [saved, held] = [momentOf(cell, isDayFirst), momentOf(text, isDayFirst)];
-  if (saved === undefined || held === undefined) return false;
-  return (
-    held.year.endsWith(saved.year) &&
-    held.rest === saved.rest &&
-    (saved.seconds === undefined || saved.seconds === (held.seconds ?? 0))
-  );
-}
-
-function momentOf(
-  text: string,
-  isDayFirst: boolean,
-): { year: string; rest: string; seconds: number | undefined } | undefined {
-  const match = text.trim() === "" ? null : MOMENT.exec(text);
-  if (match === null) return undefined;
-  const [, a = "", mark, b = "", c = "", hour = "0", minute = "0", seconds, half = ""] = match;
-  const [year, month, day] = a.length === 4 ? [a, b, c] : isDayFirst || mark === "." ? [c, b, a] : [c, a, b];
-  // A version such as 1.2.3 is not a date.
-  if (year.length % 2 === 1) return undefined;
-  const hours = /m/i.test(half) ? (Number(hour) % 12) + (/p/i.test(half) ? 12 : 0) : hour;
-  const rest = [month, day, hours, minute].map(Number).join();
-  return { year, rest, seconds: seconds === undefined ? undefined : Number(seconds) };
 }

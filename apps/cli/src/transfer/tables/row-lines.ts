@@ -20,6 +20,8 @@ export interface RowLines {
   readonly key: string;
   /** The fields of a CSV file, in its order. */
   readonly columns?: readonly string[];
+  /** The columns that a CSV file has besides all the fields of the table. */
+  readonly added: readonly string[];
   readonly isExport: boolean;
   lines(activity: string): AsyncIterable<readonly (RowLine | Problem)[]>;
 }
