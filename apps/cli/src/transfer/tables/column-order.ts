@@ -7,12 +7,10 @@ import { isField } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 
 const ORDERS = "$columns";
-/** Other types with tables would not hide that one. */
-const TYPE = "core:rows";
 
 /** Returns the remembered columns, even empty ones, and then the other fields by name. */
 export async function orderColumns(table: Table, fields: Iterable<string>): Promise<string[]> {
-  const saved = table.type === TYPE ? (await table.sibling(ORDERS).rows()).get(table.name)?.["names"] : [];
+  const saved = table.allowsSiblings ? (await table.sibling(ORDERS).rows()).get(table.name)?.["names"] : [];
   const names = Array.isArray(saved) ? saved.filter((name) => typeof name === "string") : [];
   return [...new Set([...names, ...[...fields].toSorted()])].filter(isField);
 }
@@ -21,7 +19,7 @@ export async function orderColumns(table: Table, fields: Iterable<string>): Prom
 export async function rememberColumns(table: Table, columns: readonly string[]): Promise<void> {
   const kinds = await table.kinds();
   const fields = [...kinds.keys()].filter((name) => kinds.get(name)!.some((kind) => kind !== "file"));
-  if (table.type !== TYPE || fields.length === 0 || !fields.every((name) => columns.includes(name))) return;
+  if (!table.allowsSiblings || fields.length === 0 || !fields.every((name) => columns.includes(name))) return;
   if (JSON.stringify(await orderColumns(table, fields)) === JSON.stringify(columns)) return;
   const row = JSON.stringify({ id: table.name, names: columns });
   await table.sibling(ORDERS).write([{ key: utf8(table.name), value: utf8(row) }]);

@@ -32,7 +32,6 @@ interface Methods {
 
 export class Table {
   readonly id: string;
-  readonly type: string;
   readonly name: string;
   readonly #calls: StoreCalls;
   readonly #methods: Methods;
@@ -42,7 +41,6 @@ export class Table {
 
   private constructor(calls: StoreCalls, name: string, methods: Methods) {
     this.id = calls.id;
-    this.type = calls.type;
     this.name = name;
     this.#calls = calls;
     this.#methods = methods;
@@ -67,6 +65,11 @@ export class Table {
     const name = args.value("table") ?? (path === "-" ? undefined : basename(path, extname(path)));
     if (name === undefined) throw new UsageError("name the table with --table");
     return new Table(calls, name, { dump, load });
+  }
+
+  /** Whether an import can create tables in the store. */
+  get allowsSiblings(): boolean {
+    return has(this.#methods.load.request, "new");
   }
 
   /** Another table of the store. */
@@ -138,7 +141,7 @@ export class Table {
       ({ rpc, request }) => /^delete$/i.test(rpc) && has(request, "table", "id"),
     );
     if (method === undefined)
-      throw new UsageError(`a ${this.type} cannot delete rows: leave out --delete-others`);
+      throw new UsageError(`a ${this.#calls.type} cannot delete rows: leave out --delete-others`);
     for (let at = 0; at < ids.length; at += DELETION_COUNT_MAX)
       await Promise.all(
         ids

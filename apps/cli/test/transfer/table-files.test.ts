@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { sha256, toHex, utf8 } from "@lattice/model";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { isRespelling } from "../src/transfer/tables/respelling.ts";
-import { RealNode } from "./real-node.ts";
+import { isRespelling } from "../../src/transfer/tables/respelling.ts";
+import { RealNode } from "../real-node.ts";
 
 let node: RealNode;
 let file: string;
