@@ -31,7 +31,12 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   const canAsk = context.ask !== undefined || session.options.env["LATTICE_PHRASE"] !== undefined;
   if (reply.needsPhrase && canAsk) reply = await send({ phrase: await readPhrase(context, args) });
   const isDone = !args.has("dry-run");
-  if (isDone && !args.has("yes")) assertReversible(reply, keepAdmitted);
+  if (isDone && !args.has("yes")) {
+    // The reply also names the devices that the account has lost before.
+    const present = (await node.getAccount({}, { signal })).devices.map(({ name }) => name);
+    const devices = reply.devices.filter((name, at) => at === 0 || present.includes(name));
+    assertReversible({ ...reply, devices }, keepAdmitted);
+  }
   if (isDone) reply = await send({ dryRun: false, evictAdmitted: args.has("yes") });
   output.show("RemoveFromAccountReply", reply, () => [
     `account: ${reply.devices.map(oneLine).join(", ")} ${isDone ? "removed" : "would be removed"}`,

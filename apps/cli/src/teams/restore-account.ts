@@ -86,7 +86,7 @@ async function report({ client, output, signal }: Context): Promise<void> {
   const account = await (await client()).node.getAccount({}, { signal });
   if (!output.json) output.lines(teamLines(account, output.paint));
   output.note(
-    'if another device or member still runs and is not found, run "peer connect" with the address from its "node status"',
+    'if another device or member still runs and is not found, run "peer connect" with the address from its "node status"; if it has joined after this backup, first run "store import" with its backup or export',
   );
   output.note('sync with those first, then remove lost devices with "account remove-device"');
 }

@@ -87,13 +87,29 @@ it("adopts an account that the node has entered like any other store", async () 
   await expectAll(next);
 });
 
-it("meets a surviving device after a restore", async () => {
+it("restores on a device that has another account", async () => {
   const { laptop, backup, phrase } = await household();
+  await laptop.stop();
+  const next = await started("next");
+  await next.answer("team", "create", "yard");
+  expect((await next.run(["account", "restore", backup, ...phrase])).err).toContain(
+    '"account recover --bring-teams"',
+  );
+  await next.answer("account", "recover", "--bring-teams", ...phrase);
+  expect(await next.answer("account", "restore", backup, ...phrase)).toContain("yard");
+  await expectAll(next);
+});
+
+it("meets a device that is younger than the backup", async () => {
+  const { laptop, backup, files, phrase } = await household();
   const [desktop, next] = [await started("desktop"), await started("next")];
   await desktop.answer("account", "recover", await addressOf(laptop), ...phrase);
+  await expectAll(desktop);
   await laptop.stop();
-  await desktop.answer("put", "rent", "900", "--team", "flat");
   await next.answer("account", "restore", backup, ...phrase);
+  await desktop.answer("account", "backup", backup, "--force");
+  await next.answer("store", "import", ...files);
+  await desktop.answer("put", "rent", "900", "--team", "flat");
   await next.answer("peer", "connect", await addressOf(desktop));
   await until(async () => expect(await next.answer("get", "rent", "--team", "flat")).toBe("900"));
 });
