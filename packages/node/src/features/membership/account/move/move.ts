@@ -153,7 +153,9 @@ export class Move {
     const entry = own.ports.catalog.byGenesis(fromHex(move.account) as Hash);
     if (entry !== undefined && former === undefined)
       throw new LatticeError("failed-precondition", reason`the old account is not open: ${entry.problem}`);
-    const formerPhrases = [{ phraseKey: fromHex(move.phraseKey), sealed: fromHex(move.sealed) }];
+    const formerPhrases = [
+      { phraseKey: fromHex(move.phraseKey)!, sealed: fromHex(move.sealed) ?? new Uint8Array(0) },
+    ];
     const [, oldPhrase] = withFormerPhrases({ formerPhrases }, phrase);
     const warnings = former ? await this.#takeOver(former, { phrase, oldPhrase, signal }) : [];
     await setPendingMove(inventory, undefined);
