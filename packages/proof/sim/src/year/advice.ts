@@ -96,7 +96,6 @@ const OF_WARNINGS: Remedies = {
     (at.device.human.uses === "command" || at.problem.code !== "team-not-kept") &&
     asAdmin(at, "addKeeper", (edge, { id, keeper }) => edge.addKeeper(id, at.town.token(keeper))),
   "remove-from-account": (at) =>
-    !at.device.human.hasLostKeys &&
     !at.device.human.devices.some(({ name, key }) => name === at.subject || key.startsWith(at.subject)) &&
     (() =>
       pursue({

@@ -47,7 +47,7 @@ export async function assertOwnsRows(town: Town, device: Device, club: Club): Pr
 
 /** Somebody without a team is rightly warned that their account will end. */
 export async function assertCalm(town: Town, device: Device): Promise<void> {
-  if (town.clubsOf(device.human).length === 0 || device.human.hasLostKeys) return;
+  if (town.clubsOf(device.human).length === 0) return;
   // So is somebody whose only copy is one machine.
   if (!town.usesKeepers && device.human.devices.length === 1) return;
   const [first] = await warningsOn(town, device);

@@ -18,8 +18,6 @@ export interface Human {
   isAway: boolean;
   /** The phrase that they have lost keeps its rank. */
   hasLostPaper?: boolean;
-  /** A lost device of theirs is still in a team, because only their lost phrase could remove it. */
-  hasLostKeys?: boolean;
 }
 
 export interface Device {

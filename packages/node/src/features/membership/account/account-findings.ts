@@ -6,7 +6,7 @@ import { hasGoneAlone } from "../people/has-gone-alone.ts";
 import { isCovered, UPGRADE } from "../people/phrases.ts";
 import type { AccountKeepers } from "./account-keepers.ts";
 import { isDoubtful, type ListedTeam } from "./ledger.ts";
-import { MOVE_UNFINISHED, newerPhraseFindings } from "./move/move-findings.ts";
+import { MOVE_UNFINISHED, newerPhraseFindings, outrankedFindings } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import type { TeamEntry } from "./team-entry.ts";
 
@@ -71,12 +71,14 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
   const kept = root.system
     .devicesOf(root.author)
     .filter((key) => wasRemoved(account, key))
-    .map((key) =>
-      coded(
-        "device-still-in-team",
-        { device: nameOf(key), key: toHex(key), team },
-        reason`${nameOf(key)} was removed from the account, but is still in this team: unless a thief has done that, ${remove("remove it again", key)}`,
-      ),
+    .flatMap(
+      (key) =>
+        outrankedFindings(own, root, key) ??
+        coded(
+          "device-still-in-team",
+          { device: nameOf(key), key: toHex(key), team },
+          reason`${nameOf(key)} was removed from the account, but is still in this team: unless a thief has done that, ${remove("remove it again", key)}`,
+        ),
     );
   if (listed?.isGone !== false) return kept;
   const lost = own.devices

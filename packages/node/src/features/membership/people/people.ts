@@ -292,11 +292,14 @@ export class People implements NodeFeature {
   async #publishName(root: Store): Promise<void> {
     const { system, author, gate } = root;
     const { name } = this;
+    // A name that is cut may still show.
+    const counts =
+      system.isPersonNamed(author) || system.keysOf(author).some((key) => system.deviceName(key) === name);
     if (
       name === "" ||
       !system.hasPeople() ||
       gate.check("device-write") ||
-      system.personName(author) === name
+      (counts && system.personName(author) === name)
     )
       return;
     await root.submitSystem({ oneofKind: "setMemberName", setMemberName: { name, isOfPerson: true } });

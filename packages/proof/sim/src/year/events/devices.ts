@@ -56,7 +56,7 @@ export async function loseDevice(turn: Turn): Promise<void> {
     isImpossible: ({ code }) => code === "outranked" && lost.outranksPaper,
     attempt: (edge, choices) => edge.removeDevice({ ...choices, device: lost.name, sinceMs, keep }),
   });
-  if (done === undefined) return void (human.hasLostKeys = true);
+  if (done === undefined) return;
   if (done.result.some(({ code }) => code === "would-cut"))
     for (const club of town.clubs)
       giveUp(club, (row) => row.device === lost && row.atMs >= (sinceMs || Infinity));

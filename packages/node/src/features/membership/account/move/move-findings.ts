@@ -1,9 +1,10 @@
 /** What a move leaves to its user: on the device that has moved, and on those that have not. */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { CUT_WARNING_MS } from "../../../../limits.ts";
 import { teamName } from "../../../../stores/store-name.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { keysAtHand, newerPhraseIn } from "./former-phrases.ts";
+import { keysAtHand, lostPhrases, newerPhraseIn } from "./former-phrases.ts";
 
 export const MOVE_UNFINISHED: Reason = coded(
   "move-unfinished",
@@ -38,6 +39,18 @@ export function newerPhraseFindings(own: OwnAccount, root: Store): Reason[] {
   const device = nameIn(root, root.system.op(root.system.admissionOf(key)!)!.author as PubKey);
   const text = reason`${device} has given you a newer phrase: if that was you, make a link there, join with it here, and ${advice("bring-teams", "bring the teams along")}; otherwise ${advice("remove-from-account", "remove that device", device)}`;
   return [coded("newer-phrase", { team: teamName(root), device }, text)];
+}
+
+/** For a removed device that only a lost phrase could take out of a team; otherwise undefined. A dead one is no reason to warn on. */
+export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey): Reason[] | undefined {
+  const { clock, holdings } = own.ports;
+  const keys = [...keysAtHand(own.notes, root), ...own.devices];
+  if (lostPhrases(own.notes, root).length === 0 || keys.some((key) => root.roster.mayRevoke(key, device)))
+    return undefined;
+  if (clock.now() - holdings.activeMs(root, device) >= CUT_WARNING_MS) return [];
+  const member = nameIn(root, device);
+  const text = reason`${member} is older than your phrase, so it stays in this team: if it is stolen, ask an admin that outranks it, or ${advice("copy-store", "copy the team")}`;
+  return [coded("outranked", { member }, text)];
 }
 
 function nameIn({ system }: Store, device: PubKey): string {
