@@ -150,6 +150,8 @@ export class FakeNode {
     };
   }
 
+  hasAccount = true;
+
   #accountMethods() {
     const account = { state: "active", phraseSaved: true };
     return {
@@ -158,7 +160,8 @@ export class FakeNode {
       copyTeam: async ({ name }: daemon.CopyTeamRequest) => this.create({ name }),
       leaveTeam: async () => ({}),
       destroyTeam: async () => ({}),
-      getAccount: async () => account,
+      getAccount: async () => (this.hasAccount ? account : { state: "none" }),
+      renewAccount: async () => account,
       showPhrase: async () => ({}),
       confirmPhrase: async () => account,
       saveAccount: async () => account,

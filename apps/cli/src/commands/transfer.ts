@@ -49,7 +49,7 @@ export const transferCommands: readonly Command[] = [
       ...phraseFlags("signed exports: make this node a device of the person with this recovery phrase"),
       TABLE,
       { name: "new", help: "JSON Lines, CSV: allow a new table, new fields and new kinds of values" },
-      { name: "append", help: "JSON Lines, CSV: add lines without an id even if the table has equal rows" },
+      { name: "add-all", help: "JSON Lines, CSV: add lines without an id even if the table has equal rows" },
       { name: "delete-others", help: "JSON Lines, CSV: delete the rows of the table that the file lacks" },
       { name: "key", value: "NAME", help: "JSON Lines, CSV: the field or column with the keys or ids" },
       { name: "value", value: "NAME", help: "JSON Lines, CSV: the field or column with the values" },

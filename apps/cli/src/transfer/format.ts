@@ -28,7 +28,7 @@ const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Form
       "restart",
       "table",
       "new",
-      "append",
+      "add-all",
       "delete-others",
     ],
     formats: ["jsonl", "csv", "tsv"],

@@ -34,12 +34,16 @@ function wordsOf({ path, positionals = [], flags = [] }: (typeof COMMANDS)[numbe
     ...path,
     ...positionals
       .filter(({ optional }) => optional !== true)
-      .map(({ name }) => WORDS[path[1] === "join" && name === "invite" ? "token" : name]!),
+      .map(({ name }) =>
+        path.join() === "account,join"
+          ? "latticeaccount2"
+          : WORDS[path[1] === "join" && name === "invite" ? "token" : name]!,
+      ),
     ...(flags.some(({ name }) => name === "token") ? ["--token", "good"] : []),
     ...(flags.some(({ name }) => name === "yes") ? ["--yes"] : []),
     ...(flags.some(({ name }) => name === "phrase") ? ["--phrase"] : []),
     ...(flags.some(({ name }) => name === "person") ? ["--person"] : []),
-    ...(path[1] === "replace-phrase" ? ["--save-phrase", join(temporaryDirectory(), "words")] : []),
+    ...(path[1]?.endsWith("-phrase") ? ["--save-phrase", join(temporaryDirectory(), "words")] : []),
   ];
 }
 
@@ -47,6 +51,7 @@ test.each(named.map((command) => [command.path.join(" "), command] as const))(
   "%s --json prints the documented message",
   async (_name, command) => {
     const node = new FakeNode();
+    node.hasAccount = command.group !== "person";
     node.create({ name: "notes", status: command.path[1] === "delete" ? "left" : "" });
     const { code, out, err } = await run([...wordsOf(command), "--json"], {
       node,

@@ -215,8 +215,8 @@ describe("a file without ids", () => {
   test("says that an edited line is new, and can be appended once", async () => {
     await take(bank("tea", "rent"), "--new");
     expect(await take(bank("tea", "Rent"))).toContain("an edited line without an id is a new row");
-    await take(bank("tea"), "--append");
-    await take(bank("tea"), "--append");
+    await take(bank("tea"), "--add-all");
+    await take(bank("tea"), "--add-all");
     expect(await node.answer(`count ${table} payee=tea`)).toBe("2");
   });
 

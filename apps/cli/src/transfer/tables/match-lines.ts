@@ -3,7 +3,7 @@
  * row that an equal line has made, or else to a row with its values. Each row takes one line, so equal lines stay apart.
  *
  *   id of a new row   "r" ‖ a number that keeps the rows in order [8] ‖ hash of the line [13]
- *   id by place       hash of the file [13] ‖ number of the line [9]; for --append, and from releases 0.3 and 0.4
+ *   id by place       hash of the file [13] ‖ number of the line [9]; for --add-all, and from releases 0.3 and 0.4
  */
 import { hash } from "node:crypto";
 import { withDecimalPoint } from "../csv/decimal-commas.ts";

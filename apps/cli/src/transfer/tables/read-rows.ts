@@ -32,7 +32,7 @@ export async function readRows({ text, args, table }: Input, format: PlainFormat
       ? jsonRows(text, args.value("key"))
       : await csvRows(await CsvFile.open(text, args, { format, isTable: true }), args, table);
   const { named, prints, names, notes } = await scan(file);
-  const [appends, deletes] = [args.has("append"), args.has("delete-others")];
+  const [appends, deletes] = [args.has("add-all"), args.has("delete-others")];
   const rows =
     prints.length > 0 || deletes || file.isExport ? await table.rows() : new Map<string, HeldRow>();
   const own = await table.ownPrefix();
@@ -42,7 +42,7 @@ export async function readRows({ text, args, table }: Input, format: PlainFormat
   const others = [...rows.keys()].filter((id) => !named.has(id) && !matched.has(id));
   if (matched.size > 0 && !appends)
     notes.push(
-      `the table already has ${counted(matched.size, "line")} without an id, and keeps later edits of such rows; --append adds the lines of another file even if they are equal`,
+      `the table already has ${counted(matched.size, "line")} without an id, and keeps later edits of such rows; --add-all adds the lines of another file even if they are equal`,
     );
   if (others.length > 0 && !deletes && file.isExport)
     notes.push(

@@ -57,7 +57,7 @@ export class Table {
     const isFound = dump !== undefined && load !== undefined;
     const [flags, others] = isFound
       ? [["value", "prefix"], "key-value stores"]
-      : [["table", "new", "text", "append", "delete-others"], "tables"];
+      : [["table", "new", "text", "add-all", "delete-others"], "tables"];
     const given = flags.find((flag) => args.has(flag) || args.values(flag).length > 0);
     if (given !== undefined)
       throw new UsageError(`--${given} works only for ${others}, and this is a ${calls.type}`);
