@@ -1,63 +1,7 @@
 /** A device moves into another account of its user, or does without a lost phrase. */
-import { LocalDevice } from "@lattice/handle/host";
-import { kvstore } from "@lattice/kvstore";
-import { rows } from "@lattice/rows";
 import { expect, it, vi } from "vitest";
-import { z } from "zod";
 import { failureOf } from "../../../../test/harness/failure-of.ts";
-import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { defineApp, file, problemOf, richText, table, type Problem } from "../src/index.ts";
-
-const costs = table({ amount: z.number() }, { write: "author" });
-const notes = table({ text: z.string(), scan: file(), body: richText() });
-
-const codesOf = (problems: readonly Problem[] = []) => problems.map(({ code }) => code);
-
-async function refusalOf(call: Promise<unknown>): Promise<string> {
-  const { code, advice } = problemOf(await failureOf(call));
-  return `${code}: ${advice.map(({ kind }) => kind).join()}`;
-}
-
-function scene() {
-  const mesh = new Mesh({ types: [rows, kvstore] });
-  const keeper = mesh.keeper();
-  keeper.start();
-  const defined = defineApp({ tables: { costs }, account: { keeper: keeper.address(), tables: { notes } } });
-  async function start(name: string) {
-    const node = await mesh.node(name);
-    await node.setName(name);
-    const running = { node, close: async () => undefined };
-    const app = defined.on({
-      device: new LocalDevice({ start: async () => running, erase: () => undefined }),
-    });
-    const status = () => mesh.device(name).client.node.getAccount({ refresh: true });
-    return {
-      ...app,
-      node,
-      status,
-      found: (team: string) => app.create({ name: team, token: keeper.token({ account: team }) }),
-      teamNames: async () => (await status()).teams.map((each) => `${each.name}: ${each.state}`),
-      async savePhrase() {
-        const phrase = (await app.account.showPhrase())!;
-        await app.account.confirmPhrase(phrase);
-        return phrase;
-      },
-      people(team: string) {
-        const { system } = node.open(team);
-        const groups = Map.groupBy(system.memberKeys(), (key) => system.personOf(key).join());
-        return [...groups.values()]
-          .map((keys) =>
-            keys
-              .map((key) => system.deviceName(key))
-              .sort()
-              .join(),
-          )
-          .sort();
-      },
-    };
-  }
-  return { mesh, keeper, start, [Symbol.asyncDispose]: () => mesh[Symbol.asyncDispose]() };
-}
+import { codesOf, refusalOf, scene } from "./account-scene.ts";
 
 it("joins two accounts, with their teams, private rows and files, and one phrase then removes both devices", async () => {
   await using world = scene();
@@ -161,6 +105,9 @@ it("replaces a lost paper, and tells the other device, which works on until it f
   await laptop.account.removeDevice("desk", { phrase });
   expect(laptop.people("flat")).toEqual(["laptop,next"]);
   expect(await refusalOf(next.account.removeDevice("laptop", { phrase }))).toBe("outranked: copy-store");
+  expect((await next.status()).warnings).toEqual([
+    expect.stringContaining("laptop is older than your phrase"),
+  ]);
 });
 
 it("keeps the private edits that two devices have made between their moves", async () => {

@@ -13,6 +13,7 @@ import { assertNoWarnings } from "../life/simulate-life.ts";
 import type { LifeOutcome } from "../life/team.ts";
 import type { Events } from "../pairs.ts";
 import { settled } from "../scheduler.ts";
+import { Violation } from "../violation.ts";
 import { watchForBugs } from "../watch-for-bugs.ts";
 import { everybodyDropsBy, savePhrase as writeDown } from "./advice.ts";
 import { assertCalm, assertNothingLost } from "./checks.ts";
@@ -29,7 +30,7 @@ import {
 } from "./events/devices.ts";
 import { backUpKeeper, fillKeeper, letWeeksPass, moveKeeper, restoreKeeper } from "./events/keepers.ts";
 import { blunder, changeRole, handOver, leave, remove, withdraw } from "./events/members.ts";
-import { comeBack, create, join, reopenLink, write } from "./events/teams.ts";
+import { comeBack, create, join, LONE_RETURN, reopenLink, write } from "./events/teams.ts";
 import { Town, type Turn } from "./town.ts";
 import type { YearEvent, YearPlan } from "./year-plan.ts";
 
@@ -112,7 +113,9 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
     await world.finish(endOfYear(turnOf(-2)), STUCK_MS);
     assertNoWarnings(world);
   } catch (error) {
-    world.fail(error);
+    if (error instanceof Violation && error.check === LONE_RETURN)
+      world.trace.meetKnownFault(LONE_RETURN, error.message);
+    else world.fail(error);
   }
   const outcome = world.outcome();
   // An app's module remembers its open teams, which must not outlive this run.

@@ -6,6 +6,9 @@ import type { Edge, TableName } from "../edges/edge.ts";
 import { membersOf, type Club, type Device, type Human } from "../model.ts";
 import type { Town, Turn } from "../town.ts";
 
+/** A known fault: a device that has left without the oldest phrase counts as signed out, so it does not return with its person. */
+export const LONE_RETURN = "lone return";
+
 const GROUP_SIZE = 20;
 
 export async function create(turn: Turn): Promise<void> {
@@ -59,12 +62,10 @@ export async function join(
 export async function comeBack(turn: Turn, club = turn.random.pick(turn.town.clubs)): Promise<void> {
   const human = turn.random.pick([...club.former.keys()]);
   if (human === undefined) return;
-  if (human.hasLostPaper && !club.former.get(human)!.wasRemoved)
-    return turn.town.world.trace.meetKnownFault(
-      "return",
-      "a device that has left without the oldest phrase counts as signed out",
-    );
-  await enter(turn, { club, human, uses: turn.random.pick([1, GROUP_SIZE]) });
+  const hasLeftInPart = human.hasLostPaper === true && !club.former.get(human)!.wasRemoved;
+  await enter(turn, { club, human, uses: turn.random.pick([1, GROUP_SIZE]) }).catch((error: unknown) => {
+    throw hasLeftInPart && error instanceof Violation ? new Violation(LONE_RETURN, error.message) : error;
+  });
   turn.town.world.trace.count("returns");
 }
 
