@@ -62,6 +62,18 @@ it("drops a guest 30 days after its last membership, and no other", async () => 
   }
 });
 
+it("keeps the last two accounts of a person", async () => {
+  await using mesh = new Mesh();
+  const { keeper, laptop } = await founder(mesh);
+  for (let count = 0; count < 2; count++)
+    await laptop.client.node.renewAccount({}).then(() => savePhrase(laptop));
+  await keeper.sweep();
+  expect(guestCount(mesh)).toBe(3);
+  mesh.skip(31 * DAY_MS);
+  await keeper.sweep();
+  expect(guestCount(mesh)).toBe(2);
+});
+
 /** Ben has a team of his own on another keeper, and was removed from the only team that he had on the first. */
 async function removedFromOneKeeper(mesh: Mesh) {
   const { keeper, laptop } = await founder(mesh);

@@ -66,6 +66,9 @@ export async function comeBack(turn: Turn, club = turn.random.pick(turn.town.clu
   await enter(turn, { club, human, uses: turn.random.pick([1, GROUP_SIZE]) }).catch((error: unknown) => {
     throw hasLeftInPart && error instanceof Violation ? new Violation(LONE_RETURN, error.message) : error;
   });
+  for (const device of hasLeftInPart ? human.devices : [])
+    if (!(await turn.town.visit(device, (edge) => edge.show(club.id))))
+      throw new Violation(LONE_RETURN, `${device.name} stays out`);
   turn.town.world.trace.count("returns");
 }
 
