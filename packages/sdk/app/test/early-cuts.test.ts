@@ -40,3 +40,26 @@ it("names the removals and returns that it undoes, and keeps people with their n
     "laptop",
   ]);
 });
+
+it.each(["removed", "left"])("keeps the earlier rows of somebody who has returned (%s)", async (how) => {
+  await using world = scene();
+  const [laptop, phone, ben] = [
+    await world.start("laptop"),
+    await world.start("phone"),
+    await world.start("ben"),
+  ];
+  const first = await laptop.found("flat");
+  const phrase = await laptop.savePhrase();
+  await phone.recover({ phrase });
+  const second = (await phone.resume())!;
+  const own = await ben.join(await second.invite());
+  const id = await own.tables.costs.insert({ amount: 1 });
+  await world.mesh.pass(1_000);
+  await (how === "left" ? own.leave() : second.remove("ben"));
+  await world.mesh.pass(3_000);
+  await second.readmit("ben");
+  await laptop.account.removeDevice("phone", { phrase, since: 1, keepAdmitted: true });
+  await world.mesh.pass(3_000);
+  expect(laptop.people("flat")).toHaveLength(2);
+  expect((await first.tables.costs.get(id))?.amount).toBe(1);
+});

@@ -210,3 +210,24 @@ it.each(["leave", "delete"] as const)(
     expect(ann.node.open("flat").system.recoveryKeys()).toHaveLength(1);
   },
 );
+
+it("leaves the team to an older device, and a removal takes along what the younger one adds after its return", async () => {
+  await using world = scene();
+  const [ann, laptop, phone] = [
+    await world.start("ann"),
+    await world.start("laptop"),
+    await world.start("phone"),
+  ];
+  const team = await ann.found("flat");
+  await laptop.join(await team.invite());
+  await phone.recover({ phrase: await laptop.savePhrase() });
+  const { node: calls } = world.mesh.device("phone").client;
+  await calls.leaveTeam({ team: "flat", withoutPhrase: true });
+  await world.mesh.pass(3_000);
+  expect(await laptop.teamNames()).toEqual(["flat: member"]);
+  await Array.fromAsync(calls.joinTeam({ token: await team.invite() }));
+  await phone.account.save();
+  await team.remove("laptop");
+  expect(ann.people("flat")).toEqual(["ann"]);
+  expect(ann.node.open("flat").system.recoveryKeys()).toHaveLength(1);
+});

@@ -26,6 +26,7 @@ import type { ListedTeam } from "./ledger.ts";
 import { keysAtHand } from "./move/former-phrases.ts";
 import { MOVE_UNFINISHED } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
+import { otherDevices } from "./sources/holders.ts";
 import { setAbsence, setEntering } from "./team-listing.ts";
 
 export interface PartingRequest {
@@ -56,8 +57,10 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: Partin
   if (seat.kind === "shut-out" && request.force !== true) throw shutOut(seat.root);
   const rest = seat.kind === "member" ? await leave(own, seat.root, request) : [];
   if (seat.kind === "missing") rest.push(notEntered(seat.listed));
-  await noteParting(own, team);
   const root = own.ports.catalog.byGenesis(team)?.store;
+  // An older device that could not be removed still needs the team on the list.
+  const isInUse = rest.length > 0 && otherDevices(own).some((key) => root?.system.isMember(key));
+  if (!isInUse) await noteParting(own, team);
   const state = root && own.ports.departures.stateOf(root);
   return state?.kind === "leaving" ? [coded("leaving", {}, state.text), ...rest] : rest;
 }

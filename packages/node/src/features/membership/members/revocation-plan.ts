@@ -188,17 +188,20 @@ export class RevocationPlan {
       (isDirect && targets.length > 0 && equalBytes(system.personOf(key), system.personOf(targets[0]!)));
     return this.dependents()
       .filter((each) => each.isCut && isKept(each))
-      .map(({ key }) =>
-        grantStep(system, key, {
-          role: Math.min(system.roleNow(key), system.roleNow(actor)),
-          liftsNothing: true,
-          ...(keepsAdmitted === true && this.#liftedBy(key)),
-        }),
-      );
+      .flatMap(({ key }) => {
+        const grant = { role: Math.min(system.roleNow(key), system.roleNow(actor)), liftsNothing: true };
+        const lifted = keepsAdmitted === true ? this.#liftedBy(key) : undefined;
+        // Only a grant that lifts nothing lets earlier writes count.
+        return [grant, ...(lifted ? [{ ...grant, ...lifted }] : [])].map((each) =>
+          grantStep(system, key, each),
+        );
+      });
   }
 
-  /** If the cut grant was a readmission, the new one must lift the same revocations. */
+  /** If the cut grant was a readmission, a new one must lift the same revocations, unless those are cut too. */
   #liftedBy(key: PubKey): Pick<weaver.Admit, "after"> | undefined {
+    const { terms } = this.#root.system.standingOf(key)!;
+    if (terms.every(({ revocations }) => revocations.every((each) => this.#isCut(each)))) return undefined;
     const grant = this.#lastingGrants(key).at(-1);
     const op = grant && this.#root.system.op(grant.id as IntentionId)?.op?.op;
     return op?.oneofKind === "admit" && op.admit.after ? { after: op.admit.after } : undefined;

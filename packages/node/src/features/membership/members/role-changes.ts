@@ -245,7 +245,7 @@ export class RoleChanges {
       !isOwnPerson(root, member) &&
       (role < from || role === Role.UNSPECIFIED || (role === from && sinceMs !== undefined));
     if (isRevocation) {
-      const targets = role === Role.UNSPECIFIED ? lastingKeys(system, member) : keys;
+      const targets = role === Role.UNSPECIFIED ? keysToRemove(system, member) : keys;
       // After its revocation, the member may show in another person.
       const person = system.personOf(member);
       const findTargets = () => keysAbove(system, person, role);
@@ -344,6 +344,17 @@ async function raise(
         `${system.memberName(key) || "a device"} keeps its role, because no other device of its person has confirmed it yet: repeat this later`,
     );
   return { devices, warnings };
+}
+
+/** A device that has left alone and returned as a person of its own still goes with its first person. So must the keys that it has added. */
+function keysToRemove(system: SystemState, member: PubKey): PubKey[] {
+  const [person, own] = [system.personOf(member), lastingKeys(system, member)];
+  const hasSplitOff = (key: PubKey): boolean =>
+    !equalBytes(key, person) &&
+    equalBytes(system.personOf(key), key) &&
+    equalBytes(system.standingOf(key)?.terms[0]?.person ?? key, person);
+  const all = [...own, ...own.filter(hasSplitOff).flatMap((key) => lastingKeys(system, key))];
+  return [...new Map(all.map((key) => [bytesKey(key), key])).values()];
 }
 
 function assertNoRisk({ risks }: Rescued, names: string): void {

@@ -31,7 +31,7 @@ export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
 function changeOfMember({ op }: weaver.SystemOp): { key: PubKey; what: string } | undefined {
   // Keeping such a member does not bring back the writes that lie beyond its earlier cut.
   if (op.oneofKind === "admit" && op.admit.after?.length)
-    return { key: op.admit.member as PubKey, what: "the return and the later writes of" };
+    return { key: op.admit.member as PubKey, what: "the return, and perhaps the writes since then, of" };
   if (op.oneofKind !== "revoke") return undefined;
   return {
     key: op.revoke.member as PubKey,
