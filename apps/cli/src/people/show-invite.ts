@@ -34,7 +34,7 @@ export async function showInvite(context: Context, { args, hasQrCode, create }: 
   output.note(`invite ${invite}, valid until ${new Date(Number(reply.expiresMs)).toISOString()}${limit}`);
   if (reply.uses !== undefined)
     output.note(
-      `it admits ${reply.uses} people, and ends early if anybody is removed; "peer uninvite ${invite}" withdraws it`,
+      `it admits ${reply.uses} people, and ends early if anybody leaves or is removed; "peer uninvite ${invite}" withdraws it`,
     );
   if (reply.throughKeeper === true)
     output.note("the keeper lets the newcomer in, even while all members are offline");

@@ -95,7 +95,7 @@ it("restores on a device that has another account", async () => {
   expect((await next.run(["account", "restore", backup, ...phrase])).err).toContain(
     '"account recover --bring-teams"',
   );
-  await next.answer("account", "recover", "--bring-teams", ...phrase);
+  await next.answer("account", "recover", "--bring-teams", "--yes", ...phrase);
   expect(await next.answer("account", "restore", backup, ...phrase)).toContain("yard");
   await expectAll(next);
 });

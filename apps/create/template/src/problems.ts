@@ -25,7 +25,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "device-retired":
       return `An unused device (${data.device}) was removed to make room for this one.`;
     case "group-link-ended":
-      return `The invite link has ended, because an old device of ${data.member} was removed. Make a new one.`;
+      return `The invite link has ended, because ${data.member} has left or removed a device. Make a new one.`;
     case "account-without-team":
       return "Your account is deleted 30 days after you have left your last team.";
     case "team-missing":

@@ -231,3 +231,14 @@ it("leaves the team to an older device, and a removal takes along what the young
   expect(ann.people("flat")).toEqual(["ann"]);
   expect(ann.node.open("flat").system.recoveryKeys()).toHaveLength(1);
 });
+
+it("tells admins that a departure has ended the link for a group", async () => {
+  await using world = scene();
+  const [ann, ben] = [await world.start("ann"), await world.start("ben")];
+  const team = await ann.found("flat");
+  await (await ben.join(await team.invite({ uses: 5 }))).leave();
+  await team.synced();
+  await world.mesh.pass(60_000);
+  expect(await team.invites()).toMatchObject([{ state: "withdrawn" }]);
+  expect(codesOf((await team.store.status()).problems)).toEqual(["group-link-ended"]);
+});

@@ -168,7 +168,7 @@ export interface InviteOptions {
   readonly expiresMs?: number | undefined;
   /** The address of a page. The result is then a link to it. */
   readonly page?: string | undefined;
-  /** How many readers or writers it admits, up to 100. It ends early if anybody is removed. Default: 1. */
+  /** How many readers or writers it admits, up to 100. It ends early if anybody leaves or is removed. Default: 1. */
   readonly uses?: number | undefined;
 }
 

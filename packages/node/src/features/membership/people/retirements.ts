@@ -4,32 +4,17 @@
  * Each recovery may leave a dead device, and one beyond the limit cannot sync to make room. So the recoveries before it do that.
  */
 import type { Store } from "@lattice/kernel";
-import {
-  advice,
-  coded,
-  compareBytes,
-  equalBytes,
-  reason,
-  toHex,
-  type PubKey,
-  type Reason,
-} from "@lattice/model";
+import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
 import { DEVICES_MAX } from "@lattice/systemstore";
 import type { Logged } from "../../../error-log.ts";
 import type { NodeFeature } from "../../../feature.ts";
-import {
-  CUT_WARNING_MS,
-  MANY_DEVICES,
-  QUIET_DEVICES,
-  RECENT_DEVICES,
-  SPARE_PLACES,
-} from "../../../limits.ts";
+import { MANY_DEVICES, QUIET_DEVICES, RECENT_DEVICES, SPARE_PLACES } from "../../../limits.ts";
 import { catchUp } from "../../copies/custody/catch-up.ts";
 import { deviceAndOffspring } from "../members/revocation-plan.ts";
-import { revocationsIn, timeOf } from "../members/revocations.ts";
+import { timeOf } from "../members/revocations.ts";
 import { RoleChanges, type RoleChangesOptions } from "../members/role-changes.ts";
 import { actorOf } from "./actor.ts";
-import { closingsOf } from "./closings.ts";
+import { endedLinks } from "./ended-links.ts";
 import { freePlaces } from "./grants.ts";
 
 export interface RetirementsOptions extends RoleChangesOptions {
@@ -85,7 +70,7 @@ export class Retirements implements NodeFeature {
 
   findings(root: Store): Reason[] {
     if (root.parent !== undefined || !root.system.hasPeople()) return [];
-    return [...this.crowding(root), ...this.#endedLink(root)];
+    return [...this.crowding(root), ...endedLinks(root, this.#options.clock.now())];
   }
 
   /** An account warns for all its teams. */
@@ -140,31 +125,6 @@ export class Retirements implements NodeFeature {
       .filter((key) => !equalBytes(key, root.author))
       .map((key) => ({ key, heardMs: Math.max(timeOf(root.system.admissionOf(key)!), ...timesOf(key)) }))
       .sort((a, b) => a.heardMs - b.heardMs);
-  }
-
-  /** Every removal ends the links for groups, and no admin has asked for this one. */
-  #endedLink({ system, roster, author }: Store): Reason[] {
-    const removals = [...revocationsIn(system).values()].filter(
-      ({ member, by }) =>
-        system.devicesOf(member).length >= MANY_DEVICES &&
-        equalBytes(system.personOf(by), system.personOf(member)),
-    );
-    if (removals.length === 0 || !roster.can(author, "admin")) return [];
-    const nowMs = this.#options.clock.now();
-    const links = system
-      .invites()
-      .filter(({ uses = 1, usedBy, expiresMs }) => uses > 1 && usedBy.length === 0 && expiresMs > nowMs);
-    if (links.some(({ revoked }) => !revoked)) return [];
-    const wasOpen = (key: PubKey, id: Uint8Array): boolean =>
-      compareBytes(system.inviteTermOf(key)?.id ?? id, id) < 0 &&
-      closingsOf(system, key).every((each) => compareBytes(each.id, id) > 0);
-    const cause = removals.find(
-      ({ id }) => nowMs - timeOf(id) < CUT_WARNING_MS && links.some(({ key }) => wasOpen(key as PubKey, id)),
-    );
-    if (cause === undefined) return [];
-    const member = system.personName(cause.member);
-    const text = reason`the link for a group has ended, because an old device of ${member} was removed: if more people should join, ${advice("invite", "make a new one")}`;
-    return [coded("group-link-ended", { member }, text)];
   }
 }
 
