@@ -11,6 +11,7 @@ import {
   devicesIn,
   findingsOf,
   founder,
+  invited,
   linked,
   read,
   savePhrase,
@@ -172,4 +173,16 @@ it("is no longer saved when its keeper has been silent for seven days", async ()
     async () => expect(await accountOf(laptop)).toMatchObject({ saved: true, warnings: [] }),
     120_000,
   );
+});
+
+it("does not recover through a member that has left", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase } = await pair(mesh);
+  const ben = await invited(mesh, laptop, "flat", "ben");
+  const { link: token } = await ben.client.store.link({ store: "flat" });
+  await ben.client.node.leaveTeam({ team: "flat" });
+  const next = await started(mesh, "next");
+  await Array.fromAsync(next.client.node.joinTeam({ token, phrase }));
+  expect(devicesIn(ben, "flat")).not.toContain("next");
+  expect(await read(next, "flat", "of")).toBe("flat");
 });

@@ -162,6 +162,8 @@ async function byPhrase(
 ): Promise<sync.Enrol | undefined> {
   const { store, peer } = joining;
   const { system, roster } = store;
+  // Nobody syncs with this node any more, so the enrolment would reach no member.
+  if (store.gate.find("leaving")) throw new LatticeError("unavailable", "this node has left the store");
   // A thief may have archived the store or raised its level, which must not keep the owner out.
   assertSupported(joining, Math.min(system.levelNow(), STORE_LEVEL));
   // Only admins lift revocations.
