@@ -3,7 +3,7 @@ import { problemOf, type Advice, type Problem } from "@lattice/app";
 import { LatticeError } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import type { Choices, Edge } from "./edges/edge.ts";
-import { membersOf, type Club, type Device } from "./model.ts";
+import { giveUp, membersOf, type Club, type Device } from "./model.ts";
 import type { Town } from "./town.ts";
 
 const STEPS_MAX = 3;
@@ -85,8 +85,11 @@ const OF_WARNINGS: Remedies = {
   "keep-writes": (at) => asAdmin(at, "keepWrites", (edge, { id }) => edge.keepWrites(id, at.subject)),
   readmit: (at) => isWanted(at) && asAdmin(at, "readmit", (edge, { id }) => edge.readmit(id, at.subject)),
   // They complain to an admin.
-  "show-history": ({ town, club }) => {
+  "show-history": ({ town, club, device }) => {
     const admin = club && membersOf(club, "admin")[0]?.devices[0];
+    // Nobody can keep their own writes.
+    if (admin?.human === device.human)
+      return () => giveUp(club!, (row) => row.device === device && !row.isConfirmed);
     return admin && !looking.has(admin) && (() => town.visit(admin, () => look(town, admin)));
   },
   "readmit-or-revoke": (at) => OF_WARNINGS.readmit!(at),

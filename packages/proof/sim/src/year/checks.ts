@@ -9,7 +9,7 @@ export async function assertNothingLost(town: Town, device: Device): Promise<voi
     await assertMembers(town, device, club);
     for (const row of club.rows.filter(({ isConfirmed }) => isConfirmed)) {
       const found = await device.edge!.read(club.id, row).catch(String);
-      if (found !== row.text)
+      if (found !== row.text && !(row.hasFile && (await reportsLostFiles(town, device))))
         throw new Violation(
           "lost",
           `${device.name} lacks ${row.text} of ${row.device.name} in ${row.table} of ${club.name}: ${String(found)}`,
@@ -17,6 +17,10 @@ export async function assertNothingLost(town: Town, device: Device): Promise<voi
       town.world.trace.count("rows found");
     }
   }
+}
+
+async function reportsLostFiles(town: Town, { edge }: Device): Promise<boolean> {
+  return town.mayLackFiles && (await edge!.account()).problems.some(({ code }) => code === "files-not-kept");
 }
 
 async function assertMembers(town: Town, device: Device, club: Club): Promise<void> {

@@ -2,7 +2,7 @@
 import { downloadFile, inProcessClient, methodsOfStore, nodeHandlers, uploadFile } from "@lattice/api";
 import type { Problem, Role } from "@lattice/app";
 import { problemIn } from "@lattice/handle";
-import { concatBytes, idText, toHex, utf8, type Reason } from "@lattice/model";
+import { concatBytes, idText, LatticeError, toHex, utf8, type Reason } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import { rows, RowsClient } from "@lattice/rows";
 import { authorsId } from "@lattice/rows/client";
@@ -25,7 +25,11 @@ export function commandEdge(node: Node): Edge {
     const { service, methods } = name in handlers.node.methods ? handlers.node : handlers.store;
     const message: unknown = service.methods.find(({ localName }) => localName === name)!.I.create(request);
     const run = Reflect.get(methods, name) as (given: unknown, context: object) => Promise<Warned>;
-    return problemsIn(await run(message, { signal: new AbortController().signal }));
+    const reply = await run(message, { signal: new AbortController().signal });
+    // The command fails if a team still has the device.
+    if (name === "removeFromAccount" && reply.failures?.[0])
+      throw new LatticeError("unavailable", reply.failures[0]);
+    return problemsIn(reply);
   };
   const dataOf = (team: string): string =>
     idText((node.dataChildOf(node.resolve(team)) ?? node.resolve(team)).row.id);
