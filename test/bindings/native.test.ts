@@ -193,6 +193,26 @@ describe.each(LANGUAGES)("%s", (language) => {
     expect(await second.run("open")).toBe("home");
   });
 
+  it("copies a team, moves to another account, and does without a lost phrase", async () => {
+    const [phone, tablet] = [member(language), member(language)];
+    await phone.run("create", "home", keeper.token());
+    await phone.run("add", "milk");
+    await tablet.run("join", await phone.run("invite"), "tablet");
+    const oldPhrase = await tablet.run("phrase");
+    expect(await tablet.run("leave")).toBe("keys-remain");
+    await tablet.run("create", "club", keeper.token());
+    await phone.run("copy", "next", keeper.token());
+    expect(await phone.run("await", 1)).toBe("milk");
+    const phrase = await phone.run("phrase");
+    await tablet.run("move", await phone.run("link"), phrase, oldPhrase);
+    expect(await phone.run("new-phrase")).toContain("devices-not-moved");
+    await tablet.run("follow", await phone.run("phrase"));
+    expect(await tablet.run("saved")).toBe("club,home,next");
+    await phone.kill();
+    await tablet.run("delete-account");
+    await tablet.kill();
+  });
+
   it("loses no acknowledged write in a kill", async () => {
     const phone = member(language);
     await phone.run("create", "kills", keeper.token());

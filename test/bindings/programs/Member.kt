@@ -49,6 +49,12 @@ suspend fun run(words: List<String>): Any? {
     "link" -> return app.account.link()
     "adopt" -> return app.account.join(words[1])
     "recover" -> return app.account.recover(words[1]).joinToString("") { it.text }
+    "copy" -> team = team.copy(words[1], words[2])
+    "move" -> return app.account.joinWithTeams(words[1], words[2], oldPhrase = words[3]).joinToString(",") { it.code }
+    "follow" -> app.account.recover(words[1], bringTeams = true)
+    "new-phrase" -> return app.account.newPhrase().joinToString(",") { it.code }
+    "leave" -> return team.leave(withoutPhrase = true).joinToString(",") { it.code }
+    "delete-account" -> app.account.delete(withoutPhrase = true)
     "sign-out" -> app.account.signOut()
     "start-again" -> try { app.resume() } catch (error: LatticeException) { return error.problem?.let { "${it.code} ${it.advice[0].kind}" }.also { app.signOut(force = true) } }
     "close" -> app.close()

@@ -109,6 +109,12 @@ func first<Value>(_ live: Live<Value>, _ test: (Value) -> Bool) async throws -> 
   case "link": return try await app.account.link()
   case "adopt": return try await "\(app.account.join(words[1]))"
   case "recover": return try await app.account.recover(phrase: words[1]).map(\.text).joined()
+  case "copy": team = try await team.copy(name: words[1], token: words[2])
+  case "move": return try await app.account.joinWithTeams(words[1], phrase: words[2], oldPhrase: words[3]).map(\.code).joined(separator: ",")
+  case "follow": _ = try await app.account.recover(phrase: words[1], bringTeams: true)
+  case "new-phrase": return try await app.account.newPhrase().map(\.code).joined(separator: ",")
+  case "leave": return try await team.leave(withoutPhrase: true).map(\.code).joined(separator: ",")
+  case "delete-account": _ = try await app.account.delete(withoutPhrase: true)
   case "sign-out": try await app.account.signOut()
   case "start-again":
     do { _ = try await app.resume() } catch let error as LatticeError { try await app.signOut(force: true); return error.problem.map { "\($0.code) \($0.advice[0].kind)" } }

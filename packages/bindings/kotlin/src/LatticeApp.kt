@@ -69,6 +69,8 @@ class Account internal constructor(private val app: Remote) {
   /** Null once it is confirmed. */
   suspend fun showPhrase() = remote["showPhrase"].call() as String?
   suspend fun confirmPhrase(words: String) { remote["confirmPhrase"].call(words) }
+  /** For a lost phrase. `showPhrase` then has the new words. */
+  suspend fun newPhrase(force: Boolean = false) = itemsOf(remote["newPhrase"].call(options = mapOf("force" to force)), ::Problem)
   /** For `join` on another device. */
   suspend fun link() = remote["link"].call(options = emptyMap()) as String
 
@@ -76,14 +78,24 @@ class Account internal constructor(private val app: Remote) {
   suspend fun join(link: String, deviceName: String? = null) =
     (app["joinAccount"].call(link, options = mapOf("name" to deviceName)) as JSONObject).getBoolean("isDone")
 
-  suspend fun recover(phrase: String, deviceName: String? = null) =
-    itemsOf(app["recover"].call(options = mapOf("phrase" to phrase, "name" to deviceName)), ::Problem)
+  /** Joins with `bringTeams`, on a device that has another account. Ask the user first. */
+  suspend fun joinWithTeams(link: String, phrase: String, oldPhrase: String? = null, force: Boolean = false): List<Problem> {
+    val options = mapOf("phrase" to phrase, "bringTeams" to true, "oldPhrase" to oldPhrase, "force" to force)
+    return itemsOf((app["joinAccount"].call(link, options = options) as JSONObject).get("problems"), ::Problem)
+  }
+
+  suspend fun recover(
+    phrase: String, deviceName: String? = null, bringTeams: Boolean = false, oldPhrase: String? = null, force: Boolean = false,
+  ): List<Problem> {
+    val options = mapOf("phrase" to phrase, "name" to deviceName, "bringTeams" to bringTeams, "oldPhrase" to oldPhrase, "force" to force)
+    return itemsOf(app["recover"].call(options = options), ::Problem)
+  }
 
   suspend fun removeDevice(key: String, sinceMs: Long? = null, phrase: String? = null, force: Boolean = false) =
     itemsOf(remote["removeDevice"].call(key, options = mapOf("since" to sinceMs, "phrase" to phrase, "force" to force)), ::Problem)
 
   suspend fun signOut(force: Boolean = false) { remote["signOut"].call(options = mapOf("force" to force)) }
 
-  suspend fun delete(phrase: String? = null, force: Boolean = false) =
-    itemsOf(remote["delete"].call(options = mapOf("phrase" to phrase, "force" to force)), ::Problem)
+  suspend fun delete(phrase: String? = null, force: Boolean = false, withoutPhrase: Boolean = false) =
+    itemsOf(remote["delete"].call(options = mapOf("phrase" to phrase, "force" to force, "withoutPhrase" to withoutPhrase)), ::Problem)
 }

@@ -24,8 +24,8 @@ class Team internal constructor(app: Remote, lent: Any?) {
     remote["invite"].call(options = mapOf("role" to role, "uses" to uses, "page" to page)) as String
   suspend fun setRole(member: Member, role: String) { remote["setRole"].call(member.key, role, options = emptyMap()) }
   suspend fun remove(member: Member, force: Boolean = false) { remote["remove"].call(member.key, options = mapOf("force" to force)) }
-  suspend fun leave(phrase: String? = null, force: Boolean = false) =
-    itemsOf(remote["leave"].call(options = mapOf("phrase" to phrase, "force" to force)), ::Problem)
+  suspend fun leave(phrase: String? = null, force: Boolean = false, withoutPhrase: Boolean = false) =
+    itemsOf(remote["leave"].call(options = mapOf("phrase" to phrase, "force" to force, "withoutPhrase" to withoutPhrase)), ::Problem)
 
   /** Creates a team with the present data of this one. This person is its owner and only member. */
   suspend fun copy(name: String, token: String, acceptIncomplete: Boolean = false): Team =

@@ -79,6 +79,8 @@ public struct Account: Sendable {
   /// Nil once it is confirmed.
   public func showPhrase() async throws -> String? { try await remote["showPhrase"].call() }
   public func confirmPhrase(_ words: String) async throws { try await remote["confirmPhrase"].run(words) }
+  /// For a lost phrase. `showPhrase` then has the new words.
+  public func newPhrase(force: Bool = false) async throws -> [Problem] { try await remote["newPhrase"].call(options: ["force": force]) }
   /// For `join` on another device.
   public func link() async throws -> String { try await remote["link"].call(options: [:]) }
 
@@ -87,8 +89,17 @@ public struct Account: Sendable {
     try (await app["joinAccount"].call(link, options: ["name": deviceName]) as [String: Bool])["isDone"] == true
   }
 
-  public func recover(phrase: String, deviceName: String? = nil) async throws -> [Problem] {
-    try await app["recover"].call(options: ["phrase": phrase, "name": deviceName])
+  /// Joins with `bringTeams`, on a device that has another account. Ask the user first.
+  public func joinWithTeams(_ link: String, phrase: String, oldPhrase: String? = nil, force: Bool = false) async throws -> [Problem] {
+    struct Moved: Decodable { let problems: [Problem] }
+    let moved: Moved = try await app["joinAccount"].call(link, options: ["phrase": phrase, "bringTeams": true, "oldPhrase": oldPhrase, "force": force])
+    return moved.problems
+  }
+
+  public func recover(
+    phrase: String, deviceName: String? = nil, bringTeams: Bool = false, oldPhrase: String? = nil, force: Bool = false
+  ) async throws -> [Problem] {
+    try await app["recover"].call(options: ["phrase": phrase, "name": deviceName, "bringTeams": bringTeams, "oldPhrase": oldPhrase, "force": force])
   }
 
   public func removeDevice(_ key: String, since: Date? = nil, phrase: String? = nil, force: Bool = false) async throws -> [Problem] {
@@ -97,8 +108,8 @@ public struct Account: Sendable {
 
   public func signOut(force: Bool = false) async throws { try await remote["signOut"].run(options: ["force": force]) }
 
-  public func delete(phrase: String? = nil, force: Bool = false) async throws -> [Problem] {
-    try await remote["delete"].call(options: ["phrase": phrase, "force": force])
+  public func delete(phrase: String? = nil, force: Bool = false, withoutPhrase: Bool = false) async throws -> [Problem] {
+    try await remote["delete"].call(options: ["phrase": phrase, "force": force, "withoutPhrase": withoutPhrase])
   }
 }
 

@@ -33,8 +33,8 @@ public struct Team: Sendable, Identifiable {
   public func setRole(of member: Member, to role: Role) async throws { try await remote["setRole"].run(member.key, role, options: [:]) }
   public func remove(_ member: Member, force: Bool = false) async throws { try await remote["remove"].run(member.key, options: ["force": force]) }
 
-  public func leave(phrase: String? = nil, force: Bool = false) async throws -> [Problem] {
-    try await remote["leave"].call(options: ["phrase": phrase, "force": force])
+  public func leave(phrase: String? = nil, force: Bool = false, withoutPhrase: Bool = false) async throws -> [Problem] {
+    try await remote["leave"].call(options: ["phrase": phrase, "force": force, "withoutPhrase": withoutPhrase])
   }
 
   /// Creates a team with the present data of this one. This person is its owner and only member.
