@@ -27,6 +27,8 @@ describeInEngines("the starter", ({ open }) => {
     spare: new Site(build),
     later: new Site(build),
     mistaken: new Site(build),
+    laptop: new Site(build),
+    desk: new Site(build),
   };
   let proxy: Line;
   let address = "";
@@ -35,6 +37,7 @@ describeInEngines("the starter", ({ open }) => {
     return { announce: [address] };
   });
   let [ann, ben, cara, phone] = [] as Person[] as [Person, Person, Person, Person];
+  let [eve, desk] = [] as Person[] as [Person, Person];
   let phrase = "";
 
   beforeAll(() => {
@@ -52,6 +55,9 @@ describeInEngines("the starter", ({ open }) => {
 
   const shows = (person: Person, selector: string, text: string) =>
     until(async () => expect(await person.property(selector, "textContent")).toContain(text));
+  const hides = (person: Person, text: string) =>
+    until(async () => expect(await person.property("main", "textContent")).not.toContain(text));
+  const tick = (person: Person, label: string) => person.with("label", "found.click()", label);
   const tasksOf = ({ tab }: Person) =>
     run(
       tab,
@@ -190,6 +196,66 @@ describeInEngines("the starter", ({ open }) => {
     await cara.submit("Recovery phrase", words);
     await shows(cara, "main", "Your account was deleted");
     expect(await tasksOf(cara)).toBe("");
+  });
+
+  it("Eve has begun in two browsers, and a link moves the second one with its team", async () => {
+    await ann.tab.goto(sites.ann.url());
+    await ann.click("Invite people");
+    eve = await visit(sites.laptop, await linkIn(ann, "Invite link"));
+    await eve.submit("Your name", "Eve");
+    desk = await visit(sites.desk);
+    await desk.submit("Team name", "Choir");
+    await shows(desk, "main", "Members (1)");
+    const [words, oldWords] = [await savePhrase(eve), await savePhrase(desk)];
+    await eve.click("Add a device");
+    await run(desk.tab, `location.hash = "${new URL(await linkIn(eve, "Device link")).hash}"`);
+    await desk.click("Add this device");
+    await tick(desk, "Both accounts are mine");
+    await desk.click("Add this device");
+    await desk.submit("Phrase of the account that you join", words);
+    await desk.submit("Old phrase of this browser", oldWords);
+    await hides(desk, "Add this device");
+    for (const each of [eve, desk]) await until(async () => expect(await teamsOf(each)).toBe("Choir,Flat"));
+  });
+
+  it("Eve replaces a lost phrase, and her other browser follows", async () => {
+    await eve.click("Make a new phrase");
+    await shows(eve, "#error", "Still in the old account");
+    const words = await savePhrase(eve);
+    await shows(desk, "main", "has a newer phrase");
+    await desk.submit("Phrase of your other account", words);
+    await tick(desk, "Both accounts are mine");
+    await desk.click("Move there");
+    await hides(desk, "Both accounts are mine");
+    await hides(desk, "has a newer phrase");
+    await until(async () =>
+      expect(await eve.property('[aria-label="Your devices"]', "children.length")).toBe(2),
+    );
+    await desk.tab.goto("about:blank");
+  });
+
+  it("Eve leaves without her phrase, and Ann removes what remains", async () => {
+    await tick(eve, "All my devices leave it.");
+    await eve.click("Leave the team");
+    await shows(eve, "#error", "Ask an admin to remove you");
+    await ann.click("Remove Eve");
+    await hides(ann, "Eve has no device here");
+  });
+
+  it("Ann lets Eve back in, who later deletes her account without the phrase", async () => {
+    await ann.with('[aria-label="Eve returns as"]', "found.form.requestSubmit()");
+    await shows(ann, "#error", "Eve is back");
+    await ann.tab.goto(sites.ann.url());
+    await ann.click("Invite people");
+    await run(eve.tab, `location.hash = "${new URL(await linkIn(ann, "Invite link")).hash}"`);
+    await until(async () => expect(await tasksOf(eve)).toBe("Back,Buy milk"));
+    await eve.submit("New task", "Again");
+    await until(async () => expect(await tasksOf(ann)).toContain("Again"));
+    await tick(eve, "I leave all teams");
+    await eve.click("Delete my account");
+    await tick(eve, "I have lost it");
+    await eve.click("Delete my account");
+    await hides(eve, "Delete my account");
   });
 
   it("Ben gives up his copy of a deleted team only after he has confirmed that", async () => {

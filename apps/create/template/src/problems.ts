@@ -13,7 +13,27 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "account-not-found":
       return "No account has this phrase. If the server has moved, open the app on a device that you used before.";
     case "account-exists":
-      return "This browser has another account. Sign out first.";
+      return "This browser has another account. If both are yours, you can bring its teams along.";
+    case "old-phrase-needed":
+      return "Enter the old phrase of this browser too. If you have lost it, choose “even if data is lost”.";
+    case "move-unfinished":
+      return "The move to your other account was interrupted. Choose “Finish the move” under your name.";
+    case "devices-not-moved":
+      return `Still in the old account: ${data.devices}. Choose “I have another account” there, and enter the phrase that you use now.`;
+    case "newer-phrase":
+      return `${data.device} has a newer phrase. If that was you, enter it under “I have another account”. If not, remove that device.`;
+    case "phrase-added-late":
+      return `In ${data.teams}, this phrase can remove only the devices that you add from now on. An older phrase still works.`;
+    case "members-merged":
+      return `You were in ${data.team} twice, and are one member now.`;
+    case "two-members":
+      return `You are in ${data.team} twice. When none of your devices uses “${data.member}” any more, ask an admin to remove it.`;
+    case "keys-remain":
+      return `An older device or phrase of yours is still in ${data.team}. Ask an admin to remove you.`;
+    case "member-without-device":
+      return `${data.member || "A member"} has no device here, but can return with their phrase. Remove them if they have left for good.`;
+    case "outranked":
+      return `You may not change ${data.member}. Ask a more senior admin, or copy the team.`;
     case "account-deleted":
       return "Your account was deleted.";
     case "device-removed":

@@ -1,7 +1,8 @@
 import { useSnapshot } from "@lattice/react";
 import { account } from "../app.ts";
 import { wordsFor } from "../problems.ts";
-import { ActionForm, TextInput } from "./action-form.tsx";
+import { ActionForm, choicesIn, TextInput } from "./action-form.tsx";
+import { ChangeAccount } from "./change-account.tsx";
 import { Devices } from "./devices.tsx";
 import { SavePhrase } from "./save-phrase.tsx";
 import { Recover } from "./welcome.tsx";
@@ -31,7 +32,7 @@ export function AccountBar() {
               key={team.id}
               button={`I am no longer in ${team.name}`}
               canForce
-              action={({ phrase, force }) => account.leave(team, { phrase, force: force === "on" })}
+              action={(values) => account.leave(team, choicesIn(values))}
             >
               <label>
                 <input type="checkbox" required aria-label={`Confirm leaving ${team.name}`} /> All my devices
@@ -39,6 +40,7 @@ export function AccountBar() {
               </label>
             </ActionForm>
           ))}
+        {state === "active" && <ChangeAccount />}
         <ActionForm button="Download my data" canForce action={({ force }) => download(force === "on")} />
         <ActionForm
           button="Sign out"
@@ -49,7 +51,7 @@ export function AccountBar() {
           <ActionForm
             button="Delete my account"
             canForce
-            action={({ phrase, force }) => account.delete({ phrase, force: force === "on" })}
+            action={(values) => account.delete(choicesIn(values))}
           >
             <label>
               <input type="checkbox" required aria-label="Confirm the deletion" /> I leave all teams. Those

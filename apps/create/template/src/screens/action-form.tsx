@@ -14,13 +14,12 @@ interface Props {
   readonly children?: ReactNode;
 }
 
-/** Waits for its action, and shows why that has failed. If the action turns out to need the phrase, the form asks for it. */
+/** Waits for its action, and shows why that has failed. If the action turns out to need a phrase or a choice, the form asks for it. */
 export function ActionForm({ button, action, dryRun, canForce, children }: Props) {
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState("");
   const [losses, setLosses] = useState("");
-  const [needsPhrase, setNeedsPhrase] = useState(false);
-  const [offersForce, setOffersForce] = useState(false);
+  const [inputs, setInputs] = useState<readonly string[]>([]);
 
   async function submit(event: SubmitEvent<HTMLFormElement>) {
     event.preventDefault();
@@ -36,12 +35,10 @@ export function ActionForm({ button, action, dryRun, canForce, children }: Props
       if (Array.isArray(warnings)) showProblems(warnings as Problem[]);
       form.reset();
       setLosses("");
-      setNeedsPhrase(false);
-      setOffersForce(false);
+      setInputs([]);
     } catch (caught) {
       const problem = problemOf(caught);
-      if (problem.code === "phrase-needed") setNeedsPhrase(true);
-      else if (canForce && !["phrase-wrong", "phrase-invalid"].includes(problem.code)) setOffersForce(true);
+      setInputs([...inputs, ...inputsFor(problem)]);
       // The action may have removed its own form.
       if (form.isConnected) setError(wordsFor(problem));
       else showProblems([problem]);
@@ -50,15 +47,37 @@ export function ActionForm({ button, action, dryRun, canForce, children }: Props
     }
   }
 
+  function inputsFor({ code, advice }: Problem): string[] {
+    const advises = (wanted: string) => advice.some(({ kind }) => kind === wanted);
+    if (code === "phrase-needed") return advises("without-phrase") ? ["phrase", "withoutPhrase"] : ["phrase"];
+    if (code === "phrase-wrong" || code === "phrase-invalid") return [];
+    if (code === "account-exists") return ["bringTeams"];
+    if (code === "old-phrase-needed") return ["oldPhrase", "force"];
+    return canForce || (inputs.includes("bringTeams") && advises("force")) ? ["force"] : [];
+  }
+
+  const checkbox = (name: string, label: string) =>
+    inputs.includes(name) && (
+      <label>
+        <input type="checkbox" name={name} /> {label}
+      </label>
+    );
+
   return (
     <form onSubmit={(event) => void submit(event)}>
       {children}
-      {needsPhrase && <PhraseInput />}
-      {offersForce && (
-        <label>
-          <input type="checkbox" name="force" /> even if data is lost
-        </label>
+      {checkbox("bringTeams", "Both accounts are mine. All devices of the other one get my teams.")}
+      {inputs.includes("phrase") && (
+        <PhraseInput
+          label={inputs.includes("bringTeams") ? "Phrase of the account that you join" : undefined}
+          isOptional={inputs.includes("withoutPhrase")}
+        />
       )}
+      {inputs.includes("oldPhrase") && (
+        <PhraseInput name="oldPhrase" label="Old phrase of this browser" isOptional />
+      )}
+      {checkbox("withoutPhrase", "I have lost it")}
+      {checkbox("force", "even if data is lost")}
       {losses && <small role="alert">{losses}</small>}
       <button disabled={isBusy}>{losses ? `${button} anyway` : button}</button>
       {error && <small role="alert">{error}</small>}
@@ -66,18 +85,28 @@ export function ActionForm({ button, action, dryRun, canForce, children }: Props
   );
 }
 
+/** Turns the inputs that a form has added into the options of a call. */
+export function choicesIn({ phrase, oldPhrase, withoutPhrase, bringTeams, force }: Record<string, string>) {
+  return {
+    ...(withoutPhrase ? { withoutPhrase: true } : phrase && { phrase }),
+    ...(oldPhrase && { oldPhrase }),
+    ...(bringTeams && { bringTeams: true }),
+    force: force === "on",
+  };
+}
+
 export function TextInput({ name, label }: { name: string; label: string }) {
   return <input name={name} aria-label={label} placeholder={label} required maxLength={64} />;
 }
 
 /** A browser must neither remember the words, nor send them to a spelling service. */
-export function PhraseInput() {
+export function PhraseInput({ name = "phrase", label = "Recovery phrase", isOptional = false }) {
   return (
     <input
-      name="phrase"
-      aria-label="Recovery phrase"
-      placeholder="Your twelve words"
-      required
+      name={name}
+      aria-label={label}
+      placeholder={`${label} (twelve words)`}
+      required={!isOptional}
       autoComplete="off"
       autoCapitalize="none"
       spellCheck={false}

@@ -2,7 +2,7 @@ import { takeAccountLink } from "@lattice/app";
 import { useEffect, useState } from "react";
 import { app } from "../app.ts";
 import { DEVICE_NAME } from "../device-name.ts";
-import { ActionForm } from "./action-form.tsx";
+import { ActionForm, choicesIn } from "./action-form.tsx";
 
 const firstLink = takeAccountLink();
 
@@ -18,11 +18,15 @@ export function LinkRequest() {
     return () => removeEventListener("hashchange", take);
   }, []);
   if (link === undefined) return null;
-  const join = () => app.joinAccount(link, { name: DEVICE_NAME }).then(() => setLink(undefined));
+  const join = async (values: Record<string, string>) => {
+    const { problems } = await app.joinAccount(link, { ...choicesIn(values), name: DEVICE_NAME });
+    setLink(undefined);
+    return problems;
+  };
   return (
     <section aria-label="Add this device">
       <p>Have you just chosen “Add a device” yourself? If somebody else has sent you this link, cancel.</p>
-      <ActionForm button="Add this device" action={join}>
+      <ActionForm key={link} button="Add this device" action={join}>
         <button type="button" className="plain" onClick={() => setLink(undefined)}>
           Cancel
         </button>

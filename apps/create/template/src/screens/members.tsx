@@ -2,7 +2,7 @@ import type { Member, Role } from "@lattice/app";
 import { useLive, useTeam } from "@lattice/react";
 import { useState } from "react";
 import { app } from "../app.ts";
-import { ActionForm } from "./action-form.tsx";
+import { ActionForm, choicesIn } from "./action-form.tsx";
 import { FormerMembers } from "./former-members.tsx";
 import { ShareLink } from "./share-link.tsx";
 
@@ -39,11 +39,7 @@ export function Members() {
           hint={`It admits ${GROUP_SIZE} people for a week, or until somebody is removed.`}
         />
       )}
-      <ActionForm
-        button="Leave the team"
-        canForce
-        action={({ phrase, force }) => team.leave({ phrase, force: force === "on" })}
-      >
+      <ActionForm button="Leave the team" canForce action={(values) => team.leave(choicesIn(values))}>
         <Confirm label="All my devices leave it." />
       </ActionForm>
       {me.role === "owner" && (

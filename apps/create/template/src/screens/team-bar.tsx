@@ -1,10 +1,10 @@
 import { useJoin, useLive, useSnapshot, useTeam } from "@lattice/react";
 import { app, teams } from "../app.ts";
 import { wordsFor } from "../problems.ts";
+import { AdminDecisions } from "./admin-decisions.tsx";
 import { CopyTeam } from "./copy-team.tsx";
 import { FinishReturn } from "./finish-return.tsx";
 import { Members } from "./members.tsx";
-import { MissedWrites } from "./missed-writes.tsx";
 import { NewTeam } from "./welcome.tsx";
 
 export function TeamBar() {
@@ -31,7 +31,7 @@ export function TeamBar() {
       {[...new Set(problems.map(wordsFor))].map((warning) => (
         <small key={warning}>{warning}</small>
       ))}
-      <MissedWrites />
+      <AdminDecisions />
       <FinishReturn />
       <Members />
       <CopyTeam />

@@ -2,7 +2,7 @@ import { useJoin, useSnapshot } from "@lattice/react";
 import { newToken } from "../api.ts";
 import { account, app } from "../app.ts";
 import { DEVICE_NAME } from "../device-name.ts";
-import { ActionForm, PhraseInput, TextInput } from "./action-form.tsx";
+import { ActionForm, choicesIn, PhraseInput, TextInput } from "./action-form.tsx";
 import { FinishReturn } from "./finish-return.tsx";
 
 /** Shown in a browser that has no team. */
@@ -39,10 +39,13 @@ export function NewTeam() {
 }
 
 /** Teams that do not come back show as problems of the account. */
-export function Recover() {
+export function Recover({ button = "Recover", label = "Recovery phrase" }) {
   return (
-    <ActionForm button="Recover" action={({ phrase }) => app.recover({ phrase, name: DEVICE_NAME })}>
-      <PhraseInput />
+    <ActionForm
+      button={button}
+      action={(values) => app.recover({ ...choicesIn(values), phrase: values.phrase, name: DEVICE_NAME })}
+    >
+      <PhraseInput label={label} />
     </ActionForm>
   );
 }
