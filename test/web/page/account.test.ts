@@ -1,6 +1,9 @@
 /** One person begins with a team, links a device, loses both and returns. Each test continues from the previous one. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { sharedNode } from "../../harness/daemons/index.ts";
+import { suiteDirectory } from "../../harness/temporary-directory.ts";
 import { until } from "../../harness/until.ts";
 import { describeInBrowser, expectShown } from "../browser.ts";
 import { KeeperForPages } from "../keeper-for-pages.ts";
@@ -9,11 +12,13 @@ import { Screen } from "./screens.ts";
 
 describeInBrowser("an account on the page", () => {
   const keeper = new KeeperForPages();
-  const [laptop, phone, spare] = [
+  const [laptop, phone, spare, desk] = [
+    sharedNode({ hasPage: true }),
     sharedNode({ hasPage: true }),
     sharedNode({ hasPage: true }),
     sharedNode({ hasPage: true }),
   ];
+  const folder = suiteDirectory();
   const screen = new Screen(false);
   const dialog = () => screen.page.getByRole("dialog");
   let words: string[] = [];
@@ -55,8 +60,23 @@ describeInBrowser("an account on the page", () => {
     expect(await phone.answer("get", "rent")).toBe("900");
   });
 
+  it("names the command that moves a device with an account of its own, and the link still works for it", async () => {
+    await desk.answer("team", "create", "club", "--keeper", keeper.token());
+    await screen.use(button(await screen.open(laptop), "Link a device"));
+    const link = await dialog().getByRole("textbox", { name: "Link" }).inputValue();
+    await screen.use((await screen.open(desk)).getByRole("button", { name: /^Join/ }).first());
+    await dialog().getByLabel("Invite or link").fill(link);
+    await dialog().getByLabel("I have made this link myself").check();
+    await screen.use(button(dialog(), "Join"));
+    await expectShown(dialog().getByText("lattice account join LINK --bring-teams"));
+    const paper = join(folder, "phrase.txt");
+    writeFileSync(paper, words.join(" "));
+    await desk.answer("account", "join", link, "--bring-teams", "--yes", "--phrase-file", paper);
+    expect(await desk.answer("get", "rent", "--team", "flat")).toBe("900");
+  });
+
   it("returns with the phrase and the keeper's address", async () => {
-    await Promise.all([laptop.stop(), phone.stop()]);
+    await Promise.all([laptop.stop(), phone.stop(), desk.stop()]);
     await screen.use(button(await screen.open(spare), "Recover with your phrase"));
     await dialog().getByLabel("Address of a keeper").fill(keeper.running.addresses[0]!);
     await dialog().getByLabel("Recovery phrase", { exact: true }).fill(words.join(" "));

@@ -1,6 +1,7 @@
 /** The rows about the account, among the settings of its person. */
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import { codeIn, reasonOf } from "@lattice/model/errors";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { isOtherDevice } from "../connection/other-device.ts";
@@ -15,13 +16,22 @@ import { shownText } from "../text/shown-text.ts";
 export function AccountSettings({ account }: { readonly account: daemon.Account }): ReactNode {
   const { state, saved, phraseSaved, teams, devices, keepers, warnings } = account;
   const openDialog = useOpenDialog();
-  const save = useMutation({ mutationFn: () => lattice.node.saveAccount({}), onSuccess: reloadStores });
+  const save = useMutation({
+    mutationFn: () => lattice.node.saveAccount({}),
+    onSuccess: reloadStores,
+    onError(error) {
+      if (codeIn(reasonOf(error))?.code !== "phrase-needed") return;
+      save.reset();
+      openDialog({ kind: "phrase", isKnown: true });
+    },
+  });
   const here = (actions: ReactNode): ReactNode => (isOtherDevice() ? null : actions);
   const needsPhrase = state === "ended" || teams.some((team) => team.state === "missing");
   const copies = devices.filter(({ hasEverything }) => hasEverything).map(({ name }) => name);
   const facts = [
     ...(copies.length > 0 ? [`Everything is also on ${copies.join(", ")}.`] : []),
     ...(keepers.length > 0 ? [`Keep this address with the phrase: ${keepers.join(" or ")}.`] : []),
+    ...(phraseSaved ? ["If you lose the phrase, run “lattice account new-phrase”."] : []),
   ];
   const verdict = saved
     ? "It brings back all your teams, with the address of a keeper."

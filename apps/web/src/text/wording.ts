@@ -35,6 +35,12 @@ export const PAGE_WORDING: Wording = {
   "remove-from-account": (device) => `run "lattice account remove-device${device && ` ${device}`}"`,
   "restore-account": 'run "lattice account restore DIR" with a backup',
   "delete-account": 'run "lattice account delete"',
+  "bring-teams":
+    'run "lattice account join LINK --bring-teams" or "lattice account recover ADDRESS --bring-teams"',
+  "new-phrase": 'run "lattice account new-phrase"',
+  "keep-account": 'run "lattice account save --keeper TOKEN"',
+  "leave-team": 'run "lattice team leave TEAM"',
+  "copy-store": 'make a copy with "lattice team copy TEAM NAME" or "lattice store copy NAME"',
 
   "add-keeper": "add a keeper's token under Settings",
   "list-keepers": "the keepers under Settings",
