@@ -63,7 +63,8 @@ const operations: Edge = async (mesh, who, name, { store, ...request }) => {
 
 /** A call that returns no warnings adds them to the status. */
 const named: Edge = async (mesh, who, name, request) => {
-  if (NAMED[name] === undefined) return await operations(mesh, who, name, request);
+  if (NAMED[name] === undefined || request.bringTeams === true)
+    return await operations(mesh, who, name, request);
   const { calls } = appOn(mesh, who).share(kvstore);
   const reply: any = await calls.request(...(NAMED[name](request) as [never, never]));
   if (!("store" in request) || name.startsWith("leave")) return Array.isArray(reply) ? reply : [];
@@ -79,7 +80,7 @@ async function story(edge: Edge, isKeeperUp: boolean) {
   await using mesh = new Mesh();
   const [keeper, second] = [mesh.keeper(), mesh.keeper("second")];
   for (const each of [keeper, second]) each.start();
-  const names = ["ann", "phone", "tablet", "ben", "cara", "dan"];
+  const names = ["ann", "phone", "tablet", "ben", "cara", "dan", "desk"];
   for (const name of names) {
     await (await mesh.node(name)).setName(name);
     // Like pages, they reach each other only through a keeper.
@@ -149,6 +150,14 @@ async function story(edge: Edge, isKeeperUp: boolean) {
   await step("ann", "leaveTeam", { team: store, phrase });
   // An app drops its copy of a team that it has left.
   facts["leaveTeam"]!.members = [];
+  await mesh.device("desk").client.node.createTeam({ name: "choir", keeper: keeper.token() });
+  await step("desk", "renewAccount");
+  const move = { phrase, keeper: keeper.address() };
+  await step("desk", "recoverAccount from another", move);
+  await step("desk", "recoverAccount with teams", { ...move, bringTeams: true });
+  expect((await mesh.device("desk").client.node.getAccount({})).devices.map(({ name }) => name)).toContain(
+    "ann",
+  );
   await step("ann", "deleteAccount", { phrase });
   return { facts, codes };
 }
@@ -158,6 +167,8 @@ const allWith = (names: string, codes: string) =>
 const UP = {
   createPerson: "phrase-added-late",
   handOver: "other",
+  renewAccount: "phrase-unsaved",
+  "recoverAccount from another": "throws account-exists",
   "removeKeeper by a digit": "throws not-found",
   ...allWith("revoke removeFromAccount", "members-offline"),
 };
@@ -175,6 +186,7 @@ const DOWN = {
   copyTeam: "throws copy-incomplete",
   joinAccount: "throws nobody-reachable",
   recoverAccount: "throws keeper-unreachable",
+  "recoverAccount with teams": "throws keeper-unreachable",
 };
 
 it.each([
