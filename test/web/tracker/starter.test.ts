@@ -234,6 +234,18 @@ describeInEngines("the starter", ({ open }) => {
     await desk.tab.goto("about:blank");
   });
 
+  it("Ann removes Eve while she is away, and lets her back in", async () => {
+    await eve.tab.goto("about:blank");
+    await ann.submit("Role of Eve", "");
+    await ann.click("Apply anyway");
+    await ann.with('[aria-label="Eve returns as"]', "found.form.requestSubmit()");
+    await shows(ann, "#error", "Eve is back");
+    await eve.tab.goto(sites.laptop.url());
+    await until(async () => expect(await tasksOf(eve)).toBe("Back,Buy milk"));
+    await eve.submit("New task", "Again");
+    await until(async () => expect(await tasksOf(ann)).toBe("Again,Back,Buy milk"));
+  });
+
   it("Eve leaves without her phrase, and Ann removes what remains", async () => {
     await tick(eve, "All my devices leave it.");
     await eve.click("Leave the team");
@@ -242,15 +254,17 @@ describeInEngines("the starter", ({ open }) => {
     await hides(ann, "Eve has no device here");
   });
 
-  it("Ann lets Eve back in, who later deletes her account without the phrase", async () => {
-    await ann.with('[aria-label="Eve returns as"]', "found.form.requestSubmit()");
-    await shows(ann, "#error", "Eve is back");
+  it("Eve returns with an invite of her own, and later deletes her account without the phrase", async () => {
     await ann.tab.goto(sites.ann.url());
     await ann.click("Invite people");
     await run(eve.tab, `location.hash = "${new URL(await linkIn(ann, "Invite link")).hash}"`);
-    await until(async () => expect(await tasksOf(eve)).toBe("Back,Buy milk"));
-    await eve.submit("New task", "Again");
-    await until(async () => expect(await tasksOf(ann)).toContain("Again"));
+    await shows(eve, "#error", "Invite one person");
+    await ann.click("Invite one person");
+    await shows(ann, "main", "It works once");
+    await run(eve.tab, `location.hash = "${new URL(await linkIn(ann, "Invite link")).hash}"`);
+    await until(async () => expect(await tasksOf(eve)).toBe("Again,Back,Buy milk"));
+    await eve.click("Save my account");
+    await hides(eve, "would not bring back");
     await tick(eve, "I leave all teams");
     await eve.click("Delete my account");
     await tick(eve, "I have lost it");

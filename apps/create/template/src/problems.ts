@@ -17,7 +17,9 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "old-phrase-needed":
       return "Enter the old phrase of this browser too. If you have lost it, choose “even if data is lost”.";
     case "move-unfinished":
-      return "The move to your other account was interrupted. Choose “Finish the move” under your name.";
+      return "The move to your other account was interrupted. Choose “Save my account” under your name.";
+    case "team-not-in-account":
+      return `Your phrase would not bring back ${data.team}. Choose “Save my account” under your name.`;
     case "devices-not-moved":
       return `Still in the old account: ${data.devices}. Choose “I have another account” there, and enter the phrase that you use now.`;
     case "newer-phrase":
@@ -69,7 +71,9 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "only-owner":
       return `You are the only owner of ${data.team}. Make somebody else an owner, or delete the team.`;
     case "removed":
-      return "You are no longer in this team. An admin can let you back in.";
+      return advice.some(({ kind }) => kind === "ask-invite")
+        ? "This link cannot bring you back. Ask an admin to choose “Invite one person”, and to stay online."
+        : "You are no longer in this team. An admin can let you back in.";
     case "awaiting-admin":
       return "You were in this team before. Ask an admin to let you back in under Members, and then open the link again.";
     case "member-asks-back":

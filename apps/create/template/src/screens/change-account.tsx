@@ -8,8 +8,8 @@ export function ChangeAccount() {
   const { isPhraseSaved, problems } = useSnapshot(account.status).value;
   return (
     <>
-      {problems.some(({ code }) => code === "move-unfinished") && (
-        <ActionForm button="Finish the move" action={({ phrase }) => account.save({ phrase })} />
+      {problems.some(({ code }) => code === "move-unfinished" || code === "team-not-in-account") && (
+        <ActionForm button="Save my account" action={({ phrase }) => account.save({ phrase })} />
       )}
       <details>
         <summary>I have another account</summary>
