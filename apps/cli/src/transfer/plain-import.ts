@@ -2,6 +2,7 @@
 import { counted, LatticeError, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
+import { quoteWord } from "../line/quote.ts";
 import { escapeText } from "../print/text.ts";
 import { BatchWriter } from "./batch-writer.ts";
 import { readCsv } from "./csv/read-csv.ts";
@@ -74,12 +75,19 @@ export class PlainImport {
     const text = await openText(this.#file, args.value("encoding"));
     const source = await readRows({ text, args, table }, format);
     for (const note of [...text.notes, ...source.notes]) this.#note(note);
+    // Browsers and file managers number the copies of a file.
+    const original = args.value("table") === undefined ? /^(.+?) ?\(\d+\)$/.exec(table.name)?.[1] : undefined;
+    if (original !== undefined)
+      this.#note(`the table is named like the file; for "${original}", pass --table ${quoteWord(original)}`);
     const checker = new BatchWriter(
       { write: (entries) => table.check(entries, { allowsNew: args.has("new") }) },
       { written: () => undefined, refused: (line, error) => this.#onRefusedInCheck(line, error) },
     );
     await this.#check(source, checker).catch((error: unknown) => {
-      if (LatticeError.from(error).details["unknown"] === "table" && args.value("table") === undefined)
+      if (
+        LatticeError.from(error).details["unknown"] === "table" &&
+        (args.value("table") ?? original) === undefined
+      )
         this.#note("the table is named like the file; --table chooses another");
       throw error;
     });
@@ -104,7 +112,9 @@ export class PlainImport {
     const { unknown } = error.details;
     const message = error.message.replace(/^row 1: /, "");
     if (unknown !== undefined && (unknown !== "kind" || !this.#args.has("skip-invalid")))
-      throw new LatticeError(error.code, `nothing was imported: line ${line}: ${message}`);
+      throw new LatticeError(error.code, `nothing was imported: line ${line}: ${message}`, {
+        details: error.details,
+      });
     this.#refusedLines.add(line);
     this.#validCount--;
     this.#reportInvalid(line, message);

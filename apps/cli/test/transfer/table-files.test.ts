@@ -264,7 +264,25 @@ describe("a column of amounts", () => {
   test("compares as numbers", async () => {
     await take(prices(["$9.00", "$12.50", "$120.00"]), "--new");
     expect(await node.answer(`count ${table} price.gt=100`)).toBe("1");
-    expect(await node.refusal(`count ${table} price.gt=$100`)).toContain("holds numbers");
+    expect(await node.refusal(`count ${table} price.gt=$100`)).toMatch(/holds numbers.*such as 12.50/);
+    expect(await node.refusal(`insert ${table} price=$12.50`)).toContain("such as 12.50");
+  });
+
+  test.each(["$", ""])("keeps its numbers beside a word, with the unit '%s'", async (unit) => {
+    const cells = [`${unit}1200.50`, `${unit}3.25`, "Pending"];
+    await take(prices(cells.slice(0, 1)), "--new");
+    writeFileSync(file, prices(cells));
+    expect(await node.refusal(`store import ${file} --table ${table}`)).toContain("--missing 'Pending'");
+    await take(prices(cells), "--missing Pending --dry-run");
+    expect(await take(prices(cells), "--new")).toContain("2 new, 0 changed");
+    expect(await take(prices([...cells, `${unit}4.50`]))).toContain("1 new, 0 changed");
+    await take(prices([`${unit}5.50`]));
+    expect(new Set(await column("price"))).toEqual(new Set([1200.5, 3.25, "Pending", 4.5, 5.5]));
+  });
+
+  test.each(["id", "item"])("keeps its numbers beside another unit, in rows with an %s", async (name) => {
+    await take(`${name},price\na,$1.50\n`, "--new");
+    expect(await take(`${name},price\na,$1.50\nb,€2\n`, "--new")).toContain("1 new, 0 changed");
   });
 
   test.each([
@@ -283,4 +301,13 @@ describe("a column of amounts", () => {
     expect(await take(prices(cells.split("|")), "--new")).toContain("different units");
     expect(await column("price")).toEqual(cells.split("|"));
   });
+});
+
+test.each([
+  ["bank (1).csv", "pass --table bank"],
+  ["march.csv", "--table chooses another"],
+])("suggests another table for %s", async (name, advice) => {
+  const path = join(file, "..", name);
+  writeFileSync(path, "payee,amount\ntea,1\n");
+  expect(await node.refusal(`store import ${path}`)).toContain(advice);
 });

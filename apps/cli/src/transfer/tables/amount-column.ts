@@ -12,21 +12,32 @@ export interface Verdict {
 
 export class AmountColumn {
   readonly #name: string;
+  readonly #holdsNumbers: boolean;
   readonly #signs: readonly DecimalSign[];
   readonly #firstByUnit = new Map<string, Example>();
   /** The first cell that each sign cannot read. */
   readonly #misfits = new Map<DecimalSign, Cell>();
+  /** The first cell that is not an amount, in a column that the table has as numbers. */
+  #stray: Cell | undefined;
   #ambiguous: Example | undefined;
   /** The amounts, less the other texts. */
   #lead = 0;
 
-  constructor(name: string, decimal: string | undefined) {
+  constructor(
+    name: string,
+    { decimal, holdsNumbers }: { decimal: string | undefined; holdsNumbers: boolean },
+  ) {
+    this.#holdsNumbers = holdsNumbers;
     this.#name = name;
     this.#signs = decimal === "point" || decimal === "comma" ? [decimal] : ["point", "comma"];
   }
 
   add(line: number, text: string): void {
     const amount = amountOf(text);
+    if (amount === undefined && this.#holdsNumbers) {
+      this.#stray ??= { line, text };
+      return;
+    }
     this.#lead += amount === undefined ? -1 : 1;
     for (const sign of this.#signs)
       if (amount?.[sign] === undefined && !this.#misfits.has(sign)) this.#misfits.set(sign, { line, text });
@@ -59,6 +70,11 @@ export class AmountColumn {
       return staysText(
         `${placeOf(ambiguous)} is ambiguous; --decimal point reads it as ${ambiguous.point}, and --decimal comma as ${ambiguous.comma}`,
       );
+    if (this.#stray !== undefined)
+      return {
+        sign,
+        note: `column "${this.#name}" mixes numbers and text, because ${placeOf(this.#stray)} is not an amount; ${remedyFor(this.#name, this.#stray.text)}`,
+      };
     return {
       sign,
       note: `column "${this.#name}" is taken as numbers, so ${quoted(first.text)} is ${first[sign]}; --text NAME keeps a column as text`,

@@ -22,6 +22,7 @@ export interface Survey {
 const TEXT_COUNT_MAX = 3;
 const SHOWN_LENGTH_MAX = 40;
 const CODE = /^(0\d+|\+\d+|\d{16,}|\d+e\d+)$/i;
+const WORDS = /^[\p{L} ]{1,40}$/u;
 const MISSING = /^(#?n\/?a|n\.a\.|nan|null|none|nil|tbd|unknown|[-–—?.]+|#[\w/]+[!?])$/i;
 
 export async function surveyColumns(
@@ -85,7 +86,10 @@ export function notesOn(
 export function remedyFor(name: string, text: string): string {
   if (MISSING.test(text)) return `--missing '${text}' reads such cells as empty`;
   if (withoutThousands(text) !== text) return `--decimal point reads it as ${withoutThousands(text)}`;
-  return `correct that cell, or confirm the text with --text ${quoted(name)}`;
+  const otherwise = `correct that cell, or confirm the text with --text ${quoted(name)}`;
+  return WORDS.test(text)
+    ? `--missing '${text}' reads such cells as empty; otherwise ${otherwise}`
+    : otherwise;
 }
 
 export function quoted(text: string): string {

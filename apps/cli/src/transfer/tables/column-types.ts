@@ -42,6 +42,7 @@ export async function findColumnTypes(
       `taken as numbers or other JSON values: ${guessed.join(", ")}; --text NAME keeps a column as text`,
     );
   const spoiled = surveys.filter((survey) => isSpoiled(survey) && !file.ambiguous.has(survey.name));
+  for (const { name } of spoiled) if (kindsOf(name).includes("number")) typed.add(name);
   const outcome = (name: string): string => (typed.has(name) ? "mixes numbers and text" : "stays text");
   file.notes.push(
     ...Array.from(amounts.values(), ({ note }) => note),
@@ -77,7 +78,10 @@ async function findAmounts(
   { names, kindsOf }: Columns,
 ): Promise<Map<string, Verdict>> {
   if (decimal === "keep") return new Map();
-  const columns = names.map((name) => ({ name, column: new AmountColumn(name, decimal) }));
+  const columns = names.map((name) => ({
+    name,
+    column: new AmountColumn(name, { decimal, holdsNumbers: kindsOf(name).includes("number") }),
+  }));
   for await (const lines of file.lines("reading"))
     for (const { line, cells, written } of lines.filter((each) => "cells" in each))
       for (const { name, column } of columns)

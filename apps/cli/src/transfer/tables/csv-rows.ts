@@ -83,6 +83,7 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
     columns,
     added: hasAll ? columns.filter((name) => !kinds.has(name)) : [],
     isExport,
+    guessed: isExport || args.value("decimal") === "keep" ? [] : target.names.map(nameOfCell),
     async *lines(activity) {
       for await (const lines of file.lines(activity))
         yield lines.map((each) => ("problem" in each ? each : rowOf(each)));

@@ -34,7 +34,7 @@ export async function readRows({ text, args, table }: Input, format: PlainFormat
   const { named, prints, names, notes } = await scan(file);
   const [appends, deletes] = [args.has("add-all"), args.has("delete-others")];
   const rows =
-    prints.length > 0 || deletes || file.isExport ? await table.rows() : new Map<string, HeldRow>();
+    prints.length > 0 || deletes || format !== "jsonl" ? await table.rows() : new Map<string, HeldRow>();
   const own = await table.ownPrefix();
   for (const id of named) if (rows.has(own + id)) named.add(own + id);
   const ids = await matchLines(prints, table, { digest: text.digest, named, names, appends });
@@ -57,7 +57,8 @@ export async function readRows({ text, args, table }: Input, format: PlainFormat
     if (line.fields["id"] !== undefined)
       return { line: line.line, problem: `the ids come from "${file.key}", so "id" needs another name` };
     const id = line.id ?? ids.get(line.line)!;
-    return entryOf(line, id, matched.has(id) ? uneditedFields(line, rows.get(id)!, file.added) : line.fields);
+    const fields = matched.has(id) ? uneditedFields(line, rows.get(id)!, file.added) : line.fields;
+    return entryOf(line, id, withHeldNumbers(fields, rows.get(id) ?? rows.get(own + id), file.guessed));
   };
   return {
     notes: [...file.notes, ...notes],
@@ -86,6 +87,7 @@ function jsonRows(text: TextFile, chosen: string | undefined): RowLines {
     key,
     added: [],
     isExport: false,
+    guessed: [],
     async *lines(activity) {
       for await (const lines of jsonLines(text, activity))
         yield lines.map((each) => ("problem" in each ? each : rowOf(each)));
@@ -123,9 +125,23 @@ function uneditedFields({ fields, written }: RowLine, row: HeldRow, added: reado
     if (added.includes(name)) return true;
     const [cell, held] = [fieldOf(written, name), fieldOf(row, name)];
     if (typeof cell !== "string" || held === undefined || held === value) return false;
-    return [cell, valueOfTypedCell(cell), amountOf(cell)?.point, amountOf(cell)?.comma].includes(held);
+    return readingsOf(cell).includes(held);
   };
   return Object.fromEntries(Object.entries(fields).filter(isCorrected));
+}
+
+/** Other cells can make a column look like text. That must not turn the numbers of the table into texts. */
+function withHeldNumbers(fields: Fields, row: HeldRow | undefined, guessed: readonly string[]): Fields {
+  const kept = guessed.flatMap((name) => {
+    const [value, held] = [fieldOf(fields, name), fieldOf(row, name)];
+    const isSame = typeof value === "string" && typeof held === "number" && readingsOf(value).includes(held);
+    return isSame ? [[name, held] as const] : [];
+  });
+  return { ...fields, ...Object.fromEntries(kept) };
+}
+
+function readingsOf(cell: string): unknown[] {
+  return [cell, valueOfTypedCell(cell), amountOf(cell)?.point, amountOf(cell)?.comma];
 }
 
 function entryOf({ line, doubt }: RowLine, id: string, fields: Fields): Row {

@@ -23,6 +23,8 @@ export interface RowLines {
   /** The columns that a CSV file has besides all the fields of the table. */
   readonly added: readonly string[];
   readonly isExport: boolean;
+  /** The columns whose kind neither the file nor a flag states. */
+  readonly guessed: readonly string[];
   lines(activity: string): AsyncIterable<readonly (RowLine | Problem)[]>;
 }
 

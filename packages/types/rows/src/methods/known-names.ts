@@ -50,7 +50,9 @@ export function assertKind(
   if (kind === "null" || held.length === 0 || held.includes(kind)) return;
   const remedy = held.includes("string")
     ? `write a text in double quotes, in a shell as '"12"'`
-    : "correct the value";
+    : held.includes("number") && kind === "string"
+      ? "write a plain number without a unit, such as 12.50"
+      : "correct the value";
   const start = `"${field}" holds ${held.map(pluralOf).join(" and ")}, not ${pluralOf(kind)}`;
   const isList = !mayCreate && held.some((each) => each === "set" || each === "array");
   throw new LatticeError(
