@@ -35,7 +35,7 @@ import type { People } from "./features/membership/people/people.ts";
 import type { Holdings } from "./features/copies/receipts/holdings.ts";
 import type { Pruning } from "./features/history/pruning/pruning.ts";
 import type { Entry } from "./stores/store-catalog.ts";
-import { dataChildOf } from "./features/membership/account/data-store.ts";
+import { dataChildOf, hasNoData } from "./features/membership/account/data-store.ts";
 import { NameClashes } from "./stores/name-clashes.ts";
 import { KEEPER_WAIT_MS } from "./limits.ts";
 import type { NewStore } from "./stores/new-store.ts";
@@ -203,6 +203,11 @@ export class NodeCore implements AsyncDisposable {
   /** The child that holds the data of a team, if the entry is the root of one. */
   dataChildOf(root: Entry): Entry | undefined {
     return dataChildOf(this.#parts.catalog, root);
+  }
+
+  /** Whether the store is open, and nobody has written data into it. */
+  hasNoData({ store }: Entry): boolean {
+    return store?.isOpen === true && hasNoData(store);
   }
 
   storeName(entry: Entry): string {

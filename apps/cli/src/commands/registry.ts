@@ -104,7 +104,10 @@ export function rejectHalfCommand(words: readonly string[]): void {
   if (next === undefined || next.startsWith("-")) {
     throw new UsageError(`"${name}" needs one of: ${[...nexts].join(", ")}`);
   }
-  const hint = didYouMean(next, nexts) || suggestForTeam(name, next);
+  const hint =
+    name === "team" && next === "rename"
+      ? '; use "store name NAME --team TEAM"'
+      : didYouMean(next, nexts) || suggestForTeam(name, next);
   throw new UsageError(`unknown command "${name} ${next}"${hint || `; "${name} --help" lists its commands`}`);
 }
 

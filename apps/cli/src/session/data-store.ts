@@ -7,7 +7,7 @@ import { storeKey } from "./store-key.ts";
 /** Returns the store that a command about data reads or writes, if `selected` is the selected one. */
 export async function dataStore(context: Context, selected: daemon.Store): Promise<daemon.Store> {
   const store = dataOf(selected);
-  if (needsCheck(context.session, store)) await notePageData(context, store);
+  if (needsCheck(context.session, store)) await noteChildData(context, store);
   return store;
 }
 
@@ -17,17 +17,25 @@ export function needsCheck({ checkedRoots }: Session, store: daemon.Store): bool
 }
 
 /**
- * A page's `create` keeps a team's data in the child "data". Released commands use the root of such a team, so that must
- * stay. A full id asks for exactly one store, and needs no note.
+ * A root with data of its own hides the child with the team's data, and a page's `create` uses the child "data". Released
+ * commands use the root in both cases, so that must stay.
  */
-async function notePageData(context: Context, root: daemon.Store): Promise<void> {
+async function noteChildData(context: Context, root: daemon.Store): Promise<void> {
   const { session, storeQuery, signal, output } = context;
   const id = storeKey(root);
   session.checkedRoots.add(id);
-  if ((storeQuery ?? session.options.store) === id) return;
-  const [client, path] = [await context.client(), `${id.slice(0, 8)}/data`];
-  // Most roots have no such child, and the command itself reports a node that does not answer.
-  const child = await client.store.resolve({ store: path }, { signal }).catch(() => undefined);
-  if (child?.type === root.type && isInUse(child))
-    output.note(`this uses the root store; for its child "data", pass --store ${path}`);
+  const client = await context.client();
+  const pathOf = (name: string): string => `${id.slice(0, 8)}/${name}`;
+  const has = async (name: string): Promise<boolean> => {
+    // Most roots have no such child, and the command itself reports a node that does not answer.
+    const child = await client.store.resolve({ store: pathOf(name) }, { signal }).catch(() => undefined);
+    return child?.type === root.type && isInUse(child);
+  };
+  const ofTeam = root.type === "core:rows" ? "app-tables" : "team-data";
+  if (await has(ofTeam))
+    output.warn(
+      `this uses only the data in the team's root store; for the rest, pass --store ${pathOf(ofTeam)}`,
+    );
+  else if ((storeQuery ?? session.options.store) !== id && (await has("data")))
+    output.note(`this uses the root store; for its child "data", pass --store ${pathOf("data")}`);
 }

@@ -50,7 +50,7 @@ export interface SessionOptions {
 export class Session {
   readonly options: SessionOptions;
   readonly subscriptions = new Subscriptions();
-  /** The ids of the roots that `dataStore` has checked for a page's data, so that its note appears once. */
+  /** The ids of the roots that `dataStore` has checked for data in a child, so that its note appears once. */
   readonly checkedRoots = new Set<string>();
   #client: Promise<LatticeClient> | undefined;
   #current: daemon.Store | undefined;

@@ -80,8 +80,10 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       return { stores: items.map((entry) => toStore(node, entry)), next };
     },
     resolve: async ({ store }) => {
-      const { dataId, ...found } = toStore(node, node.resolve(store));
-      return dataId && dataOfName(node, store) ? { ...found, dataId } : found;
+      const entry = node.resolve(store);
+      const { dataId, ...found } = toStore(node, entry);
+      // The command follows `dataId`, and only the id leads to data in the root itself.
+      return dataId && (dataOfName(node, store) || node.hasNoData(entry)) ? { ...found, dataId } : found;
     },
     status: async ({ store }) => {
       await node.noticeClock();
