@@ -8,7 +8,7 @@ import type { Context } from "../line/context.ts";
 import { oneLine } from "../print/text.ts";
 import { exportSigned } from "../transfer/export.ts";
 import { writeError } from "../written-files.ts";
-import { backupFileOf, backupFilesIn } from "./backup-files.ts";
+import { accountOfFile, backupFileOf, backupFilesIn } from "./backup-files.ts";
 import { succeeds } from "./succeeds.ts";
 
 export async function backUpAccount(context: Context, args: CommandArguments): Promise<void> {
@@ -31,7 +31,9 @@ export async function backUpAccount(context: Context, args: CommandArguments): P
       output.note(`${oneLine(store.name)} is not encrypted, and neither is its file`);
   }
   for (const path of others)
-    output.warn(`${path} is not from this backup: move it away, unless a restore should import it too`);
+    if (accountOfFile(path) !== undefined)
+      output.note(`${path} belongs to another phrase: it stays, and a restore with yours skips it`);
+    else output.warn(`${path} is not from this backup: move it away, unless a restore should import it too`);
   if (!account.phraseSaved)
     output.warn('a restore needs the recovery phrase, which is only on this device: run "account phrase"');
   if (failed.length > 0)

@@ -1,6 +1,6 @@
 /** The directory of a backup has one signed export for each root store. */
 import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { LatticeError, systemErrorName } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { storeKey } from "../session/store-key.ts";
@@ -8,6 +8,11 @@ import { storeKey } from "../session/store-key.ts";
 /** The name of a team is secret, and can change. */
 export function backupFileOf(directory: string, root: daemon.Store): string {
   return join(directory, `${root.ofAccount === true ? "account" : "team"}-${storeKey(root)}.lattice`);
+}
+
+/** Returns the id in the name of an account's file; undefined for other files. */
+export function accountOfFile(path: string): string | undefined {
+  return /^account-([\da-f-]{36})/.exec(basename(path))?.[1];
 }
 
 /** Skips hidden files, such as those that macOS adds on a USB stick. */

@@ -1,9 +1,11 @@
 /** Implements `account restore`. */
 import { codeIn, LatticeError, reasonOf } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
 import { verifyExport } from "@lattice/rpc/backup";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
 import { readPhrase } from "../people/read-phrase.ts";
+import { storeKey } from "../session/store-key.ts";
 import { InputFile } from "../transfer/input-file.ts";
 import {
   adoptAccount,
@@ -14,7 +16,7 @@ import {
   type Verified,
 } from "../transfer/signed-import.ts";
 import { teamLines } from "./account-lines.ts";
-import { backupFilesIn } from "./backup-files.ts";
+import { accountOfFile, backupFilesIn } from "./backup-files.ts";
 import { succeeds } from "./succeeds.ts";
 
 export async function restoreAccount(context: Context, args: CommandArguments): Promise<void> {
@@ -52,13 +54,15 @@ async function restore(
   all: readonly Verified[],
   request: { phrase: string; force: boolean },
 ): Promise<boolean> {
-  const { counts, roots } = await importRoots(context, all);
-  const reply = await adoptAccount(context, request).catch(explainOtherAccount);
-  if (reply === undefined)
-    throw new LatticeError(
-      "not-found",
-      'the backup has no account with this phrase: check each word; if the file of the account is lost, run "store import --phrase" with the others',
-    );
+  const { counts, roots } = await importRoots(
+    context,
+    all.filter((each) => accountOf(each) === undefined),
+  );
+  const reply = await enterAccount(context, all, { request, counts });
+  const { stores } = await (
+    await context.client()
+  ).store.list({ rootsOnly: true }, { signal: context.signal });
+  const wanted = [undefined, ...stores.filter(({ ofAccount }) => ofAccount === true).map(storeKey)];
   const listed = new Set(reply.account!.teams.map(({ id }) => String(id)));
   // The phrase need not cover a store outside the account.
   for (const [store, { id, name }] of roots)
@@ -66,12 +70,39 @@ async function restore(
       await succeeds(context, name || store, recoverRoot(context, { store, ...request }));
   let isWhole = reply.failures.length === 0;
   for (const each of all) {
+    if (!wanted.includes(accountOf(each))) {
+      context.output.note(`skipped ${each.file.name}, which belongs to another phrase`);
+      continue;
+    }
     const importing = importOne(context, each, counts.get(each)).then((warnings) =>
       warnings.forEach((text) => context.output.warn(text)),
     );
     if (!(await succeeds(context, "", importing))) isWhole = false;
   }
   return isWhole;
+}
+
+/** A backup keeps the account of a replaced phrase. The newest is tried first, so that the others stay off this device. */
+async function enterAccount(
+  context: Context,
+  all: readonly Verified[],
+  { request, counts }: { request: { phrase: string; force: boolean }; counts: Map<Verified, number> },
+): Promise<daemon.RecoverAccountReply> {
+  const accounts = Map.groupBy(all.toReversed(), accountOf);
+  accounts.delete(undefined);
+  for (const files of accounts.size > 0 ? accounts.values() : [[]]) {
+    for (const [file, count] of (await importRoots(context, files)).counts) counts.set(file, count);
+    const reply = await adoptAccount(context, request).catch(explainOtherAccount);
+    if (reply !== undefined) return reply;
+  }
+  throw new LatticeError(
+    "not-found",
+    'the backup has no account with this phrase: check each word; if the file of the account is lost, run "store import --phrase" with the others',
+  );
+}
+
+function accountOf({ file }: Verified): string | undefined {
+  return accountOfFile(file.path);
 }
 
 /** The roots of the backup are here by now, so a recovery needs no address. */
