@@ -15,6 +15,20 @@ const dial = (...attempts: Parameters<typeof failedAttempt>[]) =>
   }) as const;
 const faultsOf = (steps: ReturnType<typeof connectionSteps>) =>
   steps.filter(({ verdict }) => verdict === "problem").map(({ check, text }) => `${check}: ${say(text)}`);
+const stepsOf = (facts: Partial<ConnectionFacts>) =>
+  connectionSteps({
+    ...{
+      name: "ben",
+      nameOf: () => "",
+      isConnected: false,
+      hasDiscovery: true,
+      isNearby: false,
+      obstacle: undefined,
+      nextTryInMs: 0,
+    },
+    ...{ neighbours: [], addresses: [PUBLIC], seenAt: [], ignored: [], route: undefined, failure: undefined },
+    ...facts,
+  });
 
 it.each<[string, Partial<ConnectionFacts>]>([
   ["address: no address of it can be dialled from here", { addresses: [], ...dial() }],
@@ -28,22 +42,20 @@ it.each<[string, Partial<ConnectionFacts>]>([
   ["frontier: bad frame", { addresses: [], failure: { kind: "fault", message: "bad frame" } }],
   ["frontier: no space", { failure: { kind: "closed", message: "no space", isDiskFull: true } }],
 ])("%s", (text, facts) => {
-  const steps = connectionSteps({
-    ...{
-      name: "ben",
-      nameOf: () => "",
-      isConnected: false,
-      hasDiscovery: true,
-      isNearby: false,
-      obstacle: undefined,
-      nextTryInMs: 0,
-    },
-    ...{ neighbours: [], addresses: [PUBLIC], seenAt: [], ignored: [], route: undefined, failure: undefined },
-    ...facts,
-  });
+  const steps = stepsOf(facts);
   expect(faultsOf(steps)).toEqual([expect.stringContaining(text)]);
   expect(steps.at(-1)!.remedy).not.toBe("");
 });
+
+it.each(["refused", "silent", "other-identity"] as const)(
+  "advises a link if a keeper may be replaced: %s",
+  (failure) => {
+    const remedyOf = (isKeeper: boolean) =>
+      say(stepsOf({ isKeeper, ...dial([PUBLIC, failure]) }).at(-1)!.remedy);
+    expect(remedyOf(true)).toContain("ask a member to make a link");
+    expect(remedyOf(false)).not.toContain("link");
+  },
+);
 
 it("walks all steps, and finds a missing parent, a wrong clock and a lost store", async () => {
   await using mesh = new Mesh();

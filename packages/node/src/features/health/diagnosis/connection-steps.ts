@@ -197,11 +197,16 @@ function failedDial(facts: ConnectionFacts, attempts: readonly DialAttempt[]): W
   );
   const failures = (conclusive.length > 0 ? conclusive : direct).map(({ failure }) => failure);
   if (facts.neighbours.length > 0 || !failures.includes("other-identity"))
-    return [{ ...(relayProblem(facts, attempts) ?? dialProblem(facts, failures)), details }];
+    return [
+      { ...(relayProblem(facts, attempts) ?? withNewKeeper(facts, dialProblem(facts, failures))), details },
+    ];
   const remedy = reason`if ${facts.name} has moved, ${CONNECT}; if it has lost its key, invite it again`;
   return [
     ok("dial", "a node answers"),
-    { ...problem("identity", "a node with another identity has its address", remedy), details },
+    {
+      ...withNewKeeper(facts, problem("identity", "a node with another identity has its address", remedy)),
+      details,
+    },
   ];
 }
 
@@ -239,6 +244,15 @@ function relayProblem(
     text,
     reason`this node keeps trying through ${third}; if that fails, ${advice("diagnose-store", "check the sync")} there`,
   );
+}
+
+/** A member that was away while the keeper was replaced has nobody to hear that from. */
+function withNewKeeper({ isKeeper }: ConnectionFacts, found: WholeFinding): WholeFinding {
+  if (isKeeper !== true) return found;
+  return {
+    ...found,
+    remedy: reason`${found.remedy}; if the team has a new keeper, ask a member to ${advice("make-link", "make a link")}, and join with that link`,
+  };
 }
 
 function dialProblem({ name, isNearby }: ConnectionFacts, failures: readonly DialFailure[]): WholeFinding {
