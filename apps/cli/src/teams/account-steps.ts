@@ -9,6 +9,7 @@ import { wantsPhrase } from "../people/phrase-flags.ts";
 import { readPhrase } from "../people/read-phrase.ts";
 import { PAGE_FLAG, pageUrl, showToken } from "../people/show-invite.ts";
 import { oneLine } from "../print/text.ts";
+import { shortHex } from "../print/value.ts";
 import { rejectStraySecret } from "../line/pasted-secrets.ts";
 import { accountLines, teamLines } from "./account-lines.ts";
 import { assertConfirmed } from "./team-steps.ts";
@@ -91,6 +92,7 @@ export async function joinAccount(context: Context, args: CommandArguments): Pro
     node.joinAccount({ link: args.text("link"), ...proof, ...move }, { signal }),
   );
   output.show("LinkedDevice", linked, () => teamLines(linked.account!, output.paint));
+  warnOfNamesakes(context, linked.account!);
   reportLink(context, linked, "the rest follows when the other device is online");
 }
 
@@ -119,6 +121,7 @@ export async function recover(context: Context, args: CommandArguments): Promise
     ? reply.failures
     : reply.account!.warnings)
     output.warn(text);
+  warnOfNamesakes(context, reply.account!);
   if (reply.account!.devices.length > 1)
     output.note(
       'your other devices are still members: see "account status", and "account remove-device" for lost ones',
@@ -169,16 +172,32 @@ async function showWithPhrase(
 
 export async function deleteAccount(context: Context, args: CommandArguments): Promise<void> {
   const [{ node }, { output, signal }] = [await context.client(), context];
+  const isEnded = (await node.getAccount({}, { signal }).catch(explainOldNode)).state === "ended";
   assertConfirmed(
     args,
-    "you leave all teams, and those without other people are destroyed with all their data",
+    isEnded
+      ? "this device deletes its copies of the account and of the teams that it is out of, with any writes that only it has; other devices keep theirs"
+      : "you leave all teams, and those without other people are destroyed with all their data",
   );
   const reply = await withPhrase(context, args, (given) =>
     node.deleteAccount({ force: args.has("force"), ...given }, { signal }),
   );
   output.show("PartingReply", reply, () => []);
   for (const text of reply.warnings) output.warn(text);
-  output.note("the account is gone from this device; keepers delete what was destroyed after 30 days");
+  output.note(
+    `the account is gone from this device${isEnded ? "" : "; keepers delete what was destroyed after 30 days"}`,
+  );
+}
+
+function warnOfNamesakes({ output }: Context, { teams }: daemon.Account): void {
+  for (const [name, same] of Map.groupBy(
+    teams.filter(({ state }) => state === "member"),
+    (team) => team.name,
+  ))
+    if (same.length > 1)
+      output.warn(
+        `${same.length} teams are named "${oneLine(name)}" (${same.map(({ id }) => shortHex(id)).join(", ")}): rename one with "store name NAME --team ID"`,
+      );
 }
 
 function show({ output }: Context, account: daemon.Account): void {

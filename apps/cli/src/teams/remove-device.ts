@@ -31,12 +31,11 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   const canAsk = context.ask !== undefined || session.options.env["LATTICE_PHRASE"] !== undefined;
   if (reply.needsPhrase && canAsk) reply = await send({ phrase: await readPhrase(context, args) });
   const isDone = !args.has("dry-run");
-  if (isDone && !args.has("yes")) {
-    // The reply also names the devices that the account has lost before.
-    const present = (await node.getAccount({}, { signal })).devices.map(({ name }) => name);
-    const devices = reply.devices.filter((name, at) => at === 0 || present.includes(name));
-    assertReversible({ ...reply, devices }, keepAdmitted);
-  }
+  // The reply also names the devices that the account has lost before.
+  const present = (await node.getAccount({}, { signal })).devices.map(({ name }) => name);
+  const others = reply.devices.slice(1).filter((name) => present.includes(name));
+  if (isDone && !args.has("yes"))
+    assertReversible({ ...reply, devices: [reply.devices[0]!, ...others] }, keepAdmitted);
   if (isDone) reply = await send({ dryRun: false, evictAdmitted: args.has("yes") });
   output.show("RemoveFromAccountReply", reply, () => [
     `account: ${reply.devices.map(oneLine).join(", ")} ${isDone ? "removed" : "would be removed"}`,
@@ -51,11 +50,18 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   );
   for (const text of [...reply.warnings, ...ofTeams, ...reply.failures]) output.warn(text);
   if (!isDone) return output.note("nothing has changed yet");
-  if (reply.failures.length > 0)
-    throw new LatticeError(
-      "failed-precondition",
-      `${counted(reply.failures.length, "team")} may still have the device: repeat the command to finish, or run "team leave" for one that you are no longer in`,
+  if (others.length > 0)
+    output.note(
+      `to bring back ${others.map(oneLine).join(", ")}, run "account recover" there, with your phrase`,
     );
+  if (reply.failures.length > 0) throw new LatticeError("failed-precondition", remainderOf(reply));
+}
+
+function remainderOf({ failures, outrankedCount = 0 }: daemon.RemoveFromAccountReply): string {
+  const openCount = failures.length - outrankedCount;
+  return openCount > 0
+    ? `${counted(openCount, "team")} may still have the device: repeat the command to finish, or run "team leave" for one that you are no longer in`
+    : `the device is out of the account, but stays listed in ${counted(outrankedCount, "team")}: that is harmless if it is just dead; if it is stolen, follow the warnings`;
 }
 
 function assertReversible({ devices, teams }: daemon.RemoveFromAccountReply, keepAdmitted: boolean): void {

@@ -96,6 +96,10 @@ export function assertConfirmed(args: CommandArguments, effect: string): void {
   if (!args.has("yes")) throw new LatticeError("failed-precondition", `${effect}: add --yes to continue`);
 }
 
-async function warnOfAccount({ client, output, signal }: Context): Promise<void> {
-  for (const text of (await (await client()).node.getAccount({}, { signal })).warnings) output.warn(text);
+/** Leaves out the warnings of all teams except the new one, which is selected. */
+async function warnOfAccount({ client, output, session, signal }: Context): Promise<void> {
+  const { teams, warnings } = await (await client()).node.getAccount({}, { signal });
+  const isOf = (text: string, name = ""): boolean => text.startsWith(`${name}: `);
+  for (const text of new Set(warnings))
+    if (isOf(text, session.current?.name) || !teams.some(({ name }) => isOf(text, name))) output.warn(text);
 }

@@ -16,7 +16,7 @@ async function started(name: string) {
 
 type Machine = Awaited<ReturnType<typeof started>>;
 
-async function household() {
+async function household(privateStore = "diary") {
   const [laptop, folder] = [await started("laptop"), temporaryDirectory()];
   const [photo, paper, backup] = [join(folder, "photo"), join(folder, "paper"), join(folder, "backup")];
   writeFileSync(photo, PHOTO);
@@ -32,13 +32,21 @@ async function household() {
     "my-account",
     "store",
     "create",
-    "diary",
+    privateStore,
     "--type",
     "rows",
     "--window",
     "30d",
   );
-  await laptop.answer("--store", "my-account/diary", "insert", "days", "--new", "id=1", "mood=fine");
+  await laptop.answer(
+    "--store",
+    `my-account/${privateStore}`,
+    "insert",
+    "days",
+    "--new",
+    "id=1",
+    "mood=fine",
+  );
   await laptop.answer("account", "phrase", "--save-phrase", paper);
   await laptop.answer("account", "backup", backup);
   const files = readdirSync(backup)
@@ -47,11 +55,11 @@ async function household() {
   return { laptop, backup, files, phrase: ["--phrase-file", paper] };
 }
 
-async function expectAll(machine: Machine): Promise<void> {
+async function expectAll(machine: Machine, privateStore = "diary"): Promise<void> {
   expect(await machine.answer("team", "list")).toMatch(/flat .* owner .*\nshop .* owner /);
   expect(await machine.answer("--team", "shop", "list", "orders")).toContain("tea");
   expect((await machine.answer("--team", "flat", "get", "photo")) === PHOTO).toBe(true);
-  expect(await machine.answer("--store", "my-account/diary", "list", "days")).toContain("fine");
+  expect(await machine.answer("--store", `my-account/${privateStore}`, "list", "days")).toContain("fine");
 }
 
 async function addressOf(machine: Machine): Promise<string> {
@@ -154,4 +162,21 @@ it("recovers from another device, names it as a copy, and does not warn the pair
     expect((await laptop.run(line.split(" "))).err, line).not.toContain("warning");
   await laptop.stop();
   await expectAll(desktop);
+});
+
+it("restores after a new phrase, and says what remains of the older device", async () => {
+  const { laptop, backup, files } = await household("app-tables");
+  const paper = join(temporaryDirectory(), "paper");
+  await laptop.answer("account", "new-phrase", "--save-phrase", paper);
+  expect((await laptop.run(["account", "backup", backup, "--force"])).err).not.toContain("warning");
+  expect(readdirSync(backup)).toHaveLength(files.length + 1);
+  await laptop.stop();
+  const next = await started("next");
+  const { code, err } = await next.run(["account", "restore", backup, "--phrase-file", paper]);
+  expect([code, err]).toEqual([0, expect.not.stringContaining("warning")]);
+  expect(await next.answer("store", "list")).not.toContain(/account-(\w{8})/.exec(files[0]!)![1]);
+  await expectAll(next, "app-tables");
+  const removal = await next.run(["account", "remove-device", "laptop", "--phrase-file", paper]);
+  expect(removal.err).toContain("out of the account, but stays listed in 2 teams");
+  expect(removal.err).not.toContain("repeat");
 });

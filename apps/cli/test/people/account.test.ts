@@ -26,7 +26,7 @@ async function newToken(): Promise<string> {
   return keeperToken({ dataDirectory, account: "ann" });
 }
 
-it("knows a team and its data by one name, and an id means one store", async () => {
+it("knows a team and its data by one name and one id", async () => {
   const ann = await started("ann");
   const { out: id, err } = await ann.run(["team", "create", "shop", "--type", "rows"]);
   expect(err).toMatch(/only on this device: run "account phrase"[^]*shop: it has no keeper/);
@@ -36,7 +36,7 @@ it("knows a team and its data by one name, and an id means one store", async () 
   await ann.answer("put", "rent", "900", "--team", "flat");
   for (const words of [["--team", "shop"], ["--store", "shop"], ["--team=shop"]])
     expect(await ann.answer(...words, "list", "orders")).toContain("tea");
-  expect(await ann.answer("--store", id.trim(), "tables")).toBe("");
+  expect(await ann.answer("--store", id.trim(), "tables")).toContain("orders");
   expect(await ann.answer("store", "activity", "--team", "flat")).toContain("rent");
   expect(await ann.answer("store", "export", "-", "--format", "jsonl", "--team", "flat")).toContain("900");
   expect(await ann.answer("peer", "invite", "--team", "flat")).toMatch(/^lattice2/);
@@ -182,4 +182,35 @@ it("recovers the account of the fixture from its export", async () => {
     await ann.answer("store", "import", join(import.meta.dirname, `../exports/${name}.lattice`));
   expect(await ann.answer("account", "recover", "--phrase-file", file)).toMatch(/flat .* owner/);
   expect(await ann.answer("get", "rent")).toBe("900");
+});
+
+it("warns only of the new team", async () => {
+  const [ann, ben] = [await started("ann"), await started("ben")];
+  for (const each of [ann, ben]) await each.answer("team", "create", "flat");
+  const created = await ann.run(["team", "create", "shop"]);
+  const joined = await ben.run(["team", "join", await ann.answer("peer", "invite", "--team", "shop")]);
+  for (const { err } of [created, joined]) expect(err.match(/\w+(?=: it has no keeper)/g)).toEqual(["shop"]);
+});
+
+it("leads a device back that a removal has taken along", async () => {
+  const [old, desk, phone] = [await started("old"), await started("desk"), await started("phone")];
+  const paper = join(temporaryDirectory(), "paper");
+  await old.answer("team", "create", "flat", "--keeper", await newToken());
+  const link = await old.answer("account", "link", "--no-wait", "--save-phrase", paper);
+  await desk.answer("account", "join", link, "--yes");
+  const said = async (line: string) => (await phone.run(line.split(" "))).err;
+  expect(await said(`account join ${link} --yes`)).toMatch(/already used: .*"account link"/);
+  await phone.answer("account", "join", await old.answer("account", "link", "--no-wait"), "--yes");
+  await old.stop();
+  const removal = await desk.run(["account", "remove-device", "old", "--yes", "--phrase-file", paper]);
+  expect(removal.err).toContain('to bring back phone, run "account recover" there');
+  await until(async () => expect(await said("account status")).toMatch(/mistake.*"account recover"/));
+  expect(await said("account delete")).toContain("other devices keep theirs");
+  await until(async () =>
+    expect(await said("put a 1 --wait keeper --wait-timeout 1s")).toMatch(/does not sync: .*removed/),
+  );
+  const next = await desk.answer("account", "link", "--no-wait");
+  expect(await said(`account join ${next} --yes`)).toContain('run "account recover"');
+  await phone.answer("account", "recover", "--phrase-file", paper);
+  await phone.answer("put", "b", "2", "--wait", "keeper");
 });

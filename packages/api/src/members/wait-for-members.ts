@@ -94,6 +94,13 @@ async function failureOf(
   const [held, wanted] = [String(heldCount(quorum, holders)), String(quorum.count)];
   const details = { written: "true", held, wanted };
   const place = isTop ? "" : ` in "${path}"`;
+  const departure = node.departures.stateOf(store);
+  if (departure?.kind === "removed")
+    return new LatticeError(
+      "timeout",
+      `${oneWrite ? "written here, but it does" : `the writes${place} do`} not sync: ${departure.text}`,
+      { details },
+    );
   if (short === "writes") {
     const why = await explain(node, store, { quorum, holders });
     const text = oneWrite

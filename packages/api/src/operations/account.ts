@@ -168,6 +168,8 @@ export const account: Operations<"account"> = {
     async run(node, request, { signal }) {
       const [own, wanted] = [await node.account(), await removalOf(node, request)];
       const { devices, teams, failures, warnings } = await own.removeDevice({ ...wanted, signal });
+      const codes = failures.map(({ error }) => codeIn(reasonOf(error))?.code);
+      const outrankedCount = codes.filter((code) => code === "outranked").length;
       return {
         devices: [...devices],
         teams: teams.map(({ team, root, device, names, outcome }) => ({
@@ -176,7 +178,8 @@ export const account: Operations<"account"> = {
         })),
         failures: failures.map(failureText),
         ...(failures[0] && { errorCode: failures[0].error.code }),
-        needsPhrase: failures.some(({ error }) => codeIn(reasonOf(error))?.code === "phrase-needed"),
+        ...(outrankedCount > 0 && { outrankedCount }),
+        needsPhrase: codes.includes("phrase-needed"),
         warnings: [...warnings],
       };
     },

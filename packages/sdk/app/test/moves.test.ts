@@ -105,6 +105,9 @@ it("replaces a lost paper, and tells the other device, which works on until it f
   await laptop.account.removeDevice("desk", { phrase });
   expect(laptop.people("flat")).toEqual(["laptop,next"]);
   expect(await refusalOf(next.account.removeDevice("laptop", { phrase }))).toBe("outranked: copy-store");
+  await expect(next.account.removeDevice("laptop", { phrase })).rejects.toThrow(
+    "harmless if it is just dead",
+  );
   expect((await next.status()).warnings).toEqual([
     expect.stringContaining("laptop is older than your phrase"),
   ]);

@@ -70,10 +70,10 @@ async function removeDevice(
   if (refusal !== undefined && request.phrase === undefined)
     throw new LatticeError("permission-denied", reasonIn(refusal));
   const { failures, errorCode, warnings, teams } = await operate("removeFromAccount", request, signal);
+  const outcome = failures.every(({ code }) => code === "outranked")
+    ? "the device is out of the account, but stays listed in some teams, which is harmless if it is just dead"
+    : "some teams still have the device, so repeat this";
   if (failures[0] !== undefined)
-    throw new LatticeError(
-      errorCode as ErrorCode,
-      reason`some teams still have the device, so repeat this; ${reasonIn(failures[0])}`,
-    );
+    throw new LatticeError(errorCode as ErrorCode, reason`${outcome}; ${reasonIn(failures[0])}`);
   return [...warnings, ...teams.flatMap(({ removal }) => removal?.warnings ?? [])];
 }

@@ -1,5 +1,5 @@
 /** The two ends of a link, by which a device joins an account (accounts.md). */
-import { bytesKey, LatticeError, type PubKey } from "@lattice/model";
+import { advice, bytesKey, coded, codeIn, LatticeError, reason, reasonOf, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { decodeInviteToken, inviteId } from "@lattice/systemstore";
 import { LINK_WAIT_MS } from "../../../limits.ts";
@@ -52,7 +52,7 @@ export async function joinByLink(
   const ticket = ticketOfLink(link);
   const { genesisHash, person } = decodeInviteToken(ticket);
   if (!person?.length) throw new LatticeError("invite-invalid", "the link is damaged: ask for a new one");
-  await enterAccount(upkeep, { genesisHash, token: ticket }, { name, signal });
+  await enterAccount(upkeep, { genesisHash, token: ticket }, { name, signal }).catch(explainForLink);
   const isThere = async (): Promise<boolean> => {
     if (own.notes.phraseKey === undefined) return false;
     await upkeep.chores.fetches.runAfresh();
@@ -62,4 +62,16 @@ export async function joinByLink(
   const over = signal ?? new AbortController().signal;
   await Promise.all([own.open(), ...own.teams()].map((root) => own.ports.custody.catchUp(root, over)));
   return { isDone };
+}
+
+/** The other device words its refusal for an invite to a team. */
+function explainForLink(cause: unknown): never {
+  const { code, details } = LatticeError.from(cause);
+  if (code === "invite-used" || code === "invite-expired") {
+    const text = reason`the link ${code === "invite-used" ? "was already used" : "has expired"}: on a device of the account, ${advice("link-device", "link this one")} again`;
+    throw new LatticeError(code, text, { cause, details });
+  }
+  if (codeIn(reasonOf(cause))?.code !== "removed") throw cause;
+  const text = reason`this device was removed from the account, so a link does not bring it back: ${advice("recover-account", "recover with the phrase")}`;
+  throw new LatticeError(code, coded("removed", {}, text), { cause, details });
 }

@@ -104,7 +104,7 @@ export class OwnAccount {
     return coded(
       "device-removed",
       {},
-      reason`this device was removed from the account: if a thief has done that, ${advice("recover-account", "recover with the phrase")}; ${otherwise}`,
+      reason`this device was removed from the account: if that was a mistake or a thief, ${advice("recover-account", "recover with the phrase")}; ${otherwise}`,
     );
   }
 

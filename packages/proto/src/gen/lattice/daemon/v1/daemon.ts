@@ -656,6 +656,12 @@ export interface RemoveFromAccountReply {
      * @generated from protobuf field: optional string error_code = 6
      */
     errorCode?: string;
+    /**
+     * The number of failures in which the device outranks this one and its phrase. Repeating does not end those.
+     *
+     * @generated from protobuf field: optional uint32 outranked_count = 7
+     */
+    outrankedCount?: number;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.TeamRemoval
@@ -5616,7 +5622,8 @@ class RemoveFromAccountReply$Type extends MessageType<RemoveFromAccountReply> {
             { no: 3, name: "failures", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "needs_phrase", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 5, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 6, name: "error_code", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 6, name: "error_code", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 7, name: "outranked_count", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
 }
