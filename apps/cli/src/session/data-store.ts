@@ -31,11 +31,11 @@ async function noteChildData(context: Context, root: daemon.Store): Promise<void
     const child = await client.store.resolve({ store: pathOf(name) }, { signal }).catch(() => undefined);
     return child?.type === root.type && isInUse(child);
   };
-  const ofTeam = root.type === "core:rows" ? "app-tables" : "team-data";
-  if (await has(ofTeam))
-    output.warn(
-      `this uses only the data in the team's root store; for the rest, pass --store ${pathOf(ofTeam)}`,
-    );
-  else if ((storeQuery ?? session.options.store) !== id && (await has("data")))
+  for (const ofTeam of ["team-data", "app-tables"])
+    if (await has(ofTeam))
+      return output.warn(
+        `this uses only the data in the team's root store; for the rest, pass --store ${pathOf(ofTeam)}`,
+      );
+  if ((storeQuery ?? session.options.store) !== id && (await has("data")))
     output.note(`this uses the root store; for its child "data", pass --store ${pathOf("data")}`);
 }
