@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { folderDevice } from "../../packages/runtime/src/index.ts";
 import { RunningProgram } from "../docs/running-program.ts";
 import { suiteDirectory } from "../harness/temporary-directory.ts";
@@ -35,7 +35,9 @@ beforeAll(async () => {
   await unpack(folder);
   [programs.Swift, programs.Kotlin] = await Promise.all([compileSwift(folder), compileKotlin(folder)]);
 }, 1_200_000);
-afterAll(() => Promise.all(members.map((each) => each.kill())));
+/** A member in Swift keeps a core busy, which would slow down later tests. */
+const killAll = () => Promise.all(members.map((each) => each.kill()));
+afterAll(killAll);
 
 it("builds Kotlin's library for the processor of a phone, with pages of 16 KiB", async () => {
   const library = await compileForArm(folder);
@@ -53,6 +55,7 @@ describe("one team of Swift, Kotlin and a page", () => {
   const [swift, kotlin] = [member("Swift"), member("Kotlin")];
   const TITLES = `await team.synced(); return (await team.tables.todos.list({ orderBy: "title" })).map(({ title }) => title).join()`;
   let page: Page;
+  afterAll(killAll);
 
   it("is created by Swift, and joined by the others", async () => {
     await swift.run("create", "secret-team", keeper.token());
@@ -156,6 +159,7 @@ describe("one team of Swift, Kotlin and a page", () => {
 
 describe.each(LANGUAGES)("%s", (language) => {
   const other = LANGUAGES.find((each) => each !== language)!;
+  afterEach(killAll);
 
   it("links a device to its account, and returns with the phrase after a sign-out or a lost key", async () => {
     const [phone, tablet] = [member(language), member(other)];
@@ -209,8 +213,8 @@ describe.each(LANGUAGES)("%s", (language) => {
     await tablet.run("follow", await phone.run("phrase"));
     expect(await tablet.run("saved")).toBe("club,home,next");
     await phone.kill();
-    await tablet.run("delete-account");
-    await tablet.kill();
+    // It gets past the missing phrase, but the tablet's first phrase is still a member there.
+    expect(await tablet.ask("delete-account")).toContain('you are the only owner of "home"');
   });
 
   it("loses no acknowledged write in a kill", async () => {
