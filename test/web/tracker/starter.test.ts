@@ -250,7 +250,9 @@ describeInEngines("the starter", ({ open }) => {
     await eve.click("Leave the team");
     await shows(eve, "#error", "Ask an admin to remove you");
     await ann.click("Remove Eve");
-    await hides(ann, "Eve has no device here");
+    await until(async () =>
+      expect(await ann.property("main", "textContent")).not.toContain("Eve has no device here"),
+    );
   });
 
   it("Eve returns with an invite of her own, and later deletes her account without the phrase", async () => {
