@@ -255,22 +255,14 @@ describeInEngines("the starter", ({ open }) => {
     );
   });
 
-  it("Eve returns with an invite of her own, and later deletes her account without the phrase", async () => {
-    await ann.tab.goto(sites.ann.url());
-    await ann.click("Invite people");
-    await run(eve.tab, `location.hash = "${new URL(await linkIn(ann, "Invite link")).hash}"`);
-    await shows(eve, "#error", "Invite one person");
-    await ann.click("Invite one person");
-    await shows(ann, "main", "It works once");
-    await run(eve.tab, `location.hash = "${new URL(await linkIn(ann, "Invite link")).hash}"`);
-    await until(async () => expect(await tasksOf(eve)).toContain("Again"));
-    await eve.click("Save my account");
-    await hides(eve, "would not bring back");
+  it("Eve deletes her account without the phrase", async () => {
     await tick(eve, "I leave all teams");
     await eve.click("Delete my account");
     await tick(eve, "I have lost it");
     await eve.click("Delete my account");
-    await hides(eve, "Delete my account");
+    await until(async () =>
+      expect(await eve.property("main", "textContent")).not.toContain("Delete my account"),
+    );
   });
 
   it("Ben gives up his copy of a deleted team only after he has confirmed that", async () => {

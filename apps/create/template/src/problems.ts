@@ -72,7 +72,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return `You are the only owner of ${data.team}. Make somebody else an owner, or delete the team.`;
     case "removed":
       return advice.some(({ kind }) => kind === "ask-invite")
-        ? "This link cannot bring you back. Ask an admin to choose “Invite one person”, and to stay online."
+        ? "This link cannot bring you back. Ask an admin to let you back in. If that does not help, open a new link in another browser."
         : "You are no longer in this team. An admin can let you back in.";
     case "awaiting-admin":
       return "You were in this team before. Ask an admin to let you back in under Members, and then open the link again.";

@@ -12,8 +12,7 @@ export function Members() {
   const team = useTeam(app);
   const me = useLive(team.me);
   const members = useLive(team.members).filter(({ role }) => role !== undefined);
-  const [made, setMade] = useState<{ link: string; uses: number }>();
-  const invite = async (uses: number) => setMade({ link: await team.invite({ uses }), uses });
+  const [link, setLink] = useState<string>();
   return (
     <details>
       <summary>Members ({members.length})</summary>
@@ -27,18 +26,17 @@ export function Members() {
         ))}
       </ul>
       {me.isAdmin && <FormerMembers />}
-      {me.isAdmin && <ActionForm button="Invite people" action={() => invite(GROUP_SIZE)} />}
-      {/* A link for a group does not admit somebody who has left without their phrase. */}
-      {me.isAdmin && <ActionForm button="Invite one person" action={() => invite(1)} />}
-      {made && (
+      {me.isAdmin && (
+        <ActionForm
+          button="Invite people"
+          action={async () => setLink(await team.invite({ uses: GROUP_SIZE }))}
+        />
+      )}
+      {link && (
         <ShareLink
-          link={made.link}
+          link={link}
           label="Invite link"
-          hint={
-            made.uses === 1
-              ? "It works once, for a week."
-              : `It admits ${GROUP_SIZE} people for a week, or until somebody is removed.`
-          }
+          hint={`It admits ${GROUP_SIZE} people for a week, or until somebody is removed.`}
         />
       )}
       <ActionForm button="Leave the team" canForce action={(values) => team.leave(choicesIn(values))}>
