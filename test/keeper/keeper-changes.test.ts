@@ -75,7 +75,11 @@ it.each(["page", "command", "phrase"])(
     }
     const app = await appOn(mesh, "tablet");
     const keeper = mesh.keeper("next").address();
-    expect(await refusalOf(app.recover({ phrase, keeper }))).toEqual(["account-not-found", {}, "recover"]);
+    expect(await refusalOf(app.recover({ phrase, keeper }))).toEqual([
+      "account-not-found",
+      {},
+      "recover,save-account",
+    ]);
     expect(await titlesOf(await app.join(link, { phrase }))).toEqual(["sail"]);
     await app.account.save({ phrase });
     await mesh.until(async () => (await mesh.device("tablet").client.node.getAccount({})).saved);

@@ -262,7 +262,9 @@ describe.skipIf(isReleasedMissing).each(["0.3", "0.4"] as const)("beside release
       const old = await openTab(await appPage(release));
       expect(await run(old, CHANGES)).toEqual([true]);
       await ann.close();
-      await run(old, "await team.synced()");
+      await until(async () =>
+        expect(await run(old, "return await team.store.keepers()")).toMatchObject([{ isOnline: true }]),
+      );
       ann = await openTab(await appPage());
       expect(await run(ann, CHANGES)).toEqual([true]);
       expect(await failure(ann, OPERATION)).toMatch(/^unimplemented: .*reload all tabs/);

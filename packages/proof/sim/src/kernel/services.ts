@@ -54,6 +54,7 @@ export async function withServices<T>(
       session: () => undefined,
       retryNow: () => undefined,
     },
+    account: { seniorPhrase: (_: Store, phrase: string) => phrase, lostPhrases: () => [] },
     features: { emit: async () => undefined },
     holdings: { isFetched: () => true },
     // Deeds of their own go back to an earlier checkpoint.
@@ -65,6 +66,7 @@ export async function withServices<T>(
       of: () => root.system,
       labelOf: (_: Store, key: Uint8Array) => cast.key(key).name,
       peersOf: () => [],
+      keepersOf: () => [],
     },
     receipts: { of: () => undefined },
     upgrades: { fenceOf, raiseFence, raiseLevel, plan: () => ({ members: [] }) },

@@ -3,9 +3,9 @@ import { LocalDevice } from "@lattice/handle/host";
 import { kvstore } from "@lattice/kvstore";
 import { rows } from "@lattice/rows";
 import { z } from "zod";
-import { failureOf } from "../../../../test/harness/failure-of.ts";
-import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { defineApp, file, problemOf, richText, table, type Problem } from "../src/index.ts";
+import { failureOf } from "../../../../../test/harness/failure-of.ts";
+import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
+import { defineApp, file, problemOf, richText, table, type Problem } from "../../src/index.ts";
 
 const costs = table({ amount: z.number(), scan: file() }, { write: "author" });
 const notes = table({ text: z.string(), scan: file(), body: richText() });

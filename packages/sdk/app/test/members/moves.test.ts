@@ -1,6 +1,6 @@
 /** A device moves into another account of its user, or does without a lost phrase. */
 import { expect, it, vi } from "vitest";
-import { failureOf } from "../../../../test/harness/failure-of.ts";
+import { failureOf } from "../../../../../test/harness/failure-of.ts";
 import { codesOf, refusalOf, scene } from "./account-scene.ts";
 
 it("joins two accounts, with their teams, private rows and files, and one phrase then removes both devices", async () => {
