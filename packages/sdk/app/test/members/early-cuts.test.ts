@@ -63,3 +63,26 @@ it.each(["removed", "left"])("keeps the earlier rows of somebody who has returne
   expect(laptop.people("flat")).toHaveLength(2);
   expect((await first.tables.costs.get(id))?.amount).toBe(1);
 });
+
+it.each(["removed", "signed out"])(
+  "keeps the rows of a member's former device, which stays out (%s)",
+  async (how) => {
+    await using world = scene();
+    const [laptop, phone] = [await world.start("laptop"), await world.start("phone")];
+    const [old, next] = [await world.start("old"), await world.start("next")];
+    const first = await laptop.found("flat");
+    const phrase = await laptop.savePhrase();
+    await phone.recover({ phrase });
+    const own = await old.join(await (await phone.resume())!.invite());
+    const id = await own.tables.costs.insert({ amount: 1 });
+    const bens = { phrase: await old.savePhrase() };
+    await next.recover(bens);
+    await (how === "removed" ? next.account.removeDevice("old", bens) : old.account.signOut());
+    await world.mesh.pass(3_000);
+    const warnings = await laptop.account.removeDevice("phone", { phrase, since: 1, keepAdmitted: true });
+    expect(warnings.filter(({ text }) => text.includes("of old"))).toEqual([]);
+    await world.mesh.pass(3_000);
+    expect(laptop.people("flat")).toEqual(["laptop", "next"]);
+    expect((await first.tables.costs.get(id))?.amount).toBe(1);
+  },
+);

@@ -12,9 +12,11 @@ import {
   assert,
   bytesKey,
   coded,
+  codeIn,
   equalBytes,
   LatticeError,
   reason,
+  reasonOf,
   say,
   toHex,
   type PubKey,
@@ -137,8 +139,21 @@ async function prepareTeams({ plan }: In<"out-of-account">, { own, entry }: Part
   const { phrase, signal, isDryRun } = plan;
   assert(isDryRun !== true, "a dry run removes no stranger and enters no team");
   await removeStrangers(own, plan);
-  const failures = phrase === undefined ? [] : await entry.enterAll({ phrase, signal });
-  return { kind: "in-teams", plan, failures };
+  const all = phrase === undefined ? [] : await entry.enterAll({ phrase, signal });
+  // No repetition enters a team that the person is out of.
+  const ended = all.filter(({ error }) => codeIn(reasonOf(error))?.code === "awaiting-admin");
+  const notes = ended.map(({ team }) =>
+    coded(
+      "team-missing",
+      { team },
+      `your phrase is no longer in "${team}", so only its admins can remove the device there`,
+    ),
+  );
+  return {
+    kind: "in-teams",
+    plan: { ...plan, warnings: [...plan.warnings, ...notes] },
+    failures: all.filter((each) => !ended.includes(each)),
+  };
 }
 
 async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts): Promise<RemovalState> {

@@ -21,7 +21,7 @@ import {
   Role,
   type SystemState,
 } from "@lattice/systemstore";
-import { grantStep, lastingKeys } from "../people/grants.ts";
+import { grantStep, isUnconfirmed, lastingKeys } from "../people/grants.ts";
 import { systemStep, type Step } from "../people/key-chain.ts";
 import { closingsOf, closingSteps, mayCloseLater, needsClosing, withdrawalOf } from "../people/closings.ts";
 
@@ -134,11 +134,41 @@ export class RevocationPlan {
       return systemStep(revocationOp(root, { ...revocation, ...(isOfDevice && { isOfDevice }) }, tips), tips);
     });
     return {
-      confirmations: this.#confirmations(),
+      confirmations: [
+        ...this.#confirmations(),
+        ...this.formerDevices().map((key) =>
+          grantStep(root.system, key, { role: Role.WRITER, liftsNothing: true }),
+        ),
+      ],
       revocations,
       closings: this.closings(random),
       names: nonces.map((nonce) => revocationName(actor, nonce)),
     };
+  }
+
+  /** The former devices of people who are kept. A new grant keeps their writes, and ends as the old one has: by their phrase, or their own step down. */
+  formerDevices(): PubKey[] {
+    const { system, roster } = this.#root;
+    if (this.#request.keepsAdmitted !== true || !roster.can(this.#request.actor, "admin")) return [];
+    const phrases = this.dependents().filter(
+      ({ key, isCut }) => isCut && roster.can(key, "write") && equalBytes(system.personOf(key), key),
+    );
+    return phrases.flatMap(({ key: first }) =>
+      system.keysOf(first).filter((key) => {
+        const isEnd = ({ by, role }: weaver.Revocation): boolean =>
+          role === Role.UNSPECIFIED && [first, key].some((each) => equalBytes(each, by));
+        const { terms } = system.standingOf(key)!;
+        const isDevice =
+          system.kindOf(key) === KeyKind.UNSPECIFIED &&
+          !isUnconfirmed(system, key) &&
+          !this.#tips.has(bytesKey(key));
+        return (
+          isDevice &&
+          terms.some(({ role }) => role >= Role.WRITER) &&
+          terms.every(({ revocations }) => revocations.some(isEnd))
+        );
+      }),
+    );
   }
 
   /** Whether this op counts as that of an admin now, and no longer after the revocations. */

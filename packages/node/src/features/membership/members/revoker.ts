@@ -164,11 +164,16 @@ export class Revoker {
     const fence = upgrades.fenceOf(root);
     const stays = (peer: PubKey): boolean =>
       role !== Role.UNSPECIFIED || !targets.some((key) => equalBytes(key, peer));
-    const cut = previewCut(
+    const whole = previewCut(
       [root, ...this.#readyChildren(root, plan, request)],
       { ...request, dependents },
       this.#options,
     );
+    const kept = plan.formerDevices();
+    const cut = {
+      ...whole,
+      departed: whole.departed.filter((key) => !kept.some((each) => equalBytes(each, key))),
+    };
     // Such a caller shows the preview itself.
     const isConfirmed = request.evictsAdmitted === true;
     const isRepeated = revocationsIn(root.system)
@@ -307,7 +312,7 @@ export class Revoker {
     const remedy = equalBytes(target, root.history.genesis.intention.author)
       ? reason`it has created the store, so nobody outranks it; use that device, or ${advice("copy-store", "copy the store")} if it is stolen`
       : lost.length > 0
-        ? reason`that takes your older phrase or an admin that outranks it; if there is neither, and it is stolen, ${advice("copy-store", "copy the store")}`
+        ? reason`that takes an older device, your older phrase or an admin that outranks it; if there is none, and it is stolen, ${advice("copy-store", "copy the store")}`
         : "use an older device, or ask an admin that outranks it";
     if (!equalBytes(target, author) && equalBytes(system.personOf(target), system.personOf(author)))
       throw refuse(coded("outranked", { member: name }, reason`${name} is older than this node: ${remedy}`));

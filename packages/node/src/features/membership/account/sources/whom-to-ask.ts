@@ -18,7 +18,7 @@ interface Choice {
 
 const ITS_STATUS = advice("show-its-node", "its status");
 
-/** A link names only the members at the time of its listing, which may all be gone. So the other devices follow them. */
+/** A link names only the members at the time of its listing, which may all be gone. So the account's keepers and other devices follow them. */
 export function sourcesOfTeam(own: OwnAccount, { members }: StoreLink): Sources {
   const { book } = own.ports.reach;
   // The account may have reached a member at an address that the link lacks.
@@ -29,7 +29,8 @@ export function sourcesOfTeam(own: OwnAccount, { members }: StoreLink): Sources 
     ],
   }));
   const isListed = (key: Uint8Array): boolean => members.some(({ peer }) => equalBytes(peer, key));
-  return [...listed, ...knownDevices(own).filter(({ peer }) => !isListed(peer))];
+  const keepers = own.root ? own.encryption.keepers.listOf(own.root).present.map(sourceOf) : [];
+  return [...listed, ...[...keepers, ...knownDevices(own)].filter(({ peer }) => !isListed(peer))];
 }
 
 /** Throws `invalid-argument` if the user has named nobody, and this node has no copy of the account. */
