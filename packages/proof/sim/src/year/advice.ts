@@ -82,7 +82,9 @@ export const FORCE: Remedies = {
 const OF_WARNINGS: Remedies = {
   "save-account": OF_ERRORS["save-account"],
   "leave-team": OF_ERRORS["leave-team"],
-  "keep-writes": (at) => asAdmin(at, "keepWrites", (edge, { id }) => edge.keepWrites(id, at.subject)),
+  "keep-writes": (at) =>
+    asAdmin(at, "keepWrites", (edge, { id }) => edge.keepWrites(id, at.subject)) ||
+    OF_WARNINGS["show-history"]!(at),
   readmit: (at) => isWanted(at) && asAdmin(at, "readmit", (edge, { id }) => edge.readmit(id, at.subject)),
   // They complain to an admin.
   "show-history": ({ town, club, device }) => {
@@ -92,7 +94,9 @@ const OF_WARNINGS: Remedies = {
       return () => giveUp(club!, (row) => row.device === device && !row.isConfirmed);
     return admin && !looking.has(admin) && (() => town.visit(admin, () => look(town, admin)));
   },
-  "readmit-or-revoke": (at) => OF_WARNINGS.readmit!(at),
+  "readmit-or-revoke": (at) =>
+    OF_WARNINGS.readmit!(at) ||
+    asAdmin(at, "revoke", (edge, { id }) => edge.remove(id, { member: at.subject })),
   // The starter has no screen for a keeper that has lost the team.
   "add-keeper": (at) =>
     at.town.usesKeepers &&
@@ -104,6 +108,7 @@ const OF_WARNINGS: Remedies = {
       pursue({
         ...at,
         what: "removeDevice",
+        isImpossible: ({ code }) => code === "outranked" && at.device.human.hasLostPaper === true,
         remedies: FORCE,
         attempt: (edge, choices) =>
           edge.removeDevice({

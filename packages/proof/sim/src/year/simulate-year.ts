@@ -30,7 +30,8 @@ import {
 } from "./events/devices.ts";
 import { backUpKeeper, fillKeeper, letWeeksPass, moveKeeper, restoreKeeper } from "./events/keepers.ts";
 import { blunder, changeRole, handOver, leave, remove, withdraw } from "./events/members.ts";
-import { comeBack, create, join, LONE_RETURN, reopenLink, write } from "./events/teams.ts";
+import { comeBack, create, join, reopenLink, write } from "./events/teams.ts";
+import { knownFaultOf } from "./known-faults.ts";
 import { Town, type Turn } from "./town.ts";
 import type { YearEvent, YearPlan } from "./year-plan.ts";
 
@@ -113,8 +114,8 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
     await world.finish(endOfYear(turnOf(-2)), STUCK_MS);
     assertNoWarnings(world);
   } catch (error) {
-    if (error instanceof Violation && error.check === LONE_RETURN)
-      world.trace.meetKnownFault(LONE_RETURN, error.message);
+    const known = error instanceof Violation && knownFaultOf(town, error);
+    if (known) world.trace.meetKnownFault(known, error.message);
     else world.fail(error);
   }
   const outcome = world.outcome();

@@ -35,7 +35,7 @@ export class Town {
   keeper: SimKeeper;
   /** Otherwise all use the command, and their machines run whenever somebody waits for a sync. */
   readonly usesKeepers: boolean;
-  /** A keeper has lost its data, so some files may be nowhere. */
+  /** A keeper or a device has lost its data, so some files may be nowhere. */
   mayLackFiles = false;
   readonly #counts = new Map<string, number>();
 

@@ -57,6 +57,7 @@ export async function loseDevice(turn: Turn): Promise<void> {
     attempt: (edge, choices) => edge.removeDevice({ ...choices, device: lost.name, sinceMs, keep }),
   });
   if (done === undefined) return;
+  if (sinceMs > 0) town.world.trace.count("cuts with a time");
   if (done.result.some(({ code }) => code === "would-cut"))
     for (const club of town.clubs)
       giveUp(club, (row) => row.device === lost && row.atMs >= (sinceMs || Infinity));
@@ -163,6 +164,9 @@ export async function signOut(turn: Turn): Promise<void> {
 
 async function lose(town: Town, device: Device): Promise<void> {
   await town.destroy(device);
+  town.mayLackFiles ||= town.clubs.some(({ rows }) =>
+    rows.some((row) => row.device === device && row.hasFile && !row.isConfirmed),
+  );
   for (const club of town.clubs) giveUp(club, (row) => row.device === device && !row.isConfirmed);
 }
 

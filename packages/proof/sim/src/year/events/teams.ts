@@ -91,6 +91,8 @@ export async function enter(
           ? []
           : await edge.readmit(club.id, former!.key),
     });
+  // The old link would only open the copy of a device that has not heard of its removal.
+  if (former?.wasRemoved === true && invite === club.groupLink) await town.goOnline(device);
   await town.close(device);
   town.connect(device);
   await pursue({
