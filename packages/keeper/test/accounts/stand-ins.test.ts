@@ -3,7 +3,7 @@ import { toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { getFile, put, putFile } from "../../../../test/harness/nodes/steps.ts";
+import { allOf, getFile, put, putFile } from "../../../../test/harness/nodes/steps.ts";
 import { started } from "../scene.ts";
 import {
   accountOf,
@@ -182,7 +182,7 @@ it("does not recover through a member that has left", async () => {
   const { link: token } = await ben.client.store.link({ store: "flat" });
   await ben.client.node.leaveTeam({ team: "flat" });
   const next = await started(mesh, "next");
-  await Array.fromAsync(next.client.node.joinTeam({ token, phrase }));
+  await allOf(next.client.node.joinTeam({ token, phrase }));
   expect(devicesIn(ben, "flat")).not.toContain("next");
   expect(await read(next, "flat", "of")).toBe("flat");
 });

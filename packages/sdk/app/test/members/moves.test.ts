@@ -1,6 +1,7 @@
 /** A device moves into another account of its user, or does without a lost phrase. */
 import { expect, it, vi } from "vitest";
 import { failureOf } from "../../../../../test/harness/failure-of.ts";
+import { allOf } from "../../../../../test/harness/nodes/steps.ts";
 import { codesOf, refusalOf, scene } from "./account-scene.ts";
 
 it("joins two accounts, with their teams, private rows and files, and one phrase then removes both devices", async () => {
@@ -228,7 +229,7 @@ it("leaves the team to an older device, and a removal takes along what the young
   await calls.leaveTeam({ team: "flat", withoutPhrase: true });
   await world.mesh.pass(3_000);
   expect(await laptop.teamNames()).toEqual(["flat: member"]);
-  await Array.fromAsync(calls.joinTeam({ token: await team.invite() }));
+  await allOf(calls.joinTeam({ token: await team.invite() }));
   await phone.account.save();
   await team.remove("laptop");
   expect(ann.people("flat")).toEqual(["ann"]);

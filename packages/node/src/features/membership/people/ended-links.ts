@@ -1,14 +1,5 @@
 import type { Store } from "@lattice/kernel";
-import {
-  advice,
-  coded,
-  compareBytes,
-  equalBytes,
-  reason,
-  type IntentionId,
-  type PubKey,
-  type Reason,
-} from "@lattice/model";
+import { advice, coded, compareBytes, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { KeyKind, Role } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../../limits.ts";
 import { timeOf } from "../members/revocations.ts";
@@ -34,7 +25,7 @@ export function endedLinks({ system, roster, author }: Store, nowMs: number): Re
         ({ id, by, cut, role }) =>
           cut !== undefined &&
           role === Role.UNSPECIFIED &&
-          nowMs - timeOf(id as IntentionId) < CUT_WARNING_MS &&
+          nowMs - timeOf(id) < CUT_WARNING_MS &&
           (equalBytes(system.personOf(by as PubKey), system.personOf(member)) ||
             isBinding(system, member, { id })) &&
           links.some(({ key }) => wasOpen(key as PubKey, id)),
