@@ -45,6 +45,15 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     ],
   },
   {
+    // CI runs the rest of their folders, but its budget has no room for these.
+    name: "long",
+    tier: "soak",
+    files: [
+      "packages/keeper/test/damage.test.ts",
+      ...named("apps/cli/test", "keepers/hosting people/account-backup people/team-ids"),
+    ],
+  },
+  {
     // CI's list. budget.ts limits it, so adding a file may mean removing another.
     name: "listed",
     tier: "ci",
