@@ -52,7 +52,7 @@ it("a failed join or recovery says why, as a code with advice, and keeps its gen
     ["link-not-for-account", "invalid-argument", "join-team", () => app.joinAccount(open)],
     ["keeper-needed", "invalid-argument", "show-its-node,restore-account", () => app.recover({ phrase })],
     ["awaiting-admin", "unavailable", "ask-readmission", () => withoutAnn(later, ben)],
-    ["nobody-reachable", "unavailable", "retry,connect-back", () => withoutAnn(open)],
+    ["nobody-reachable", "unavailable", "retry,connect-back,ask-invite", () => withoutAnn(open)],
     ["nobody-reachable", "unavailable", "retry", () => withoutAnn(link)],
   ];
   for (const [problem, code, advice, act] of failures) {

@@ -4,7 +4,7 @@ import { LatticeError } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import type { Choices, Edge } from "./edges/edge.ts";
 import { giveUp, membersOf, type Club, type Device } from "./model.ts";
-import type { Town } from "./town.ts";
+import { DAY_MS, type Town } from "./town.ts";
 
 const STEPS_MAX = 3;
 
@@ -189,7 +189,11 @@ export async function look(town: Town, device: Device): Promise<void> {
   for (const { id, rows } of town.clubsOf(human)) {
     const open = rows.filter((row) => row.device === device && !row.isConfirmed);
     if (open.length > 0 && (await edge.show(id)) && (await edge.isKept(id)))
-      for (const row of open) row.isConfirmed = true;
+      for (const row of open) {
+        // A cut is announced for a week, in which nobody may have looked.
+        const isOld = town.world.wallMs - row.atMs > 7 * DAY_MS;
+        row.isConfirmed = !isOld || (await edge.read(id, { ...row, hasFile: false })) !== undefined;
+      }
   }
   human.isSaved = (await edge.account()).isSaved;
   looking.delete(device);

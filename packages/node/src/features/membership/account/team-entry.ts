@@ -58,6 +58,11 @@ export class TeamEntry {
       );
     // `whyMissing` has the errors.
     await Promise.allSettled(due.map(fetch));
+    // This device may have missed a change of keepers that another one has listed.
+    for (const root of own.teams()) {
+      const [best] = own.listed(root)?.listings ?? [];
+      if (best?.isCut === false && !signal.aborted) await own.encryption.keepers.follow(best.link);
+    }
     return !due.some(isDue);
   }
 

@@ -158,7 +158,11 @@ function whyNobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeE
   if (refusal !== undefined && token.inviteId === undefined)
     return reason`${reasonOf(refusal)}; if the phrase is new, ${advice("retry", "try again")} when more members are online`;
   const remedy = reason`${advice("retry", "try again")} when one is online; if it is behind a router, forward its port, or ${advice("connect-back", "let it connect to")} the address of this node`;
-  const text = reason`cannot join, because no ${token.inviteId === undefined ? "member or keeper in the link" : "admin"} is available: ${remedy}. Tried ${joinReasons(reasons, "; ")}`;
+  const ifGone =
+    token.inviteId === undefined
+      ? ""
+      : reason`; if it is gone for good, ${advice("ask-invite", "ask for a new invite", "for a new invite")}`;
+  const text = reason`cannot join, because no ${token.inviteId === undefined ? "member or keeper in the link" : "admin"} is available: ${remedy}${ifGone}. Tried ${joinReasons(reasons, "; ")}`;
   // A refusal says more than silence, except from a member that may not have received the invite yet.
   const answer = reasons.map(codeIn).find((each) => each && each.data["cause"] !== "unknown-invite");
   return coded(answer?.code ?? "nobody-reachable", answer?.data ?? {}, text);
