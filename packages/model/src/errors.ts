@@ -10,7 +10,7 @@ import {
   type Reason,
   type Wording,
 } from "./reasons/reason.ts";
-import { hideTokens } from "./text/pasted.ts";
+import { hideTokens } from "./text/hide-tokens.ts";
 
 export type { AdviceKind };
 export type { ProblemCode, ProblemData } from "./reasons/problem-data.ts";

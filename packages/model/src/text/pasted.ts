@@ -1,7 +1,8 @@
 /**
- * Finds tokens in what people paste, and keeps them out of messages. A token is an invite, a link or a keeper's token:
+ * Finds tokens in what people paste. A token is an invite, a link or a keeper's token:
  * a head, then base32. It may have any text around it, and a mail program may have wrapped and quoted it.
  */
+export { hideTokens } from "./hide-tokens.ts";
 
 const KINDS = {
   lattice1: "invite",
@@ -31,9 +32,6 @@ const REST = `((?:(?! (?:${HEAD}))[a-z\\d= ])*)`;
 const TOKEN = new RegExp(`(?<![a-z])(${HEAD})(?= ?b ?[i-l](?: ?[a-z\\d]){24})${REST}`, "g");
 /** The start of a token that is cut off or mistyped, but not a host such as `lattice1.example.org`. */
 const STUMP = new RegExp(`(?:^\\W*|#)(${HEAD})(?!\\w*[.:-]\\w)${REST}`, "g");
-/** Includes the further lines of a wrapped token, also in JSON. The link of a store grants nothing. */
-const SECRET = /(lattice(?:account2|keeper1|[12]))\w*(?:(?:[\s\p{Cf}>]|\\[nr])+\w{16,})*/giu;
-const SECRET_CHARS_MIN = 32;
 
 export function tokensIn(text: string): PastedToken[] {
   const plain = text.toLowerCase().replace(GAP, " ");
@@ -52,11 +50,6 @@ export function tokenKind(text: string): TokenKind | undefined {
 export function tokenInLink(url: string, kinds: readonly TokenKind[]): string | undefined {
   const [found] = tokensIn(/^[^#\s]*(#lattice[^#\s]*)$/i.exec(url.trim())?.[1] ?? "");
   return found && kinds.includes(found.kind) ? found.head + found.rest : undefined;
-}
-
-/** Leaves only the head of each secret token. */
-export function hideTokens(text: string): string {
-  return text.replace(SECRET, (all, head: string) => (all.length < SECRET_CHARS_MIN ? all : `${head}…`));
 }
 
 /** Removes quotes, brackets and punctuation around a text that has no head, such as an address. */
