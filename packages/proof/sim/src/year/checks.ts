@@ -19,7 +19,8 @@ export async function assertNothingLost(town: Town, device: Device): Promise<voi
   }
 }
 
-async function reportsLostFiles(town: Town, { edge }: Device): Promise<boolean> {
+async function reportsLostFiles(town: Town, { edge, human }: Device): Promise<boolean> {
+  if (human.uses === "plain app") return town.mayLackFiles;
   return town.mayLackFiles && (await edge!.account()).problems.some(({ code }) => code === "files-not-kept");
 }
 

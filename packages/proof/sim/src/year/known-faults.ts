@@ -26,5 +26,5 @@ function isStranded(town: Town, message: string): boolean {
     .node;
   if (node === undefined || !town.world.trace.counts.has("done removeKeeper")) return false;
   const known = node.people.roots().flatMap((root) => node.keepersOf(root));
-  return !known.some((key) => equalBytes(key, town.keeper.signer.publicKey));
+  return known.some((key) => !equalBytes(key, town.keeper.signer.publicKey));
 }

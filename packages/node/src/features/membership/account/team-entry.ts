@@ -116,7 +116,9 @@ export class TeamEntry {
     const invite = keptInvite(own, genesisHash);
     if (invite === "" || signal.aborted) return;
     try {
-      const { entry } = await lastOf(startJoin(invite, { sparesInvite: true, signal }, own.ports));
+      const { entry } = await lastOf(
+        startJoin(invite, { sparesInvite: true, isNew: false, signal }, own.ports),
+      );
       this.#failures.delete(bytesKey(genesisHash));
       await own.ports.adoption.adoptChildren(entry!.store!);
     } catch (error) {

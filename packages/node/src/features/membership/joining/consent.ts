@@ -36,7 +36,11 @@ export async function askConsent(join: Asker): Promise<Consent> {
   const { token, phrase, newcomer } = join;
   if ("secret" in token) {
     const credentials = phrase === undefined ? ofInvite(token, newcomer) : ofPhrase(phrase, token, newcomer);
-    return await askMembers({ ...token, inviteId: inviteId(token) }, credentials, join);
+    return await askMembers(
+      { ...token, inviteId: inviteId(token) },
+      join.isNew === false ? withoutEnrolment(credentials) : credentials,
+      join,
+    );
   }
   if (parseGenesis(verifyGenesis(token.genesis, token.genesisHash)).parent.length > 0)
     throw new LatticeError(
@@ -44,6 +48,13 @@ export async function askConsent(join: Asker): Promise<Consent> {
       reason`the link does not lead to a root store: ask any member to ${advice("make-link", "make a link")}`,
     );
   return await (phrase === undefined ? byLink(token, join) : byPhrase(token, phrase, join));
+}
+
+/** A member with an old copy may never have heard of this node, and would make it a second person. */
+function withoutEnrolment(credentials: AskOptions["credentials"]): AskOptions["credentials"] {
+  const enrol = (): Promise<never> =>
+    Promise.reject(new LatticeError("unavailable", "it has not heard of this node yet"));
+  return (...given) => ({ ...credentials(...given), enrol });
 }
 
 async function byLink(link: StoreLink & { genesisHash: Hash }, join: Asker): Promise<Consent> {

@@ -72,7 +72,7 @@ export interface JoinChoices {
   readonly ownPhrase?: string | undefined;
   /** With a phrase: accepts a member that lacks changes which the link knows. */
   readonly force?: boolean | undefined;
-  /** With a link: another device has admitted this node, so it has no earlier writes to wait for. */
+  /** With a link: another device has admitted this node, so it has no earlier writes to wait for. With an invite, false says that it was a member before. */
   readonly isNew?: boolean | undefined;
   /** With a phrase: removes no device to make room. An account does that in all its teams together. */
   readonly sparesDevices?: boolean | undefined;

@@ -170,7 +170,7 @@ export async function reopenLink(turn: Turn): Promise<void> {
     club,
     remedies,
     what: "reopen",
-    isImpossible: ({ code }) => code === "already-member",
+    isImpossible: ({ code }) => code === "already-member" || code === "join-unfinished",
     attempt: (edge, choices) => edge.join(link, choices),
   });
   await town.visit(device, () => look(town, device).then(() => assertOwnsRows(town, device, club)));
