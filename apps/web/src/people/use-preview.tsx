@@ -7,7 +7,6 @@ import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState, type ReactNode } from "react";
 import { adviceIn, LatticeError, reasonOf } from "@lattice/model/errors";
 import type { daemon } from "@lattice/proto";
-import { keys } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
@@ -40,7 +39,8 @@ export interface Preview {
 export function usePreview({ id, inputs, isEnabled, dryRun, whyPhrase }: PreviewOptions): Preview {
   const [phrase, setPhrase] = useState<string>();
   const query = useQuery({
-    queryKey: [...keys.store(id), "dry run", ...inputs, phrase !== undefined],
+    // A dry run syncs, which reloads all queries of the store. So it must not be one of them.
+    queryKey: ["dry run", id, ...inputs, phrase !== undefined],
     queryFn: () =>
       dryRun(phrase).catch((error: unknown) => {
         // As data, the answer stays during the next poll, and so does the half-typed phrase.
