@@ -62,10 +62,10 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     world: "year",
-    about: "a cut does not sync first",
-    file: "packages/node/src/features/membership/members/role-changes.ts",
-    find: "key === undefined || isUnshared ||",
-    replace: "true ||",
+    about: "an early cut takes the founding of a team",
+    file: "packages/node/src/features/membership/members/revoker.ts",
+    find: "spareFounding(root, targets, sinceMs)",
+    replace: "sinceMs",
   },
   {
     world: "kernel",
