@@ -37,7 +37,7 @@ export class Alarms {
     } of full)
       if (!this.#full.has(account)) log?.("info", "a quota is full", { account, usedBytes, quotaBytes });
     this.#full = new Set(full.map(({ grant }) => grant.account));
-    for (const team of this.#teams.open.values()) team.noteLimits();
+    this.#teams.noteLimits();
     this.#cancel = clock.after(ALARM_MS, () => this.#look());
   }
 }

@@ -18,6 +18,8 @@ export interface KeeperDisk {
   has(id: string): boolean;
   /** Creates the team if necessary. Resolves when the record is durable. Calls for one team must not overlap. */
   write(record: TeamRecord): Promise<void>;
+  /** Comes before each `open` and `barsOf`, for a disk that must fetch the team first. */
+  load?(id: string): Promise<void>;
   /** `onDamage` is called if a read finds any. The team must then close. */
   open(id: string, onDamage: (error: LatticeError) => void): TeamDisk;
   /** The team must be closed. Its backup stays. */

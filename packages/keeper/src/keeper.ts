@@ -1,27 +1,25 @@
 /** Stores and syncs the encrypted stores of many teams (keepers.md). It never dials, and never writes to a store. Service. */
-import { LatticeError, toHex, type PubKey } from "@lattice/model";
-import type { Channel } from "@lattice/net";
-import { accept, hangUp, KEEP_PROTOCOL, readFirst, refuse } from "@lattice/node/internal/keeper";
-import { keepers } from "@lattice/proto";
-import { Customers, type Limits } from "./accounts/customers.ts";
-import type { Grant } from "./accounts/grant.ts";
-import { openHost } from "./accounts/guests.ts";
-import { assertRoomForTeam, judgeRequest } from "./accounts/keep-request.ts";
+import { LatticeError } from "@lattice/model";
+import { KEEP_PROTOCOL } from "@lattice/node/internal/keeper";
+import { Additions } from "./accounts/additions.ts";
+import { Customers } from "./accounts/customers.ts";
+import { hostCalls } from "./accounts/guests.ts";
 import { Operator } from "./accounts/operator.ts";
+import { Reception, type ReceptionOptions } from "./accounts/reception.ts";
 import { Registry } from "./accounts/registry.ts";
 import { Alarms } from "./alarms.ts";
+import type { Fleet, ProcessParts, TeamCalls } from "./fleet/fleet.ts";
+import { SoleProcess } from "./fleet/sole-process.ts";
 import { serveTeams } from "./front.ts";
-import { IDLE_MS, LOGGED_REFUSALS_MAX, SWEEP_MS } from "./limits.ts";
+import { IDLE_MS, SWEEP_MS } from "./limits.ts";
 import { mayOpen } from "./team-record.ts";
 import type { Team } from "./team/team.ts";
 import { Teams, type TeamsOptions } from "./teams.ts";
 import { Upkeep, type BackupReport, type TeamProblem } from "./upkeep.ts";
 
-export interface KeeperOptions extends TeamsOptions {
-  /** It signs the tokens. */
-  readonly tokenKey: PubKey;
-  /** These identities need no token. Each is an account with these limits. */
-  readonly allowList?: (Limits & { readonly keys: readonly PubKey[] }) | undefined;
+export interface KeeperOptions extends TeamsOptions, ReceptionOptions {
+  /** Default: this is the only process. */
+  readonly fleet?: ((parts: ProcessParts) => Fleet) | undefined;
 }
 
 export interface KeeperFigures {
@@ -44,19 +42,15 @@ export interface KeeperFigures {
   readonly backupMs: number;
 }
 
-type Judged = ReturnType<typeof judgeRequest> & { readonly isGuest: boolean };
-
 export class Keeper implements AsyncDisposable {
   readonly #options: KeeperOptions;
   readonly #registry: Registry;
   readonly #teams: Teams;
   readonly #upkeep: Upkeep;
   readonly #alarms: Alarms;
-  readonly #allowed = new Map<string, Grant>();
+  readonly #reception: Reception;
   /** The teams without a usable record. */
   readonly #unusable: string[] = [];
-  #refusalCount = 0;
-  #logged = { minute: 0, count: 0 };
   #cancelSweep: () => void;
   #closed: Promise<void> | undefined;
 
@@ -64,14 +58,17 @@ export class Keeper implements AsyncDisposable {
 
   /** It takes channels from now on, and closes the transport when it closes. */
   constructor(options: KeeperOptions) {
-    const { disk, transport, clock, allowList, log } = options;
+    const { disk, transport, clock, log } = options;
     const registry = new Registry(new Customers(disk.terms.read()));
     const teams = new Teams(registry, options);
     this.#options = options;
     this.#registry = registry;
     this.#teams = teams;
-    this.#upkeep = new Upkeep(registry, teams, options);
-    this.operator = new Operator(registry, teams, options);
+    const parts = { registry, teams, calls: this.#calls() };
+    const fleet = options.fleet?.(parts) ?? new SoleProcess(parts, disk.terms);
+    this.#upkeep = new Upkeep({ registry, teams, fleet }, options);
+    this.#reception = new Reception(fleet, options);
+    this.operator = new Operator(fleet, options);
     // A backup may have a team that was deleted later.
     for (const record of disk.records((id) => this.#unusable.push(id)))
       if (registry.customers.isDeleted(record.id, record.grant))
@@ -84,25 +81,14 @@ export class Keeper implements AsyncDisposable {
             }),
           );
       else registry.put(record);
-    for (const key of allowList?.keys ?? []) {
-      const { quotaBytes, teamCountMax } = allowList!;
-      const grant = {
-        account: toHex(key),
-        quotaBytes,
-        teamCountMax,
-        issuedMs: Math.floor(clock.now()),
-        expiresMs: 0,
-      };
-      this.#allowed.set(grant.account, grant);
-      registry.noteGrant(grant);
-    }
+    for (const grant of this.#reception.allowed.values()) registry.noteGrant(grant);
     this.#alarms = new Alarms(registry, teams, options);
     serveTeams(
       transport,
       { find: (...request) => this.#find(...request), opened: () => teams.open.values() },
       clock,
     );
-    transport.handle(KEEP_PROTOCOL, (channel) => void this.#answer(channel));
+    transport.handle(KEEP_PROTOCOL, (channel) => void this.#reception.answer(channel));
     this.#cancelSweep = clock.after(options.idleMs ?? IDLE_MS, () => void this.#sweepRegularly());
   }
 
@@ -111,7 +97,7 @@ export class Keeper implements AsyncDisposable {
     const unusable = this.#unusable.filter((id) => this.#options.disk.has(id));
     return {
       ...counts,
-      refusalCount: this.#refusalCount,
+      refusalCount: this.#reception.refusalCount,
       backupMs: this.#upkeep.backupMs,
       teamCount: this.#registry.size,
       openTeamCount: open.size,
@@ -158,6 +144,17 @@ export class Keeper implements AsyncDisposable {
     await this.#options.transport.close();
   }
 
+  #calls(): TeamCalls {
+    const [registry, teams] = [this.#registry, this.#teams];
+    const additions = new Additions(registry, teams, this.#options);
+    return {
+      ...hostCalls(registry, teams),
+      add: (request) => additions.add(request),
+      delete: ({ id }) => this.#upkeep.delete(id),
+      verify: ({ id }) => this.#upkeep.verifyTeam(id),
+    };
+  }
+
   async #find(
     genesisHash: string,
     passes: readonly Uint8Array[],
@@ -169,116 +166,9 @@ export class Keeper implements AsyncDisposable {
     return team?.bars(passes) === true ? undefined : team;
   }
 
-  async #answer(channel: Channel): Promise<void> {
-    const { clock, transport, tokenKey, log } = this.#options;
-    const peer = toHex(channel.peer);
-    let account: string | undefined;
-    try {
-      const { first: request } = await readFirst(channel, keepers.KeepRequest, clock);
-      const host =
-        request.host === undefined || request.grant.length > 0
-          ? undefined
-          : await openHost({ registry: this.#registry, teams: this.#teams }, request.host, channel.peer);
-      const judge = {
-        identity: transport.self,
-        tokenKey,
-        nowMs: clock.now(),
-        allowed: host?.grant ?? this.#allowed.get(peer),
-      };
-      const judged = { ...judgeRequest(request, judge), isGuest: host !== undefined };
-      ({ account } = judged.grant);
-      const isOwn = await this.#teams.inTurn(judged.id, () => this.#take(judged, channel.peer));
-      if (isOwn) (await (host && this.#teams.reach(host.id)))?.seat(channel.peer, judged.id);
-      await accept(channel, transport.addresses().join(" "));
-      await hangUp(channel, clock);
-    } catch (error) {
-      const refusal = forPeer(error);
-      this.#refusalCount += 1;
-      if (this.#mayLogRefusal())
-        log?.("info", "a request to add a team is refused", {
-          peer,
-          ...(account && { account }),
-          text: LatticeError.from(error).message,
-        });
-      await refuse(channel, refusal, clock);
-    }
-  }
-
-  /**
-   * A team stays on trial until its log names this keeper. Anybody may know a genesis, so the latest request wins until then.
-   * Resolves with whether the sender may decide who pays.
-   */
-  async #take(judged: Judged, peer: PubKey): Promise<boolean> {
-    const { id, genesis, grant, isGuest } = judged;
-    this.#registry.customers.assertMayAdd(id, grant, { isGuest });
-    const known = this.#registry.get(id) && (await this.#teams.opened(id));
-    if (known === undefined || known.isOnTrial) return await this.#takeOnTrial(judged, peer).then(() => true);
-    const record = this.#registry.get(id)!;
-    if (known.isRootLost) await known.begin(genesis, peer);
-    if (known.bars([peer])) return false;
-    if (!isGuest && (record.grant.account !== grant.account || record.isGuest === true))
-      assertRoomForTeam(this.#registry.accountOf(grant));
-    if (!isGuest || record.isGuest === true) known.noteApplicant(peer);
-    if (!known.isAdmin(peer)) return false;
-    if (isGuest) return true;
-    await this.#teams.save({ ...this.#registry.get(id)!, grant, isGuest: undefined, hostlessMs: undefined });
-    known.noteLimits();
-    return true;
-  }
-
-  async #takeOnTrial({ id, genesis, grant, isGuest }: Judged, peer: PubKey): Promise<void> {
-    const { clock, disk, log } = this.#options;
-    const before = this.#registry.get(id);
-    if (before?.grant.account !== grant.account || (before.isGuest === true && !isGuest))
-      assertRoomForTeam(this.#registry.accountOf(grant), { isGuest });
-    if (this.#teams.diskRoomBytes <= 0)
-      throw new LatticeError("resource-exhausted", "its disk is full: tell its operator");
-    await this.#teams.close(id);
-    // A team whose record is unusable still has its data.
-    const isNew = !disk.has(id);
-    const [registrant, activeMs] = [toHex(peer), clock.now()];
-    const known = this.#registry.get(id);
-    this.#registry.put({
-      id,
-      grant,
-      stores: [id],
-      passes: [],
-      bytes: 0,
-      isOpen: true,
-      registrant,
-      activeMs,
-      ...(isGuest && { isGuest }),
-      ...(isNew ? { scrubbedMs: activeMs, isChecked: true } : { isChecked: known?.isChecked }),
-    });
-    try {
-      await (await this.#teams.opened(id)).begin(genesis, peer);
-    } catch (error) {
-      if (isNew) await this.#teams.drop(id);
-      throw error;
-    }
-    log?.("info", "team added", { team: id, account: grant.account, ...(isGuest && { guest: true }) });
-  }
-
-  /** Strangers must not fill the log. */
-  #mayLogRefusal(): boolean {
-    const minute = Math.floor(this.#options.clock.now() / 60_000);
-    this.#logged = { minute, count: this.#logged.minute === minute ? this.#logged.count + 1 : 1 };
-    return this.#logged.count <= LOGGED_REFUSALS_MAX;
-  }
-
   async #sweepRegularly(): Promise<void> {
     await this.sweep();
     if (this.#closed === undefined)
       this.#cancelSweep = this.#options.clock.after(SWEEP_MS, () => void this.#sweepRegularly());
   }
-}
-
-/** Other errors may name the keeper's files. */
-function forPeer(cause: unknown): LatticeError {
-  const error = LatticeError.from(cause);
-  const codes = ["permission-denied", "resource-exhausted", "invalid-argument", "unavailable"];
-  const isTheirs = codes.includes(error.code) && error.details["file"] === undefined;
-  return isTheirs
-    ? error
-    : new LatticeError("unavailable", "it cannot take the store now: tell its operator");
 }

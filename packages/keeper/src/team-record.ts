@@ -52,6 +52,11 @@ export interface Seat {
   readonly isPresent: boolean;
 }
 
+/** The ids of the guests that a team pays for: those of its members, while it uses this keeper. */
+export function guestsOf({ releasedMs, guests = [] }: TeamRecord): string[] {
+  return guests.flatMap(({ id, isPresent }) => (isPresent && releasedMs === undefined ? id : []));
+}
+
 /** An identity, the id of an invite or the tag of a recovery key lets its holder open a closed team. The team then checks it in full. */
 export function passOf(bytes: Uint8Array): string {
   return toHex(bytes.subarray(0, 8));

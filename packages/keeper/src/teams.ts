@@ -6,6 +6,7 @@
  *  2. A team's record says that it is open before it takes anything in. So after a crash, no member is refused for an old record.
  */
 import { LatticeError } from "@lattice/model";
+import type { Transport } from "@lattice/net";
 import { errorLog, Turns, type Logged } from "@lattice/node/internal/keeper";
 import type { Registry } from "./accounts/registry.ts";
 import {
@@ -23,6 +24,8 @@ export interface TeamsOptions extends Pick<
   TeamOptions,
   "disk" | "transport" | "signer" | "clock" | "random" | "version" | "relayQuotaBytes" | "log"
 > {
+  /** Opens the channels of one team. Default: `transport`. */
+  readonly transportOf?: ((id: string) => Transport) | undefined;
   /** Default: a minute. */
   readonly idleMs?: number | undefined;
   /** Default: 500. */
@@ -77,6 +80,11 @@ export class Teams {
     );
   }
 
+  /** The limits of an account, or the room on the disk, are different. */
+  noteLimits(): void {
+    for (const team of this.#open.values()) team.noteLimits();
+  }
+
   /** Aborted when the keeper stops. */
   get signal(): AbortSignal {
     return this.#ending.signal;
@@ -99,9 +107,11 @@ export class Teams {
       if (!this.#makeRoom(id, 0))
         throw new LatticeError("unavailable", "too many teams are active: try again later");
       await this.#checkIfDue(id);
+      await this.#options.disk.load?.(id);
       await this.save({ ...this.#registry.get(id)!, isOpen: true });
       const team = await Team.open(id, {
         ...this.#options,
+        transport: this.#options.transportOf?.(id) ?? this.#options.transport,
         registry: this.#registry,
         idleMs,
         signal: this.signal,
@@ -141,12 +151,17 @@ export class Teams {
   }
 
   async drop(id: string): Promise<void> {
-    await this.#shut(id);
+    await this.forget(id);
+    await this.#options.disk.remove(id);
+    this.#options.log?.("info", "team dropped", { team: id });
+  }
+
+  /** Closes the team without saving its record. */
+  async forget(id: string): Promise<void> {
+    await this.#shut(id).catch(this.#logged("close a team"));
     this.#registry.remove(id);
     this.#checkedMs.delete(id);
     this.#failures.delete(id);
-    await this.#options.disk.remove(id);
-    this.#options.log?.("info", "team dropped", { team: id });
   }
 
   /** Closes the team, and lets it keep only what is sound. Returns one line for each damaged file. */

@@ -2,6 +2,7 @@
 import { LatticeError } from "@lattice/model";
 import { isAbandoned, withHost } from "./accounts/guests.ts";
 import type { Registry } from "./accounts/registry.ts";
+import type { Fleet } from "./fleet/fleet.ts";
 import { DAY_MS, GENERATION_MS, RELEASED_KEEP_MS, SCRUB_MS } from "./limits.ts";
 import type { Teams, TeamsOptions } from "./teams.ts";
 
@@ -22,6 +23,7 @@ export interface BackupReport {
 export class Upkeep {
   readonly #registry: Registry;
   readonly #teams: Teams;
+  readonly #fleet: Fleet;
   readonly #options: TeamsOptions;
   readonly #running = new Set<Promise<unknown>>();
   #backingUp: Promise<unknown> = Promise.resolve();
@@ -29,7 +31,11 @@ export class Upkeep {
   /** When the last round of backups that had no problem began; 0 if there was none. */
   backupMs = 0;
 
-  constructor(registry: Registry, teams: Teams, options: TeamsOptions) {
+  constructor(
+    { registry, teams, fleet }: { registry: Registry; teams: Teams; fleet: Fleet },
+    options: TeamsOptions,
+  ) {
+    this.#fleet = fleet;
     this.#registry = registry;
     this.#teams = teams;
     this.#options = options;
@@ -44,7 +50,7 @@ export class Upkeep {
   /** Never rejects. */
   async sweep(): Promise<void> {
     const { clock, disk, log } = this.#options;
-    await this.#forEachTeam("cannot drop or check a team", async (id) => {
+    await this.#forEachTeam(this.#fleet.dueTeams(), "cannot drop or check a team", async (id) => {
       await this.#teams.inTurn(id, () => this.#tend(id));
       if (clock.now() - (this.#registry.get(id)?.scrubbedMs ?? -Infinity) >= SCRUB_MS) await this.#scrub(id);
     });
@@ -57,15 +63,26 @@ export class Upkeep {
   /** Reads all files of all teams. Also names the teams that still lack what earlier damage has taken. */
   async verify(): Promise<TeamProblem[]> {
     const found: TeamProblem[] = [];
-    const failed = await this.#forEachTeam("cannot check a team", async (team) => {
-      const lines = await this.#scrub(team);
-      if (lines.length === 0 && this.#registry.get(team)?.damagedMs !== undefined) lines.push(WAITING);
+    const failed = await this.#forEachTeam(await this.#allTeams(), "cannot check a team", async (team) => {
+      const lines = await this.#fleet.call("verify", { id: team });
       found.push(...lines.map((text) => ({ team, text })));
     });
     if (this.#teams.signal.aborted) throw new LatticeError("closed", "the keeper has stopped: try again");
     const lost = this.#options.disk.backup?.teams().filter((id) => !this.#options.disk.has(id)) ?? [];
     const text = "only the backup has it: stop the keeper, and copy its folder from there, or delete that";
     return [...found, ...failed, ...lost.map((team) => ({ team, text }))];
+  }
+
+  async verifyTeam(id: string): Promise<string[]> {
+    const lines = await this.#scrub(id);
+    return lines.length === 0 && this.#registry.get(id)?.damagedMs !== undefined ? [WAITING] : lines;
+  }
+
+  delete(id: string): Promise<void> {
+    return this.#teams.inTurn(id, async () => {
+      await this.#teams.drop(id);
+      await this.#options.disk.backup?.remove(id);
+    });
   }
 
   /** Copies the teams that have changed. A generation follows if it is asked for, or due. */
@@ -84,7 +101,7 @@ export class Upkeep {
       );
     const startMs = clock.now();
     if (!this.#teams.signal.aborted) await backup.copyTerms();
-    const problems = await this.#forEachTeam("cannot back up a team", (id) =>
+    const problems = await this.#forEachTeam(await this.#allTeams(), "cannot back up a team", (id) =>
       this.#teams.inTurn(id, () => this.#copy(id)),
     );
     if (this.#teams.signal.aborted) return { generation: undefined, teamCount: 0, problems };
@@ -141,7 +158,8 @@ export class Upkeep {
   /** It goes even while it is in use, because its devices could keep it open for ever. */
   async #tendGuest(id: string): Promise<void> {
     const { clock, disk } = this.#options;
-    const record = withHost(this.#registry, this.#registry.get(id)!, clock.now());
+    const hosts = await this.#fleet.hostsOf(id);
+    const record = withHost(this.#registry.get(id)!, hosts, clock.now());
     if (record !== this.#registry.get(id)) await this.#teams.save(record);
     if (!isAbandoned(record, clock.now())) return;
     await disk.backup?.remove(id);
@@ -168,10 +186,18 @@ export class Upkeep {
     });
   }
 
+  async #allTeams(): Promise<string[]> {
+    return (await this.#fleet.teams()).map(({ id }) => id);
+  }
+
   /** Logs and returns the errors. */
-  async #forEachTeam(what: string, work: (id: string) => Promise<void>): Promise<TeamProblem[]> {
+  async #forEachTeam(
+    ids: ReturnType<Fleet["dueTeams"]>,
+    what: string,
+    work: (id: string) => Promise<void>,
+  ): Promise<TeamProblem[]> {
     const problems: TeamProblem[] = [];
-    for (const { id: team } of this.#registry.teams()) {
+    for await (const team of ids) {
       if (this.#teams.signal.aborted) break;
       const running = work(team).catch((error: unknown) => {
         problems.push({ team, text: LatticeError.from(error).message });

@@ -56,7 +56,7 @@ it("the backups of a restored keeper keep the writes that only a journal has, an
   const second = await restore(mesh, generation!, { backupDirectory: mesh.directoryOf("other disk") });
   await second.backUp();
   const third = await restore(mesh, (await second.backUp()).generation!);
-  expect(third.operator.accounts()).toMatchObject([{ isSuspended: true }]);
+  expect(await third.operator.accounts()).toMatchObject([{ isSuspended: true }]);
   await third.operator.setSuspended("a", false);
   const ben = await started(mesh, "ben");
   await joinTeam(ben, token);

@@ -90,7 +90,7 @@ it("serves all of a generation in format 2, with its terms and a removal that on
   );
   const disk = new KeeperDirectory({ directory: mesh.keeper().directory, random: mesh.random });
   expect(disk.barsOf(disk.records()[0]!.id).read()).toContainEqual(expect.objectContaining({ key: removed }));
-  expect([keeper.operator.accounts(), await keeper.verify(), mesh.warnings]).toMatchObject([
+  expect([await keeper.operator.accounts(), await keeper.verify(), mesh.warnings]).toMatchObject([
     [{ teamCountMax: 3 }],
     [],
     [],

@@ -29,7 +29,7 @@ it("a new quota reaches the members at once, and holds until a later token is us
   );
   const { operator } = await restart(mesh);
   await (await ann.keepers()).add(root, { token: early });
-  expect(operator.accounts()).toMatchObject([
+  expect(await operator.accounts()).toMatchObject([
     { account: "a", teamCount: 1, teamCountMax: 10, quotaBytes: 1 },
   ]);
   await mesh.pass(1_000);

@@ -36,6 +36,10 @@ export class Customers {
     this.#terms.set(terms.account, terms);
   }
 
+  forget(account: string): void {
+    this.#terms.delete(account);
+  }
+
   /** The grant with the limits that hold. One from the allow list never expires, and is issued anew at each start. */
   applyTo(grant: Grant): Grant {
     const { limits } = this.of(grant.account);

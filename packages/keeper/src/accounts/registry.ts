@@ -1,7 +1,7 @@
-/** The records of all teams, found by any of their stores, and the sums of their accounts. Core. */
-import { Customers } from "./customers.ts";
+/** The records of the teams that this process owns, found by any of their stores, and the sums of their accounts. Core. */
+import { Customers, type Limits } from "./customers.ts";
 import type { Grant } from "./grant.ts";
-import type { TeamRecord } from "../team-record.ts";
+import { guestsOf, type TeamRecord } from "../team-record.ts";
 
 export interface Account {
   /** The latest one. */
@@ -11,11 +11,20 @@ export interface Account {
   readonly usedBytes: number;
 }
 
+export interface AccountFigures extends Limits {
+  readonly account: string;
+  readonly teamCount: number;
+  readonly usedBytes: number;
+  readonly isSuspended: boolean;
+}
+
 export class Registry {
   readonly customers: Customers;
   readonly #teams = new Map<string, TeamRecord>();
   readonly #teamOfStore = new Map<string, string>();
   readonly #accounts = new Map<string, Account>();
+  /** The sums of the teams that this process does not own. */
+  readonly #elsewhere = new Map<string, Account>();
   /** The ids of the teams that have a seat for each guest. */
   readonly #hosts = new Map<string, Set<string>>();
 
@@ -33,8 +42,15 @@ export class Registry {
 
   accounts(): Account[] {
     return [...this.#accounts.values()]
-      .filter(({ teamCount, usedBytes }) => teamCount > 0 || usedBytes > 0)
-      .map(({ grant }) => this.accountOf(grant));
+      .map(({ grant }) => this.accountOf(grant))
+      .filter(({ teamCount, usedBytes }) => teamCount > 0 || usedBytes > 0);
+  }
+
+  figures(): AccountFigures[] {
+    return this.accounts().map(({ grant: { account, quotaBytes, teamCountMax }, teamCount, usedBytes }) => {
+      const isSuspended = this.customers.of(account).isSuspended === true;
+      return { account, teamCount, teamCountMax, usedBytes, quotaBytes, isSuspended };
+    });
   }
 
   get(id: string): TeamRecord | undefined {
@@ -49,16 +65,18 @@ export class Registry {
   hostsOf(guest: string): TeamRecord[] {
     return [...(this.#hosts.get(guest) ?? [])]
       .map((id) => this.#teams.get(id)!)
-      .filter(
-        ({ releasedMs, guests }) =>
-          releasedMs === undefined && guests!.some(({ id, isPresent }) => id === guest && isPresent),
-      );
+      .filter((record) => guestsOf(record).includes(guest));
   }
 
   /** As it is with this grant. */
   accountOf(grant: Grant): Account {
     const account = this.#granted(grant);
-    return { ...account, grant: this.customers.applyTo(account.grant) };
+    const { teamCount = 0, usedBytes = 0 } = this.#elsewhere.get(grant.account) ?? {};
+    return {
+      grant: this.customers.applyTo(account.grant),
+      teamCount: account.teamCount + teamCount,
+      usedBytes: account.usedBytes + usedBytes,
+    };
   }
 
   #granted(grant: Grant): Account {
@@ -69,6 +87,18 @@ export class Registry {
   /** Changes the limits of an account, unless it has a later grant. */
   noteGrant(grant: Grant): void {
     this.#accounts.set(grant.account, this.#granted(grant));
+  }
+
+  noteElsewhere(rest: Account): void {
+    this.noteGrant(rest.grant);
+    this.#elsewhere.set(rest.grant.account, rest);
+  }
+
+  /** This process must own no team of the account. A grant of the allow list stays. */
+  forget(account: string): void {
+    if (this.#accounts.get(account)?.grant.expiresMs !== 0) this.#accounts.delete(account);
+    this.#elsewhere.delete(account);
+    this.customers.forget(account);
   }
 
   put(record: TeamRecord): void {

@@ -322,8 +322,7 @@ export class Team {
         if (store.parent === undefined) this.#attachRoot(store);
         // An admin can give any identity a role.
         store.gate.set("not-writer", () => ({ kind: "not-writer", cause: "not-admitted" }));
-        const hash = toHex(store.genesisHash);
-        if (!this.#record.stores.includes(hash)) this.#change({ stores: [...this.#record.stores, hash] });
+        this.#noteStore(toHex(store.genesisHash));
         this.#noteStanding(store);
       },
       onMembersChanged: (store) => this.#noteStanding(store),
@@ -336,6 +335,13 @@ export class Team {
         return this.#dropDestroyed();
       },
     };
+  }
+
+  /** Channels find the team by its saved record, after a crash and on other processes. */
+  #noteStore(hash: string): void {
+    if (this.#record.stores.includes(hash)) return;
+    this.#change({ stores: [...this.#record.stores, hash] });
+    this.#options.onStanding();
   }
 
   #isBringingBack(peer: PubKey): boolean {

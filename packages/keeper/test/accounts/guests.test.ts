@@ -14,7 +14,10 @@ it("holds an account at the cost of its team, and does not count it as a team", 
   await using mesh = new Mesh();
   const { keeper, laptop } = await founder(mesh, ["flat"], { teamCountMax: 1 });
   await invited(mesh, laptop, "flat", "ben");
-  expect([guestCount(mesh), keeper.operator.accounts()]).toMatchObject([2, [{ account: "a", teamCount: 1 }]]);
+  expect([guestCount(mesh), await keeper.operator.accounts()]).toMatchObject([
+    2,
+    [{ account: "a", teamCount: 1 }],
+  ]);
 });
 
 it("takes no guest from somebody who is not in the team", async () => {
@@ -113,7 +116,7 @@ it("keeps a guest with a team of another customer when its first customer is del
   laptop.loseDisk();
   await keeper.operator.delete("a");
   await keeper.sweep();
-  expect(keeper.operator.accounts().map(({ account }) => account)).toEqual(["b"]);
+  expect((await keeper.operator.accounts()).map(({ account }) => account)).toEqual(["b"]);
   const { client } = await started(mesh, "tablet");
   const { account } = await client.node.recoverAccount({ phrase, keeper: mesh.keeper().address() });
   expect(account!.teams.map(({ state }) => state)).toEqual(["missing", "member"]);

@@ -40,7 +40,7 @@ export function operationsOf(
 ): KeeperOperations {
   const { operator } = keeper;
   return {
-    accounts: async () => operator.accounts(),
+    accounts: () => operator.accounts(),
     async setLimits(account, limits) {
       checkOptions("setLimits", limits, { quotaBytes: "number?", teamCountMax: "number?" });
       checkedLimits(limits);
