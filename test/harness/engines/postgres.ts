@@ -1,0 +1,110 @@
+import { execFile } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { chownSync, globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { freePort } from "../free-port.ts";
+import { until } from "../until.ts";
+import { ServerProcess } from "./server-process.ts";
+
+const SERVER = globSync("/usr/lib/postgresql/*/bin/postgres").toSorted().at(-1);
+export const HAS_POSTGRES: boolean = SERVER !== undefined;
+
+const PASSWORD = "password-for-tests";
+const NOBODY = 65_534;
+/** PostgreSQL refuses to run as root. */
+const USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined;
+const OPTIONS = { ...USER, cwd: "/" };
+const SETTINGS = ["listen_addresses=127.0.0.1", "unix_socket_directories=", "max_connections=500"];
+
+/** Debian's PostgreSQL on the loopback, with a password. */
+export class Postgres {
+  readonly port: number;
+  /** The superuser's address. */
+  readonly url: string;
+  readonly #directory = mkdtempSync(join(tmpdir(), "lattice-postgres-"));
+  readonly #data = join(this.#directory, "data");
+  #process: ServerProcess | undefined;
+
+  static async start(): Promise<Postgres> {
+    const server = new Postgres(await freePort());
+    const file = join(server.#directory, "password");
+    writeFileSync(file, PASSWORD);
+    const login = ["--username=postgres", "--auth=scram-sha-256", `--pwfile=${file}`];
+    await run("initdb", [...login, "--no-sync", "--no-locale", "--encoding=UTF8", server.#data]);
+    await server.start();
+    await sql(server.url, `create role lattice login password '${PASSWORD}'`);
+    return server;
+  }
+
+  private constructor(port: number) {
+    this.port = port;
+    this.url = `postgres://postgres:${PASSWORD}@127.0.0.1:${port}/postgres`;
+    if (USER !== undefined) chownSync(this.#directory, USER.uid, USER.gid);
+  }
+
+  createDatabase(): Promise<string> {
+    return createDatabase(this.url);
+  }
+
+  /** From now on, each commit waits for the returned server. */
+  async addStandby(): Promise<Postgres> {
+    const standby = new Postgres(await freePort());
+    const flags = ["--write-recovery-conf", "--checkpoint=fast", "--no-sync"];
+    await run("pg_basebackup", [...flags, `--dbname=${this.url}`, `--pgdata=${standby.#data}`]);
+    await standby.start();
+    await sql(this.url, "alter system set synchronous_standby_names = '*'");
+    await sql(this.url, "select pg_reload_conf()");
+    await until(
+      async () => (await sql(this.url, "select sync_state from pg_stat_replication"))[0]?.[0] === "sync",
+    );
+    return standby;
+  }
+
+  /** Makes this standby a primary. Stop the old one first. */
+  async promote(): Promise<void> {
+    await run("pg_ctl", ["promote", "--wait", `--pgdata=${this.#data}`]);
+  }
+
+  /** Starts it again, with the same port and data. */
+  async start(): Promise<void> {
+    const settings = [...SETTINGS, `port=${this.port}`].map((setting) => `--${setting}`);
+    this.#process ??= new ServerProcess([pathOf("postgres"), "-D", this.#data, ...settings], OPTIONS);
+    await this.#process.until((output) => output.includes("ready to accept"));
+  }
+
+  /** Ends it as a crash would. */
+  async stop(): Promise<void> {
+    await this.#process?.stop("SIGQUIT");
+    this.#process = undefined;
+  }
+
+  async close(): Promise<void> {
+    await this.stop();
+    rmSync(this.#directory, { recursive: true, force: true });
+  }
+}
+
+/** Takes a server's `url`, and returns that of an empty database. Its owner is not a superuser, as in a hosted service. */
+export async function createDatabase(serverUrl: string): Promise<string> {
+  const name = `keeper_${randomBytes(6).toString("hex")}`;
+  await sql(serverUrl, `create database ${name} owner lattice`);
+  return `postgres://lattice:${PASSWORD}@${new URL(serverUrl).host}/${name}`;
+}
+
+/** Returns the rows, with each value as text. */
+export async function sql(url: string, statement: string): Promise<string[][]> {
+  const flags = ["--no-psqlrc", "--quiet", "--tuples-only", "--no-align", "--field-separator-zero"];
+  const lines = (await run("psql", [...flags, `--command=${statement}`, url])).split("\n");
+  return lines.slice(0, -1).map((line) => line.split("\0"));
+}
+
+async function run(program: string, args: readonly string[]): Promise<string> {
+  return (await promisify(execFile)(pathOf(program), args, OPTIONS)).stdout;
+}
+
+function pathOf(program: string): string {
+  if (SERVER === undefined) throw new Error("PostgreSQL is missing; install Debian's package postgresql");
+  return join(dirname(SERVER), program);
+}
