@@ -79,7 +79,7 @@ export class Seaweed {
     return createBucket(this.address);
   }
 
-  /** Starts it again, with the same ports and data. */
+  /** Starts it again, with the same ports and data. It then holds back uploads for 15 seconds. */
   async start(): Promise<void> {
     const ports = PORT_FLAGS.map((flag, at) => `${flag}=${this.#ports[at]}`);
     const command = ["weed", "server", `-dir=${this.#directory}`, ...FLAGS, ...ports];
@@ -106,8 +106,9 @@ export class Seaweed {
 export async function createBucket({ s3, filer, master }: SeaweedAddress): Promise<string> {
   const name = `keeper-${randomBytes(6).toString("hex")}`;
   await until(() => isServed(`${filer}/buckets/${name}/`, { method: "POST" }));
-  // In its first 15 seconds, the master adds no volume by itself.
   await until(() => isServed(`${master}/vol/grow?collection=${name}&count=1`));
+  // The master takes no uploads in its first 15 seconds.
+  await until(() => isServed(`${master}/dir/assign?collection=${name}`));
   return `${s3}/${name}`;
 }
 
