@@ -25,6 +25,13 @@ export interface BrowserListening {
   readonly onWarning?: (warning: Reason) => void;
 }
 
+export interface ConnectionRefusal {
+  /** Whether the limit is for one host, or for all together. */
+  readonly limit: "host" | "total";
+  /** Empty if it is unknown. */
+  readonly host: string;
+}
+
 export interface Libp2pTransportOptions {
   /** The Ed25519 seed of this node's identity, 32 bytes. */
   readonly seed: Uint8Array;
@@ -34,6 +41,10 @@ export interface Libp2pTransportOptions {
   readonly announce?: readonly string[];
   /** If all of `announce` are `wss://` URLs, `addresses()` has no others. Default: false. */
   readonly hidesBehindProxy?: boolean;
+  /** IP addresses or subnets of reverse proxies. The limits for one host then apply to the clients in `X-Forwarded-For`. */
+  readonly trustProxy?: readonly string[] | undefined;
+  /** Called when a limit refuses a connection. */
+  readonly onRefusal?: (refusal: ConnectionRefusal) => void;
   /** Default: pages cannot connect. */
   readonly browsers?: BrowserListening | undefined;
   /** Allows multicast in the networks where it listens. Default: false. */

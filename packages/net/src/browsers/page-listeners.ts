@@ -85,8 +85,9 @@ export class PageListeners {
   }
 
   async #listen(carrier: BrowserCarrier, options: PageListenerOptions): Promise<PageListener> {
-    const { seed, clock = systemClock, onChange, connectionCountMax } = this.#options;
-    if (carrier === "websocket") return await listenForWebSockets({ ...options, connectionCountMax });
+    const { node, seed, clock = systemClock, onChange, connectionCountMax } = this.#options;
+    if (carrier === "websocket")
+      return await listenForWebSockets({ ...options, connectionCountMax }, node.hostLimits);
     return await GatewayListener.start({ ...options, carrier, seed, clock, onChange });
   }
 }

@@ -4,20 +4,19 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { createWebSocketStream, WebSocketServer } from "ws";
-import {
-  CONNECTIONS_COUNT_MAX,
-  HANDSHAKE_TIMEOUT_MS,
-  SOCKET_QUEUE_BYTES_MAX,
-  UNUPGRADED_PER_HOST_MAX,
-} from "../limits.ts";
+import type { HostLimits } from "../host-limits.ts";
+import { CONNECTIONS_COUNT_MAX, HANDSHAKE_TIMEOUT_MS, SOCKET_QUEUE_BYTES_MAX } from "../limits.ts";
 import { bindAll } from "./bind-all.ts";
 import type { PageListener, PageListenerOptions } from "./page-listener.ts";
 
-export async function listenForWebSockets(options: PageListenerOptions): Promise<PageListener> {
+export async function listenForWebSockets(
+  options: PageListenerOptions,
+  limits: HostLimits,
+): Promise<PageListener> {
   const sockets = new WebSocketServer({ noServer: true, maxPayload: SOCKET_QUEUE_BYTES_MAX });
   const servers: Server[] = [];
   const bound = await bindAll(options, async (host, port) => {
-    const server = serverFor(sockets, options).listen({ host, port, ipv6Only: host.includes(":") });
+    const server = serverFor(sockets, options, limits).listen({ host, port, ipv6Only: host.includes(":") });
     await once(server, "listening");
     servers.push(server.on("error", () => undefined));
     return (server.address() as AddressInfo).port;
@@ -30,7 +29,11 @@ export async function listenForWebSockets(options: PageListenerOptions): Promise
   return { ...bound, suffix: "", close };
 }
 
-function serverFor(sockets: WebSocketServer, { accept, connectionCountMax }: PageListenerOptions): Server {
+function serverFor(
+  sockets: WebSocketServer,
+  { accept, connectionCountMax }: PageListenerOptions,
+  limits: HostLimits,
+): Server {
   const server = createServer((_, response) =>
     response
       .writeHead(426, { connection: "close" })
@@ -38,12 +41,12 @@ function serverFor(sockets: WebSocketServer, { accept, connectionCountMax }: Pag
   );
   server.maxConnections = connectionCountMax ?? CONNECTIONS_COUNT_MAX;
   server.timeout = server.headersTimeout = server.requestTimeout = HANDSHAKE_TIMEOUT_MS;
-  // libp2p limits each host only after the upgrade.
-  const waiting = new Map<Duplex, string | undefined>();
+  server.on("drop", (from) => limits.noteRefusal({ limit: "total", host: from?.remoteAddress ?? "" }));
+  // The rate of a host is limited only after the upgrade.
+  const waiting = new Map<Duplex, string>();
   server.on("connection", (socket) => {
-    const host = socket.remoteAddress;
-    if ([...waiting.values()].filter((each) => each === host).length >= UNUPGRADED_PER_HOST_MAX)
-      socket.destroy();
+    const host = socket.remoteAddress ?? "";
+    if (!limits.mayWait(host, [...waiting.values()].filter((each) => each === host).length)) socket.destroy();
     else
       waiting.set(
         socket.once("close", () => waiting.delete(socket)),
@@ -52,7 +55,8 @@ function serverFor(sockets: WebSocketServer, { accept, connectionCountMax }: Pag
   });
   return server.on("upgrade", (request, socket, head) => {
     waiting.delete(socket);
-    const { remoteAddress: host = "", remotePort: port = 0 } = request.socket;
+    const { remoteAddress = "", remotePort: port = 0 } = request.socket;
+    const host = limits.clientOf(remoteAddress, request.headersDistinct["x-forwarded-for"]);
     sockets.handleUpgrade(request, socket, head, (webSocket) =>
       accept(createWebSocketStream(webSocket), { carrier: "websocket", host, port }),
     );

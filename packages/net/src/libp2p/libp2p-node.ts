@@ -6,15 +6,16 @@ import { getCiphers } from "node:crypto";
 import { privateKeyFromRaw } from "@libp2p/crypto/keys";
 import { noise, pureJsCrypto } from "@libp2p/noise";
 import { tcp } from "@libp2p/tcp";
-import type { Connection, PeerId, Transport, Upgrader } from "@libp2p/interface";
+import type { Connection, MultiaddrConnection, PeerId, Transport, Upgrader } from "@libp2p/interface";
+import { getNetConfig, isNetworkAddress } from "@libp2p/utils";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p, type Libp2p, type Libp2pOptions } from "libp2p";
 import { concatBytes, signerFromSeed } from "@lattice/model";
 import type { Carrier } from "../address.ts";
+import { HostLimits } from "../host-limits.ts";
 import {
   CONNECTION_WINDOW_BYTES,
   CONNECTIONS_COUNT_MAX,
-  CONNECTIONS_PER_HOST_AND_SECOND_COUNT_MAX,
   CONNECTIONS_PER_PEER_COUNT_MAX,
   HANDSHAKE_TIMEOUT_MS,
   IDLE_TIMEOUT_MS,
@@ -30,6 +31,7 @@ export interface Libp2pNode {
   readonly libp2p: Libp2p;
   readonly transports: TransportManager;
   readonly upgrader: Upgrader;
+  readonly hostLimits: HostLimits;
   /** Preferred carrier first. */
   readonly carriers: readonly Carrier[];
 }
@@ -45,20 +47,29 @@ interface TransportManager {
   listenTransportForMultiaddr(address: Multiaddr): Transport | undefined;
 }
 
+interface ConnectionManager {
+  acceptIncomingConnection(connection: MultiaddrConnection): boolean;
+}
+
 type TransportFactory = NonNullable<Libp2pOptions["transports"]>[number];
 
 /** The node does not listen yet. */
 export async function startLibp2pNode(
   seed: Uint8Array,
   maxConnections: number = CONNECTIONS_COUNT_MAX,
+  hostLimits: HostLimits = new HostLimits({}),
 ): Promise<Libp2pNode> {
   const quic = await quicFactory();
   // QUIC opens its sockets at the start, with options that a system may refuse.
-  const node = quic && (await start(seed, maxConnections, quic).catch(() => undefined));
-  return node ?? (await start(seed, maxConnections));
+  const node = quic && (await start(seed, { maxConnections, hostLimits }, quic).catch(() => undefined));
+  return node ?? (await start(seed, { maxConnections, hostLimits }));
 }
 
-async function start(seed: Uint8Array, maxConnections: number, quic?: TransportFactory): Promise<Libp2pNode> {
+async function start(
+  seed: Uint8Array,
+  { maxConnections, hostLimits }: { maxConnections: number; hostLimits: HostLimits },
+  quic?: TransportFactory,
+): Promise<Libp2pNode> {
   // Deriving the public key with libp2p takes about 80 ms.
   const privateKey = privateKeyFromRaw(concatBytes(seed, signerFromSeed(seed).publicKey));
   const isRefused = (peer: PeerId): boolean =>
@@ -78,7 +89,8 @@ async function start(seed: Uint8Array, maxConnections: number, quic?: TransportF
     connectionManager: {
       maxConnections,
       maxIncomingPendingConnections: PENDING_CONNECTIONS_COUNT_MAX,
-      inboundConnectionThreshold: CONNECTIONS_PER_HOST_AND_SECOND_COUNT_MAX,
+      // See `limitHosts`.
+      inboundConnectionThreshold: Infinity,
       inboundUpgradeTimeout: HANDSHAKE_TIMEOUT_MS,
       inboundStreamProtocolNegotiationTimeout: NEGOTIATION_TIMEOUT_MS,
       outboundStreamProtocolNegotiationTimeout: NEGOTIATION_TIMEOUT_MS,
@@ -91,15 +103,29 @@ async function start(seed: Uint8Array, maxConnections: number, quic?: TransportF
         transports: all.transportManager,
         upgrader: all.upgrader,
       }),
+      connections: (all: { connectionManager: ConnectionManager }) => ({ manager: all.connectionManager }),
     },
   });
   libp2p.addEventListener("peer:disconnect", ({ detail }) => {
     // The peer store keeps every identity that ever connected, so strangers could fill it.
     libp2p.peerStore.delete(detail).catch(() => undefined);
   });
+  limitHosts(libp2p.services.connections.manager, hostLimits);
   await libp2p.start();
   const carriers: readonly Carrier[] = quic === undefined ? ["tcp"] : ["quic", "tcp"];
-  return { libp2p, ...libp2p.services.parts, carriers };
+  return { libp2p, ...libp2p.services.parts, hostLimits, carriers };
+}
+
+/** libp2p reports no refusal, and can free a proxy only from all of its limits at once. */
+function limitHosts(manager: ConnectionManager, limits: HostLimits): void {
+  const accept = manager.acceptIncomingConnection.bind(manager);
+  manager.acceptIncomingConnection = (connection) => {
+    const host = isNetworkAddress(connection.remoteAddr) ? getNetConfig(connection.remoteAddr).host : "";
+    if (host !== "" && !limits.mayConnect(host)) return false;
+    if (accept(connection)) return true;
+    limits.noteRefusal({ limit: "total", host });
+    return false;
+  };
 }
 
 /** Undefined if there is no native library for this platform. */

@@ -1,5 +1,6 @@
 /** Puts together the transport of a node. */
 import { isForBrowsers, parseProxy } from "../browser-address.ts";
+import { HostLimits } from "../host-limits.ts";
 import { Interfaces } from "../lan/interfaces.ts";
 import { DIAL_SPREAD_MS, DIAL_STAGGER_MS } from "../limits.ts";
 import type { Transport } from "../transport.ts";
@@ -10,7 +11,7 @@ import { Libp2pTraversal } from "./libp2p-traversal.ts";
 import type { Libp2pTransportOptions } from "../transport-options.ts";
 
 export async function startNodeTransport(options: Libp2pTransportOptions): Promise<Transport> {
-  const node = await startLibp2pNode(options.seed, options.connectionCountMax);
+  const node = await startLibp2pNode(options.seed, options.connectionCountMax, new HostLimits(options));
   if (!node.carriers.includes("quic")) options.onWithoutQuic?.();
   const interfaces = new Interfaces();
   const transport = new Libp2pTransport({
