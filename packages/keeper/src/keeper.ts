@@ -32,9 +32,13 @@ export interface KeeperFigures {
   readonly fullAccountCount: number;
   readonly usedBytes: number;
   readonly isDiskFull: boolean;
-  /** This and the next three count from the start. */
+  /** The share of the room for open teams that is in use. From 1 on, no other team fits. */
+  readonly load: number;
+  /** This and the next four count from the start. */
   readonly openedCount: number;
   readonly failedOpeningCount: number;
+  /** How often a team or a store found no room. */
+  readonly noRoomCount: number;
   readonly damageCount: number;
   /** Of requests to add a team. */
   readonly refusalCount: number;
@@ -101,6 +105,7 @@ export class Keeper implements AsyncDisposable {
       backupMs: this.#upkeep.backupMs,
       teamCount: this.#registry.size,
       openTeamCount: open.size,
+      load: this.#teams.load,
       damagedTeamCount:
         this.#registry.teams().filter(({ damagedMs }) => damagedMs !== undefined).length +
         unusable.filter((id) => this.#registry.get(id) === undefined).length,

@@ -9,29 +9,23 @@ import { LatticeError } from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import { errorLog, Turns, type Logged } from "@lattice/node/internal/keeper";
 import type { Registry } from "./accounts/registry.ts";
-import {
-  CHECKED_BYTES_PER_MS,
-  CHECKED_FILES_BYTES_MAX,
-  DISK_RESERVE_BYTES,
-  IDLE_MS,
-  OPEN_TEAMS_MAX,
-} from "./limits.ts";
+import { Capacity, type CapacityOptions } from "./capacity.ts";
+import { CHECKED_BYTES_PER_MS, CHECKED_FILES_BYTES_MAX, DISK_RESERVE_BYTES, IDLE_MS } from "./limits.ts";
 import { Pacing } from "./pacing.ts";
 import type { TeamRecord } from "./team-record.ts";
 import { Team, type TeamOptions } from "./team/team.ts";
 
-export interface TeamsOptions extends Pick<
-  TeamOptions,
-  "disk" | "transport" | "signer" | "clock" | "random" | "version" | "relayQuotaBytes" | "log"
-> {
+export interface TeamsOptions
+  extends
+    CapacityOptions,
+    Pick<
+      TeamOptions,
+      "disk" | "transport" | "signer" | "clock" | "random" | "version" | "relayQuotaBytes" | "log"
+    > {
   /** Opens the channels of one team. Default: `transport`. */
   readonly transportOf?: ((id: string) => Transport) | undefined;
   /** Default: a minute. */
   readonly idleMs?: number | undefined;
-  /** Default: 500. */
-  readonly openTeamsMax?: number | undefined;
-  /** For all open teams, each of which counts as one store more. Default: no limit. */
-  readonly openStoresMax?: number | undefined;
 }
 
 export class Teams {
@@ -39,6 +33,7 @@ export class Teams {
   readonly #registry: Registry;
   readonly #logged: Logged;
   readonly #pacing: Pacing;
+  readonly #capacity: Capacity;
   readonly #turns = new Turns();
   readonly #open = new Map<string, Team>();
   readonly #opening = new Set<string>();
@@ -50,17 +45,23 @@ export class Teams {
   readonly #ending = new AbortController();
 
   /** Since the start. */
-  readonly counts = { openedCount: 0, failedOpeningCount: 0, damageCount: 0 };
+  readonly counts = { openedCount: 0, failedOpeningCount: 0, damageCount: 0, noRoomCount: 0 };
 
   constructor(registry: Registry, options: TeamsOptions) {
     this.#options = options;
     this.#registry = registry;
     this.#logged = errorLog(options.log);
     this.#pacing = new Pacing(options.clock);
+    this.#capacity = new Capacity(registry, options);
   }
 
   get open(): ReadonlyMap<string, Team> {
     return this.#open;
+  }
+
+  /** The share of its capacity that is in use. From 1 on, there is no room for another team. Unused teams make room, so they do not count. */
+  get load(): number {
+    return this.#capacity.loadOf(this.#staying, (id) => !this.#isUnused(id));
   }
 
   get diskRoomBytes(): number {
@@ -213,26 +214,27 @@ export class Teams {
 
   /** Closes unused teams, and then those of an account that has over twice the stores of this one open. Returns whether that is enough. */
   #makeRoom(id: string, moreCount: number): boolean {
-    const { openTeamsMax = OPEN_TEAMS_MAX, openStoresMax = Infinity } = this.#options;
-    const accountOf = (team: string): string => this.#registry.get(team)!.grant.account;
-    const countOf = (ids: readonly string[]): number =>
-      ids.reduce((sum, each) => sum + this.#registry.get(each)!.stores.length + 1, 0);
-    for (;;) {
-      const ids = [...new Set([...this.#open.keys(), ...this.#opening])].filter(
-        (each) => !this.#closing.has(each),
-      );
-      if (ids.length <= openTeamsMax && countOf(ids) + moreCount <= openStoresMax) return true;
-      const byAccount = Map.groupBy(ids, accountOf);
-      const loadOf = (team: string): number => countOf(byAccount.get(accountOf(team)) ?? []);
-      const others = ids.filter((each) => each !== id && this.#open.has(each));
-      // A team on trial is dropped when it closes, and waits for its first session.
-      const isUnused = ({ sessionCount, isOnTrial }: Team): boolean => sessionCount === 0 && !isOnTrial;
+    for (let ids = this.#staying; !this.#capacity.fits(ids, moreCount); ids = this.#staying) {
       const victim =
-        others.find((each) => !this.#turns.isTaken(each) && isUnused(this.#open.get(each)!)) ??
-        others.filter((each) => loadOf(each) > 2 * loadOf(id)).sort((a, b) => loadOf(b) - loadOf(a))[0];
-      if (victim === undefined) return false;
+        ids.find((each) => each !== id && this.#isUnused(each)) ??
+        this.#capacity.crowding(id, ids).find((each) => this.#open.has(each));
+      if (victim === undefined) {
+        this.counts.noRoomCount += 1;
+        return false;
+      }
       void this.#closeSoon(victim);
     }
+    return true;
+  }
+
+  get #staying(): string[] {
+    return [...new Set([...this.#open.keys(), ...this.#opening])].filter((id) => !this.#closing.has(id));
+  }
+
+  /** A team on trial is dropped when it closes, and waits for its first session. */
+  #isUnused(id: string): boolean {
+    const team = this.#open.get(id);
+    return team?.sessionCount === 0 && !this.#turns.isTaken(id) && !team.isOnTrial;
   }
 
   #closeSoon(id: string, { ifIdle = false } = {}): Promise<void> {

@@ -43,6 +43,7 @@ function optionsOf(context: Context, args: CommandArguments): OpenKeeperOptions 
     dataDirectory: keeperDirectory(context, args),
     ...networkSettings(args.flags, { env, hasNode: true }),
     ...(args.has("no-browsers") && { browsers: false }),
+    trustProxy: args.values("trust-proxy"),
     ...limits,
     allow,
     ...(backup !== undefined && { backupDirectory: resolve(backup) }),

@@ -132,6 +132,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "raise-relay-quota": "raise --relay-quota",
   "listen-for-pages": "add --browsers",
   "admit-pages": "start the node with --browsers",
+  "trust-proxy": "name it with --trust-proxy",
   "other-browser-port": "choose another with --browser-port",
   "serve-web": 'start it with "lattice --daemon", without --no-web',
   "other-web-port": "choose another port with --web PORT, or turn HTTP off with --no-web",

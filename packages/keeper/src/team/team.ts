@@ -57,7 +57,7 @@ export interface TeamOptions {
   readonly onLoss: (text: string) => void;
   /** What the disk has above its reserve. */
   readonly diskRoomBytes: () => number;
-  /** Whether there are descriptors for one more store. */
+  /** Whether there are memory and descriptors for one more store. */
   readonly hasRoomForStore: () => boolean;
   /** Shares the thread with other teams. */
   readonly pacer: Pacer;

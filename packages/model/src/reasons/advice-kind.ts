@@ -146,6 +146,7 @@ export type AdviceKind =
   | "raise-relay-quota"
   | "listen-for-pages"
   | "admit-pages"
+  | "trust-proxy"
   | "other-browser-port"
   | "serve-web"
   | "other-web-port"

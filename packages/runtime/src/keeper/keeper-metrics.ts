@@ -13,18 +13,28 @@ import {
 import type { Keeper, KeeperFigures } from "@lattice/keeper";
 import { LatticeError, systemErrorName } from "@lattice/model";
 import { VERSION } from "../version.ts";
+import type { KeeperLoad } from "./load/keeper-load.ts";
 
 export async function serveKeeperMetrics(
   keeper: Keeper,
-  { host = "127.0.0.1", port, freeBytes }: { host?: string; port: number; freeBytes: () => number },
+  {
+    host = "127.0.0.1",
+    port,
+    load,
+    freeBytes,
+  }: { host?: string; port: number; load: KeeperLoad; freeBytes: () => number },
 ): Promise<{ url: string; close(): void }> {
   const ofProcess = new ProcessMetrics();
   const answer = (path: string): [status: number, text: string] => {
     const figures = keeper.figures();
     if (path === "/metrics")
-      return [200, formatMetrics([...keeperMetrics(figures, freeBytes()), ...ofProcess.metrics()])];
+      return [
+        200,
+        formatMetrics([...keeperMetrics(figures, freeBytes()), ...load.metrics(), ...ofProcess.metrics()]),
+      ];
     if (path !== "/health") return [404, "use /metrics or /health\n"];
     if (figures.isDiskFull) return [503, "the disk is full or gone\n"];
+    if (load.overload !== undefined) return [503, `overloaded, because ${load.overload}\n`];
     return figures.damagedTeamCount === 0 ? [200, "ok\n"] : [503, "a team is damaged: see the log\n"];
   };
   const server = createServer(({ url = "" }, response) => {
@@ -51,6 +61,7 @@ function keeperMetrics(figures: KeeperFigures, freeBytes: number): Metric[] {
     gauge("lattice_keeper_info", "1, with the version.", [{ labels: { version: VERSION }, value: 1 }]),
     gauge("lattice_keeper_teams", "Teams that it keeps.", figures.teamCount),
     gauge("lattice_keeper_open_teams", "Teams that are open.", figures.openTeamCount),
+    gauge("lattice_keeper_load_ratio", "Share of the room for open teams that is in use.", figures.load),
     gauge("lattice_keeper_damaged_teams", "Teams that lack what damage has taken.", figures.damagedTeamCount),
     gauge(
       "lattice_keeper_sessions",

@@ -25,7 +25,7 @@ import { openLibp2pTransport, parseEndpoint, type ListenAddress, type Transport 
 import type { NetworkOptions } from "../network/open-transport.ts";
 import { OpenedParts } from "../opened-parts.ts";
 import { VERSION } from "../version.ts";
-import { openStoresMax } from "./descriptors.ts";
+import { KeeperLoad } from "./load/keeper-load.ts";
 import { WITHOUT_QUIC } from "../network/port-warnings.ts";
 import { serveControl } from "./keeper-control.ts";
 import { lockKeeperDirectory, writeAddress } from "./keeper-files.ts";
@@ -42,6 +42,8 @@ export interface OpenKeeperOptions extends Pick<NetworkOptions, "announce" | "re
   readonly listen?: NetworkOptions["listen"];
   /** For pages. Default: all carriers, on ports 7421 and 7422. Port 0 means any free one. */
   readonly browsers?: NetworkOptions["browsers"];
+  /** IP addresses or subnets of reverse proxies. The limits for one host then apply to the clients in `X-Forwarded-For`. */
+  readonly trustProxy?: readonly string[];
   /** The keys of nodes that need no token, in hex. Each is an account. */
   readonly allow?: readonly string[];
   /** The limits of each such account. Default: 1 GiB and 10 teams. */
@@ -88,7 +90,8 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
     const keys = loadKeys(directory, warnings);
     warnings.push(...(await mendSealedFiles(directory)));
     const { seed, tokenSeed } = keys;
-    const transport = await listen(seed, options, warnings);
+    const load = new KeeperLoad(options);
+    const transport = await listen(seed, { ...options, load }, warnings);
     opened.add(() => transport.close());
     const address = { identity: transport.self, addresses: transport.addresses() };
     const backupLock = backupDirectory === undefined ? undefined : lockKeeperDirectory(backupDirectory);
@@ -109,12 +112,13 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
       signer: signerFromSeed(seed),
       tokenKey: signerFromSeed(tokenSeed).publicKey,
       allowList,
-      openStoresMax: openStoresMax(),
+      ...load.limits,
     });
     opened.add(() => keeper.close());
+    opened.add(load.watch(keeper));
     const metrics =
       options.metrics &&
-      (await serveKeeperMetrics(keeper, { ...options.metrics, freeBytes: () => disk.freeBytes() }));
+      (await serveKeeperMetrics(keeper, { ...options.metrics, load, freeBytes: () => disk.freeBytes() }));
     opened.add(() => metrics?.close());
     // Only now, so that a failed start changes no address in new tokens.
     await Promise.all([writeAddress(directory, address), sealKeys(directory, keys)]).catch(
@@ -162,7 +166,11 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
   }
 }
 
-async function listen(seed: Uint8Array, options: OpenKeeperOptions, warnings: Reason[]): Promise<Transport> {
+async function listen(
+  seed: Uint8Array,
+  options: OpenKeeperOptions & { load: KeeperLoad },
+  warnings: Reason[],
+): Promise<Transport> {
   const { announce = [], browsers = true } = options;
   const hosts = options.listen ?? [{ host: "0.0.0.0" }, { host: "::", isOptional: true }];
   const addresses = hosts.map((address) => ({ ...address, port: address.port ?? KEEPER_PORT }));
@@ -174,6 +182,8 @@ async function listen(seed: Uint8Array, options: OpenKeeperOptions, warnings: Re
     listen: addresses,
     announce,
     hidesBehindProxy: true,
+    trustProxy: options.trustProxy,
+    onRefusal: (refusal) => options.load.noteRefusal(refusal),
     browsers: browsers === false ? undefined : { carriers, ports, onWarning },
     onWithoutQuic: () => onWarning(WITHOUT_QUIC),
     connectionCountMax: CONNECTIONS_COUNT_MAX,
@@ -206,6 +216,7 @@ function checkKeeperOptions(options: OpenKeeperOptions): PubKey[] {
     dataDirectory: "string",
     listen: "array?",
     announce: "array?",
+    trustProxy: "array?",
     allow: "array?",
     quotaBytes: "number?",
     teamCountMax: "number?",

@@ -35,6 +35,12 @@ export const hostingCommands: readonly Command[] = [
         help: "outside address, or the wss:// URL of a reverse proxy",
         repeated: true,
       },
+      {
+        name: "trust-proxy",
+        value: "ADDRESS",
+        help: "IP address or subnet of a proxy that names its clients in X-Forwarded-For",
+        repeated: true,
+      },
       { name: "browser-port", value: "PORT", help: "pages connect on this port and the next one (7421)" },
       { name: "no-browsers", help: "do not let pages connect" },
       { name: "allow", value: "KEY", help: "public key of a node that needs no token", repeated: true },
