@@ -1,5 +1,15 @@
-import { FUTURE_MS_MAX, hlcFromMs, LatticeError, toHex, utf8, type Signer } from "@lattice/model";
+import {
+  CONDITION_COUNT_MAX,
+  FUTURE_MS_MAX,
+  hlcFromMs,
+  LatticeError,
+  toHex,
+  utf8,
+  type IntentionId,
+  type Signer,
+} from "@lattice/model";
 import { kvstore, type KvStoreClient } from "@lattice/kvstore";
+import { weaver } from "@lattice/proto";
 import { type MemoryStorage } from "@lattice/storage";
 import type { StoreType, StreamContext } from "@lattice/store";
 import { Role } from "@lattice/systemstore";
@@ -561,6 +571,18 @@ describe("a store", () => {
     const writes = [{ key, value: new Uint8Array(1 << 20), supersedes: [] }];
     await expect(own.store.submit({ writes })).rejects.toMatchObject({ code: "too-large" });
     expect(picture(own.store.replica)).toEqual(before);
+  });
+
+  it("refuses a write that cites more than fits, and changes nothing", async () => {
+    const { store } = await open();
+    const submit = (cites: IntentionId[]) =>
+      store.replica.submit(weaver.Ops.fromBinary(putOps("k", "v")), { sign: true, cites }).intention;
+    const ids = Array.from({ length: CONDITION_COUNT_MAX + 2 }, () => submit([]).id);
+    const before = picture(store.replica);
+    expect(() => submit(ids)).toThrow(expect.objectContaining({ code: "too-large" }));
+    expect(picture(store.replica)).toEqual(before);
+    // The previous write takes no place.
+    expect(submit(ids.slice(1)).condition).toHaveLength(CONDITION_COUNT_MAX);
   });
 
   it("counts rejected intentions", async () => {

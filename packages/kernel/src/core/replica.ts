@@ -177,6 +177,12 @@ export class Replica extends ReplicaOf02 {
     let prev = this.ownChain.tip();
     let others = this.log.heads().filter((head) => !equalBytes(head, prev.id));
     const cited = options.cites?.filter((id) => !equalBytes(id, prev.id)) ?? [];
+    // Merges take only the other heads, because a cut must cite its tips directly.
+    if (cited.length > CONDITION_COUNT_MAX)
+      throw new LatticeError(
+        "too-large",
+        `a write that cites ${cited.length} others is over the limit of ${CONDITION_COUNT_MAX}`,
+      );
     if (cited.length > 0) others = others.filter((head) => !cited.some((id) => equalBytes(id, head)));
     const unoffered = this.withheld.beginningAt(prev.seq + 1);
     // An intention that has conditions or stays unsent cannot vouch for the previous one, so that one is signed now.
