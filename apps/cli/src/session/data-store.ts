@@ -1,3 +1,4 @@
+import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
 import type { Session } from "./session.ts";
@@ -7,7 +8,10 @@ import { storeKey } from "./store-key.ts";
 /** Returns the store that a command about data reads or writes, if `selected` is the selected one. */
 export async function dataStore(context: Context, selected: daemon.Store): Promise<daemon.Store> {
   const store = dataOf(selected);
-  if (needsCheck(context.session, store)) await noteChildData(context, store);
+  if (needsCheck(context.session, store)) {
+    await noteChildData(context, store);
+    context.session.checkedRoots.add(storeKey(store));
+  }
   return store;
 }
 
@@ -23,13 +27,19 @@ export function needsCheck({ checkedRoots }: Session, store: daemon.Store): bool
 async function noteChildData(context: Context, root: daemon.Store): Promise<void> {
   const { session, storeQuery, signal, output } = context;
   const id = storeKey(root);
-  session.checkedRoots.add(id);
   const client = await context.client();
   const pathOf = (name: string): string => `${id.slice(0, 8)}/${name}`;
   const has = async (name: string): Promise<boolean> => {
-    // Most roots have no such child, and the command itself reports a node that does not answer.
-    const child = await client.store.resolve({ store: pathOf(name) }, { signal }).catch(() => undefined);
-    return child?.type === root.type && isInUse(child);
+    try {
+      const child = await client.store.resolve({ store: pathOf(name) }, { signal });
+      return child.type === root.type && isInUse(child);
+    } catch (error) {
+      const { code } = LatticeError.from(error);
+      if (code === "not-found") return false;
+      // Two children with one name must not block their root.
+      if (code === "ambiguous") return true;
+      throw error;
+    }
   };
   for (const ofTeam of ["team-data", "app-tables"])
     if (await has(ofTeam))
