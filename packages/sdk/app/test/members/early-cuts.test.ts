@@ -86,3 +86,34 @@ it.each(["removed", "signed out"])(
     expect((await first.tables.costs.get(id))?.amount).toBe(1);
   },
 );
+
+it.each(["admitted", "promoted", "independent"])(
+  "names the changes of another admin if their role rests on the device (%s)",
+  async (how) => {
+    await using world = scene();
+    const [laptop, phone] = [await world.start("laptop"), await world.start("phone")];
+    const first = await laptop.found("flat");
+    const phrase = await laptop.savePhrase();
+    await phone.recover({ phrase });
+    const second = (await phone.resume())!;
+    for (const name of ["ben", "cara"]) await (await world.start(name)).join(await first.invite());
+    const invite = await (how === "admitted" ? second : first).invite({
+      role: how === "promoted" ? "writer" : "admin",
+    });
+    const dans = await (await world.start("dan")).join(invite);
+    await world.mesh.pass(1_000);
+    if (how === "promoted") await second.setRole("dan", "admin");
+    await first.remove("cara");
+    await world.mesh.pass(1_000);
+    await dans.remove("ben");
+    await dans.readmit("cara");
+    await world.mesh.pass(1_000);
+
+    const found = await laptop.account.removeDevice("phone", { phrase, since: 1, keepAdmitted: true });
+    const isUndone = how !== "independent";
+    expect(laptop.people("flat").includes("ben")).toBe(isUndone);
+    expect(found.filter(({ code }) => code === "would-undo").map(({ data }) => data)).toEqual(
+      isUndone ? [{ team: "flat", members: "ben, cara" }] : [],
+    );
+  },
+);

@@ -1,19 +1,12 @@
 /** Shows what a revocation would keep and cut. */
-import {
-  bytesKey,
-  compareBytes,
-  equalBytes,
-  toHex,
-  type Clock,
-  type IntentionId,
-  type PubKey,
-} from "@lattice/model";
+import { bytesKey, equalBytes, toHex, type Clock, type IntentionId, type PubKey } from "@lattice/model";
 import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
 import { KeyKind, type Member } from "@lattice/systemstore";
 import { conditionOf } from "../joining/invites.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Receipts } from "../../copies/receipts/receipts.ts";
+import { grantsAfterCut } from "./grants-after-cut.ts";
 import type { Dependent } from "./revocation-plan.ts";
 import { timeOf } from "./revocations.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
@@ -132,17 +125,13 @@ function departedBeyond(root: Store, { targets, sinceMs }: Cutting): PubKey[] {
   const tips = new Map(
     targets.map((key) => [bytesKey(key), cutTips(root, key, sinceMs).map(({ intention }) => intention.id)]),
   );
-  const grants = system
-    .allKeys()
-    .flatMap((key) => system.standingOf(key)?.terms.map(({ id, by }) => ({ key, id, by })) ?? []);
-  const isLost = new Map<string, boolean>();
-  // A grant is later than that of its author.
-  for (const { key, id, by } of grants.sort((a, b) => compareBytes(a.id, b.id))) {
+  const grantsLeft = grantsAfterCut(system, ({ id, by }) => {
     const cut = tips.get(bytesKey(by));
-    const isCut = cut ? !isWithinCut(root, id as IntentionId, cut) : isLost.get(bytesKey(by)) === true;
-    isLost.set(bytesKey(key), isCut && isLost.get(bytesKey(key)) !== false);
-  }
-  return system.formerMembers().flatMap(({ key }) => (isLost.get(bytesKey(key)) === true ? key : []));
+    return cut !== undefined && !isWithinCut(root, id as IntentionId, cut);
+  });
+  return system
+    .formerMembers()
+    .flatMap(({ key }) => (system.standingOf(key)?.terms.length && grantsLeft(key).length === 0 ? key : []));
 }
 
 type Counts = Omit<StoreCut, "store" | "name">;

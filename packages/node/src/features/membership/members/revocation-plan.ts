@@ -24,6 +24,7 @@ import {
 import { grantStep, isUnconfirmed, lastingKeys } from "../people/grants.ts";
 import { systemStep, type Step } from "../people/key-chain.ts";
 import { closingsOf, closingSteps, mayCloseLater, needsClosing, withdrawalOf } from "../people/closings.ts";
+import { grantsAfterCut } from "./grants-after-cut.ts";
 
 export interface RevocationRequest {
   /** The key that writes the revocations. */
@@ -84,6 +85,7 @@ export class RevocationPlan {
   readonly #request: RevocationRequest;
   /** By `bytesKey` of each target. */
   readonly #tips: ReadonlyMap<string, IntentionId[]>;
+  #grantsLeft: ((key: PubKey) => weaver.Term[]) | undefined;
 
   constructor(root: Store, request: RevocationRequest) {
     this.#root = root;
@@ -171,16 +173,24 @@ export class RevocationPlan {
     );
   }
 
-  /** Whether this op counts as that of an admin now, and no longer after the revocations. */
+  /** Whether this op counts as that of an admin now, and no longer after the revocations. A new grant for its author comes too late for it. */
   cutsAdminOp(op: { readonly id: IntentionId; readonly author: PubKey }): boolean {
     const root = this.#root;
     const standing = root.system.standingOf(op.author);
     if (standing === undefined || mayAdminister(this.#request.role)) return false;
     const isWithin = (tips: readonly Uint8Array[]) => isWithinCut(root, op.id, tips as IntentionId[]);
+    const countsUnder = (terms: weaver.Term[]): boolean =>
+      mayAdminister(roleOfSystemOp({ ...standing, terms }, { id: op.id, isWithin }));
     return (
-      this.#isCut({ id: op.id, by: op.author }) &&
-      mayAdminister(roleOfSystemOp(standing, { id: op.id, isWithin }))
+      countsUnder(standing.terms) &&
+      (this.#isCut({ id: op.id, by: op.author }) || !countsUnder(this.grantsLeft(op.author)))
     );
+  }
+
+  /** Without those that this plan writes. */
+  grantsLeft(key: PubKey): weaver.Term[] {
+    this.#grantsLeft ??= grantsAfterCut(this.#root.system, (op) => this.#isCut(op));
+    return this.#grantsLeft(key);
   }
 
   closings(random: Random): Step[] {
