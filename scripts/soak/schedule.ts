@@ -9,7 +9,7 @@ const FILES_MAX = 10;
 const LAST_START = 0.99;
 /** They build or pack in the checkout, or keep all cores busy for minutes. */
 const ALONE =
-  /^test\/(fresh-clone|platforms|bindings|cluster\/(chaos|kubernetes)|packaging\/(image|registry))/;
+  /^test\/(fresh-clone|fleet|platforms|bindings|cluster\/(chaos|kubernetes)|packaging\/(image|registry))/;
 
 export interface Schedule {
   readonly work: Work;

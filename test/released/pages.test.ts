@@ -6,7 +6,6 @@ import {
   expectVerified,
   isReleasedMissing,
   newNode,
-  releasedPackages,
   releasedPages,
   sharedNode,
 } from "../harness/daemons/index.ts";
@@ -14,10 +13,11 @@ import { until } from "../harness/until.ts";
 import { describeInBrowser } from "../web/browser.ts";
 import { failure, run } from "../web/in-tab.ts";
 import { KeeperForPages } from "../web/keeper-for-pages.ts";
-import { bundled, memberPage, type PageFiles } from "../web/page-files.ts";
+import { appPage, memberPage, type PageFiles } from "../web/page-files.ts";
 import { Profile } from "../web/profile.ts";
 import { Site } from "../web/site.ts";
 
+const APP = join(import.meta.dirname, "app.program.ts");
 const ENTRIES = `Object.fromEntries(await Array.fromAsync(notes.entries({ prefix: "k" })))`;
 const PHOTO = `new Blob(["photo ".repeat(200_000)])`;
 
@@ -187,7 +187,7 @@ describe.skipIf(isReleasedMissing).each(["0.3", "0.4"] as const)("beside release
       { id: "2", title: "offline", labels: [], text: "", hasPhoto: true },
     ];
     // Each origin is a member of its own.
-    const annSite = new Site(() => appPage(release));
+    const annSite = new Site(() => appPage(APP, release));
     const benSite = new Site(() => annSite.files);
     const [keeper, node, browser] = [new KeeperForPages(), sharedNode(), new Profile()];
     let ann: Page;
@@ -220,7 +220,7 @@ describe.skipIf(isReleasedMissing).each(["0.3", "0.4"] as const)("beside release
       expect(before).toMatchObject({ isEncrypted: true, tables: "app-tables", me: "Ann" });
       await browser.kill();
 
-      annSite.files = await appPage();
+      annSite.files = await appPage(APP);
       ann = await browser.open(annSite.url());
       expect(await run(ann, `team = await app.resume(); ${describeTeam}`)).toEqual(before);
       expect(await run(ann, ISSUES)).toEqual(ALL);
@@ -259,25 +259,15 @@ describe.skipIf(isReleasedMissing).each(["0.3", "0.4"] as const)("beside release
         return await browser.open(annSite.url());
       };
       expect(await run(ann, `return ${OPERATION}`)).toMatchObject({ keepers: [{ live: true }] });
-      const old = await openTab(await appPage(release));
+      const old = await openTab(await appPage(APP, release));
       expect(await run(old, CHANGES)).toEqual([true]);
       await ann.close();
       await until(async () =>
         expect(await run(old, "return await team.store.keepers()")).toMatchObject([{ isOnline: true }]),
       );
-      ann = await openTab(await appPage());
+      ann = await openTab(await appPage(APP));
       expect(await run(ann, CHANGES)).toEqual([true]);
       expect(await failure(ann, OPERATION)).toMatch(/^unimplemented: .*reload all tabs/);
     });
   });
 });
-
-/** app.program.ts with its worker. Default: today's `@lattice/app`. */
-function appPage(release?: "0.3" | "0.4"): Promise<PageFiles> {
-  const app = release && join(releasedPackages(release, ["app"]), "node_modules/@lattice/app/dist/page");
-  const worker = app
-    ? join(app, "page-worker.js")
-    : join(import.meta.dirname, "../../packages/sdk/app/src/devices/page-worker.ts");
-  const entryPoints = { main: join(import.meta.dirname, "app.program.ts"), "page-worker": worker };
-  return bundled({ entryPoints }, app ? { app } : {});
-}

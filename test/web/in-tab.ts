@@ -17,7 +17,7 @@ export function failure(tab: Tab, expression: string): Promise<string> {
 }
 
 /** Runs the body of an async function, whose result must be JSON. Variables that it assigns without `const` stay. */
-export async function run<T = unknown>(tab: Tab, body: string): Promise<T> {
+export async function run<T = unknown>(tab: Pick<Tab, "evaluate">, body: string): Promise<T> {
   const text = await tab.evaluate(`(async () => { ${body} })().then(
     (value) => JSON.stringify({ value }),
     (error) => JSON.stringify({ error: (error.code ?? error.name) + ": " + error.message }))`);

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type BuildOptions } from "esbuild";
 import { packageFolder } from "../../scripts/workspace.ts";
+import { releasedPackages } from "../harness/daemons/releases.ts";
 
 export type PageFiles = ReadonlyMap<string, Uint8Array | string>;
 
@@ -26,6 +27,16 @@ export function memberPage(bundle = BUNDLE): Promise<PageFiles> {
   const files = memberPages.get(bundle) ?? bundled({ entryPoints }, { browser: join(bundle, "..") });
   memberPages.set(bundle, files);
   return files;
+}
+
+/** The program of an app with its worker. Default: today's `@lattice/app`. */
+export function appPage(main: string, release?: "0.3" | "0.4"): Promise<PageFiles> {
+  const app = release && join(releasedPackages(release, ["app"]), "node_modules/@lattice/app/dist/page");
+  const worker = app
+    ? join(app, "page-worker.js")
+    : join(import.meta.dirname, "../../packages/sdk/app/src/devices/page-worker.ts");
+  const entryPoints = { main, "page-worker": worker };
+  return bundled({ entryPoints }, app ? { app } : {});
 }
 
 /** A page that loads the entry `main`. `builds` names packages, each with a folder of scripts that replaces its sources. */

@@ -1,0 +1,98 @@
+/** A keeper on three machines under random faults. `LATTICE_FLEET_MINUTES` sets how long they last: ten in soak, otherwise two. */
+import { readFileSync } from "node:fs";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { effort } from "../harness/effort.ts";
+import { Devices, KINDS } from "./devices/devices.ts";
+import { Faults, FAULTS } from "./faults.ts";
+import { HAS_PROGRAMS, openScene, WITHOUT_RELAYS, type Scene } from "./scene.ts";
+import { Team } from "./team.ts";
+
+const MINUTES = Number(process.env["LATTICE_FLEET_MINUTES"] ?? effort(2, 10));
+/** For each kind of device, and each five minutes. */
+const STEPS_MIN = {
+  creates: 1,
+  "signs up": 3,
+  invites: 2,
+  joins: 2,
+  writes: 20,
+  uploads: 3,
+  removes: 1,
+  recovers: 3,
+};
+
+describe.skipIf(!HAS_PROGRAMS)("a keeper whose machines and database fail", () => {
+  const devices = new Devices();
+
+  it(
+    "loses nothing that it has confirmed, and sends nothing to removed members",
+    { timeout: (2 * MINUTES + 9) * 60_000 },
+    async () => {
+      const scene = await openScene(devices, WITHOUT_RELAYS);
+      const standby = await scene.postgres.addStandby();
+      onTestFinished(() => standby.close());
+      const lasting = await Team.create(scene, 0);
+      await lasting.admit("Ben");
+
+      const [faults, teams] = [new Faults(scene), [lasting]];
+      let isOver = false;
+      const goesOn = (): boolean => !isOver;
+      await Promise.all([
+        faults.run(MINUTES * 60_000, standby).finally(() => (isOver = true)),
+        lasting.work(goesOn),
+        ...KINDS.map(async (_, turn) => {
+          while (goesOn()) teams.push(await liveAndVanish(await Team.create(scene, turn), faults));
+        }),
+      ]);
+      const takeoverCount = takeoversIn(readFileSync(scene.fleet.logFile, "utf8"));
+
+      await lasting.destroyDevices();
+      await scene.fleet.replaceMachines();
+      await Promise.all(
+        KINDS.map(async () => {
+          while (teams.length > 0) await teams.shift()!.expectAllRecover();
+        }),
+      );
+      console.log(`${takeoverCount} takeovers\n${scene.tally.toString()}`);
+      expect(takeoverCount).toBeGreaterThanOrEqual(2 * MINUTES);
+      expectEnough(scene);
+    },
+  );
+});
+
+/** A device would send again what the keeper has lost, and so hide the loss. These are destroyed at their last receipt. */
+async function liveAndVanish(team: Team, faults: Faults): Promise<Team> {
+  const [ben, eve] = [await team.admit("Ben"), await team.admit("Eve")];
+  await team.work((round) => round < 10);
+  await faults.aimAfter(team.id, () => team.write(eve));
+  const expectNoLeak = await team.remove(eve);
+  await faults.healed;
+  await team.work((round) => round < 3);
+  await expectNoLeak();
+  await faults.aimAfter(team.id, () => team.write(ben, { hasFile: true }));
+  await team.destroyDevices();
+  return team;
+}
+
+/** How often a process has taken a team that another one had not released. */
+function takeoversIn(log: string): number {
+  const owners = new Map<string, string>();
+  let count = 0;
+  for (const line of log.split("\n")) {
+    const [, machine = "", team = ""] = /^(k\d) .*"team":"([^"]+)"/.exec(line) ?? [];
+    if (line.includes("team released") && owners.get(team) === machine) owners.delete(team);
+    if (!line.includes("team taken")) continue;
+    if ((owners.get(team) ?? machine) !== machine) count++;
+    owners.set(team, machine);
+  }
+  return count;
+}
+
+function expectEnough({ tally, fleet }: Scene): void {
+  const steps = KINDS.flatMap((kind) =>
+    Object.entries(STEPS_MIN).map(([step, count]) => [`${kind} ${step}`, count] as const),
+  );
+  for (const [event, count] of [...steps, ...[...FAULTS, "aimed"].map((fault) => [fault, 1] as const)])
+    expect.soft(tally.of(event), event).toBeGreaterThanOrEqual(count * Math.ceil(MINUTES / 5));
+  expect(tally.of("failover")).toBe(1);
+  expect(fleet.network!.forwardedBytes).toBeGreaterThan(MINUTES * 500_000);
+}

@@ -1,0 +1,41 @@
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { releasedPackages } from "../../harness/daemons/releases.ts";
+import type { Entrance } from "../servers/caddy.ts";
+import { Device } from "./device.ts";
+
+const TODAY = join(import.meta.dirname, "../../../packages/sdk/app");
+
+/** A node in a process of its own. It does not listen, so it reaches other members only through the keeper. */
+export function nodeDevice({ authority }: Entrance, release?: "0.4"): Device {
+  const folder = mkdtempSync(join(tmpdir(), "lattice-device-"));
+  const child = fork(join(import.meta.dirname, "node.program.ts"), [folder], {
+    cwd: release ? releasedPackages(release, ["app", "runtime"]) : TODAY,
+    env: { ...process.env, NODE_EXTRA_CA_CERTS: authority },
+    execArgv: [],
+  });
+  const ended = once(child, "exit").then(
+    (how) => JSON.stringify({ error: `the node has ended with ${how.join("")}` }),
+    (error: unknown) => JSON.stringify({ error: String(error) }),
+  );
+  const waiting: ((result: string) => void)[] = [];
+  child.on("message", ([id, result]: [number, string]) => waiting[id]!(result));
+  return new Device(release ? `node of ${release}` : "node", {
+    folder,
+    evaluate: (expression) =>
+      Promise.race([
+        ended,
+        new Promise<string>(
+          (resolve) => child.connected && child.send([waiting.push(resolve) - 1, expression]),
+        ),
+      ]),
+    async close() {
+      child.kill("SIGKILL");
+      await ended;
+      rmSync(folder, { recursive: true, force: true });
+    },
+  });
+}

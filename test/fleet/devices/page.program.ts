@@ -1,0 +1,4 @@
+import { defineApp, file, table } from "../../../packages/sdk/app/src/index.ts";
+import { deviceCalls } from "./device-calls.ts";
+
+Object.assign(globalThis, { calls: deviceCalls({ defineApp, file, table }) });

@@ -1,0 +1,95 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { expect } from "vitest";
+import type { Postgres } from "../harness/engines/index.ts";
+import type { Scene } from "./scene.ts";
+import type { Machine } from "./servers/machine.ts";
+import type { Destination } from "./servers/network.ts";
+
+const CUTS = {
+  "cut off from the database": ["database"],
+  "cut off from its peers": ["peers"],
+  "cut off from all but clients": ["database", "bucket", "peers"],
+} satisfies Record<string, Destination[]>;
+
+type Fault = "killed" | "wiped" | "frozen" | keyof typeof CUTS;
+
+export const FAULTS = ["killed", "wiped", "frozen", ...Object.keys(CUTS)] as readonly Fault[];
+
+const LEASE_MS = 10_000;
+const CALM_MS = 3_000;
+const AIM_MS_MAX = 8_000;
+
+/** Harms one process after the other, and the database once. */
+export class Faults {
+  /** Resolves when the present fault is over. */
+  healed: Promise<void> = Promise.resolve();
+  readonly #scene: Scene;
+  #onAim: ((machine: Machine) => void) | undefined;
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  /** Each round has all faults in a random order, and the first one is always finished. */
+  async run(durationMs: number, standby: Postgres): Promise<void> {
+    const { fleet, random, tally } = this.#scene;
+    const [startMs, left] = [performance.now(), [] as Fault[]];
+    const hasRun = (share: number): boolean => performance.now() - startMs > share * durationMs;
+    for (let count = 0; count <= FAULTS.length || !hasRun(1); count++) {
+      const machine = await this.#nextVictim();
+      if (left.length === 0) left.push(...FAULTS);
+      const isFailover = hasRun(0.4) && tally.of("failover") === 0;
+      const fault = isFailover ? "failover" : left.splice(random(left.length), 1)[0]!;
+      fleet.note(isFailover ? "fault: failover" : `fault: ${machine.name} is ${fault}`);
+      await (this.healed = fault === "failover" ? fleet.failOver(standby) : this.#harm(machine, fault));
+      tally.add(fault);
+      fleet.note("fault: over");
+      await delay(CALM_MS);
+      expect(
+        fleet.machines.filter(({ isRunning }) => !isRunning).map(({ name }) => name),
+        "processes that ended by themselves",
+      ).toEqual([]);
+    }
+  }
+
+  /** If a fault is due, it hits the team's process right after `step`. Chance alone would rarely find such a moment. */
+  async aimAfter(team: string, step: () => Promise<unknown>): Promise<void> {
+    // The database may be failing over. The fault then hits any process.
+    const owner = await this.#scene.fleet.ownerOf(team).catch(() => undefined);
+    await step();
+    if (owner === undefined || this.#onAim === undefined) return;
+    this.#scene.tally.add("aimed");
+    this.#onAim(owner);
+  }
+
+  async #nextVictim(): Promise<Machine> {
+    const { fleet, random } = this.#scene;
+    const aimed = new Promise<Machine>((resolve) => (this.#onAim = resolve));
+    const machine = await Promise.race([
+      aimed,
+      delay(AIM_MS_MAX, fleet.machines[random(fleet.machines.length)]!),
+    ]);
+    this.#onAim = undefined;
+    return machine;
+  }
+
+  async #harm(machine: Machine, fault: Fault): Promise<void> {
+    const { fleet, random, tally } = this.#scene;
+    // Every other fault of a kind outlasts the lease. The rest end before it, or just about then.
+    const lastsMs = tally.of(fault) % 2 === 0 ? 1.2 * LEASE_MS + random(LEASE_MS) : random(1.2 * LEASE_MS);
+    if (fault === "killed" || fault === "wiped") {
+      await machine.kill();
+      if (fault === "wiped") machine.wipe();
+      await delay(random(lastsMs + 1));
+      await machine.start();
+    } else if (fault === "frozen") {
+      process.kill(machine.pid, "SIGSTOP");
+      await delay(lastsMs);
+      process.kill(machine.pid, "SIGCONT");
+    } else {
+      fleet.network!.set(machine.name, CUTS[fault], random(3) === 0 ? "refusing" : "silent");
+      await delay(lastsMs);
+      fleet.network!.set(machine.name, CUTS[fault], "whole");
+    }
+  }
+}

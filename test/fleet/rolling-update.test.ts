@@ -1,0 +1,38 @@
+import { describe, expect, it } from "vitest";
+import { Devices } from "./devices/devices.ts";
+import { HAS_PROGRAMS, openScene } from "./scene.ts";
+import { Team } from "./team.ts";
+
+describe.skipIf(!HAS_PROGRAMS)("a keeper that is updated one process at a time", () => {
+  const devices = new Devices();
+
+  it("hands over its teams, and fails no write", async () => {
+    const scene = await openScene(devices);
+    const { fleet } = scene;
+    const teams = await Promise.all([0, 2].map((turn) => Team.create(scene, turn)));
+    await Promise.all(teams.map((team) => team.admit("Ben")));
+    const owners = () => Promise.all(teams.map(async ({ id }) => (await fleet.ownerOf(id))?.name));
+    expect(await owners()).not.toContain(undefined);
+
+    let isOver = false;
+    const update = async (): Promise<void> => {
+      for (const machine of fleet.machines) {
+        fleet.note(`${machine.name} gets SIGTERM`);
+        await machine.stop();
+        expect(machine.exitCode).toBe(0);
+        expect(await owners(), "no team waits for a lease to end").not.toContain(machine.name);
+        await Promise.all(teams.map((team) => team.work((round) => round < 1)));
+        // A new container has a new disk.
+        machine.wipe();
+        await machine.start();
+      }
+    };
+    await Promise.all([
+      update().finally(() => (isOver = true)),
+      ...teams.map((team) => team.work(() => !isOver)),
+    ]);
+
+    await Promise.all(teams.map((team) => team.destroyDevices()));
+    await Promise.all(teams.map((team) => team.expectAllRecover()));
+  });
+});

@@ -1,0 +1,57 @@
+import { copyFileSync, existsSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { onTestFinished } from "vitest";
+import { versionOf } from "../../packages/proof/testkit/src/clusters/index.ts";
+import { hasContainers } from "../container.ts";
+import { isReleasedMissing } from "../harness/daemons/releases.ts";
+import { SEED } from "../harness/effort.ts";
+import { HAS_ENGINES, Postgres, Seaweed } from "../harness/engines/index.ts";
+import { CHROMIUM } from "../harness/launch-chromium.ts";
+import { temporaryDirectory } from "../harness/temporary-directory.ts";
+import { seededNumbers } from "../seeded-numbers.ts";
+import type { Device } from "./devices/device.ts";
+import type { Devices } from "./devices/devices.ts";
+import { Fleet } from "./servers/fleet.ts";
+import { Tally } from "./tally.ts";
+
+export const HAS_PROGRAMS: boolean =
+  HAS_ENGINES &&
+  hasContainers &&
+  !isReleasedMissing &&
+  existsSync(CHROMIUM) &&
+  versionOf("caddy", "version") !== undefined;
+
+/** Members then get writes only from the keeper, so it is to blame for each that a removed member has. */
+export const WITHOUT_RELAYS: readonly string[] = ["--no-relay"];
+
+export interface Scene {
+  readonly fleet: Fleet;
+  readonly postgres: Postgres;
+  readonly token: string;
+  readonly tally: Tally;
+  readonly random: (bound: number) => number;
+  readonly newDevice: (turn: number) => Promise<Device>;
+}
+
+/** Three processes with their engines, until the end of the test. A failed test leaves their log behind. */
+export async function openScene(devices: Devices, flags: readonly string[] = []): Promise<Scene> {
+  const [directory, resources, tally] = [temporaryDirectory(), new AsyncDisposableStack(), new Tally()];
+  onTestFinished(() => resources.disposeAsync());
+  const seaweed = resources.adopt(await Seaweed.start(), (server) => server.close());
+  const postgres = resources.adopt(await Postgres.start(), (server) => server.close());
+  const fleet = resources.use(
+    await Fleet.open({ directory, count: 3, engines: { postgres, seaweed }, hasCables: true, flags }),
+  );
+  onTestFinished(({ task }) => {
+    if (task.result?.state !== "fail") return;
+    const file = join(tmpdir(), `lattice-failed-${process.pid}-${task.id}.log`);
+    fleet.note(`failed after\n${tally.toString()}`);
+    copyFileSync(fleet.logFile, file);
+    console.log(`The keeper's log is in ${file}`);
+  });
+  await fleet.start();
+  const newDevice = async (turn: number): Promise<Device> =>
+    resources.use(await devices.open(fleet.entrance, turn));
+  return { fleet, postgres, tally, newDevice, token: await fleet.token(), random: seededNumbers(SEED) };
+}
