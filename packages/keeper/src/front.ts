@@ -12,6 +12,7 @@ import {
   serveJoin,
   SYNC_PROTOCOL,
 } from "@lattice/sync";
+import { diskRefusal, unknownPass } from "./join-faults.ts";
 import { FIRST_FRAME_FIELDS_MAX, FIRST_FRAME_WAIT_MS } from "./limits.ts";
 import type { Team } from "./team/team.ts";
 
@@ -26,6 +27,8 @@ export interface TeamFinder {
     witnesses?: readonly Uint8Array[],
   ): Promise<Team | undefined>;
   opened(): Iterable<Team>;
+  /** Why `find` may have missed this root, or a pass for it. */
+  lossOf(genesisHash: string): sync.KeeperFault | undefined;
 }
 
 interface Route {
@@ -67,7 +70,11 @@ function routesTo(teams: TeamFinder, clock: Clock): Record<string, Route> {
         // No member would hear of the newcomer. But a thief may have removed the keeper, so a phrase still works.
         return team?.isReleased === true && recoveryTag === undefined ? undefined : team;
       },
-      refuse: (channel) => serveJoin(channel, { clock, grant: () => Promise.reject(unknownInvite()) }),
+      refuse: (channel) =>
+        serveJoin(channel, {
+          clock,
+          grant: (request) => Promise.reject(unknownPass(request, teams.lossOf(toHex(request.genesisHash)))),
+        }),
     },
     [FILES_PROTOCOL]: {
       find: (genesisHash, { peer }) => teams.find(toHex(genesisHash), [peer]),
@@ -101,10 +108,16 @@ async function pass(given: Channel, route: Route, clock: Clock): Promise<void> {
   const frames = given.frames[Symbol.asyncIterator]();
   const first = await frames.next().finally(cancel);
   if (first.done === true) return given.abort();
-  const team = await route.find(first.value, given);
   const channel = continueChannel(given, startingWith(first, frames));
-  if (team === undefined) await route.refuse(channel);
-  else team.accept(channel);
+  try {
+    const team = await route.find(first.value, given);
+    if (team === undefined) await route.refuse(channel);
+    else team.accept(channel);
+  } catch (error) {
+    const refusal = diskRefusal(error);
+    if (refusal === undefined || given.protocol !== JOIN_PROTOCOL) throw error;
+    await serveJoin(channel, { clock, grant: () => Promise.reject(refusal) });
+  }
 }
 
 function startingWith<T>(first: IteratorResult<T>, rest: AsyncIterator<T>): AsyncIterator<T> {
@@ -113,11 +126,4 @@ function startingWith<T>(first: IteratorResult<T>, rest: AsyncIterator<T>): Asyn
     next: () => (unread.length > 0 ? Promise.resolve(unread.pop()!) : rest.next()),
     return: async () => (await rest.return?.()) ?? { done: true, value: undefined },
   };
-}
-
-function unknownInvite(): LatticeError {
-  return new LatticeError(
-    "invite-invalid",
-    "the keeper does not know this invite or phrase: ask for a new invite",
-  );
 }

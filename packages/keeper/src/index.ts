@@ -8,7 +8,7 @@ export { TERMS_FILE } from "./disk/layout.ts";
 export { findMissing } from "./disk/missing-files.ts";
 export { replaceFile } from "./disk/replace-file.ts";
 export { readSealed, writeSealed } from "./disk/sealed-file.ts";
-export { TEAM_TABLES, type KeeperDisk, type Lasting } from "./keeper-disk.ts";
+export { TEAM_TABLES, type KeeperDisk, type Lasting, type Restored } from "./keeper-disk.ts";
 export { Keeper, type KeeperFigures, type KeeperOptions } from "./keeper.ts";
 export type { TeamRecord } from "./team-record.ts";
 export type { BackupReport, TeamProblem } from "./upkeep.ts";

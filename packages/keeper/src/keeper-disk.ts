@@ -35,6 +35,15 @@ export interface KeeperDisk {
   freeBytes(): number;
   /** Undefined if the keeper makes no backups. */
   readonly backup?: Backup | undefined;
+  /** Undefined unless the data has gone back in time. The keeper reads it at each join. */
+  readonly restored?: Restored | undefined;
+}
+
+export interface Restored {
+  /** The time of the backup. Later writes may be missing. */
+  readonly fromMs: number;
+  /** When a keeper first ran on it. */
+  readonly atMs: number;
 }
 
 export interface Checking {
@@ -60,6 +69,8 @@ export interface Backup {
   /** The team may be open, but must not open or close meanwhile. A crash leaves the old copy, and so does damage, for which it throws `corrupt`. */
   copy(id: string, how: { readonly sharesNothing: boolean }): Promise<void>;
   copyTerms(): Promise<void>;
+  /** Notes that the copies have all writes from before this time. */
+  noteComplete(sinceMs: number): Promise<void>;
   /** Returns one line for each damaged file of the newest copy. A line may be wrong if that is replaced meanwhile. */
   check(id: string, signal: AbortSignal): Promise<string[]>;
   teams(): string[];

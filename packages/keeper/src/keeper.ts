@@ -11,6 +11,7 @@ import { Alarms } from "./alarms.ts";
 import type { Fleet, ProcessParts, TeamCalls } from "./fleet/fleet.ts";
 import { SoleProcess } from "./fleet/sole-process.ts";
 import { serveTeams } from "./front.ts";
+import { lossOf } from "./join-faults.ts";
 import { IDLE_MS, SWEEP_MS } from "./limits.ts";
 import { mayOpen } from "./team-record.ts";
 import type { Team } from "./team/team.ts";
@@ -89,7 +90,11 @@ export class Keeper implements AsyncDisposable {
     this.#alarms = new Alarms(registry, teams, options);
     serveTeams(
       transport,
-      { find: (...request) => this.#find(...request), opened: () => teams.open.values() },
+      {
+        find: (...request) => this.#find(...request),
+        opened: () => teams.open.values(),
+        lossOf: (id) => lossOf(disk, clock.now(), this.#isDamaged(id)),
+      },
       clock,
     );
     transport.handle(KEEP_PROTOCOL, (channel) => void this.#reception.answer(channel));
@@ -169,6 +174,11 @@ export class Keeper implements AsyncDisposable {
     if (record === undefined || !mayOpen(record, [...passes, ...witnesses])) return undefined;
     const team = await this.#teams.reach(record.id);
     return team?.bars(passes) === true ? undefined : team;
+  }
+
+  #isDamaged(id: string): boolean {
+    const record = this.#registry.get(id);
+    return record === undefined ? this.#unusable.includes(id) : record.damagedMs !== undefined;
   }
 
   async #sweepRegularly(): Promise<void> {

@@ -52,6 +52,8 @@ export const CHECKED_FILES_BYTES_MAX: number = 32 << 20;
 /** The backup gets a new generation this often, and keeps so many. */
 export const GENERATION_MS: number = 24 * HOUR_MS;
 export const GENERATION_COUNT = 7;
+/** For this long after a restore, the keeper mentions it to those who recover, or whom it does not know. */
+export const RESTORE_NOTICE_MS: number = 30 * DAY_MS;
 
 /** The interval at which stores and files are dropped, and changed teams are backed up. */
 export const SWEEP_MS: number = HOUR_MS;

@@ -105,6 +105,7 @@ export class Upkeep {
       this.#teams.inTurn(id, () => this.#copy(id)),
     );
     if (this.#teams.signal.aborted) return { generation: undefined, teamCount: 0, problems };
+    if (problems.length === 0) await backup.noteComplete(startMs);
     const isDue = isAsked || startMs - backup.generationMs() >= GENERATION_MS;
     const generation = isDue ? await backup.addGeneration(startMs) : undefined;
     const teamCount = this.#registry.size - problems.length;

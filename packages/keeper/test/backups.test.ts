@@ -144,7 +144,7 @@ it("a restore lets in no removed member, phrase or withdrawn invite, although no
   await ben.stop();
   await expect(joinTeam(await started(mesh, "spy"), open.token)).rejects.toThrow("does not know this invite");
   await expect(recovered(mesh, "thief", { token: link, phrase, force: true })).rejects.toThrow(
-    "does not know this invite or phrase",
+    "does not know this phrase",
   );
 
   await ann.start();

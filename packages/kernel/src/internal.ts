@@ -28,3 +28,4 @@ export { decodePayload, openPayload } from "./state/payload.ts";
 export { PoisonReason } from "./state/poison-reasons.ts";
 export { MissingType } from "./state/missing-type.ts";
 export { decodeStoreLink, roleName } from "@lattice/systemstore";
+export { timeText } from "./past/moment.ts";

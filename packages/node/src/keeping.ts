@@ -1,7 +1,8 @@
 import type { Store } from "@lattice/kernel";
 import type { PubKey } from "@lattice/model";
+import type { sync } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
-import type { SessionExtension, SessionPort } from "@lattice/sync";
+import type { JoinGrant, SessionExtension, SessionPort } from "@lattice/sync";
 
 /** Makes a node the keeper of one team. It is no member, so it never writes. It dials nobody, and relays for the members. */
 export interface Keeping {
@@ -19,6 +20,8 @@ export interface Keeping {
   extendAppeal(session: SessionPort): SessionExtension[];
   /** Throws `resource-exhausted` if it takes no enrolment that this invite or recovery key has signed. */
   assertMayEnrol(root: Store, key: PubKey): void;
+  /** Adds the keeper's own faults to the answer to a join. */
+  explainJoin?(request: sync.JoinRequest, answer: Promise<JoinGrant>): Promise<JoinGrant>;
   /** The size of the largest snapshot that the store may switch to now. */
   snapshotBytesMax(store: Store): number;
 }

@@ -24,3 +24,4 @@ export { decodeReceipt, fitTips, isWithdrawal, mayOmitTips, type Receipt } from 
 export { ReceiptExchange } from "./receipts/receipt-exchange.ts";
 export { SyncSession, type SessionEnd, type SessionOptions, type SyncResult } from "./session.ts";
 export { PushTree } from "./tree/push-tree.ts";
+export { faultReason, FaultRefusal, lossText } from "./keeper-fault.ts";

@@ -13,6 +13,7 @@ import {
   type Clock,
   type Hash,
   type IntentionId,
+  type PubKey,
 } from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
 import { STORE_LEVEL, verifyGenesis, type Offered } from "@lattice/kernel";
@@ -29,6 +30,7 @@ import {
   PROTOCOL_VERSION,
 } from "./limits.ts";
 import { PeerClock } from "./peer-clock.ts";
+import { faultReason, FaultRefusal } from "./keeper-fault.ts";
 
 /** The data that a new member needs to create its copy of the store and to find its peers. */
 export interface JoinGrant {
@@ -43,6 +45,8 @@ export interface JoinGrant {
   readonly inviterAheadMs?: number | undefined;
   /** If set, the newcomer is not admitted yet, and must sign an enrolment. */
   readonly enrol?: sync.Enrol | undefined;
+  /** Set if a keeper may lack writes that it has confirmed. */
+  readonly fault?: sync.KeeperFault | undefined;
 }
 
 export interface JoinRequestOptions {
@@ -131,14 +135,21 @@ async function ask(
 ): Promise<JoinGrant> {
   const clock = new PeerClock(own);
   await channel.send(sync.JoinRequest.toBinary({ ...request, timeMs: clock.ownMs }));
-  const { reply, timeMs } = await readReply(frames);
+  const { reply, timeMs, fault } = await readReply(frames);
   const inviterAheadMs = timeMs === undefined ? undefined : clock.aheadMs(timeMs);
-  if (reply.oneofKind === "refused") throw refusal(reply.refused);
+  if (reply.oneofKind === "refused") throw refusal(reply.refused, fault, channel.peer);
   if (reply.oneofKind !== "accepted") throw new LatticeError("unavailable", "the inviter did not answer");
   const { genesisBody: body, genesisSignature: signature, wasMember, enrol } = reply.accepted;
   verifyGenesis({ body, signature }, genesisHash);
   const peers = reply.accepted.peers.slice(0, ADDRESSES_COUNT_MAX).filter(isAddressBook);
-  return { genesis: { body, signature }, peers, inviterAheadMs, wasMember, ...(enrol && { enrol }) };
+  return {
+    genesis: { body, signature },
+    peers,
+    inviterAheadMs,
+    wasMember,
+    ...(enrol && { enrol }),
+    ...(fault && { fault }),
+  };
 }
 
 /** Throws `unavailable` if the offer is of no use. */
@@ -170,9 +181,16 @@ async function readReply(frames: Talk["frames"]): Promise<sync.JoinReply> {
   }
 }
 
-function refusal({ code, message }: sync.Refused): LatticeError {
+function refusal(
+  { code, message }: sync.Refused,
+  fault: sync.KeeperFault | undefined,
+  peer: PubKey,
+): LatticeError {
+  const text = message.slice(0, 500);
+  // Another member may have what this keeper lacks.
+  if (fault !== undefined) return new LatticeError("unavailable", faultReason(fault, peer, text));
   const options = isInviteWithdrawn(message) ? { details: { invite: "withdrawn" } } : {};
-  return new LatticeError(isErrorCode(code) ? code : "permission-denied", message.slice(0, 500), options);
+  return new LatticeError(isErrorCode(code) ? code : "permission-denied", text, options);
 }
 
 /** Answers one join request. `grant` decides; if it throws, the newcomer is told why. Never rejects. */
@@ -184,8 +202,10 @@ export async function serveJoin(
   try {
     const frames = channel.frames[Symbol.asyncIterator]();
     for (let isOver = false; !isOver;) {
-      const reply = await answer(await readRequest(frames), options.grant);
-      await channel.send(sync.JoinReply.toBinary({ reply, timeMs: new PeerClock(options.clock).ownMs }));
+      const { reply, ...rest } = await answer(await readRequest(frames), options.grant);
+      await channel.send(
+        sync.JoinReply.toBinary({ reply, ...rest, timeMs: new PeerClock(options.clock).ownMs }),
+      );
       isOver = reply.oneofKind !== "accepted" || reply.accepted.enrol === undefined;
     }
     // While a channel has a reader, it keeps what the peer sends and waits for it to close.
@@ -215,9 +235,9 @@ async function readRequest(frames: Talk["frames"]): Promise<sync.JoinRequest> {
 async function answer(
   request: sync.JoinRequest,
   grant: (request: sync.JoinRequest) => Promise<JoinGrant>,
-): Promise<sync.JoinReply["reply"]> {
+): Promise<sync.JoinReply> {
   try {
-    const { genesis, peers, wasMember, enrol } = await grant(request);
+    const { genesis, peers, wasMember, enrol, fault } = await grant(request);
     const accepted = {
       genesisBody: genesis.body,
       genesisSignature: genesis.signature ?? new Uint8Array(0),
@@ -225,16 +245,18 @@ async function answer(
       ...(wasMember === true && { wasMember }),
       ...(enrol && { enrol }),
     };
-    return { oneofKind: "accepted", accepted };
+    return { reply: { oneofKind: "accepted", accepted }, ...(fault && { fault }) };
   } catch (error) {
     const { code, details } = LatticeError.from(error);
+    const fault = error instanceof FaultRefusal ? error.fault : undefined;
     // Internal errors are not revealed to the newcomer, nor those about a file.
     const isTheirs =
       details["file"] === undefined &&
       (code.startsWith("invite-") || code === "permission-denied" || code === "resource-exhausted");
-    const refused = isTheirs
-      ? { code, message: say(reasonOf(error), REFUSAL_WORDING) }
-      : { code: "unavailable", message: "the inviter cannot admit you now" };
-    return { oneofKind: "refused", refused };
+    const refused =
+      isTheirs || fault
+        ? { code, message: say(reasonOf(error), REFUSAL_WORDING) }
+        : { code: "unavailable", message: "the inviter cannot admit you now" };
+    return { reply: { oneofKind: "refused", refused }, ...(fault && { fault }) };
   }
 }

@@ -57,7 +57,7 @@ export class KeeperHost {
     const { directory, random, clock, connect, onWarning } = this.#options;
     const { signer = this.signer } = given;
     this.#keeper = new Keeper({
-      disk: new KeeperDirectory({ directory, backupDirectory, random }),
+      disk: new KeeperDirectory({ directory, backupDirectory, random, clock }),
       transport: this.#wiretap.around(connect(signer.publicKey)),
       signer,
       tokenKey: this.#tokenKey.publicKey,

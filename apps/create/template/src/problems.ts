@@ -84,6 +84,12 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return `${data.members} must open the app before the old server can go.`;
     case "quota-full":
       return "The team's space is full, so new changes stay on this device.";
+    case "keeper-out-of-service":
+      return "The server takes no changes now, so they stay on this device. Tell its operator.";
+    case "keeper-damaged":
+      return "The server's copy is damaged. What is missing returns when a device that has it opens the app.";
+    case "keeper-restored":
+      return `The server was restored from a backup of ${new Date(data.fromMs).toLocaleString()}. Newer accounts, links and changes return when a device that has them opens the app.`;
     case "keeper-unreachable":
     case "nobody-reachable":
       return advice.some(({ kind }) => kind === "stay-online")

@@ -94,8 +94,10 @@ function stateText({ live, verdict, summary, lackedCount, lackedFileCount }: dae
   return `${live ? "Online" : "Offline"}, ${verdict === "behind" && lacked.length > 0 ? `lacks ${lacked.join(" and ")}` : summary}.`;
 }
 
-function quotaText({ usedSize, size, full }: NonNullable<daemon.Keeper["quota"]>): string {
-  return `${sizeText(usedSize)} of ${sizeText(size)} used${full ? ": the quota is full" : ""}.`;
+function quotaText({ usedSize, size, full, outage }: NonNullable<daemon.Keeper["quota"]>): string {
+  const used = `${sizeText(usedSize)} of ${sizeText(size)} used`;
+  if (outage !== undefined) return `${used}. It takes no changes, because ${outage}: tell its operator.`;
+  return `${used}${full ? ": the quota is full" : ""}.`;
 }
 
 /** The token is a secret, so the page keeps no draft of it. */

@@ -43,7 +43,10 @@ export function keeperText(standing: Standing): string {
   ];
   if (verdict === "unchecked") return `unknown: this node cannot check ${storesText(unchecked)}`;
   if (lacked.length === 0) return copyText(standing);
-  return [`lacks ${lacked.join(" and ")}`, ...obstacleTexts({ ...standing, isFull: false })].join(", ");
+  return [
+    `lacks ${lacked.join(" and ")}`,
+    ...obstacleTexts({ ...standing, isFull: standing.outage !== undefined }),
+  ].join(", ");
 }
 
 function obstacleTexts({ verdict, apart, unchecked, isFull, outage }: Standing): string[] {

@@ -81,7 +81,12 @@ function toKeeper(status: KeeperStatus, name: string): daemon.Keeper {
     verdict: standing.verdict,
     summary: keeperText(standing),
     ...(quota && {
-      quota: { usedSize: BigInt(quota.usedBytes), size: BigInt(quota.quotaBytes), full: quota.isFull },
+      quota: {
+        usedSize: BigInt(quota.usedBytes),
+        size: BigInt(quota.quotaBytes),
+        full: quota.isFull,
+        ...(standing.outage && { outage: standing.outage }),
+      },
     }),
   };
 }

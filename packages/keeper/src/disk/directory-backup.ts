@@ -14,6 +14,7 @@ import type { Backup } from "../keeper-disk.ts";
 import { GENERATION_COUNT } from "../limits.ts";
 import { damageIn, findDamage } from "./check-team.ts";
 import {
+  BACKUP_FILE,
   BARS_FILE,
   CHUNK,
   DATABASE,
@@ -81,6 +82,10 @@ export class DirectoryBackup implements Backup {
 
   copyTerms(): Promise<void> {
     return this.spread(TERMS_FILE);
+  }
+
+  noteComplete(sinceMs: number): Promise<void> {
+    return this.#inTurn(() => writeSealed(join(this.#to, BACKUP_FILE), { fromMs: sinceMs }));
   }
 
   async check(id: string, signal: AbortSignal): Promise<string[]> {

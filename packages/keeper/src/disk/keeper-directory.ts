@@ -12,17 +12,32 @@ import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { DirectoryStorage } from "@lattice/files/directory";
 import { directoryPlace } from "@lattice/kernel";
-import { LatticeError, systemErrorName, type Log, type Random } from "@lattice/model";
+import {
+  LatticeError,
+  systemClock,
+  systemErrorName,
+  type Clock,
+  type Log,
+  type Random,
+} from "@lattice/model";
 import { openLmdbStorage } from "@lattice/storage";
 import { system } from "@lattice/system";
 import type { Terms } from "../accounts/customers.ts";
-import { TEAM_TABLES, type Checking, type KeeperDisk, type Lasting, type TeamDisk } from "../keeper-disk.ts";
+import {
+  TEAM_TABLES,
+  type Checking,
+  type KeeperDisk,
+  type Lasting,
+  type Restored,
+  type TeamDisk,
+} from "../keeper-disk.ts";
 import type { TeamRecord } from "../team-record.ts";
 import type { Bar } from "../team/bars.ts";
 import { findDamage, prepareRepair } from "./check-team.ts";
 import { DirectoryBackup, recoverCopies } from "./directory-backup.ts";
 import { BARS_FILE, INVENTORY_FILE, RECORD_FILE, storeIn, TEAM_NAME, teamsIn, TERMS_FILE } from "./layout.ts";
 import { countChunks, findMissing } from "./missing-files.ts";
+import { noticeRestore } from "./restored.ts";
 import { readSealed, writeSealed } from "./sealed-file.ts";
 import { unshare } from "./unshare.ts";
 
@@ -34,6 +49,8 @@ export interface KeeperDirectoryOptions {
   /** Gets a copy of each team. Default: no backups. */
   readonly backupDirectory?: string | undefined;
   readonly random: Random;
+  /** Dates a restore. Default: that of the system. */
+  readonly clock?: Clock | undefined;
   readonly log?: Log | undefined;
 }
 
@@ -46,14 +63,16 @@ export class KeeperDirectory implements KeeperDisk {
 
   readonly backup: DirectoryBackup | undefined;
   readonly terms: Lasting<Terms>;
+  readonly restored: Restored | undefined;
 
   constructor(options: KeeperDirectoryOptions) {
-    const { directory, backupDirectory } = options;
+    const { directory, backupDirectory, clock = systemClock, log } = options;
     this.#options = options;
     this.#teams = teamsIn(directory);
     this.backup = backupDirectory === undefined ? undefined : new DirectoryBackup(directory, backupDirectory);
     this.terms = this.#lasting(TERMS_FILE);
     recoverCopies(this.#teams);
+    this.restored = noticeRestore(directory, clock.now(), log);
   }
 
   records(onUnusable?: (id: string) => void): TeamRecord[] {

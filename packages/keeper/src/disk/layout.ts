@@ -7,6 +7,9 @@ export const RECORD_FILE = "team.json";
 export const BARS_FILE = "bars.json";
 export const TERMS_FILE = "accounts.json";
 export const INVENTORY_FILE = "meta.db";
+/** See restored.ts for these two. */
+export const BACKUP_FILE = "backup.json";
+export const RESTORED_FILE = "restored.json";
 export const GENERATIONS = "generations";
 
 /** See sealed-file.ts. */

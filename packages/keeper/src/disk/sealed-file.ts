@@ -22,8 +22,12 @@ export function readSealed(path: string): Sealed {
 
 /** Throws `disk-full`. A crash leaves the old value or the new one. */
 export async function writeSealed(path: string, value: object): Promise<void> {
-  const text = JSON.stringify({ ...value, sum: sumOf(value) });
+  const text = sealedText(value);
   await Promise.all([replaceFile(path, text), replaceFile(spareOf(path), text)]);
+}
+
+export function sealedText(value: object): string {
+  return JSON.stringify({ ...value, sum: sumOf(value) });
 }
 
 function readOne(

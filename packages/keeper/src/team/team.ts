@@ -20,6 +20,7 @@ import { Node, type Entry } from "@lattice/node";
 import { KeeperList, keyInviteId, type NodeFeature, type NodeParts } from "@lattice/node/internal/keeper";
 import { weaver, type sync } from "@lattice/proto";
 import { suspension } from "../accounts/customers.ts";
+import { explainJoin, lossOf } from "../join-faults.ts";
 import type { KeeperDisk } from "../keeper-disk.ts";
 import { RELEASED_KEEP_MS, SIZE_TOLERANCE, STORES_PER_TEAM_MAX } from "../limits.ts";
 import type { Pacer } from "../pacing.ts";
@@ -268,6 +269,12 @@ export class Team {
           bars: (key) => this.bars([key]),
           extendAppeal: (session) => [this.#quota.gateOf(session), pacer(session)],
           assertMayEnrol: (root, key) => this.#assertMayEnrol(root, key),
+          explainJoin: (request, answer) =>
+            explainJoin(
+              request,
+              answer,
+              lossOf(disk, clock.now(), this.#record.damagedMs !== undefined && this.lacksWrites),
+            ),
           snapshotBytesMax: (store) => this.#quota.snapshotBytesMax(store),
         },
         openFiles: (host) => new NodeFiles(host, blobsOf, (store) => this.#deposits.hostOf(store)),

@@ -81,6 +81,8 @@ export interface ProblemData {
   "keeper-unreachable": Nothing;
   "keeper-not-told": { keeper: string };
   "keeper-out-of-service": { keeper: string };
+  "keeper-damaged": { keeper: string };
+  "keeper-restored": { keeper: string; fromMs: number };
   "keeper-outdated": { keeper: string };
   "members-not-moved": { members: string };
   "quota-full": { keeper: string; usedBytes: number; quotaBytes: number };

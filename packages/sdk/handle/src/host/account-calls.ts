@@ -41,7 +41,8 @@ export function accountHandlers(host: Host, operate: Operate) {
     async recoverAccount(request, signal) {
       const { account, failures } = await operate("recoverAccount", request, signal);
       const { state, warnings } = account!;
-      return [...warnings.filter(({ code }) => state === "ended" || code === "device-retired"), ...failures];
+      const notices = ["device-retired", "keeper-restored", "keeper-damaged"];
+      return [...warnings.filter(({ code }) => state === "ended" || notices.includes(code)), ...failures];
     },
     removeFromAccount: (request, signal) => removeDevice(operate, request, signal),
     leaveTeam: ({ store: team, ...choices }, signal) =>

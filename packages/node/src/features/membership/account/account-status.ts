@@ -110,7 +110,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
             ...retirements.crowding(root),
             ...silenceOfAccount(own, root),
           ]),
-      ...(root && clock.now() < parts.entry.retired.untilMs ? parts.entry.retired.lines : []),
+      ...(root && clock.now() < parts.entry.notices.untilMs ? parts.entry.notices.lines : []),
       ...own
         .otherRoots()
         .flatMap((team) => warningsOfTeam(own, team).map((each) => reason`${teamName(team)}: ${each}`)),

@@ -1,5 +1,5 @@
 /** Brings back an account and its teams with the phrase (accounts.md). */
-import { advice, coded, codeIn, LatticeError, reason, reasonOf } from "@lattice/model";
+import { advice, coded, codeIn, LatticeError, reason, reasonOf, say, type Reason } from "@lattice/model";
 import { encodeStoreLink } from "@lattice/systemstore";
 import { RETIRED_NOTICE_MS } from "../../../limits.ts";
 import type { JoinChoices } from "../joining/joining.ts";
@@ -22,6 +22,8 @@ export async function recover(
 ): Promise<TeamFailure[]> {
   const { own, entry } = upkeep.parts;
   const { hash, body, signature } = own.genesisOf(phrase);
+  const losses = new Map<string, Reason>();
+  const onLoss = (warning: Reason): void => void losses.set(say(warning), warning);
   entry.recoveryCount += 1;
   try {
     const copy = own.ports.catalog.byGenesis(hash)?.store;
@@ -30,15 +32,20 @@ export async function recover(
     if (copy === undefined || copy !== own.root || own.ending !== undefined || copy.gate.find("locked")) {
       const members = await sourcesOfAccount(own, copy, { keeper, ...choices });
       const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
-      await enterAccount(upkeep, { genesisHash: hash, token }, { ...choices, phrase }).catch(blameKeeper);
+      await enterAccount(upkeep, { genesisHash: hash, token }, { ...choices, phrase, onLoss }).catch(
+        blameKeeper,
+      );
     }
     await own.ports.people.usePhrase(keysOfPhrase(phrase).publicKey);
     await own.confirmPhrase(phrase);
     await own.ports.custody.catchUp(own.open(), choices.signal ?? new AbortController().signal);
-    const failures = await entry.enterAll({ ...choices, phrase });
+    const failures = await entry.enterAll({ ...choices, phrase, onLoss });
     const roots = own.writable ? [own.writable, ...own.teams()] : [];
     const lines = await own.ports.retirements.makeRoom(roots, { ...choices, phrase });
-    entry.retired = { lines, untilMs: own.ports.clock.now() + RETIRED_NOTICE_MS };
+    entry.notices = {
+      lines: [...losses.values(), ...lines],
+      untilMs: own.ports.clock.now() + RETIRED_NOTICE_MS,
+    };
     await upkeep.settle(...own.teams());
     return failures;
   } finally {
@@ -49,6 +56,8 @@ export async function recover(
 function blameKeeper(cause: unknown): never {
   if (codeIn(reasonOf(cause))?.code === "nobody-reachable")
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, reasonOf(cause)), { cause });
+  if (codeIn(reasonOf(cause))?.code === "keeper-restored")
+    throw new LatticeError("not-found", reasonOf(cause), { cause });
   if (LatticeError.from(cause).code !== "invite-invalid") throw cause;
   const text = reason`the keeper or device has no account with this phrase: check the phrase, or try another device of yours or the keeper of another team; if a team has changed its keeper, get its link from a member and ${advice("recover", "join with it and the phrase")}, which brings back the team but no private tables, and then ${advice("save-account", "save the account")}`;
   throw new LatticeError("not-found", coded("account-not-found", {}, text), { cause });

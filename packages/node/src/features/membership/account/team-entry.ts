@@ -22,8 +22,8 @@ export class TeamEntry {
   readonly #failures = new Map<string, Reason>();
   /** A recovery enters all teams itself. */
   recoveryCount = 0;
-  /** What the last recovery has said about the devices that it has removed. */
-  retired: { readonly lines: readonly Reason[]; readonly untilMs: number } = { lines: [], untilMs: 0 };
+  /** What the last recovery has said about lost writes, and about the devices that it has removed. */
+  notices: { readonly lines: readonly Reason[]; readonly untilMs: number } = { lines: [], untilMs: 0 };
 
   constructor(own: OwnAccount) {
     this.#own = own;

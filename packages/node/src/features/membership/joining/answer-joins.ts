@@ -32,7 +32,7 @@ export function answerJoins(ports: AnswerPorts, returners: Returners): (channel:
     const { genesisHash, addresses, nodeName, timeMs } = request;
     const { peer } = channel;
     const store = catalog.open().find((candidate) => equalBytes(candidate.genesisHash, genesisHash));
-    const grant = await grantJoin(store, request, {
+    const granting = grantJoin(store, request, {
       peer,
       clock,
       limiter,
@@ -40,6 +40,7 @@ export function answerJoins(ports: AnswerPorts, returners: Returners): (channel:
       onAsksBack: (root, key) => returners.note(root, key),
       assertMayEnrol: (root, key) => keeping?.assertMayEnrol(root, key),
     });
+    const grant = await (keeping?.explainJoin?.(request, granting) ?? granting);
     if (grant.enrol !== undefined) return grant;
     await features.emit("onAdmitted", store!, { peer, level: request.level });
     reach.book.learn(peer, addresses, sourceOf(channel));

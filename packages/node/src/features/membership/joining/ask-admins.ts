@@ -138,8 +138,14 @@ function dialAdmins(
 }
 
 function whyNobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeError>): Reason {
-  // A member that knows of a readmission says more than one that does not.
-  for (const code of ["phrase-needed", "awaiting-admin"]) {
+  // A member that knows of a readmission says more than one that does not. So does a keeper that names its own fault.
+  for (const code of [
+    "phrase-needed",
+    "awaiting-admin",
+    "keeper-damaged",
+    "keeper-out-of-service",
+    "keeper-restored",
+  ]) {
     const said = [...failures.values()].map(reasonOf).find((each) => codeIn(each)?.code === code);
     if (said !== undefined) return said;
   }

@@ -28,7 +28,7 @@ export interface Asker extends Pick<AskOptions, "self" | "clock" | "signal" | "s
   readonly reach: Reach;
 }
 
-export interface Consent extends Pick<JoinGrant, "genesis" | "wasMember" | "inviterAheadMs"> {
+export interface Consent extends Pick<JoinGrant, "genesis" | "wasMember" | "inviterAheadMs" | "fault"> {
   readonly contact: PubKey;
 }
 

@@ -80,6 +80,7 @@ export async function grantJoin(
       recoveryTag
         ? "no present member of this store has this recovery phrase: check the link, or ask for an invite"
         : "the admin does not know this invite: ask for a new one",
+      { details: { refusal: "unknown" } },
     );
   }
   const joining = { ...ports, store, request };

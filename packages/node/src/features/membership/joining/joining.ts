@@ -50,6 +50,7 @@ import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import type { Newcomer } from "../people/enrolment.ts";
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
 import { checkName, type NodeName } from "../../../node-name.ts";
+import { faultReason } from "@lattice/sync";
 
 /** A stage of joining a store, with the number of intentions received so far. */
 export interface JoinStep {
@@ -76,6 +77,8 @@ export interface JoinChoices {
   readonly isNew?: boolean | undefined;
   /** With a phrase: removes no device to make room. An account does that in all its teams together. */
   readonly sparesDevices?: boolean | undefined;
+  /** Gets the warning that the keeper may lack writes, which the last step has too. */
+  readonly onLoss?: ((warning: Reason) => void) | undefined;
 }
 
 export interface JoinPorts extends SessionPorts {
@@ -123,7 +126,7 @@ type Copy = Entry & { readonly store: Store };
 /** See `Node.join`. Throws at once if the name is invalid. */
 export function startJoin(
   tokenText: string,
-  { signal, name, sparesInvite, phrase, ownPhrase, force, isNew, sparesDevices }: JoinChoices,
+  { signal, name, sparesInvite, phrase, ownPhrase, force, isNew, sparesDevices, onLoss }: JoinChoices,
   ports: JoinPorts,
 ): AsyncIterable<JoinStep> {
   if (name !== undefined) checkName(name, "node");
@@ -137,6 +140,7 @@ export function startJoin(
     force,
     isNew,
     sparesDevices,
+    onLoss,
     signal,
   });
 }
@@ -154,8 +158,14 @@ async function* joinStore(text: string, options: JoinOptions): AsyncIterable<Joi
 
 async function* runJoin(join: Join): AsyncIterable<JoinStep> {
   let state: JoinState = { kind: "asking" };
-  while (state.kind !== "done") state = yield* advance(state, join);
-  const { copy, warnings } = state;
+  const losses: Reason[] = [];
+  while (state.kind !== "done") {
+    if (state.kind === "admitted" && state.consent.fault)
+      losses.push(faultReason(state.consent.fault, state.consent.contact));
+    state = yield* advance(state, join);
+  }
+  const [{ copy }, warnings] = [state, [...losses, ...state.warnings]];
+  for (const loss of losses) join.onLoss?.(loss);
   yield { stage: "done", ...progressOf(copy, join), ...(warnings.length > 0 && { warnings }) };
 }
 

@@ -66,7 +66,7 @@ const WAYS_BACK: { readonly [Code in (typeof REFUSALS)[keyof typeof REFUSALS][1]
 
 export function refusal(name: keyof typeof REFUSALS): LatticeError {
   const [code, , text] = REFUSALS[name];
-  return new LatticeError(code, text);
+  return new LatticeError(code, text, { details: { refusal: name } });
 }
 
 /** Adds the problem and the advice to a refusal that a newcomer has received. Other errors stay as they are. */

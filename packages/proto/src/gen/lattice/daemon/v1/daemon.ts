@@ -4900,6 +4900,12 @@ export interface KeeperQuota {
      * @generated from protobuf field: bool full = 3
      */
     full: boolean;
+    /**
+     * Why, unless that is the quota. Such as "its disk is full".
+     *
+     * @generated from protobuf field: optional string outage = 4
+     */
+    outage?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.DescribeReply
@@ -7946,7 +7952,8 @@ class KeeperQuota$Type extends MessageType<KeeperQuota> {
         super("lattice.daemon.v1.KeeperQuota", [
             { no: 1, name: "used_size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
             { no: 2, name: "size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 3, name: "full", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "full", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "outage", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }

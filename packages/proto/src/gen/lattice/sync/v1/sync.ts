@@ -1109,6 +1109,27 @@ export interface JoinReply {
      * @generated from protobuf field: optional uint64 time_ms = 3 [jstype = JS_NUMBER]
      */
     timeMs?: number;
+    /**
+     * @generated from protobuf field: lattice.sync.v1.KeeperFault fault = 4
+     */
+    fault?: KeeperFault;
+}
+/**
+ * Why a keeper refuses a join, or may lack writes that it has confirmed. It is empty for other faults, such as a full disk.
+ *
+ * @generated from protobuf message lattice.sync.v1.KeeperFault
+ */
+export interface KeeperFault {
+    /**
+     * The time of the backup.
+     *
+     * @generated from protobuf field: optional uint64 restored_from_ms = 1 [jstype = JS_NUMBER]
+     */
+    restoredFromMs?: number;
+    /**
+     * @generated from protobuf field: optional bool is_damaged = 2
+     */
+    isDamaged?: boolean;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.JoinAccepted
@@ -4107,7 +4128,8 @@ class JoinReply$Type extends MessageType<JoinReply> {
         super("lattice.sync.v1.JoinReply", [
             { no: 1, name: "accepted", kind: "message", oneof: "reply", T: () => JoinAccepted },
             { no: 2, name: "refused", kind: "message", oneof: "reply", T: () => Refused },
-            { no: 3, name: "time_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ }
+            { no: 3, name: "time_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 4, name: "fault", kind: "message", T: () => KeeperFault }
         ]);
     }
     create(value?: PartialMessage<JoinReply>): JoinReply {
@@ -4137,6 +4159,9 @@ class JoinReply$Type extends MessageType<JoinReply> {
                 case /* optional uint64 time_ms = 3 [jstype = JS_NUMBER] */ 3:
                     message.timeMs = reader.uint64().toNumber();
                     break;
+                case /* lattice.sync.v1.KeeperFault fault */ 4:
+                    message.fault = KeeperFault.internalBinaryRead(reader, reader.uint32(), options, message.fault);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -4158,6 +4183,9 @@ class JoinReply$Type extends MessageType<JoinReply> {
         /* optional uint64 time_ms = 3 [jstype = JS_NUMBER]; */
         if (message.timeMs !== undefined)
             writer.tag(3, WireType.Varint).uint64(message.timeMs);
+        /* lattice.sync.v1.KeeperFault fault = 4; */
+        if (message.fault)
+            KeeperFault.internalBinaryWrite(message.fault, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -4168,6 +4196,59 @@ class JoinReply$Type extends MessageType<JoinReply> {
  * @generated MessageType for protobuf message lattice.sync.v1.JoinReply
  */
 export const JoinReply = /* @__PURE__ */ new JoinReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KeeperFault$Type extends MessageType<KeeperFault> {
+    constructor() {
+        super("lattice.sync.v1.KeeperFault", [
+            { no: 1, name: "restored_from_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
+            { no: 2, name: "is_damaged", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<KeeperFault>): KeeperFault {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<KeeperFault>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KeeperFault): KeeperFault {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* optional uint64 restored_from_ms = 1 [jstype = JS_NUMBER] */ 1:
+                    message.restoredFromMs = reader.uint64().toNumber();
+                    break;
+                case /* optional bool is_damaged */ 2:
+                    message.isDamaged = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: KeeperFault, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* optional uint64 restored_from_ms = 1 [jstype = JS_NUMBER]; */
+        if (message.restoredFromMs !== undefined)
+            writer.tag(1, WireType.Varint).uint64(message.restoredFromMs);
+        /* optional bool is_damaged = 2; */
+        if (message.isDamaged !== undefined)
+            writer.tag(2, WireType.Varint).bool(message.isDamaged);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.KeeperFault
+ */
+export const KeeperFault = /* @__PURE__ */ new KeeperFault$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class JoinAccepted$Type extends MessageType<JoinAccepted> {
     constructor() {

@@ -1,0 +1,116 @@
+/** A keeper names its own faults, and does not blame an invite or a phrase for them. */
+import { cpSync, globSync, rmSync, writeFileSync } from "node:fs";
+import { codeIn, LatticeError, reasonOf, say } from "@lattice/model";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { allOf, put } from "../../../../test/harness/nodes/steps.ts";
+import { KeeperDirectory } from "../../src/index.ts";
+import { DAY_MS } from "../kept-team.ts";
+import { started } from "../scene.ts";
+import { createTeam, dataOf, findingsOf, founder, read, savePhrase, write } from "./account-scene.ts";
+
+async function problemOf(work: Promise<unknown>) {
+  const why = await work.then(() => "no error", reasonOf);
+  return { ...codeIn(why), text: say(why) };
+}
+
+describe("a restored keeper", () => {
+  async function restored(mesh: Mesh, { isMarked = true } = {}) {
+    const { laptop, phrase } = await founder(mesh);
+    const [host, backupDirectory] = [mesh.keeper(), mesh.directoryOf("backup")];
+    await host.stop();
+    const keeper = host.start({ backupDirectory });
+    const { generation } = await keeper.backUp();
+    const fromMs = Math.floor(keeper.figures().backupMs);
+    await write(laptop, "flat", "late");
+    const { token } = await laptop.client.store.invite({ store: "flat", role: "writer" });
+    const ben = await started(mesh, "ben");
+    await createTeam(mesh, ben, "club");
+    const latePhrase = await savePhrase(ben);
+    await Promise.all([laptop.node.close(), ben.node.close(), host.stop()]);
+    rmSync(host.directory, { recursive: true });
+    cpSync(generation!, host.directory, {
+      recursive: true,
+      filter: (path) => isMarked || !path.includes("backup.json"),
+    });
+    await host.start().close();
+    host.start();
+    const tablet = await started(mesh, "tablet");
+    const recover = (words = phrase) =>
+      tablet.client.node.recoverAccount({ phrase: words, keeper: host.address() });
+    return { tablet, recover, latePhrase, token, fromMs };
+  }
+
+  it.each([true, false])("warns a recovery once (the backup has its time: %s)", async (isMarked) => {
+    await using mesh = new Mesh();
+    const { tablet, recover, fromMs } = await restored(mesh, { isMarked });
+    const time = isMarked ? new Date(fromMs).toISOString().slice(0, 19) : "";
+    expect((await recover()).account!.warnings).toEqual([
+      expect.stringContaining(`was restored from a backup of ${time}`),
+    ]);
+    expect(await read(tablet, "flat", "late")).toBeUndefined();
+  });
+
+  it("explains a newer phrase or invite, for 30 days", async () => {
+    await using mesh = new Mesh();
+    const { tablet, recover, latePhrase, token, fromMs } = await restored(mesh);
+    const join = () => allOf(tablet.node.join(token));
+    const expected = { code: "keeper-restored", data: { fromMs } };
+    expect(await problemOf(recover(latePhrase))).toMatchObject(expected);
+    expect(await problemOf(join())).toMatchObject(expected);
+    mesh.skip(31 * DAY_MS);
+    expect(await problemOf(recover(latePhrase))).toMatchObject({ code: "account-not-found" });
+  });
+});
+
+describe("a good invite and a good phrase", () => {
+  const fill = (pattern: string) => (directory: string) => {
+    for (const path of globSync(`${directory}/teams/${pattern}`))
+      writeFileSync(path, new Uint8Array(16_384).fill(7));
+  };
+  const remove = (pattern: string) => (directory: string) => {
+    for (const path of globSync(`${directory}/teams/${pattern}`)) rmSync(path, { recursive: true });
+  };
+  const fillDisk = () => {
+    const spy = vi.spyOn(KeeperDirectory.prototype, "open").mockImplementation(() => {
+      throw new LatticeError("disk-full", "no room for /secret/path");
+    });
+    onTestFinished(() => spy.mockRestore());
+  };
+
+  it.each([
+    ["damaged logs", fill("**/log.db"), "keeper-damaged"],
+    ["missing logs", remove("**/log.*"), "keeper-damaged"],
+    ["damaged records", fill("*/team.json*"), "keeper-damaged"],
+    ["a full disk", fillDisk, "keeper-out-of-service"],
+  ])("are not blamed for %s", async (_, harm, code) => {
+    await using mesh = new Mesh();
+    const { laptop, recover } = await founder(mesh);
+    const { token } = await laptop.client.store.invite({ store: "flat", role: "writer" });
+    await Promise.all([laptop.node.close(), mesh.keeper().stop()]);
+    harm(mesh.keeper().directory);
+    mesh.keeper().start();
+    const ben = await mesh.node("ben");
+    const expected = { code, text: expect.stringMatching(/^the keeper has a (damaged copy|full disk)/) };
+    // Five wrong invites would be too many.
+    for (let count = 0; count < 7; count++)
+      expect(await problemOf(allOf(ben.join(token)))).toMatchObject(expected);
+    expect(await problemOf(recover())).toMatchObject(expected);
+  });
+});
+
+it("members hear that the keeper's disk is full", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  using _ = vi.spyOn(KeeperDirectory.prototype, "freeBytes").mockReturnValue(0);
+  await mesh.pass(6_000);
+  await put(dataOf(laptop, "flat"), "k", "v");
+  expect((await laptop.client.store.listKeepers({ store: "flat" })).keepers).toMatchObject([
+    {
+      summary: "lacks 1 write, takes nothing, because its disk is full",
+      quota: { outage: "its disk is full" },
+    },
+  ]);
+  expect(findingsOf(laptop)).toContain("its disk is full");
+  await expect(write(laptop, "flat", "k")).rejects.toThrow("its disk is full");
+});
