@@ -27,6 +27,8 @@ const { files, bytes, packages } = await bundle({
     "bcrypt-worker": join(here, "../../packages/consensus/cluster/src/auth/bcrypt-worker.ts"),
     // The same for the process that listens for pages.
     "browser-gateway": join(here, "../../packages/net/src/browsers/browser-gateway.ts"),
+    // The same for the process that works on a keeper's backup.
+    "keeper-backup": join(here, "../../packages/runtime/src/keeper/backup/keeper-backup.ts"),
   },
   outdir,
 });

@@ -65,6 +65,8 @@ const INTERNAL = "./internal";
 const WORKER = join(root, "packages/storage/src/lmdb/merge-worker.ts");
 /** The same for the process that listens for pages. */
 const GATEWAY = join(root, "packages/net/src/browsers/browser-gateway.ts");
+/** The same for the process that works on a keeper's backup. */
+const BACKUP = join(root, "packages/runtime/src/keeper/backup/keeper-backup.ts");
 
 const BUNDLERS: Readonly<Record<string, typeof bundle>> = {
   browser: ({ outdir, withSources }) => bundlePage({ outdir, withSources }),
@@ -91,7 +93,12 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
         join(source, "src", `${name}.ts`),
       ]),
       ...(isForBrowsers || folder === "vite" ? [] : [["merge-worker", WORKER]]),
-      ...(folder === "runtime" ? [["browser-gateway", GATEWAY]] : []),
+      ...(folder === "runtime"
+        ? [
+            ["browser-gateway", GATEWAY],
+            ["keeper-backup", BACKUP],
+          ]
+        : []),
     ]) as Record<string, string>,
     outdir: join(into, "dist"),
     external,

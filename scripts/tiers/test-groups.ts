@@ -50,6 +50,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     tier: "soak",
     files: [
       "packages/keeper/test/damage.test.ts",
+      "packages/runtime/test/hung-backup.test.ts",
       ...named("apps/cli/test", "keepers/hosting people/account-backup people/team-ids"),
     ],
   },

@@ -2,7 +2,7 @@ export type { Limits, Terms } from "./accounts/customers.ts";
 export { decodeGrant, makeToken, type Grant, type KeeperAddress } from "./accounts/grant.ts";
 export type { AccountFigures } from "./accounts/registry.ts";
 export { findDamage } from "./disk/check-team.ts";
-export { backupsIn } from "./disk/directory-backup.ts";
+export { backupsIn, DirectoryBackup, type BackupFolder } from "./disk/directory-backup.ts";
 export { KeeperDirectory, readRecords } from "./disk/keeper-directory.ts";
 export { TERMS_FILE } from "./disk/layout.ts";
 export { findMissing } from "./disk/missing-files.ts";

@@ -64,8 +64,10 @@ export interface TeamDisk {
 }
 
 export interface Backup {
+  /** Whether its disk hangs, or has not been usable since. Calls then fail at once, and removals follow later. */
+  readonly isStalled?: boolean;
   /** Whether the team has not been open since its last copy. */
-  has(id: string): boolean;
+  has(id: string): Promise<boolean>;
   /** The team may be open, but must not open or close meanwhile. A crash leaves the old copy, and so does damage, for which it throws `corrupt`. */
   copy(id: string, how: { readonly sharesNothing: boolean }): Promise<void>;
   copyTerms(): Promise<void>;
@@ -73,13 +75,13 @@ export interface Backup {
   noteComplete(sinceMs: number): Promise<void>;
   /** Returns one line for each damaged file of the newest copy. A line may be wrong if that is replaced meanwhile. */
   check(id: string, signal: AbortSignal): Promise<string[]>;
-  teams(): string[];
+  teams(): Promise<string[]>;
   /** Gives a closed team the databases and the parts of files that are missing. */
   refill(id: string): Promise<void>;
   /** Also from the earlier generations. */
   remove(id: string): Promise<void>;
   /** When the newest generation was made; 0 if there is none. */
-  generationMs(): number;
+  generationMs(): Promise<number>;
   /** Keeps the present copies as a generation, and deletes the oldest. Returns its directory. */
   addGeneration(nowMs: number): Promise<string>;
 }

@@ -45,6 +45,7 @@ export interface KeeperFigures {
   readonly refusalCount: number;
   /** When the last round of backups that had no error began; 0 if there was none. */
   readonly backupMs: number;
+  readonly isBackupStalled: boolean;
 }
 
 export class Keeper implements AsyncDisposable {
@@ -108,6 +109,7 @@ export class Keeper implements AsyncDisposable {
       ...counts,
       refusalCount: this.#reception.refusalCount,
       backupMs: this.#upkeep.backupMs,
+      isBackupStalled: this.#options.disk.backup?.isStalled === true,
       teamCount: this.#registry.size,
       openTeamCount: open.size,
       load: this.#teams.load,

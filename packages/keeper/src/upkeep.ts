@@ -68,7 +68,10 @@ export class Upkeep {
       found.push(...lines.map((text) => ({ team, text })));
     });
     if (this.#teams.signal.aborted) throw new LatticeError("closed", "the keeper has stopped: try again");
-    const lost = this.#options.disk.backup?.teams().filter((id) => !this.#options.disk.has(id)) ?? [];
+    const copied = await this.#options.disk.backup
+      ?.teams()
+      .catch((error: unknown) => void failed.push({ team: "", text: LatticeError.from(error).message }));
+    const lost = copied?.filter((id) => !this.#options.disk.has(id)) ?? [];
     const text = "only the backup has it: stop the keeper, and copy its folder from there, or delete that";
     return [...found, ...failed, ...lost.map((team) => ({ team, text }))];
   }
@@ -106,7 +109,7 @@ export class Upkeep {
     );
     if (this.#teams.signal.aborted) return { generation: undefined, teamCount: 0, problems };
     if (problems.length === 0) await backup.noteComplete(startMs);
-    const isDue = isAsked || startMs - backup.generationMs() >= GENERATION_MS;
+    const isDue = isAsked || startMs - (await backup.generationMs()) >= GENERATION_MS;
     const generation = isDue ? await backup.addGeneration(startMs) : undefined;
     const teamCount = this.#registry.size - problems.length;
     if (problems.length === 0) this.backupMs = startMs;
@@ -122,7 +125,7 @@ export class Upkeep {
     const isDamaged = this.#registry.get(id)!.damagedMs !== undefined;
     // It has got back all files that the backup has, so only a gap in a log would cost anything.
     if (isDamaged && this.#teams.open.get(id)!.lacksWrites) throw new LatticeError("corrupt", WAITING);
-    if (!sharesNothing && !this.#teams.open.has(id) && backup.has(id)) return;
+    if (!sharesNothing && !this.#teams.open.has(id) && (await backup.has(id))) return;
     try {
       await backup.copy(id, { sharesNothing });
     } catch (error) {

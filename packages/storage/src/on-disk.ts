@@ -14,3 +14,4 @@ export type { LmdbStorage, LmdbStorageOptions } from "./lmdb/lmdb-storage-option
 export { makeDirectory, renameDurably, replaceFile, writePrivateFile } from "./durable-files.ts";
 export { syncInBackground } from "./lmdb/journal/sync-in-background.ts";
 export { realPath } from "./real-path.ts";
+export { copyFiles as copyLmdbFiles } from "./lmdb/copy-files.ts";

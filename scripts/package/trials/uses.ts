@@ -184,7 +184,7 @@ export const RUNTIME: Use = {
         await store.put({ key: Buffer.from("hello"), value: Buffer.from("world") });
         console.log(Buffer.from((await store.get({ key: Buffer.from("hello") })).value!).toString());
 
-        await using keeper = await openKeeper({ dataDirectory: "keeper", listen: [{ host: "127.0.0.1", port: 0 }], browsers: false });
+        await using keeper = await openKeeper({ dataDirectory: "keeper", backupDirectory: "keeper-backup", listen: [{ host: "127.0.0.1", port: 0 }], browsers: false });
         await lattice.client.store.create({ name: "team", encrypt: true });
         await lattice.client.store.addKeeper({ store: "team", token: keeperToken({ dataDirectory: "keeper", account: "acme" }) });
         console.log(keeper.figures().teamCount, "team");

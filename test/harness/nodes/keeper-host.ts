@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
+  DirectoryBackup,
   Keeper,
   KeeperDirectory,
   makeToken,
@@ -56,8 +57,10 @@ export class KeeperHost {
   start({ backupDirectory, ...given }: Partial<KeeperOptions> & { backupDirectory?: string } = {}): Keeper {
     const { directory, random, clock, connect, onWarning } = this.#options;
     const { signer = this.signer } = given;
+    const backup =
+      backupDirectory === undefined ? undefined : new DirectoryBackup(directory, backupDirectory);
     this.#keeper = new Keeper({
-      disk: new KeeperDirectory({ directory, backupDirectory, random, clock }),
+      disk: new KeeperDirectory({ directory, backup, random, clock }),
       transport: this.#wiretap.around(connect(signer.publicKey)),
       signer,
       tokenKey: this.#tokenKey.publicKey,

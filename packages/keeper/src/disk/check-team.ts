@@ -57,17 +57,21 @@ export async function damageIn(path: string): Promise<string | undefined> {
 }
 
 /** The team must be closed. A log stays, because its next opening finds the damage, and rebuilds it. */
-export async function prepareRepair(path: string, places: { backup: string | undefined }): Promise<void> {
+export async function prepareRepair(
+  path: string,
+  fetchInventory: (to: string) => Promise<void>,
+): Promise<void> {
   const name = basename(path);
-  if (name === INVENTORY_FILE) await salvageInventory(path, places.backup && join(places.backup, name));
+  if (name === INVENTORY_FILE) await salvageInventory(path, fetchInventory);
   else if (name !== "log.db" && DATABASE.test(name)) removeLmdbStorage(path);
   else if (SEALED.test(name)) await reseal(path);
   else if (CHUNK.test(name)) await rm(path, { force: true });
 }
 
 /** A file without its row would be freed, so those of the backup count too. */
-async function salvageInventory(path: string, backup: string | undefined): Promise<void> {
-  const fresh = `${path}.new.db`;
+async function salvageInventory(path: string, fetch: (to: string) => Promise<void>): Promise<void> {
+  const [fresh, backup] = [`${path}.new.db`, `${path}.earlier.new.db`];
+  await fetch(backup);
   removeLmdbStorage(fresh);
   {
     await using copy = openLmdbStorage({
@@ -77,8 +81,7 @@ async function salvageInventory(path: string, backup: string | undefined): Promi
       checksums: true,
       isMovedAfterClose: true,
     });
-    const earlier =
-      backup !== undefined && existsSync(backup) ? [{ path: backup, tables: [DEPOSITS_TABLE] }] : [];
+    const earlier = existsSync(backup) ? [{ path: backup, tables: [DEPOSITS_TABLE] }] : [];
     for (const source of [...earlier, { path, tables: TEAM_TABLES }])
       await salvageLmdbStorage(copy, source).catch((error: unknown) => {
         if (LatticeError.from(error).code !== "corrupt") throw error;
@@ -86,6 +89,7 @@ async function salvageInventory(path: string, backup: string | undefined): Promi
   }
   renameDurably(fresh, path);
   removeLmdbStorage(fresh);
+  removeLmdbStorage(backup);
 }
 
 async function reseal(path: string): Promise<void> {

@@ -4,8 +4,8 @@
  * A new copy grows beside the old one as `<id>.new`, and shares the files that have not changed. Once it is checked, the old one
  * becomes `<id>.old`, and the new one takes its name. No file is ever changed in place, so generations share them too.
  */
-import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
-import { copyFile, link, mkdir, readdir, rm, utimes } from "node:fs/promises";
+import { createReadStream, existsSync, readdirSync, rmSync, statSync } from "node:fs";
+import { copyFile, link, mkdir, open, readdir, rm, utimes } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { LatticeError, systemErrorName } from "@lattice/model";
 import { copyLmdbStorage } from "@lattice/storage";
@@ -32,22 +32,36 @@ import { readSealed, writeSealed } from "./sealed-file.ts";
 /** A store computes its state again, locks end with their process, and a journal goes with its database. */
 const NOT_COPIED = /^state$|-lock$|-open$|\.(partial|journal|lock|sock)$|\.(new|salvaged)\.db$/;
 const GENERATION = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}Z$/;
+const PART_BYTES = 4 << 20;
 
 type Paths = Readonly<Record<"from" | "to" | "earlier", string>>;
+type CopyStorage = (from: string, to: string) => Promise<void>;
 
-export class DirectoryBackup implements Backup {
+/** All that a `KeeperDirectory` does with its backup. Each `name` begins at the top of a keeper's directory. */
+export interface BackupFolder extends Backup {
+  /** Copies a sealed file into every generation that has its folder. */
+  spread(name: string): Promise<void>;
+  /** Copies a database out of the backup, if that has it. */
+  fetch(name: string, to: string): Promise<void>;
+}
+
+/** It hangs with the backup's disk, and so does its process. */
+export class DirectoryBackup implements BackupFolder {
+  readonly #copyStorage: CopyStorage;
   readonly #from: string;
   readonly #to: string;
   /** All that changes a finished copy takes turns, so that no copy or generation misses a removal. */
   #changing: Promise<unknown> = Promise.resolve();
 
-  constructor(from: string, to: string) {
+  /** Only the process that has a database open can begin a copy of it. */
+  constructor(from: string, to: string, copyStorage: CopyStorage = copyLmdbStorage) {
+    this.#copyStorage = copyStorage;
     this.#from = from;
     this.#to = to;
     recoverCopies(teamsIn(to));
   }
 
-  has(id: string): boolean {
+  async has(id: string): Promise<boolean> {
     const [own, copy] = [this.#from, this.#to].map(
       (each) => readSealed(join(teamsIn(each), id, RECORD_FILE)).value,
     );
@@ -59,11 +73,14 @@ export class DirectoryBackup implements Backup {
     const [fresh, old] = [`${target}.new`, `${target}.old`];
     try {
       await rm(old, { recursive: true, force: true });
-      await copyTree({
-        from: join(teamsIn(this.#from), id),
-        to: fresh,
-        earlier: sharesNothing ? old : target,
-      });
+      await copyTree(
+        {
+          from: join(teamsIn(this.#from), id),
+          to: fresh,
+          earlier: sharesNothing ? old : target,
+        },
+        this.#copyStorage,
+      );
       const [missing] = await findMissing(fresh);
       if (missing !== undefined)
         throw new LatticeError("corrupt", missing.replace(fresh, join(teamsIn(this.#from), id)));
@@ -88,7 +105,7 @@ export class DirectoryBackup implements Backup {
     return this.#inTurn(() => writeSealed(join(this.#to, BACKUP_FILE), { fromMs: sinceMs }));
   }
 
-  async check(id: string, signal: AbortSignal): Promise<string[]> {
+  async check(id: string, signal?: AbortSignal): Promise<string[]> {
     const directory = join(teamsIn(this.#to), id);
     const found = await findDamage(directory, { withFiles: true, signal });
     return [
@@ -97,7 +114,7 @@ export class DirectoryBackup implements Backup {
     ];
   }
 
-  teams(): string[] {
+  async teams(): Promise<string[]> {
     const teams = teamsIn(this.#to);
     return existsSync(teams) ? readdirSync(teams).filter((name) => TEAM_NAME.test(name)) : [];
   }
@@ -113,7 +130,10 @@ export class DirectoryBackup implements Backup {
     });
   }
 
-  /** Copies a sealed file into every generation that has its folder. `name` begins at the top of a keeper's directory. */
+  async fetch(name: string, to: string): Promise<void> {
+    if (existsSync(join(this.#to, name))) await copyLmdbStorage(join(this.#to, name), to);
+  }
+
   spread(name: string): Promise<void> {
     return this.#inTurn(async () => {
       for (const path of backupsIn(this.#to).map((directory) => join(directory, name)))
@@ -121,7 +141,7 @@ export class DirectoryBackup implements Backup {
     });
   }
 
-  generationMs(): number {
+  async generationMs(): Promise<number> {
     const name = generationsIn(this.#to).at(-1);
     return name === undefined ? 0 : Date.parse(name.replace(/-(\d\d)-(\d\d\.)/, ":$1:$2"));
   }
@@ -132,7 +152,9 @@ export class DirectoryBackup implements Backup {
 
   async #addGeneration(nowMs: number): Promise<string> {
     const folder = join(this.#to, GENERATIONS);
-    const name = new Date(Math.max(nowMs, this.generationMs() + 1)).toISOString().replaceAll(":", "-");
+    const name = new Date(Math.max(nowMs, (await this.generationMs()) + 1))
+      .toISOString()
+      .replaceAll(":", "-");
     const [fresh, old] = [join(folder, "new"), join(folder, "old")];
     await rm(fresh, { recursive: true, force: true });
     await linkTree(this.#to, fresh);
@@ -178,7 +200,7 @@ export function recoverCopies(teams: string): void {
 }
 
 /** In the order of the names. So the list of the stores comes before them, and a restored keeper finds each that it names. */
-async function copyTree({ from, to, earlier }: Paths): Promise<void> {
+async function copyTree({ from, to, earlier }: Paths, copyStorage: CopyStorage): Promise<void> {
   await mkdir(to, { recursive: true, mode: 0o700 });
   for (const entry of (await readdir(from, { withFileTypes: true })).sort((a, b) =>
     a.name < b.name ? -1 : 1,
@@ -186,9 +208,9 @@ async function copyTree({ from, to, earlier }: Paths): Promise<void> {
     const { name } = entry;
     if (NOT_COPIED.test(name) || SET_ASIDE.test(name)) continue;
     const paths = { from: join(from, name), to: join(to, name), earlier: join(earlier, name) };
-    if (entry.isDirectory()) await copyTree(paths);
+    if (entry.isDirectory()) await copyTree(paths, copyStorage);
     else
-      await copyChecked(paths, name).catch((error: unknown) => {
+      await copyChecked(paths, name, copyStorage).catch((error: unknown) => {
         // An open team may have freed it.
         if (!CHUNK.test(name) || systemErrorName(error) !== "ENOENT") throw error;
       });
@@ -196,22 +218,22 @@ async function copyTree({ from, to, earlier }: Paths): Promise<void> {
   await system.syncInBackground(to);
 }
 
-async function copyChecked(paths: Paths, name: string): Promise<void> {
+async function copyChecked(paths: Paths, name: string, copyStorage: CopyStorage): Promise<void> {
   const { from, to, earlier } = paths;
   if (CHUNK.test(name) && existsSync(earlier)) return await linkOrCopy(earlier, to);
   if (DATABASE.test(name) && (await shareDatabase(paths))) return;
   if (!DATABASE.test(name)) await copyFile(from, to).then(() => system.syncInBackground(to));
-  else await copyDatabase(paths);
+  else await copyDatabase(paths, copyStorage);
   const text = CHUNK.test(name) || DATABASE.test(name) ? await damageIn(to) : undefined;
   if (text !== undefined) throw new LatticeError("corrupt", text.replace(to, from));
 }
 
 /** The copy gets the times of the files, unless they are in use. */
-async function copyDatabase(paths: Paths): Promise<void> {
+async function copyDatabase(paths: Paths, copyStorage: CopyStorage): Promise<void> {
   const times = isInUse(paths.from)
     ? []
     : partsOf(paths).map(({ from, to }) => [to, statSync(from)] as const);
-  await copyLmdbStorage(paths.from, paths.to);
+  await copyStorage(paths.from, paths.to);
   for (const [to, { atimeMs, mtimeMs }] of times) await utimes(to, atimeMs / 1000, mtimeMs / 1000);
 }
 
@@ -248,5 +270,14 @@ async function linkTree(from: string, to: string): Promise<void> {
 
 /** Some file systems have no links. */
 function linkOrCopy(existing: string, path: string): Promise<void> {
-  return link(existing, path).catch(() => copyFile(existing, path).then(() => system.syncInBackground(path)));
+  return link(existing, path).catch(() => copyInParts(existing, path));
+}
+
+/** One long call would look like a disk that hangs. */
+async function copyInParts(from: string, to: string): Promise<void> {
+  await using file = await open(to, "w", 0o600);
+  for await (const part of createReadStream(from, { highWaterMark: PART_BYTES })) {
+    await file.writeFile(part as Buffer);
+    await file.datasync();
+  }
 }

@@ -11,7 +11,7 @@ import { existsSync, readdirSync, statfsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { DirectoryStorage } from "@lattice/files/directory";
-import { directoryPlace } from "@lattice/kernel";
+import { directoryPlace, storePaths } from "@lattice/kernel";
 import {
   LatticeError,
   systemClock,
@@ -20,7 +20,7 @@ import {
   type Log,
   type Random,
 } from "@lattice/model";
-import { openLmdbStorage } from "@lattice/storage";
+import { openLmdbStorage, removeLmdbStorage } from "@lattice/storage";
 import { system } from "@lattice/system";
 import type { Terms } from "../accounts/customers.ts";
 import {
@@ -34,7 +34,7 @@ import {
 import type { TeamRecord } from "../team-record.ts";
 import type { Bar } from "../team/bars.ts";
 import { findDamage, prepareRepair } from "./check-team.ts";
-import { DirectoryBackup, recoverCopies } from "./directory-backup.ts";
+import { recoverCopies, type BackupFolder } from "./directory-backup.ts";
 import { BARS_FILE, INVENTORY_FILE, RECORD_FILE, storeIn, TEAM_NAME, teamsIn, TERMS_FILE } from "./layout.ts";
 import { countChunks, findMissing } from "./missing-files.ts";
 import { noticeRestore } from "./restored.ts";
@@ -47,7 +47,7 @@ const FREE_BYTES_MS = 100;
 export interface KeeperDirectoryOptions {
   readonly directory: string;
   /** Gets a copy of each team. Default: no backups. */
-  readonly backupDirectory?: string | undefined;
+  readonly backup?: BackupFolder | undefined;
   readonly random: Random;
   /** Dates a restore. Default: that of the system. */
   readonly clock?: Clock | undefined;
@@ -61,15 +61,15 @@ export class KeeperDirectory implements KeeperDisk {
 
   #free = { bytes: 0, atMs: -Infinity };
 
-  readonly backup: DirectoryBackup | undefined;
+  readonly backup: BackupFolder | undefined;
   readonly terms: Lasting<Terms>;
   readonly restored: Restored | undefined;
 
   constructor(options: KeeperDirectoryOptions) {
-    const { directory, backupDirectory, clock = systemClock, log } = options;
+    const { directory, backup, clock = systemClock, log } = options;
     this.#options = options;
     this.#teams = teamsIn(directory);
-    this.backup = backupDirectory === undefined ? undefined : new DirectoryBackup(directory, backupDirectory);
+    this.backup = backup;
     this.terms = this.#lasting(TERMS_FILE);
     recoverCopies(this.#teams);
     this.restored = noticeRestore(directory, clock.now(), log);
@@ -93,7 +93,7 @@ export class KeeperDirectory implements KeeperDisk {
   }
 
   open(id: string, onDamage: (error: LatticeError) => void): TeamDisk {
-    const { random, log, backupDirectory } = this.#options;
+    const { random, log } = this.#options;
     const directory = join(this.#teams, id);
     const path = join(directory, INVENTORY_FILE);
     return {
@@ -109,22 +109,19 @@ export class KeeperDirectory implements KeeperDisk {
         directoryPlace(storeIn(directory, store), random, {
           onLogDamage: onDamage,
           onRepair: (text) => log?.("warn", text, { team: id }),
-          backup: backupDirectory && storeIn(join(teamsIn(backupDirectory), id), store),
+          fetchBackup: (to) => this.#fetch(id, storePaths(storeIn("", store)).log, to),
         }),
       blobsOf: (store) => new DirectoryStorage(join(storeIn(directory, store), "files")),
     };
   }
 
   async check(id: string, { repairs, ...how }: Checking & { repairs: boolean }): Promise<string[]> {
-    const { backupDirectory } = this.#options;
-    const places = {
-      directory: join(this.#teams, id),
-      backup: backupDirectory && join(teamsIn(backupDirectory), id),
-    };
-    if (repairs) await unshare(places.directory);
-    const missing = await findMissing(places.directory);
-    const found = await findDamage(places.directory, how);
-    for (const { path } of repairs ? found : []) await prepareRepair(path, places);
+    const directory = join(this.#teams, id);
+    if (repairs) await unshare(directory);
+    const missing = await findMissing(directory);
+    const found = await findDamage(directory, how);
+    for (const { path } of repairs ? found : [])
+      await prepareRepair(path, (to) => this.#fetch(id, INVENTORY_FILE, to));
     return [...missing, ...found.map(({ text }) => text)];
   }
 
@@ -137,6 +134,15 @@ export class KeeperDirectory implements KeeperDisk {
     if (performance.now() - this.#free.atMs >= FREE_BYTES_MS)
       this.#free = { bytes: freeBytesIn(this.#options.directory), atMs: performance.now() };
     return this.#free.bytes;
+  }
+
+  /** A repair goes on without the backup. */
+  async #fetch(team: string, name: string, to: string): Promise<void> {
+    removeLmdbStorage(to);
+    await this.backup?.fetch(join(teamsIn(""), team, name), to).catch((error: unknown) => {
+      removeLmdbStorage(to);
+      this.#options.log?.("warn", "cannot read the backup", { team, text: LatticeError.from(error).message });
+    });
   }
 
   #lasting<Item>(name: string): Lasting<Item> {

@@ -47,6 +47,8 @@ export interface DirectoryPlaceOptions {
   readonly onLogDamage?: (error: LatticeError) => void;
   /** The directory of an earlier copy, from which a rebuild takes the records on damaged pages. No write may have been redated since. */
   readonly backup?: string | undefined;
+  /** Instead of `backup`: copies its log to this path, if it can. */
+  readonly fetchBackup?: ((path: string) => Promise<void>) | undefined;
   /** Called if a state is replaced at opening because it is damaged. */
   readonly onRepair?: (text: string) => void;
 }
@@ -55,7 +57,7 @@ export interface DirectoryPlaceOptions {
 export function directoryPlace(
   directory: string,
   random: Random = systemRandom,
-  { onFlush, onLogDamage, onRepair, backup }: DirectoryPlaceOptions = {},
+  { onFlush, onLogDamage, onRepair, backup, fetchBackup }: DirectoryPlaceOptions = {},
 ): StorePlace {
   const paths = storePaths(directory);
   const [fresh, salvaged] = [`${paths.log}.new.db`, `${paths.log}.salvaged.db`];
@@ -100,11 +102,13 @@ export function directoryPlace(
         durability: "lazy",
         syncsOnClose: false,
       });
+      const fetched = `${paths.log}.earlier.new.db`;
       try {
-        const earlier =
-          backup === undefined
-            ? undefined
-            : { path: storePaths(backup).log, tables: ["witness", "snapshot"] };
+        await fetchBackup?.(fetched);
+        const earlier = {
+          path: backup === undefined ? fetched : storePaths(backup).log,
+          tables: ["witness", "snapshot"],
+        };
         await salvageLmdbStorage(copy, {
           path: paths.log,
           tables: LOG_TABLES,
@@ -117,6 +121,8 @@ export function directoryPlace(
         await copy.close().catch(() => undefined);
         remove(salvaged);
         throw error;
+      } finally {
+        remove(fetched);
       }
     },
     openState: (tables, given) => openState(paths.state, tables, { ...given, onRepair }),

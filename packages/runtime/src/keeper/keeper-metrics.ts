@@ -77,6 +77,11 @@ function keeperMetrics(figures: KeeperFigures, freeBytes: number): Metric[] {
       "Start of the last backup without an error, or 0.",
       figures.backupMs / 1000,
     ),
+    gauge(
+      "lattice_keeper_backup_stalled",
+      "1 while the backup does not answer.",
+      Number(figures.isBackupStalled),
+    ),
     counter("lattice_keeper_damaged_files_total", "Files in which it has found damage.", figures.damageCount),
     counter(
       "lattice_keeper_refusals_total",

@@ -26,10 +26,11 @@ import type { NetworkOptions } from "../network/open-transport.ts";
 import { OpenedParts } from "../opened-parts.ts";
 import { VERSION } from "../version.ts";
 import { KeeperLoad } from "./load/keeper-load.ts";
+import { WatchedBackup } from "./backup/watched-backup.ts";
 import { WITHOUT_QUIC } from "../network/port-warnings.ts";
 import { serveControl } from "./keeper-control.ts";
 import { lockKeeperDirectory, writeAddress } from "./keeper-files.ts";
-import { backUpKeys, loadKeys, sealKeys } from "./keeper-keys.ts";
+import { loadKeys, sealKeys } from "./keeper-keys.ts";
 import { serveKeeperMetrics } from "./keeper-metrics.ts";
 import { operationsOf, type KeeperOperations } from "./keeper-operations.ts";
 import { checkedLimits } from "./keeper-token.ts";
@@ -94,10 +95,9 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
     const transport = await listen(seed, { ...options, load }, warnings);
     opened.add(() => transport.close());
     const address = { identity: transport.self, addresses: transport.addresses() };
-    const backupLock = backupDirectory === undefined ? undefined : lockKeeperDirectory(backupDirectory);
-    opened.add(() => backupLock?.release());
-    if (backupDirectory !== undefined) await backUpKeys(backupDirectory, keys);
-    const disk = new KeeperDirectory({ directory, backupDirectory, random: systemRandom, log });
+    const backup = await WatchedBackup.open({ directory, backupDirectory, keys, log });
+    opened.add(() => backup?.close());
+    const disk = new KeeperDirectory({ directory, backup, random: systemRandom, log });
     const keeper = new Keeper({
       ...{
         transport,
@@ -136,7 +136,8 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
         ),
     );
     lock.keep();
-    backupLock?.keep();
+    backup?.keep({ onBack: () => void keeper.sweep() });
+    opened.add(() => backup?.hurry());
     const identity = toHex(transport.self);
     log?.("info", "keeper started", {
       keeper: identity,

@@ -7,10 +7,14 @@ import { META_COUNT, readMetas } from "./pages/meta-pages.ts";
 /** Other syncs on the disk would wait for a larger one. */
 const PART_BYTES = 1 << 20;
 
+/** The parts that change in place. Another process can copy the rest. */
+export interface LmdbHead {
+  readonly start: Uint8Array;
+  readonly journal: Uint8Array | undefined;
+}
+
 /** A view must keep the pages from being reused meanwhile. Later merges then change only free pages, and the first two. */
-export async function copyFiles(from: string, to: string): Promise<void> {
-  const start = readStart(from);
-  const journal = existsSync(journalPath(from)) ? readFileSync(journalPath(from)) : undefined;
+export async function copyFiles(from: string, to: string, { start, journal }: LmdbHead): Promise<void> {
   await using file = await open(to, "w", 0o600);
   for await (const part of createReadStream(from, { highWaterMark: PART_BYTES })) {
     await file.writeFile(part as Buffer);
@@ -19,6 +23,13 @@ export async function copyFiles(from: string, to: string): Promise<void> {
   await file.write(start, 0, start.length, 0);
   await file.sync();
   if (journal !== undefined) await writeFile(journalPath(to), journal, { mode: 0o600, flush: true });
+}
+
+export function readHead(path: string): LmdbHead {
+  return {
+    start: readStart(path),
+    journal: existsSync(journalPath(path)) ? readFileSync(journalPath(path)) : undefined,
+  };
 }
 
 function readStart(path: string): Buffer {

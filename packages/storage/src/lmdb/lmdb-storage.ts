@@ -41,7 +41,7 @@ import { realPath } from "../real-path.ts";
 import type { CheckpointedStorage, StorageSize, Table, TableReader } from "../storage.ts";
 import { Transactor } from "../transactor.ts";
 import { defragmentFile } from "./defragment-file.ts";
-import { copyFiles } from "./copy-files.ts";
+import { copyFiles, readHead } from "./copy-files.ts";
 import {
   assertNoKnownDamage,
   clearSuspect,
@@ -102,8 +102,12 @@ export async function verifyLmdbStorage(path: string): Promise<void> {
 }
 
 /** Copies a storage as a crash would leave it now. If this process has it open, it stays in use. The copy is on disk afterwards. */
-export function copyLmdbStorage(from: string, to: string): Promise<void> {
-  return openPaths.get(realPath(from))?.copyTo(to) ?? copyFiles(from, to);
+export async function copyLmdbStorage(
+  from: string,
+  to: string,
+  copy: typeof copyFiles = copyFiles,
+): Promise<void> {
+  await (openPaths.get(realPath(from))?.copyTo(to, copy) ?? copy(from, to, readHead(from)));
 }
 
 /** Deletes the database, its lock and its journal, if they exist. */
@@ -268,10 +272,10 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     }
   }
 
-  async copyTo(path: string): Promise<void> {
+  async copyTo(path: string, copy: typeof copyFiles): Promise<void> {
     while (this.#merger.background) await this.#merger.background;
     using view = this.view();
-    await copyFiles(this.#options.path, path);
+    await copy(this.#options.path, path, readHead(this.#options.path));
     view.assertOpen();
   }
 

@@ -1,0 +1,60 @@
+/** A keeper whose backup hangs. A named pipe in the place of a file blocks each call that opens it. */
+import { execFileSync } from "node:child_process";
+import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { until } from "../../../test/harness/until.ts";
+import { openRuntime } from "../src/index.ts";
+import { keeperToken, openKeeper, verifyKeeper } from "../src/keeper/index.ts";
+
+const [host, store] = ["127.0.0.1", "team"];
+
+it.skipIf(process.platform === "win32")(
+  "serves, removes, stops and starts, and the backup catches up",
+  async () => {
+    const top = mkdtempSync(join(tmpdir(), "lattice-keeper-"));
+    onTestFinished(() => rmSync(top, { recursive: true, force: true }));
+    const [dataDirectory, backupDirectory, lines] = [join(top, "data"), join(top, "backup"), [] as string[]];
+    const start = () =>
+      openKeeper({
+        dataDirectory,
+        backupDirectory,
+        listen: [{ host, port: 0 }],
+        browsers: false,
+        metrics: { port: 0 },
+        log: (_, text) => void lines.push(text),
+      });
+    await using keeper = await start();
+    await using ann = await openRuntime({
+      dataDirectory: join(top, "ann"),
+      listen: [{ host }],
+      serve: false,
+    });
+    await ann.client.store.create({ name: store, encrypt: true });
+    await ann.client.store.addKeeper({ store, token: keeperToken({ dataDirectory, account: "acme" }) });
+    const { generation, problems } = await keeper.backUp();
+    expect([problems, await verifyKeeper(generation!)]).toEqual([[], []]);
+
+    const pipes = ["keys.json", "accounts.json"].map((name) => join(backupDirectory, name));
+    for (const path of pipes) rmSync(path, { force: true });
+    execFileSync("mkfifo", pipes);
+    const failure = keeper.backUp().catch((error: unknown) => error);
+    await ann.client.store.invite({ store });
+    await ann.client.store.wait({ store, members: ["keeper"] });
+    const [id] = await keeper.deleteAccount("acme");
+    expect(await failure).toMatchObject({ message: expect.stringContaining("does not answer") });
+    expect(lines).toContain("the keeper goes on without its backup");
+    expect(await (await fetch(keeper.metricsUrl!)).text()).toMatch(/^lattice_keeper_backup_stalled 1$/m);
+    expect(await keeper.verify()).toEqual([{ team: "", text: expect.stringContaining("does not answer") }]);
+    await keeper.close();
+
+    await using again = await start();
+    expect(again.figures().isBackupStalled).toBe(true);
+    for (const path of pipes) rmSync(path);
+    await until(() => expect(lines).toContain("the backup answers again"));
+    await again.backUp();
+    expect(globSync(`${backupDirectory}/**/team.json`)).toEqual([]);
+    expect(readFileSync(join(generation!, "accounts.json"), "utf8")).toContain(id);
+  },
+);
