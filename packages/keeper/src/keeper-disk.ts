@@ -30,8 +30,9 @@ export interface KeeperDisk {
    */
   check(id: string, how: Checking & { readonly repairs: boolean }): Promise<string[]>;
   /** What must not go back in time. A write reaches all backups at once. Writes of one kind must not overlap. */
-  readonly terms: Lasting<Terms>;
   barsOf(id: string): Lasting<Bar>;
+  /** The same. A `Fleet` of several processes keeps them itself. */
+  readonly terms?: Lasting<Terms>;
   freeBytes(): number;
   /** Undefined if the keeper makes no backups. */
   readonly backup?: Backup | undefined;

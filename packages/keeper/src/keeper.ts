@@ -8,6 +8,7 @@ import { Operator } from "./accounts/operator.ts";
 import { Reception, type ReceptionOptions } from "./accounts/reception.ts";
 import { Registry } from "./accounts/registry.ts";
 import { Alarms } from "./alarms.ts";
+import type { Wanted } from "./first-frame.ts";
 import type { Fleet, ProcessParts, TeamCalls } from "./fleet/fleet.ts";
 import { SoleProcess } from "./fleet/sole-process.ts";
 import { serveTeams } from "./front.ts";
@@ -65,13 +66,13 @@ export class Keeper implements AsyncDisposable {
   /** It takes channels from now on, and closes the transport when it closes. */
   constructor(options: KeeperOptions) {
     const { disk, transport, clock, log } = options;
-    const registry = new Registry(new Customers(disk.terms.read()));
+    const registry = new Registry(new Customers(disk.terms?.read()));
     const teams = new Teams(registry, options);
     this.#options = options;
     this.#registry = registry;
     this.#teams = teams;
     const parts = { registry, teams, calls: this.#calls() };
-    const fleet = options.fleet?.(parts) ?? new SoleProcess(parts, disk.terms);
+    const fleet = options.fleet?.(parts) ?? new SoleProcess(parts, disk.terms!);
     this.#upkeep = new Upkeep({ registry, teams, fleet }, options);
     this.#reception = new Reception(fleet, options);
     this.operator = new Operator(fleet, options);
@@ -92,7 +93,7 @@ export class Keeper implements AsyncDisposable {
     serveTeams(
       transport,
       {
-        find: (...request) => this.#find(...request),
+        find: (wanted) => this.#find(wanted),
         opened: () => teams.open.values(),
         lossOf: (id) => lossOf(disk, clock.now(), this.#isDamaged(id)),
       },
@@ -167,11 +168,7 @@ export class Keeper implements AsyncDisposable {
     };
   }
 
-  async #find(
-    genesisHash: string,
-    passes: readonly Uint8Array[],
-    witnesses: readonly Uint8Array[] = [],
-  ): Promise<Team | undefined> {
+  async #find({ genesisHash, passes, witnesses }: Wanted): Promise<Team | undefined> {
     const record = this.#registry.ofStore(genesisHash);
     if (record === undefined || !mayOpen(record, [...passes, ...witnesses])) return undefined;
     const team = await this.#teams.reach(record.id);

@@ -72,6 +72,19 @@ export class Teams {
     return this.#turns.take(id, work);
   }
 
+  /** Whether work has its turn, or waits for it. */
+  isBusy(id: string): boolean {
+    return this.#turns.isTaken(id);
+  }
+
+  /** Saves the record if the team is still open in its turn. Never rejects. */
+  saveSoon(id: string): Promise<void> {
+    const save = async (): Promise<void> => {
+      if (this.#open.has(id)) await this.save(this.#registry.get(id)!);
+    };
+    return this.inTurn(id, save).catch(this.#logged("save the record of a team"));
+  }
+
   /** A team that is open does not wait for its turn, which a backup may have. Undefined if it has been dropped. */
   async reach(id: string): Promise<Team | undefined> {
     const team = this.#closing.has(id) ? undefined : this.#open.get(id);
@@ -123,7 +136,7 @@ export class Teams {
         diskRoomBytes: () => this.diskRoomBytes,
         hasRoomForStore: () => !this.#closing.has(id) && this.#makeRoom(id, 1),
         onIdle: () => void this.#closeSoon(id, { ifIdle: true }),
-        onStanding: () => void this.#saveSoon(id),
+        onStanding: () => void this.saveSoon(id),
         onDamage: (text) => this.#closeForRepair(id, text),
         onLoss: (text) => this.#noteDamage(id, text),
       });
@@ -253,12 +266,5 @@ export class Teams {
       this.#open.delete(id);
       this.#closing.delete(id);
     }
-  }
-
-  #saveSoon(id: string): Promise<void> {
-    const save = async (): Promise<void> => {
-      if (this.#open.has(id)) await this.save(this.#registry.get(id)!);
-    };
-    return this.inTurn(id, save).catch(this.#logged("save the record of a team"));
   }
 }

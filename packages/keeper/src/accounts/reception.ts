@@ -94,11 +94,12 @@ export class Reception {
   }
 }
 
-/** Other errors may name the keeper's files. */
+/** Other errors may name the keeper's files or servers. */
 function forPeer(cause: unknown): LatticeError {
   const error = LatticeError.from(cause);
   const codes = ["permission-denied", "resource-exhausted", "invalid-argument", "unavailable"];
-  const isTheirs = codes.includes(error.code) && error.details["file"] === undefined;
+  const isTheirs =
+    codes.includes(error.code) && (error.details["file"] ?? error.details["engine"]) === undefined;
   return isTheirs
     ? error
     : new LatticeError("unavailable", "it cannot take the store now: tell its operator");

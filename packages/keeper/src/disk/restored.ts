@@ -10,11 +10,9 @@ import { readSealed, sealedText } from "./sealed-file.ts";
 
 export function noticeRestore(directory: string, nowMs: number, log: Log | undefined): Restored | undefined {
   const [mark, note] = [join(directory, BACKUP_FILE), join(directory, RESTORED_FILE)];
-  const known = readSealed(note).value as Restored | undefined;
-  const fromMs = readSealed(mark).value?.["fromMs"] ?? (known ? undefined : timeOfUnmarked(directory));
-  if (typeof fromMs !== "number") return known;
-  const restored = { fromMs, atMs: nowMs };
-  log?.("info", `the keeper ${lossText({ restoredFromMs: fromMs })}`);
+  const restored = findRestore(directory, nowMs);
+  if (restored === undefined) return notedRestore(directory);
+  log?.("info", `the keeper ${lossText({ restoredFromMs: restored.fromMs })}`);
   try {
     replaceFile(note, utf8(sealedText(restored)));
     for (const path of [mark, `${mark}.spare`]) rmSync(path, { force: true });
@@ -22,6 +20,21 @@ export function noticeRestore(directory: string, nowMs: number, log: Log | undef
     // The keeper must start on a full disk too. The next start finds the same mark.
   }
   return restored;
+}
+
+/** The same without a change of the directory. */
+export function readRestored(directory: string, nowMs: number): Restored | undefined {
+  return findRestore(directory, nowMs) ?? notedRestore(directory);
+}
+
+function notedRestore(directory: string): Restored | undefined {
+  return readSealed(join(directory, RESTORED_FILE)).value as Restored | undefined;
+}
+
+function findRestore(directory: string, atMs: number): Restored | undefined {
+  const markedMs = readSealed(join(directory, BACKUP_FILE)).value?.["fromMs"];
+  const fromMs = markedMs ?? (notedRestore(directory) ? undefined : timeOfUnmarked(directory));
+  return typeof fromMs === "number" ? { fromMs, atMs } : undefined;
 }
 
 /** A backup of release 0.4 has no such file, nor has one that was never complete. But only in a backup do all stores lack a state. */
