@@ -99,6 +99,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
       "files",
       "node",
       "keeper",
+      "keeper-fleet",
       "api",
       "handle",
       "http",
@@ -126,7 +127,10 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
     browser: ["model", "storage", "store", "kvstore", "kernel", "net", "files", "node", "rpc", "handle"],
   },
-  { handle: ["model", "storage", "store", "kernel", "net", "files", "node", "rpc", "api"] },
+  {
+    "keeper-fleet": ["model", "storage", "kernel", "net", "files", "node", "keeper"],
+    handle: ["model", "storage", "store", "kernel", "net", "files", "node", "rpc", "api"],
+  },
   {
     api: ["model", "proto", "store", "rpc", "systemstore", "kernel", "files", "node"],
     keeper: ["model", "system", "proto", "storage", "store", "kernel", "sync", "net", "files", "node"],

@@ -1,0 +1,131 @@
+/**
+ * What the engines have of one team, for its owner. Driver.
+ *
+ * A snapshot is made from the last one and the frames, not from the cache. So it disturbs no session, and no damage of a cache gets into it.
+ */
+import { LatticeError, sha256, toHex, type Clock, type Log } from "@lattice/model";
+import pLimit, { type LimitFunction } from "p-limit";
+import type { Engines } from "../engines/engines.ts";
+import { SHARED, type Fence } from "../engines/fence.ts";
+import { barsKeyOf, chunksOf, collectGarbage } from "../engines/objects.ts";
+import type { Commit } from "../frames/frame-log.ts";
+import { loadTeam, readHead } from "../frames/load-team.ts";
+import { withScratch, writeSnapshot } from "../frames/snapshots.ts";
+import type { TeamDatabases } from "../frames/team-databases.ts";
+import { FRAMES_BYTES_MIN, FRAMES_SHARE_MIN, RETENTION_MS, SNAPSHOT_RETRY_MS } from "../limits.ts";
+
+export interface StoredTeamPorts extends Engines {
+  /** That of all caches. */
+  readonly directory: string;
+  readonly clock: Clock;
+  readonly log?: Log | undefined;
+  /** All teams of the process share these. */
+  readonly queues: { readonly loads: LimitFunction; readonly snapshots: LimitFunction };
+}
+
+export class StoredTeam {
+  readonly #fence: Fence;
+  readonly #ports: StoredTeamPorts;
+  /** A snapshot deletes the frames that a load would read. */
+  readonly #inTurn = pLimit(1);
+  /** By how much the frames may still grow. */
+  #roomBytes = 0;
+  #notBeforeMs = 0;
+  #lostChunks: string[] = [];
+
+  constructor(fence: Fence, ports: StoredTeamPorts) {
+    this.#fence = fence;
+    this.#ports = ports;
+  }
+
+  /** Resolves with the number of the last frame. */
+  load(into: TeamDatabases): Promise<number> {
+    const { team, signal } = this.#fence;
+    const load = async (): Promise<number> => {
+      signal.throwIfAborted();
+      const head = await readHead(this.#ports.database, team);
+      await loadTeam(this.#ports, head, { into, signal });
+      this.#roomBytes = head.isErasing ? 0 : Math.max(FRAMES_BYTES_MIN, head.snapshotBytes) - head.frameBytes;
+      return head.seq;
+    };
+    return this.#inTurn(() => this.#ports.queues.loads(load));
+  }
+
+  noteCommit({ bytes, isErasing }: Commit): void {
+    this.#roomBytes = isErasing ? 0 : this.#roomBytes - bytes;
+    if (this.#roomBytes > 0 || this.#ports.clock.now() < this.#notBeforeMs) return;
+    this.#roomBytes = Infinity;
+    void this.compact();
+  }
+
+  /** Makes a snapshot, unless the frames are few and erase nothing. Never rejects. */
+  async compact(): Promise<void> {
+    const { queues, clock, log } = this.#ports;
+    try {
+      await queues.snapshots(() => this.#inTurn(() => this.#compact()));
+    } catch (error) {
+      [this.#roomBytes, this.#notBeforeMs] = [0, clock.now() + SNAPSHOT_RETRY_MS];
+      if (!this.#fence.signal.aborted)
+        log?.("warn", "cannot make a snapshot, so the database keeps the writes", {
+          team: this.#fence.team,
+          text: LatticeError.from(error).message,
+        });
+    }
+  }
+
+  /** Reads all of it. Throws if it cannot be loaded, and returns one line for each lost chunk. */
+  async check(): Promise<string[]> {
+    const { database, bucket, directory } = this.#ports;
+    await withScratch(directory, (databases) => this.load(databases));
+    const lost: string[] = [];
+    for (const { key, name } of await chunksOf(database, this.#fence.team)) {
+      this.#fence.signal.throwIfAborted();
+      const bytes = await bucket.get(key);
+      if (bytes === undefined || toHex(sha256(bytes)) !== name) lost.push(key);
+    }
+    this.#lostChunks = lost;
+    return this.#linesOf(lost);
+  }
+
+  /** Forgets the chunks that `check` has missed, so that members send them again. The team must be closed. */
+  async repair(): Promise<string[]> {
+    const keys = this.#lostChunks.splice(0);
+    if (keys.length > 0)
+      await this.#fence.run(
+        [SHARED, "update lattice.objects set delete_ms = $4 from held where key = any($3)"],
+        [keys, this.#ports.clock.now() + RETENTION_MS],
+      );
+    return this.#linesOf(keys);
+  }
+
+  /** Its objects go at once, so a restored database cannot bring it back. This ends the fence. */
+  async delete(): Promise<void> {
+    const { team } = this.#fence;
+    await this.#fence.run([
+      "delete from lattice.teams where id = $1 and epoch = $2 returning id",
+      "update lattice.objects set delete_ms = 0 from held where team = $1",
+    ]);
+    this.#fence.end();
+    await this.#ports.bucket.delete(barsKeyOf(team));
+    await collectGarbage(this.#ports, 0, team);
+  }
+
+  async #compact(): Promise<void> {
+    const [{ database, bucket, directory, clock }, fence] = [this.#ports, this.#fence];
+    fence.signal.throwIfAborted();
+    const head = await readHead(database, fence.team);
+    const write = async (into: TeamDatabases): Promise<number> => {
+      await loadTeam(this.#ports, head, { into, signal: fence.signal });
+      return await writeSnapshot(into, { bucket, fence, head, nowMs: clock.now() });
+    };
+    const isDue = head.isErasing || head.frameBytes > head.snapshotBytes * FRAMES_SHARE_MIN;
+    this.#roomBytes = Math.max(
+      FRAMES_BYTES_MIN,
+      isDue ? await withScratch(directory, write) : head.snapshotBytes,
+    );
+  }
+
+  #linesOf(keys: readonly string[]): string[] {
+    return keys.map((key) => `${key} in ${this.#ports.bucket.name} is damaged or missing`);
+  }
+}

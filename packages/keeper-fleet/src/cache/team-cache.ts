@@ -1,0 +1,96 @@
+/** The local copy of one team, which lasts as long as its fence. Driver. */
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { findDamage, type Lasting } from "@lattice/keeper";
+import { INVENTORY_FILE, type Bar, type TeamDisk } from "@lattice/keeper/internal";
+import { defined, formatStoreId, raceSignal } from "@lattice/model";
+import { getJson, putJson } from "../engines/engines.ts";
+import type { Fence } from "../engines/fence.ts";
+import { barsKeyOf } from "../engines/objects.ts";
+import { FrameLog } from "../frames/frame-log.ts";
+import { TeamDatabases } from "../frames/team-databases.ts";
+import { BucketBlobs } from "./bucket-blobs.ts";
+import { recordedPlace } from "./recorded-place.ts";
+import { RecordedStorage, type Recording } from "./recorded-storage.ts";
+import type { StoredTeam, StoredTeamPorts } from "./stored-team.ts";
+
+export class TeamCache {
+  readonly #fence: Fence;
+  readonly #stored: StoredTeam;
+  readonly #ports: StoredTeamPorts;
+  readonly #directory: string;
+  #recording: Recording | undefined;
+  #bars: readonly Bar[] = [];
+
+  readonly bars: Lasting<Bar> = {
+    read: () => [...this.#bars],
+    write: async (bars) => {
+      this.#fence.signal.throwIfAborted();
+      await raceSignal(putJson(this.#ports.bucket, barsKeyOf(this.#fence.team), bars), this.#fence);
+      this.#bars = bars;
+    },
+  };
+
+  constructor(fence: Fence, stored: StoredTeam, ports: StoredTeamPorts) {
+    this.#fence = fence;
+    this.#stored = stored;
+    this.#ports = ports;
+    this.#directory = join(ports.directory, fence.epoch);
+  }
+
+  /** Whether somebody has deleted its files. */
+  get isGone(): boolean {
+    const databases = this.#recording?.databases;
+    return databases?.paths.has(INVENTORY_FILE) === true && !existsSync(databases.fileOf(INVENTORY_FILE));
+  }
+
+  async load(): Promise<void> {
+    if (this.#recording !== undefined) return;
+    const [fence, databases] = [this.#fence, new TeamDatabases(this.#directory)];
+    await this.discard();
+    this.#bars = (await raceSignal(getJson<Bar[]>(this.#ports.bucket, barsKeyOf(fence.team)), fence)) ?? [];
+    const frames = new FrameLog(fence, await this.#stored.load(databases), (commit) =>
+      this.#stored.noteCommit(commit),
+    );
+    this.#recording = { databases, frames, fence };
+  }
+
+  open(): TeamDisk {
+    const recording = defined(this.#recording, "a team is loaded before it opens");
+    const blobsOf = (store: string): BucketBlobs => new BucketBlobs(store, this.#fence, this.#ports);
+    // An error ends the fence.
+    const freeFiles = (store: string): void =>
+      void blobsOf(store)
+        .removeAll()
+        .catch(() => undefined);
+    return {
+      inventory: new RecordedStorage(INVENTORY_FILE, recording),
+      placeOf: (id) => recordedPlace(formatStoreId(id), recording, () => freeFiles(formatStoreId(id))),
+      blobsOf: (id) => blobsOf(formatStoreId(id)),
+    };
+  }
+
+  async flush(): Promise<void> {
+    await this.#recording?.frames.flush();
+  }
+
+  /** The team must be closed. */
+  async discardIfDamaged(): Promise<void> {
+    if (this.#recording === undefined) return;
+    const [damage] = await findDamage(this.#directory, { withFiles: false });
+    if (damage === undefined && !this.isGone) return;
+    this.#ports.log?.("warn", "a cache is damaged, and is loaded again: check the disk", {
+      team: this.#fence.team,
+      text: damage?.text,
+    });
+    await this.flush();
+    await this.discard();
+  }
+
+  /** The team must be closed. */
+  discard(): Promise<void> {
+    this.#recording = undefined;
+    return rm(this.#directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,121 @@
+/** The tables of a keeper, which are in the schema `lattice`. keeper-fleet.md explains them. */
+
+/** It covers the tables, the frames, the objects and the calls between processes. A process runs only on a version that it knows. */
+export const SCHEMA_VERSION = 1;
+
+/** Several processes may run it at once. */
+export const CREATE_SCHEMA = `do $schema$ begin
+  perform pg_advisory_xact_lock(hashtext('lattice keeper'));
+  if exists (select from pg_tables where schemaname = 'lattice' and tablename = 'keeper') then return; end if;
+  create schema if not exists lattice;
+
+  create table lattice.keeper (
+    is_only boolean primary key default true check (is_only),
+    version integer not null,
+    -- The bucket has the same.
+    id uuid not null default gen_random_uuid(),
+    identity text not null,
+    token_key text not null,
+    pulse bigint not null default 0,
+    pulse_ms float8 not null default 0,
+    listed_ms float8 not null default 0,
+    restored jsonb,
+    totals jsonb
+  );
+
+  create table lattice.processes (
+    id uuid primary key,
+    address text not null,
+    load real not null,
+    expires timestamptz not null
+  );
+
+  -- Each commit changes a row, so the rows are small, and their pages have room.
+  create table lattice.teams (
+    id text collate "C" primary key,
+    owner uuid,
+    epoch uuid not null,
+    seq bigint not null default 0,
+    frame_bytes bigint not null default 0,
+    snapshot_seq bigint not null default 0,
+    snapshot_bytes bigint not null default 0,
+    erased_seq bigint not null default 0,
+    tended_ms float8 not null
+  ) with (fillfactor = 70);
+  create index on lattice.teams (owner);
+  create index on lattice.teams (tended_ms);
+
+  create table lattice.frames (
+    team text collate "C" references lattice.teams on delete cascade,
+    seq bigint,
+    body bytea not null,
+    primary key (team, seq)
+  );
+
+  create table lattice.records (
+    team text collate "C" primary key references lattice.teams on delete cascade,
+    account text not null,
+    -- 0 for a guest.
+    team_count integer not null,
+    team_count_max bigint,
+    bytes bigint not null,
+    stores text[] not null,
+    guests text[] not null,
+    record jsonb not null
+  );
+  create index on lattice.records (account);
+  create index on lattice.records using gin (stores) with (fastupdate = off);
+  create index on lattice.records using gin (guests) with (fastupdate = off);
+
+  create table lattice.objects (
+    key text collate "C" primary key,
+    team text collate "C" not null,
+    -- The id of a store for its chunks, or 'snapshot'.
+    folder text not null default '',
+    name text not null default '',
+    bytes integer not null default 0,
+    -- Null while it is in use.
+    delete_ms float8
+  );
+  create index on lattice.objects (team, folder);
+  create index on lattice.objects (delete_ms) where delete_ms is not null;
+
+  create table lattice.file_notes (
+    team text collate "C" references lattice.teams on delete cascade,
+    store text,
+    notes text not null,
+    primary key (team, store)
+  );
+
+  create table lattice.customers (
+    account text primary key,
+    latest_grant jsonb,
+    record_count bigint not null default 0,
+    team_count bigint not null default 0,
+    bytes bigint not null default 0,
+    terms jsonb,
+    terms_version bigint not null default 0
+  );
+
+  create function lattice.count_record() returns trigger language plpgsql as $count$
+  declare total bigint;
+  begin
+    if (old.team_count, old.bytes, old.record -> 'grant') = (new.team_count, new.bytes, new.record -> 'grant') then return null; end if;
+    update lattice.customers
+      set record_count = record_count - 1, team_count = team_count - old.team_count, bytes = bytes - old.bytes
+      where account = old.account;
+    if tg_op = 'DELETE' then return null; end if;
+    insert into lattice.customers as c values (new.account, new.record -> 'grant', 1, new.team_count, new.bytes)
+      on conflict (account) do update set
+        record_count = c.record_count + 1, team_count = c.team_count + new.team_count, bytes = c.bytes + new.bytes,
+        latest_grant = case when c.latest_grant -> 'issuedMs' >= excluded.latest_grant -> 'issuedMs'
+          then c.latest_grant else excluded.latest_grant end
+      returning team_count into total;
+    if tg_op = 'INSERT' and new.team_count > 0 and total > new.team_count_max then
+      raise 'another process has just added the last team of this account';
+    end if;
+    return null;
+  end $count$;
+  create trigger count_record after insert or update or delete on lattice.records
+    for each row execute function lattice.count_record();
+end $schema$`;

@@ -1,0 +1,90 @@
+/** What a process does regularly with the teams that it owns, and with those that nobody owns. Service. */
+import type { ProcessParts } from "@lattice/keeper/internal";
+import type { Clock, Log } from "@lattice/model";
+import { errorLog } from "@lattice/node/internal/keeper";
+import type { Database } from "../engines/engines.ts";
+import { CACHE_KEEP_MS, CACHE_ROOM_BYTES, QUOTA_TOLERANCE, TEND_MS } from "../limits.ts";
+import type { Lease } from "./lease.ts";
+import type { Tenure } from "./tenure.ts";
+import type { Tenures } from "./tenures.ts";
+
+interface HousekeepingOptions extends ProcessParts {
+  readonly database: Database;
+  readonly tenures: Tenures;
+  readonly lease: Lease;
+  readonly clock: Clock;
+  readonly log?: Log | undefined;
+}
+
+export class Housekeeping {
+  readonly #options: HousekeepingOptions;
+
+  constructor(options: HousekeepingOptions) {
+    this.#options = options;
+  }
+
+  /** Saves the records of open teams whose size matters to other processes. */
+  async reportSizes(): Promise<void> {
+    const { registry, teams, tenures } = this.#options;
+    for (const { fence, saved } of tenures.all()) {
+      const record = registry.get(fence.team);
+      if (record === undefined || saved === undefined || teams.isBusy(record.id)) continue;
+      if (
+        Math.abs(record.bytes - saved.bytes) >
+        registry.accountOf(record.grant).grant.quotaBytes * QUOTA_TOLERANCE
+      )
+        await teams.saveSoon(record.id);
+    }
+  }
+
+  /** Releases the teams that are idle, and those that this disk cannot hold. */
+  release(): void {
+    const { registry, teams, tenures, lease, clock } = this.#options;
+    if (teams.diskRoomBytes <= 0 && lease.others.some(({ load }) => load < 1))
+      return tenures.endAll("the disk is full or gone");
+    const keepMs = teams.load >= 1 || teams.diskRoomBytes < CACHE_ROOM_BYTES ? 0 : CACHE_KEEP_MS;
+    for (const { fence, cache, isPinned, usedMs } of tenures.all()) {
+      const id = fence.team;
+      const isIdle = !isPinned && !teams.open.has(id) && !teams.isBusy(id);
+      if (cache.isGone) fence.end("its cache was deleted");
+      else if (isIdle && (registry.get(id) === undefined || clock.now() - usedMs >= keepMs)) fence.end();
+    }
+  }
+
+  /** Yields the teams that this process owns, and then takes those that nobody has tended for a day. Never throws. */
+  async *dueTeams(): AsyncIterable<string> {
+    const { tenures, teams, log } = this.#options;
+    for (const tenure of tenures.all()) {
+      using _ = tenure.pin();
+      if (!tenure.hasEnded) yield tenure.fence.team;
+    }
+    const next = (): Promise<Tenure | undefined> =>
+      this.#takeDue().catch(errorLog(log)("find a team to tend"));
+    for (let tenure; (tenure = await next());) {
+      using _ = tenure.pin();
+      // Its owner has died, so only an opening shows what it has to delete.
+      if (tenure.saved?.isOpen === true)
+        await teams.reach(tenure.fence.team).catch(errorLog(log)("open a team"));
+      yield tenure.fence.team;
+      await tenure.stored.compact();
+    }
+  }
+
+  async #takeDue(): Promise<Tenure | undefined> {
+    const { database, tenures, teams, lease, clock } = this.#options;
+    while (lease.id !== undefined && teams.diskRoomBytes > 0) {
+      const [due] = await database.query<{ id: string }>(
+        `update lattice.teams set tended_ms = $2 where id = (
+           select id from lattice.teams t
+           where tended_ms not between $2::float8 - $3 and $2::float8 + $3
+             and (owner = $1 or not exists (select from lattice.processes p where p.id = owner and expires > now()))
+           limit 1 for update skip locked)
+         returning id`,
+        [lease.id, clock.now(), TEND_MS],
+      );
+      const tenure = due && (await tenures.take(due.id));
+      if (due === undefined || tenure !== undefined) return tenure;
+    }
+    return undefined;
+  }
+}
