@@ -1,6 +1,6 @@
 /** Implements `keeper teams`. */
-import { sizeText } from "@lattice/model";
-import { keeperTeams, type KeptTeam } from "@lattice/runtime/keeper";
+import { adviceIn, reasonOf, sizeText } from "@lattice/model";
+import { keeperTeams, reachKeeper, type KeptTeam } from "@lattice/runtime/keeper";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Json } from "../fields/json.ts";
 import type { Context } from "../line/context.ts";
@@ -8,9 +8,9 @@ import { alignRows } from "../print/table.ts";
 import { escapeText } from "../print/text.ts";
 import { keeperDirectory } from "./keeper-flags.ts";
 
-export function listTeams(context: Context, args: CommandArguments): void {
+export async function listTeams(context: Context, args: CommandArguments): Promise<void> {
   const { output } = context;
-  const { teams, warnings } = keeperTeams(keeperDirectory(context, args));
+  const { teams, warnings } = await teamsIn(keeperDirectory(context, args));
   teams.sort((a, b) => a.account.localeCompare(b.account, "en") || a.id.localeCompare(b.id, "en"));
   for (const text of warnings) output.warn(text);
   if (output.json) return output.document({ teams: teams.map(toJson) });
@@ -19,6 +19,15 @@ export function listTeams(context: Context, args: CommandArguments): void {
   output.lines(alignRows([head, ...teams.map((team) => rowOf(team, output))]));
   if (teams.some(({ isOpen }) => isOpen))
     output.note("the figures of an active team are from when it last closed");
+}
+
+async function teamsIn(directory: string): Promise<ReturnType<typeof keeperTeams>> {
+  try {
+    return keeperTeams(directory);
+  } catch (error) {
+    if (!adviceIn(reasonOf(error)).some(({ kind }) => kind === "keeper-engines")) throw error;
+    return { teams: await reachKeeper(directory).teams(), warnings: [] };
+  }
 }
 
 function rowOf(team: KeptTeam, { verbose }: { verbose: boolean }): string[] {

@@ -138,7 +138,7 @@ function toJson({
   };
 }
 
-function printProblems(
+export function printProblems(
   { output }: Context,
   problems: readonly TeamProblem[],
   more: Record<string, Json>,

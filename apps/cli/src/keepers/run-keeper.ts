@@ -10,6 +10,7 @@ import { networkSettings, parseListenAddress } from "../line/network-flags.ts";
 import { COMMAND_WORDING } from "../print/wording.ts";
 import { openLog } from "../process/log.ts";
 import { aborted } from "../process/signals.ts";
+import { enginesOf } from "./engine-flags.ts";
 import { accountLimits, keeperDirectory } from "./keeper-flags.ts";
 
 export async function runKeeper(context: Context, args: CommandArguments): Promise<void> {
@@ -39,7 +40,13 @@ function optionsOf(context: Context, args: CommandArguments): OpenKeeperOptions 
     );
   if (args.has("no-browsers") && args.value("browser-port") !== undefined)
     throw new UsageError("use either --browser-port or --no-browsers, not both");
+  const [engines, peer] = [enginesOf(context, args), args.value("peer")];
+  if (engines === undefined && peer !== undefined)
+    throw new UsageError("--peer needs --database and --bucket");
   return {
+    ...(engines && {
+      fleet: { ...engines, ...(peer !== undefined && { peer: parseAddress("peer", peer) }) },
+    }),
     dataDirectory: keeperDirectory(context, args),
     ...networkSettings(args.flags, { env, hasNode: true }),
     ...(args.has("no-browsers") && { browsers: false }),
@@ -47,13 +54,13 @@ function optionsOf(context: Context, args: CommandArguments): OpenKeeperOptions 
     ...limits,
     allow,
     ...(backup !== undefined && { backupDirectory: resolve(backup) }),
-    ...(metrics !== undefined && { metrics: parseMetricsAddress(metrics) }),
+    ...(metrics !== undefined && { metrics: parseAddress("metrics", metrics) }),
   };
 }
 
-function parseMetricsAddress(text: string): { host: string; port: number } {
+function parseAddress(flag: "metrics" | "peer", text: string): { host: string; port: number } {
   const { host, port } = parseListenAddress(/^\d+$/.test(text) ? `127.0.0.1:${text}` : text);
-  if (port === undefined) throw new UsageError(`--metrics: "${text}" lacks a port; write PORT or HOST:PORT`);
+  if (port === undefined) throw new UsageError(`--${flag}: "${text}" lacks a port; write PORT or HOST:PORT`);
   return { host, port };
 }
 

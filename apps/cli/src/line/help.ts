@@ -37,6 +37,7 @@ export const USAGE_ROWS: readonly (readonly [words: string, meaning: string])[] 
 export const ENVIRONMENT_ROWS: readonly (readonly [name: string, meaning: string])[] = [
   ["LATTICE_DATA", "default for --data"],
   ["LATTICE_KEEPER_DATA", "default for --data of a keeper"],
+  ["LATTICE_KEEPER_DATABASE", "default for its --database"],
   ["LATTICE_STORE", "default for --store"],
   ["LATTICE_LISTEN", "default for --listen, separated by commas"],
   ["LATTICE_ANNOUNCE", "default for --announce, separated by commas"],

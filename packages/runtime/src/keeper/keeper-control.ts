@@ -79,6 +79,7 @@ export function reachKeeper(directory: string): KeeperOperations {
       call(name, args) as Promise<Result>;
   return {
     accounts: method("accounts"),
+    teams: method("teams"),
     setLimits: method("setLimits"),
     suspend: method("suspend"),
     resume: method("resume"),

@@ -10,29 +10,33 @@ import {
   ProcessMetrics,
   type Metric,
 } from "@lattice/http/metrics";
-import type { Keeper, KeeperFigures } from "@lattice/keeper";
+import type { KeeperFigures } from "@lattice/keeper";
 import { LatticeError, systemErrorName } from "@lattice/model";
 import { VERSION } from "../version.ts";
+import type { Housed } from "./home.ts";
 import type { KeeperLoad } from "./load/keeper-load.ts";
 
 export async function serveKeeperMetrics(
-  keeper: Keeper,
-  {
-    host = "127.0.0.1",
-    port,
-    load,
-    freeBytes,
-  }: { host?: string; port: number; load: KeeperLoad; freeBytes: () => number },
+  keeper: Housed,
+  { host = "127.0.0.1", port, load }: { host?: string; port: number; load: KeeperLoad },
 ): Promise<{ url: string; close(): void }> {
   const ofProcess = new ProcessMetrics();
   const answer = (path: string): [status: number, text: string] => {
+    const { isReady = true, outage } = keeper.state?.() ?? {};
+    if (path === "/ready") return isReady ? [200, "ok\n"] : [503, `${outage ?? "it has no lease"}\n`];
     const figures = keeper.figures();
     if (path === "/metrics")
       return [
         200,
-        formatMetrics([...keeperMetrics(figures, freeBytes()), ...load.metrics(), ...ofProcess.metrics()]),
+        formatMetrics([
+          ...keeperMetrics(figures, keeper.freeBytes()),
+          ...(keeper.metrics?.() ?? []),
+          ...load.metrics(),
+          ...ofProcess.metrics(),
+        ]),
       ];
-    if (path !== "/health") return [404, "use /metrics or /health\n"];
+    if (path !== "/health") return [404, "use /metrics, /health or /ready\n"];
+    if (outage !== undefined) return [503, `${outage}\n`];
     if (figures.isDiskFull) return [503, "the disk is full or gone\n"];
     if (load.overload !== undefined) return [503, `overloaded, because ${load.overload}\n`];
     return figures.damagedTeamCount === 0 ? [200, "ok\n"] : [503, "a team is damaged: see the log\n"];

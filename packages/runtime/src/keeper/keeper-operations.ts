@@ -4,19 +4,21 @@ import {
   decodeKeeperToken,
   type AccountFigures,
   type BackupReport,
-  type Keeper,
   type KeeperAddress,
   type Limits,
   type TeamProblem,
 } from "@lattice/keeper";
 import { checkOptions, equalBytes, LatticeError } from "@lattice/model";
+import type { Housed } from "./home.ts";
 import { mendAddress } from "./keeper-files.ts";
+import { keptTeamOf, type KeptTeam } from "./keeper-teams.ts";
 import { assertAccountName, checkedLimits } from "./keeper-token.ts";
 import { verifyOwnFiles } from "./own-files.ts";
 
 export interface KeeperOperations {
   /** Those that have a team. */
   accounts(): Promise<AccountFigures[]>;
+  teams(): Promise<KeptTeam[]>;
   /** They hold until the account uses a token that is made later. */
   setLimits(account: string, limits: Partial<Limits>): Promise<void>;
   /** Its members can still read, remove somebody and recover. */
@@ -35,12 +37,14 @@ export interface KeeperOperations {
 }
 
 export function operationsOf(
-  keeper: Keeper,
+  housed: Housed,
   { address, directory }: { address: KeeperAddress; directory: string },
 ): KeeperOperations {
+  const { keeper } = housed;
   const { operator } = keeper;
   return {
     accounts: () => operator.accounts(),
+    teams: async () => (await operator.teams()).map(keptTeamOf),
     async setLimits(account, limits) {
       checkOptions("setLimits", limits, { quotaBytes: "number?", teamCountMax: "number?" });
       checkedLimits(limits);
@@ -64,6 +68,6 @@ export function operationsOf(
       ...(await verifyOwnFiles(directory)),
       ...(await keeper.verify()),
     ],
-    backUp: () => keeper.backUp(),
+    backUp: () => housed.backUp(),
   };
 }

@@ -1,4 +1,5 @@
-import { readRecords } from "@lattice/keeper";
+import { readRecords, type TeamRecord } from "@lattice/keeper";
+import { assertNotOfFleet } from "./fleet/fleet-options.ts";
 import { readAddress } from "./keeper-files.ts";
 
 export interface KeptTeam {
@@ -17,19 +18,35 @@ export interface KeptTeam {
   readonly isGuest?: true;
 }
 
-/** Lists the teams in a keeper's directory, and those whose records are unusable. The keeper may run meanwhile. */
+/** Lists the teams in a keeper's directory, and those whose records are unusable. The keeper may run meanwhile. For one with a database, use `reachKeeper`. */
 export function keeperTeams(dataDirectory: string): { teams: KeptTeam[]; warnings: string[] } {
   readAddress(dataDirectory);
+  assertNotOfFleet(dataDirectory);
   const warnings: string[] = [];
   const records = readRecords(dataDirectory, (id, why) =>
     warnings.push(`the record of team ${id} is unusable: ${why}`),
   );
-  const teams = records.map(({ id, grant: { account }, stores, bytes, activeMs, isOpen, ...rest }) => {
-    const [releasedMs, guest] = [
-      rest.releasedMs ?? rest.hostlessMs,
-      rest.isGuest === true && { isGuest: true as const },
-    ];
-    return { id, account, storeCount: stores.length, bytes, activeMs, isOpen, releasedMs, ...guest };
-  });
-  return { teams, warnings };
+  return { teams: records.map(keptTeamOf), warnings };
+}
+
+export function keptTeamOf({
+  id,
+  grant: { account },
+  stores,
+  bytes,
+  activeMs,
+  isOpen,
+  ...rest
+}: TeamRecord): KeptTeam {
+  const releasedMs = rest.releasedMs ?? rest.hostlessMs;
+  return {
+    id,
+    account,
+    storeCount: stores.length,
+    bytes,
+    activeMs,
+    isOpen,
+    releasedMs,
+    ...(rest.isGuest && { isGuest: true }),
+  };
 }

@@ -1,6 +1,6 @@
 /** A complete keeper in one call: directory, lock, keys, transport and metrics. Service. */
 import { resolve } from "node:path";
-import { Keeper, KEEPER_PORT, KeeperDirectory, makeToken, type KeeperFigures } from "@lattice/keeper";
+import { KEEPER_PORT, makeToken, type KeeperFigures } from "@lattice/keeper";
 import {
   advice,
   adviceIn,
@@ -25,8 +25,10 @@ import { openLibp2pTransport, parseEndpoint, type ListenAddress, type Transport 
 import type { NetworkOptions } from "../network/open-transport.ts";
 import { OpenedParts } from "../opened-parts.ts";
 import { VERSION } from "../version.ts";
+import { directoryHome } from "./directory-home.ts";
+import type { FleetOptions } from "./fleet/fleet-options.ts";
+import type { Home, HomeOptions } from "./home.ts";
 import { KeeperLoad } from "./load/keeper-load.ts";
-import { WatchedBackup } from "./backup/watched-backup.ts";
 import { WITHOUT_QUIC } from "../network/port-warnings.ts";
 import { serveControl } from "./keeper-control.ts";
 import { lockKeeperDirectory, writeAddress } from "./keeper-files.ts";
@@ -52,7 +54,9 @@ export interface OpenKeeperOptions extends Pick<NetworkOptions, "announce" | "re
   readonly teamCountMax?: number;
   /** Gets a copy of the keys, and every hour one of each team that has changed. Default: no backups. */
   readonly backupDirectory?: string;
-  /** Serves `/metrics` and `/health` over HTTP. The default host is 127.0.0.1. Default: off. */
+  /** Makes this one of several processes, with their truth in a database and a bucket. Default: it is in the directory. */
+  readonly fleet?: FleetOptions;
+  /** Serves `/metrics`, `/health` and `/ready` over HTTP. The default host is 127.0.0.1. Default: off. */
   readonly metrics?: { readonly host?: string; readonly port: number };
   /** How long a team stays open without a session. Default: a minute. */
   readonly idleMs?: number;
@@ -82,12 +86,13 @@ const CONNECTIONS_COUNT_MAX = 5_000;
 /** Throws `in-use` if another process owns the directory or a port, or a one-line error if either is unusable. */
 export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKeeper> {
   const allowList = { keys: checkKeeperOptions(options), ...checkedLimits(options) };
-  const { dataDirectory: directory, backupDirectory, log, idleMs, relayQuotaBytes } = options;
+  const { dataDirectory: directory, log, idleMs, relayQuotaBytes } = options;
   const opened = new OpenedParts();
   try {
     const lock = lockKeeperDirectory(directory);
     opened.add(() => lock.release());
     const warnings: Reason[] = [];
+    const home = await homeOf(options, { directory, opened, warnings, keepDirectory: () => lock.keep() });
     const keys = loadKeys(directory, warnings);
     warnings.push(...(await mendSealedFiles(directory)));
     const { seed, tokenSeed } = keys;
@@ -95,30 +100,19 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
     const transport = await listen(seed, { ...options, load }, warnings);
     opened.add(() => transport.close());
     const address = { identity: transport.self, addresses: transport.addresses() };
-    const backup = await WatchedBackup.open({ directory, backupDirectory, keys, log });
-    opened.add(() => backup?.close());
-    const disk = new KeeperDirectory({ directory, backup, random: systemRandom, log });
-    const keeper = new Keeper({
-      ...{
-        transport,
-        log,
-        idleMs,
-        relayQuotaBytes,
-        clock: systemClock,
-        random: systemRandom,
-        version: VERSION,
-      },
-      disk,
+    const ports = { transport, log, clock: systemClock, random: systemRandom };
+    const identities = {
       signer: signerFromSeed(seed),
       tokenKey: signerFromSeed(tokenSeed).publicKey,
       allowList,
-      ...load.limits,
-    });
-    opened.add(() => keeper.close());
+    };
+    const housed = await home(
+      { ...ports, ...identities, ...load.limits, idleMs, relayQuotaBytes, version: VERSION },
+      keys,
+    );
+    const { keeper } = housed;
     opened.add(load.watch(keeper));
-    const metrics =
-      options.metrics &&
-      (await serveKeeperMetrics(keeper, { ...options.metrics, load, freeBytes: () => disk.freeBytes() }));
+    const metrics = options.metrics && (await serveKeeperMetrics(housed, { ...options.metrics, load }));
     opened.add(() => metrics?.close());
     // Only now, so that a failed start changes no address in new tokens.
     await Promise.all([writeAddress(directory, address), sealKeys(directory, keys)]).catch(
@@ -127,7 +121,7 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
         warnings.push("the disk is full, so new tokens get the addresses of the last start: free some space");
       },
     );
-    const operations = operationsOf(keeper, { address, directory });
+    const operations = operationsOf(housed, { address, directory });
     await serveControl(directory, operations).then(
       (stop) => opened.add(stop),
       (error: unknown) =>
@@ -136,13 +130,12 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
         ),
     );
     lock.keep();
-    backup?.keep({ onBack: () => void keeper.sweep() });
-    opened.add(() => backup?.hurry());
+    housed.keep?.();
     const identity = toHex(transport.self);
     log?.("info", "keeper started", {
       keeper: identity,
       data: directory,
-      teams: keeper.figures().teamCount,
+      teams: housed.figures().teamCount,
       version: VERSION,
     });
     opened.add(() => log?.("info", "keeper stops"));
@@ -154,7 +147,7 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
       address: makeToken(address),
       metricsUrl: metrics?.url,
       warnings: warnings.map((warning) => say(warning, options.wording)),
-      figures: () => keeper.figures(),
+      figures: () => housed.figures(),
       sweep: () => keeper.sweep(),
       close,
       [Symbol.asyncDispose]: close,
@@ -165,6 +158,16 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
     if (!(error instanceof LatticeError)) throw error;
     throw new LatticeError(error.code, reword(reasonOf(error), options.wording ?? {}), { cause: error });
   }
+}
+
+async function homeOf({ fleet, backupDirectory }: OpenKeeperOptions, options: HomeOptions): Promise<Home> {
+  if (fleet === undefined) return directoryHome(backupDirectory, options);
+  if (backupDirectory !== undefined)
+    throw new LatticeError(
+      "invalid-argument",
+      "a keeper with a database takes no directory for backups: back up the database instead",
+    );
+  return await (await import("./fleet/fleet-home.ts")).fleetHome(fleet, options);
 }
 
 async function listen(
@@ -222,6 +225,7 @@ function checkKeeperOptions(options: OpenKeeperOptions): PubKey[] {
     quotaBytes: "number?",
     teamCountMax: "number?",
     backupDirectory: "string?",
+    fleet: "object?",
     metrics: "object?",
     idleMs: "number?",
     relayQuotaBytes: "number?",

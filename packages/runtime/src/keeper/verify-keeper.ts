@@ -4,6 +4,7 @@ import { join, relative, sep } from "node:path";
 import { findDamage, findMissing, readRecords, type TeamProblem } from "@lattice/keeper";
 import { LatticeError } from "@lattice/model";
 import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
+import { isOfFleet } from "./fleet/fleet-options.ts";
 import { reachKeeper } from "./keeper-control.ts";
 import { KEYS_FILE, lockKeeperDirectory } from "./keeper-files.ts";
 import { verifyOwnFiles } from "./own-files.ts";
@@ -18,7 +19,7 @@ export async function verifyKeeper(dataDirectory: string): Promise<TeamProblem[]
   try {
     return await reachKeeper(dataDirectory).verify();
   } catch (error) {
-    if (LatticeError.from(error).code !== "unavailable") throw error;
+    if (LatticeError.from(error).code !== "unavailable" || isOfFleet(dataDirectory)) throw error;
   }
   const lock = lockKeeperDirectory(dataDirectory);
   lock.keep();

@@ -9,6 +9,21 @@ const DATA: Flag = {
   help: "data directory of the keeper (LATTICE_KEEPER_DATA, or lattice-keeper beside that of a node)",
 };
 
+const ENGINES: readonly Flag[] = [
+  {
+    name: "database",
+    value: "URL",
+    help: "for several machines: postgres://USER:PASSWORD@HOST/NAME (LATTICE_KEEPER_DATABASE)",
+  },
+  { name: "bucket", value: "URL", help: "S3 bucket that goes with the database: https://HOST/BUCKET" },
+  {
+    name: "bucket-keys",
+    value: "FILE",
+    help: "file with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (those variables)",
+  },
+];
+const MOVED_JSON = { text: '{"team_count", "problems": [{"team", "text"}]}' };
+
 const ACCOUNT = [{ name: "account" }];
 const ACCOUNTS_JSON = {
   text: '{"accounts": [{"account", "team_count", "team_count_max", "bytes", "quota_bytes", "suspended"}]}',
@@ -51,7 +66,13 @@ export const hostingCommands: readonly Command[] = [
         value: "DIR",
         help: "copy the teams that have changed there every hour, and keep seven generations",
       },
-      { name: "metrics", value: "[HOST:]PORT", help: "serve /metrics and /health (host 127.0.0.1)" },
+      ...ENGINES,
+      {
+        name: "peer",
+        value: "HOST:PORT",
+        help: "private address at which the other processes reach this one (127.0.0.1)",
+      },
+      { name: "metrics", value: "[HOST:]PORT", help: "serve /metrics, /health and /ready (host 127.0.0.1)" },
       { name: "no-relay", help: "do not relay between members" },
       { name: "relay-quota", value: "MIB", help: "relay this much per member and day (1024)" },
       ...LOG_FLAGS,
@@ -159,5 +180,23 @@ export const hostingCommands: readonly Command[] = [
     summary: "Back up all teams now, and keep that as a generation",
     flags: [DATA],
     run: async (context, args) => (await operate()).backUp(context, args),
+  },
+  {
+    path: ["keeper", "import"],
+    json: MOVED_JSON,
+    group: "hosting",
+    summary: "Copy a stopped keeper, or a generation of its backup, into a database and a bucket",
+    positionals: [{ name: "dir" }],
+    flags: [DATA, ...ENGINES],
+    run: async (context, args) => (await import("../../keepers/move-keeper.ts")).moveIn(context, args),
+  },
+  {
+    path: ["keeper", "export"],
+    json: MOVED_JSON,
+    group: "hosting",
+    summary: "Copy a keeper from its database and its bucket into a new directory",
+    positionals: [{ name: "dir" }],
+    flags: [DATA, ...ENGINES],
+    run: async (context, args) => (await import("../../keepers/move-keeper.ts")).moveOut(context, args),
   },
 ];

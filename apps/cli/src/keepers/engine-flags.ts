@@ -1,0 +1,56 @@
+/** Parses the flags that name a keeper's database and bucket. Keys come only from the variables or the file that the operator gives. */
+import { readFileSync } from "node:fs";
+import { decodeText, systemErrorName } from "@lattice/model";
+import type { KeeperEngines } from "@lattice/runtime/keeper";
+import type { CommandArguments } from "../commands/command.ts";
+import { UsageError } from "../errors.ts";
+import type { Context } from "../line/context.ts";
+
+/** Undefined for a keeper with a directory. */
+export function enginesOf({ session }: Context, args: CommandArguments): KeeperEngines | undefined {
+  const { env } = session.options;
+  const database = args.value("database") ?? (env["LATTICE_KEEPER_DATABASE"] || undefined);
+  const [bucket, file] = [args.value("bucket"), args.value("bucket-keys")];
+  if ((database ?? bucket ?? file) === undefined) return undefined;
+  if (database === undefined)
+    throw new UsageError("a bucket needs a database: add --database postgres://USER:PASSWORD@HOST/NAME");
+  if (bucket === undefined)
+    throw new UsageError("a database needs a bucket: add --bucket https://HOST/BUCKET");
+  const keys = file === undefined ? env : readKeys(file);
+  const [accessKeyId, secretAccessKey, sessionToken] = [
+    "ACCESS_KEY_ID",
+    "SECRET_ACCESS_KEY",
+    "SESSION_TOKEN",
+  ].map((name) => keys[`AWS_${name}`]?.trim() || undefined);
+  if (accessKeyId === undefined || secretAccessKey === undefined)
+    throw new UsageError(
+      file === undefined
+        ? "the bucket needs keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give --bucket-keys FILE"
+        : `--bucket-keys: ${file} needs the lines AWS_ACCESS_KEY_ID=… and AWS_SECRET_ACCESS_KEY=…`,
+    );
+  const region = keys["AWS_REGION"] || env["AWS_REGION"] || undefined;
+  return {
+    database: database.trim(),
+    bucket,
+    bucketKeys: { accessKeyId, secretAccessKey, sessionToken, region },
+  };
+}
+
+/** Takes a file of variables, or one of AWS with a single profile. */
+function readKeys(file: string): Record<string, string> {
+  const lines = [...readText(file).matchAll(/^[ \t]*(?:export +)?(aws_\w+)[ \t]*=[ \t]*["']?([^\s"']*)/gim)];
+  const keys = Object.fromEntries(lines.map(([, name, value]) => [name!.toUpperCase(), value!]));
+  if (Object.keys(keys).length < lines.length)
+    throw new UsageError(`--bucket-keys: ${file} has several keys; leave only that of the bucket`);
+  return keys;
+}
+
+function readText(file: string): string {
+  try {
+    return decodeText(readFileSync(file)) ?? "";
+  } catch (error) {
+    throw new UsageError(
+      `--bucket-keys: cannot read ${file} (${systemErrorName(error)}); check its path and its owner`,
+    );
+  }
+}

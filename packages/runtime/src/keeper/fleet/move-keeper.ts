@@ -1,0 +1,25 @@
+/** Moves a keeper between a directory and the engines of several machines (docs/run/keeper-fleet.md). */
+import type { TeamProblem } from "@lattice/keeper";
+import type { MoveOptions } from "./fleet-options.ts";
+
+export interface MovedKeeper {
+  /** Those that have arrived whole. Each person's account counts as one. */
+  readonly teamCount: number;
+  readonly problems: readonly TeamProblem[];
+}
+
+/** Copies a stopped keeper, or a generation of its backup, into the engines. A repetition copies only what has changed. */
+export async function importKeeper(
+  source: string,
+  options: MoveOptions,
+): Promise<MovedKeeper & { readonly unchangedCount: number }> {
+  return await (await import("./move-teams.ts")).moveIn(source, options);
+}
+
+/** Writes a directory on which one process can start. If processes run meanwhile, it lacks their later writes, and `isBackup` is set. */
+export async function exportKeeper(
+  target: string,
+  options: MoveOptions,
+): Promise<MovedKeeper & { readonly isBackup: boolean }> {
+  return await (await import("./move-teams.ts")).moveOut(target, options);
+}
