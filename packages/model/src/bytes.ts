@@ -130,7 +130,7 @@ export function bytesFromKey(key: string): Uint8Array {
 }
 
 const ENCODER = new TextEncoder();
-const SHORT_ASCII = /^\p{ASCII}{1,64}$/u;
+const SHORT_ASCII = /^\p{ASCII}{0,64}$/u;
 
 export function utf8(text: string): Uint8Array {
   return SHORT_ASCII.test(text) ? charCodes(text) : ENCODER.encode(text);

@@ -6,7 +6,7 @@
 import { isSmallOrder, keyPair, verifyZip215 } from "#ed25519";
 import { BoundedCache } from "./collections/bounded-cache.ts";
 import { bytesKey, toHex } from "./bytes.ts";
-import { KEY_CACHE_COUNT_MAX } from "./ed25519/limits.ts";
+import { IDENTITY_VERDICTS_MAX } from "./ed25519/limits.ts";
 
 /** An Ed25519 public key of 32 bytes. It identifies an author, a node or a peer. */
 export type PubKey = Uint8Array & { readonly "~public key": true };
@@ -67,7 +67,7 @@ function isValid(key: PubKey, message: Uint8Array, signature: Uint8Array): boole
   }
 }
 
-const identityKeys = new BoundedCache<boolean>(KEY_CACHE_COUNT_MAX);
+const identityKeys = new BoundedCache<boolean>(IDENTITY_VERDICTS_MAX);
 
 /**
  * Whether a key can be an identity: a point on the curve in canonical encoding, and not of small order,

@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
-import { verify } from "@noble/ed25519";
+import { Point, verify } from "@noble/ed25519";
 import fc from "fast-check";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import {
   cacheSignatureVerdicts,
   concatBytes,
@@ -93,6 +93,14 @@ describe("an identity", () => {
     }
     for (const bad of [new Uint8Array(0), new Uint8Array(31), new Uint8Array(33), littleEndian(2n)])
       expect(isIdentityKey(bad)).toBe(false);
+  });
+
+  it("is checked on the curve only once, also among the thousands of a large team", () => {
+    const decode = vi.spyOn(Point, "fromBytes").mockReturnValue(Point.ZERO);
+    onTestFinished(() => decode.mockRestore());
+    const keys = Array.from({ length: 4_000 }, (_, at) => sha256(utf8(`device ${at}`)));
+    for (const key of [...keys, ...keys]) isIdentityKey(key);
+    expect(decode.mock.calls.length).toBe(keys.length);
   });
 
   it("can be any key that either library makes from a seed", () => {
