@@ -136,6 +136,21 @@ describe("a keeper", () => {
     expect(keeper.figures().teamCount).toBe(2);
   });
 
+  it("has a load of 1 when no other team fits, which falls with more room or fewer members", async () => {
+    await using mesh = new Mesh();
+    let storesMax = 4;
+    const keeper = mesh.keeper().start({ openStoresMax: () => storesMax });
+    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    await createTeam(ann, mesh.keeper().token());
+    expect(keeper.figures()).toMatchObject({ load: 1, noRoomCount: 0 });
+    storesMax = 3;
+    await expect(createTeam(ben, mesh.keeper().token())).rejects.toThrow(/too many teams are active/);
+    storesMax = 10;
+    expect(keeper.figures()).toMatchObject({ load: 0.25, noRoomCount: 1 });
+    await ann.close();
+    await mesh.until(() => expect(keeper.figures()).toMatchObject({ load: 0, openTeamCount: 1 }));
+  });
+
   it("starts from its backup, and leaves out only a team whose record is damaged", async () => {
     await using mesh = new Mesh();
     const backupDirectory = mesh.directoryOf("backup");

@@ -4,11 +4,13 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
+import { performance } from "node:perf_hooks";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { toHex } from "@lattice/model";
+import { systemClock, toHex } from "@lattice/model";
 import { parseEndpoint } from "@lattice/net";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { FakeClock } from "../../proof/testkit/src/fakes/fake-clock.ts";
 import { openRuntime, type Runtime } from "../src/index.ts";
 import {
   keeperTeams,
@@ -212,4 +214,22 @@ it.each<[string, (path: string) => void]>([
   expect((await startKeeper(options)).warnings).toEqual([expect.stringContaining("tokens are void")]);
   expect(keyIn(options.dataDirectory)).not.toBe(leaked);
   expect([keyIn(generation!), await verifyKeeper(generation!)]).toEqual([keyIn(options.dataDirectory), []]);
+});
+
+it("shows a saturated thread in its health and its metrics", async () => {
+  const clock = new FakeClock();
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(systemClock, "after").mockImplementation((ms, callback) => clock.after(ms, callback));
+  vi.spyOn(performance, "eventLoopUtilization").mockReturnValue({ idle: 0, active: 1, utilization: 1 });
+  const { metricsUrl } = await startKeeper({ dataDirectory: directory(), metrics: { port: 0 } });
+  clock.advance(30_000);
+  const health = await fetch(new URL("/health", metricsUrl));
+  expect([health.status, await health.text()]).toEqual([503, expect.stringContaining("thread is saturated")]);
+  expect(await (await fetch(metricsUrl!)).text()).toMatch(/^lattice_keeper_overloaded 1$/m);
+});
+
+it("refuses to trust a proxy by its name", async () => {
+  await expect(startKeeper({ dataDirectory: directory(), trustProxy: ["caddy"] })).rejects.toThrow(
+    'cannot trust the proxy "caddy"',
+  );
 });

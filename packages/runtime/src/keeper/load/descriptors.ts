@@ -1,5 +1,4 @@
 /** How many stores a keeper can have open within the process's limit of file descriptors. */
-import { system } from "@lattice/system";
 
 /** For connections, the chunks of files, and the process itself. It is half of a low limit. */
 const RESERVE_COUNT = 5_500;
@@ -9,7 +8,7 @@ const PER_STORE_COUNT = 2;
 const PER_MAPPED_STORE_COUNT = 8;
 const MAPPED_COUNT_MAX = 3 * 256;
 
-export function openStoresMax(limit: number = system.descriptorLimit() ?? Infinity): number {
+export function openStoresMax(limit: number): number {
   const budget = limit - Math.min(RESERVE_COUNT, limit / 2);
   return Math.floor(Math.max(budget / PER_MAPPED_STORE_COUNT, (budget - MAPPED_COUNT_MAX) / PER_STORE_COUNT));
 }

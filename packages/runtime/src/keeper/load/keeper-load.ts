@@ -1,6 +1,5 @@
 /** Sizes a keeper for its machine, and reports when that is not enough. Service. */
-import type { Metric } from "@lattice/http/metrics";
-import { counter, gauge } from "@lattice/http/metrics";
+import { counter, gauge, type Metric } from "@lattice/http/metrics";
 import type { KeeperFigures, KeeperOptions } from "@lattice/keeper";
 import {
   advice,
@@ -13,10 +12,11 @@ import {
   type Wording,
 } from "@lattice/model";
 import type { ConnectionRefusal } from "@lattice/net";
-import { ThisMachine, type Machine, type Room } from "./machine.ts";
+import { ThisMachine, type Machine } from "./machine.ts";
+import type { Room } from "./room.ts";
 
 const LOOK_MS = 5_000;
-/** The thread's load is the mean of so many looks, so that a burst is no overload. A refusal is remembered as long. */
+/** The thread's load is the mean of so many looks, so that a burst does not count. A refusal is remembered as long. */
 const LOOK_COUNT = 6;
 const SATURATED_SHARE = 0.9;
 /** Strangers must not fill the log. */

@@ -2,15 +2,8 @@
 import { totalmem } from "node:os";
 import { constants, performance, PerformanceObserver, type PerformanceEntry } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
-import { openStoresMax } from "./descriptors.ts";
-import { HEAP_COST, MEMORY_COST, storesWithin } from "./memory.ts";
-
-export interface Room {
-  /** The tightest one. */
-  readonly limit: "memory" | "heap" | "descriptors";
-  /** With the open ones. */
-  readonly storeCount: number;
-}
+import { system } from "@lattice/system";
+import { roomWithin, type ProcessLimits, type Room, type Use } from "./room.ts";
 
 export interface Machine {
   room(openCount: number): Room;
@@ -20,28 +13,19 @@ export interface Machine {
   watch(): () => void;
 }
 
-/** The rest is for bursts, and in the heap also for garbage. */
-const MEMORY_SHARE = 0.9;
-const HEAP_SHARE = 0.7;
-
 export class ThisMachine implements Machine {
-  readonly #memoryBytes = MEMORY_SHARE * Math.min(totalmem(), process.constrainedMemory() || Infinity);
-  readonly #heapBytes = HEAP_SHARE * getHeapStatistics().heap_size_limit;
-  readonly #byDescriptors = openStoresMax();
+  readonly #limits: ProcessLimits = {
+    memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+    heapBytes: getHeapStatistics().heap_size_limit,
+    descriptorCount: system.descriptorLimit() ?? Infinity,
+  };
   #openCount = 0;
-  #live = { heapBytes: 0, bufferBytes: 0, openCount: 0 };
+  #use: Use = { heapBytes: 0, bufferBytes: 0, openCount: 0 };
   #thread = performance.eventLoopUtilization();
 
   room(openCount: number): Room {
     this.#openCount = openCount;
-    const { heapBytes, bufferBytes, ...live } = this.#live;
-    const bytes = (heapBytes * MEMORY_COST.storeBytes) / HEAP_COST.storeBytes + bufferBytes;
-    const rooms: Room[] = [
-      { limit: "memory", storeCount: storesWithin(this.#memoryBytes, MEMORY_COST, { ...live, bytes }) },
-      { limit: "heap", storeCount: storesWithin(this.#heapBytes, HEAP_COST, { ...live, bytes: heapBytes }) },
-      { limit: "descriptors", storeCount: this.#byDescriptors },
-    ];
-    return rooms.sort((a, b) => a.storeCount - b.storeCount)[0]!;
+    return roomWithin(this.#limits, this.#use);
   }
 
   threadShare(): number {
@@ -50,12 +34,12 @@ export class ThisMachine implements Machine {
     return performance.eventLoopUtilization(this.#thread, before).utilization || 0;
   }
 
-  /** Resident memory would be no measure: it has garbage and mapped files in it, and hardly falls when teams close. */
+  /** Resident memory is a poor measure: it includes garbage and mapped files, and hardly falls when teams close. */
   watch(): () => void {
     const observer = new PerformanceObserver((list) => {
       if (!list.getEntries().some(isFullCollection)) return;
       const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
-      this.#live = { heapBytes, bufferBytes, openCount: this.#openCount };
+      this.#use = { heapBytes, bufferBytes, openCount: this.#openCount };
     });
     observer.observe({ entryTypes: ["gc"] });
     return () => observer.disconnect();
