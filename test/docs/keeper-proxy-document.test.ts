@@ -176,7 +176,7 @@ class Server {
     return this.run([
       process.execPath,
       LATTICE,
-      ...words.map((word) => word.replace(/^\/var\/lib/, this.#directory)),
+      ...words.map((word) => word.replace(/^\/(var\/lib|mnt)/, this.#directory)),
     ]);
   }
 }

@@ -172,7 +172,12 @@ describe.skipIf(!hasContainers || whyNoLibraries() !== undefined)("the image", (
 
   test("runs a keeper in its volume", async ({ internet }) => {
     const mounts = { "/var/lib/lattice": internet.directory };
-    const keeper = new Container({ image, network: internet.core, args: ["keeper"], mounts });
+    const keeper = new Container({
+      image,
+      network: internet.core,
+      args: ["keeper", "--backup", "backup"],
+      mounts,
+    });
     await until(() => expect(keeper.output).toContain("ready, data /var/lib/lattice/keeper"));
     expect(await keeper.exec("lattice", "keeper", "token", "acme")).toMatch(/^latticekeeper1/);
     expect(await keeper.stop()).toBe(0);
