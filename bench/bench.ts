@@ -5,6 +5,7 @@ import { benchCli } from "./cli.ts";
 import { benchCluster } from "./cluster.ts";
 import { benchDurablePut } from "./mesh/durable-put.ts";
 import { benchEncryption } from "./encryption/encryption.ts";
+import { benchFleet } from "./encryption/fleet.ts";
 import { benchGroup } from "./encryption/group.ts";
 import { benchNeighbours } from "./encryption/neighbours.ts";
 import { benchKeeper } from "./encryption/keeper.ts";
@@ -43,6 +44,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   people: benchPeople,
   encryption: benchEncryption,
   keeper: benchKeeper,
+  fleet: benchFleet,
   group: benchGroup,
   neighbours: benchNeighbours,
   idle: benchIdle,
