@@ -106,24 +106,29 @@ describe.skipIf(!hasPrograms || !hasContainers)("kube-apiserver", () => {
     expect(server.log).not.toMatch(/RequestWatchProgress feature is not supported/);
   });
 
-  test("accepts the files for a StatefulSet, and its pod under the restricted security standard", async () => {
-    const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
-    await ask("POST", "/api/v1/namespaces", { metadata: { name: "deployed", labels } });
-    const apply = ({ apiVersion, kind, ...rest }: Manifest): Promise<unknown> => {
-      const group = `${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}`;
-      const path = `/${group}/namespaces/deployed/${kind.toLowerCase()}s?fieldValidation=Strict`;
-      return ask("POST", path, { apiVersion, kind, ...rest });
-    };
-    const text = readFileSync(join(import.meta.dirname, "../../../deploy/statefulset.yaml"), "utf8");
-    const manifests = parseAllDocuments(text).map((document) => document.toJS() as Manifest);
-    for (const manifest of manifests) await apply(manifest);
-    // Controllers would create these two.
-    await apply({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default" } });
-    const { spec } = (manifests.at(-1)!.spec as { template: { spec: { volumes: object[] } } }).template;
-    spec.volumes.push({ name: "data", persistentVolumeClaim: { claimName: "data-lattice-0" } });
-    const pod = await apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "lattice-0" }, spec });
-    expect(pod).toMatchObject({ status: { phase: "Pending" } });
-  });
+  test.each(["statefulset", "keeper/kubernetes"])(
+    "accepts deploy/%s.yaml, and its pod under the restricted security standard",
+    async (file) => {
+      const name = file.replace("/", "-");
+      const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
+      await ask("POST", "/api/v1/namespaces", { metadata: { name, labels } });
+      const apply = ({ apiVersion, kind, ...rest }: Manifest): Promise<unknown> => {
+        const group = `${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}`;
+        const plural = `${kind.toLowerCase()}${kind.endsWith("s") ? "es" : "s"}`;
+        const path = `/${group}/namespaces/${name}/${plural}?fieldValidation=Strict`;
+        return ask("POST", path, { apiVersion, kind, ...rest });
+      };
+      const text = readFileSync(join(import.meta.dirname, `../../../deploy/${file}.yaml`), "utf8");
+      const manifests = parseAllDocuments(text).map((document) => document.toJS() as Manifest);
+      for (const manifest of manifests) await apply(manifest);
+      // Controllers would create these two.
+      await apply({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default" } });
+      const { spec } = (manifests.at(-1)!.spec as { template: { spec: { volumes: object[] } } }).template;
+      spec.volumes.push({ name: "data", persistentVolumeClaim: { claimName: "data-lattice-0" } });
+      const pod = await apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "lattice-0" }, spec });
+      expect(pod).toMatchObject({ status: { phase: "Pending" } });
+    },
+  );
 
   test("loses no object and no event when the leader dies during writes", async () => {
     const selected = `${MAPS}?labelSelector=group=failover`;
