@@ -91,7 +91,7 @@ function expectEnough({ tally, fleet }: Scene): void {
   const steps = KINDS.flatMap((kind) =>
     Object.entries(STEPS_MIN).map(([step, count]) => [`${kind} ${step}`, count] as const),
   );
-  for (const [event, count] of [...steps, ...[...FAULTS, "aimed"].map((fault) => [fault, 1] as const)])
+  for (const [event, count] of [...steps, ...FAULTS.map((fault) => [fault, 1] as const)])
     expect.soft(tally.of(event), event).toBeGreaterThanOrEqual(count * Math.ceil(MINUTES / 5));
   expect(tally.of("failover")).toBe(1);
   expect(fleet.network!.forwardedBytes).toBeGreaterThan(MINUTES * 500_000);

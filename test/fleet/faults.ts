@@ -16,6 +16,7 @@ type Fault = "killed" | "wiped" | "frozen" | keyof typeof CUTS;
 export const FAULTS = ["killed", "wiped", "frozen", ...Object.keys(CUTS)] as readonly Fault[];
 
 const LEASE_MS = 10_000;
+const AIMED_COUNT_MIN = 2;
 const CALM_MS = 3_000;
 const AIM_MS_MAX = 8_000;
 
@@ -30,12 +31,16 @@ export class Faults {
     this.#scene = scene;
   }
 
-  /** Each round has all faults in a random order, and the first one is always finished. */
+  /** Each round has all faults in a random order. On a slow machine, it takes longer rather than leave something out. */
   async run(durationMs: number, standby: Postgres): Promise<void> {
-    const { fleet, random, tally } = this.#scene;
+    const { fleet, pause, random, tally } = this.#scene;
     const [startMs, left] = [performance.now(), [] as Fault[]];
     const hasRun = (share: number): boolean => performance.now() - startMs > share * durationMs;
-    for (let count = 0; count <= FAULTS.length || !hasRun(1); count++) {
+    for (
+      let count = 0;
+      count <= FAULTS.length || !hasRun(1) || tally.of("aimed") < AIMED_COUNT_MIN;
+      count++
+    ) {
       const machine = await this.#nextVictim();
       if (left.length === 0) left.push(...FAULTS);
       const isFailover = hasRun(0.4) && tally.of("failover") === 0;
@@ -44,7 +49,7 @@ export class Faults {
       await (this.healed = fault === "failover" ? fleet.failOver(standby) : this.#harm(machine, fault));
       tally.add(fault);
       fleet.note("fault: over");
-      await delay(CALM_MS);
+      await pause(CALM_MS);
       expect(
         fleet.machines.filter(({ isRunning }) => !isRunning).map(({ name }) => name),
         "processes that ended by themselves",
@@ -74,21 +79,21 @@ export class Faults {
   }
 
   async #harm(machine: Machine, fault: Fault): Promise<void> {
-    const { fleet, random, tally } = this.#scene;
+    const { fleet, pause, random, tally } = this.#scene;
     // Every other fault of a kind outlasts the lease. The rest end before it, or just about then.
     const lastsMs = tally.of(fault) % 2 === 0 ? 1.2 * LEASE_MS + random(LEASE_MS) : random(1.2 * LEASE_MS);
     if (fault === "killed" || fault === "wiped") {
       await machine.kill();
       if (fault === "wiped") machine.wipe();
-      await delay(random(lastsMs + 1));
+      await pause(random(lastsMs + 1));
       await machine.start();
     } else if (fault === "frozen") {
       process.kill(machine.pid, "SIGSTOP");
-      await delay(lastsMs);
+      await pause(lastsMs);
       process.kill(machine.pid, "SIGCONT");
     } else {
       fleet.network!.set(machine.name, CUTS[fault], random(3) === 0 ? "refusing" : "silent");
-      await delay(lastsMs);
+      await pause(lastsMs);
       fleet.network!.set(machine.name, CUTS[fault], "whole");
     }
   }

@@ -1,6 +1,7 @@
 import { copyFileSync, existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { onTestFinished } from "vitest";
 import { versionOf } from "../../packages/proof/testkit/src/clusters/index.ts";
 import { hasContainers } from "../container.ts";
@@ -31,6 +32,8 @@ export interface Scene {
   readonly token: string;
   readonly tally: Tally;
   readonly random: (bound: number) => number;
+  /** Rejects once the test has ended, which ends the loops of a failed one. */
+  readonly pause: (ms: number) => Promise<void>;
   readonly newDevice: (turn: number) => Promise<Device>;
 }
 
@@ -53,5 +56,15 @@ export async function openScene(devices: Devices, flags: readonly string[] = [])
   await fleet.start();
   const newDevice = async (turn: number): Promise<Device> =>
     resources.use(await devices.open(fleet.entrance, turn));
-  return { fleet, postgres, tally, newDevice, token: await fleet.token(), random: seededNumbers(SEED) };
+  const { signal } = resources.adopt(new AbortController(), (ending) => ending.abort());
+  const pause = (ms: number): Promise<void> => delay(ms).then(() => signal.throwIfAborted());
+  return {
+    pause,
+    fleet,
+    postgres,
+    tally,
+    newDevice,
+    token: await fleet.token(),
+    random: seededNumbers(SEED),
+  };
 }

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { expect } from "vitest";
 import { DEADLINE_MS } from "../harness/until.ts";
 import type { Rows } from "./devices/device-calls.ts";
@@ -59,7 +58,7 @@ export class Team {
       this.members.map(async (person) => {
         for (let round = 0; goesOn(round); round++) {
           await this.write(person, { hasFile: round % 8 === 0 });
-          await delay(random(2 * PAUSE_MS));
+          await this.#scene.pause(random(2 * PAUSE_MS));
         }
       }),
     );
@@ -139,7 +138,7 @@ export class Team {
 
   /** These steps need the keeper at once, so a user repeats them during a fault. */
   async #repeat<Result>(step: string, device: Device, call: () => Promise<Result>): Promise<Result> {
-    for (const startMs = performance.now(); ; await delay(PAUSE_MS)) {
+    for (const startMs = performance.now(); ; await this.#scene.pause(PAUSE_MS)) {
       try {
         const result = await call();
         this.#count(step, device);

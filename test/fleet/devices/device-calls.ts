@@ -70,10 +70,12 @@ export function deviceCalls(
     },
     invite: async () => (await team.invite()).split("#").at(-1)!,
     async remove(name) {
+      const find = async () => (await team.members.ready()).find((each) => each.name === name);
       await team.synced();
-      const member = (await team.members.ready()).find((each) => each.name === name);
+      // An earlier try may have removed the person.
+      const member = await find();
       if (member !== undefined) await team.remove(member);
-      await poll(async () => (await team.formerMembers.ready()).some((each) => each.name === name));
+      await poll(async () => (await find()) === undefined);
       await kept();
     },
     tablesId: () => team.tablesStore.id,

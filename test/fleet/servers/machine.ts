@@ -19,7 +19,8 @@ export class Machine extends Daemon {
   readonly #options: MachineOptions;
 
   constructor(options: MachineOptions) {
-    super({ ...options, env: { LATTICE_KEEPER_DATA: options.directory, ...options.env } });
+    const wrapper = [...(options.wrapper ?? []), "setpriv", "--pdeathsig=KILL"];
+    super({ ...options, wrapper, env: { LATTICE_KEEPER_DATA: options.directory, ...options.env } });
     this.name = options.name;
     this.#options = options;
     this.wipe();
