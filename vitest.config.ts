@@ -5,7 +5,7 @@ import { SlowestFirst } from "./scripts/tiers/slowest-first.ts";
 import { TEST_GROUPS } from "./scripts/tiers/test-groups.ts";
 
 // Tests run against the sources of every package; only what starts the built binary needs a build first.
-const conditions = ["@lattice/source", "node", "import", "default"];
+const conditions = ["@lattice/source", "node"];
 
 // Many tests start programs from the sources. With this cache, they start in half the time.
 process.env["NODE_COMPILE_CACHE"] ??= join(import.meta.dirname, "node_modules/.cache/node");
