@@ -5,7 +5,7 @@ import type { Transport } from "@lattice/net";
 import pLimit from "p-limit";
 import type { StoredTeamPorts } from "./cache/stored-team.ts";
 import { beat } from "./engines/pulse.ts";
-import { recordsOf } from "./engines/records.ts";
+import { hostsOf, recordsOf } from "./engines/records.ts";
 import { changeTerms } from "./engines/terms.ts";
 import { LOADS_AT_ONCE_MAX } from "./limits.ts";
 import type { Outages } from "./outages.ts";
@@ -36,7 +36,8 @@ export class FleetMember implements Fleet {
 
   constructor(parts: MemberPorts & ProcessParts, outages: Outages) {
     const { teams, links, log } = parts;
-    const load = (): number => (teams.diskRoomBytes > 0 && !teams.signal.aborted ? teams.load : 1);
+    const load = (): number =>
+      teams.diskRoomBytes > 0 && outages.countOf("bucket") === 0 && !teams.signal.aborted ? teams.load : 1;
     const onLapse = (): void => {
       log?.("warn", "this process has lost its lease, and gives up its teams", {
         teams: tenures.all().length,
@@ -65,7 +66,7 @@ export class FleetMember implements Fleet {
     this.sharedAccounts = accounts;
     this.peers = shared.peers;
     this.router = new Router({ ...shared, owners });
-    this.housekeeping = new Housekeeping(shared);
+    this.housekeeping = new Housekeeping({ ...shared, load, outages });
     this.call = (name, request) => owners.call(name, request);
     serveLinks({ ...shared, owners, router: this.router });
   }
@@ -74,10 +75,8 @@ export class FleetMember implements Fleet {
     return this.housekeeping.dueTeams();
   }
 
-  teams(account?: string): Promise<TeamRecord[]> {
-    return account === undefined
-      ? recordsOf(this.parts.database)
-      : recordsOf(this.parts.database, "account", account);
+  teams(account?: string): AsyncIterable<TeamRecord> {
+    return account === undefined ? recordsOf(this.parts.database) : recordsOf(this.parts.database, account);
   }
 
   accounts(name?: string): Promise<AccountFigures[]> {
@@ -85,7 +84,7 @@ export class FleetMember implements Fleet {
   }
 
   hostsOf(guest: string): Promise<TeamRecord[]> {
-    return recordsOf(this.parts.database, "guest", guest);
+    return hostsOf(this.parts.database, guest);
   }
 
   /** A process that does not hear of it now reads it at its next tick. */

@@ -6,9 +6,9 @@ import type { Transport } from "@lattice/net";
 import { errorLog } from "@lattice/node/internal/keeper";
 import { cacheRoomBytes } from "./cache/cache-room.ts";
 import { collectGarbage, findOrphans } from "./engines/objects.ts";
-import { beat, readOverview, type Overview } from "./engines/pulse.ts";
+import { beat, MARK_KEY, readOverview, type Overview } from "./engines/pulse.ts";
 import { FleetMember, type MemberPorts } from "./fleet-member.ts";
-import { COLLECTION_MS, HANDOVER_MS, PULSE_MS, TICK_MS } from "./limits.ts";
+import { COLLECTION_MS, HANDOVER_MS, PULSE_MS, TEND_MS, TICK_MS } from "./limits.ts";
 import { Outages } from "./outages.ts";
 import { fleetDisk } from "./owners/fleet-disk.ts";
 
@@ -45,7 +45,9 @@ export class KeeperProcess {
     // Once a team has lost its fence, all its work fails for that one reason.
     const logOfTeams: Log = (level, text, fields) =>
       log?.(
-        this.#member.tenures.get(String(fields?.["team"]))?.fence.fault === undefined ? level : "debug",
+        this.#member.tenures.get(String(fields?.["team"]))?.hasEnded === true && level === "warn"
+          ? "debug"
+          : level,
         text,
         fields,
       );
@@ -104,6 +106,10 @@ export class KeeperProcess {
     await collectGarbage(this.#options, clock.now());
     await findOrphans(this.#options, clock.now());
     await database.query("delete from lattice.processes where expires < now() - interval '1 hour'");
+    // A process may have had a wrong clock.
+    await database.query("update lattice.teams set tended_ms = 0 where tended_ms > $1", [
+      clock.now() + TEND_MS,
+    ]);
   }
 
   /** Can be called twice. */
@@ -131,7 +137,7 @@ export class KeeperProcess {
   }
 
   async #pulse(): Promise<void> {
-    const { database, clock, log } = this.#options;
+    const { database, bucket, clock, log } = this.#options;
     const before = this.restored;
     this.#overview = await readOverview(database);
     if (this.restored !== undefined && this.restored.atMs !== before?.atMs)
@@ -139,7 +145,10 @@ export class KeeperProcess {
         from: new Date(this.restored.fromMs).toISOString(),
       });
     try {
-      if (Math.abs(clock.now() - this.#overview.pulseMs) >= PULSE_MS) await beat(this.#options, clock.now());
+      // The key or the route of this process may have failed, while others keep the pulse going.
+      const isDue =
+        Math.abs(clock.now() - this.#overview.pulseMs) >= PULSE_MS || this.#outages.countOf("bucket") > 0;
+      await (isDue ? beat(this.#options, clock.now()) : bucket.get(MARK_KEY));
       this.#outages.note("bucket");
     } catch (error) {
       if (LatticeError.from(error).details["engine"] !== "bucket") throw error;

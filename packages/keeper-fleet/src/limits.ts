@@ -26,8 +26,10 @@ export const PULSE_MS = 10_000;
 /** A closed team keeps its owner and its cache for so long, unless the process is full or its disk has less room than this. */
 export const CACHE_KEEP_MS: number = HOUR_MS;
 export const CACHE_ROOM_BYTES: number = 1 << 30;
+/** A cache is up to so many times as large as its rows. */
+export const CACHE_FACTOR = 3;
 /** More would delay the commits of teams that are open. */
-export const LOADS_AT_ONCE_MAX = 4;
+export const LOADS_AT_ONCE_MAX = 8;
 /** Each asks all processes, and strangers can cause them. */
 export const RELAY_SEARCHES_MAX = 8;
 

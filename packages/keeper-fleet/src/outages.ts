@@ -5,7 +5,7 @@ type Part = "database" | "bucket" | "processes";
 
 export class Outages {
   readonly #log: Log | undefined;
-  readonly #texts = new Map<Part, string>();
+  readonly #outages = new Map<Part, { text: string; count: number }>();
 
   constructor(log: Log | undefined) {
     this.#log = log;
@@ -13,15 +13,20 @@ export class Outages {
 
   /** What is wrong, and what to do. */
   get first(): string | undefined {
-    return this.#texts.values().next().value;
+    return this.#outages.values().next().value?.text;
+  }
+
+  /** How many attempts in a row have failed. */
+  countOf(part: Part): number {
+    return this.#outages.get(part)?.count ?? 0;
   }
 
   /** Without `error`, the part works. */
   note(part: Part, error?: unknown): void {
     if (error === undefined)
-      return void (this.#texts.delete(part) && this.#log?.("info", "an outage has ended", { part }));
+      return void (this.#outages.delete(part) && this.#log?.("info", "an outage has ended", { part }));
     const text = LatticeError.from(error).message;
-    if (!this.#texts.has(part)) this.#log?.("warn", "an outage has begun", { part, text });
-    this.#texts.set(part, text);
+    if (!this.#outages.has(part)) this.#log?.("warn", "an outage has begun", { part, text });
+    this.#outages.set(part, { text, count: this.countOf(part) + 1 });
   }
 }

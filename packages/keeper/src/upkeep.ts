@@ -63,7 +63,7 @@ export class Upkeep {
   /** Reads all files of all teams. Also names the teams that still lack what earlier damage has taken. */
   async verify(): Promise<TeamProblem[]> {
     const found: TeamProblem[] = [];
-    const failed = await this.#forEachTeam(await this.#allTeams(), "cannot check a team", async (team) => {
+    const failed = await this.#forEachTeam(this.#allTeams(), "cannot check a team", async (team) => {
       const lines = await this.#fleet.call("verify", { id: team });
       found.push(...lines.map((text) => ({ team, text })));
     });
@@ -104,7 +104,7 @@ export class Upkeep {
       );
     const startMs = clock.now();
     if (!this.#teams.signal.aborted) await backup.copyTerms();
-    const problems = await this.#forEachTeam(await this.#allTeams(), "cannot back up a team", (id) =>
+    const problems = await this.#forEachTeam(this.#allTeams(), "cannot back up a team", (id) =>
       this.#teams.inTurn(id, () => this.#copy(id)),
     );
     if (this.#teams.signal.aborted) return { generation: undefined, teamCount: 0, problems };
@@ -190,8 +190,8 @@ export class Upkeep {
     });
   }
 
-  async #allTeams(): Promise<string[]> {
-    return (await this.#fleet.teams()).map(({ id }) => id);
+  async *#allTeams(): AsyncIterable<string> {
+    for await (const { id } of this.#fleet.teams()) yield id;
   }
 
   /** Logs and returns the errors. */

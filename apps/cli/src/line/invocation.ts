@@ -113,7 +113,7 @@ export const COMPLETE_WORD = "__complete";
 const WITHOUT_NODE: ReadonlySet<string> = new Set(["cluster"]);
 /** The words after "keeper" in the commands of a keeper's operator, which use no node either. */
 const HOSTING_WORDS: ReadonlySet<string> = new Set(
-  "start token teams accounts limit suspend resume delete revoke verify backup".split(" "),
+  "start token teams accounts limit suspend resume delete revoke verify backup import export".split(" "),
 );
 
 export function readInvocation(typed: readonly string[], options: InvocationOptions): Invocation {

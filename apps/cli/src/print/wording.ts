@@ -134,6 +134,8 @@ export const COMMAND_WORDING: Required<Wording> = {
   "admit-pages": "start the node with --browsers",
   "keeper-engines": "start the keeper with --database and --bucket",
   "keeper-import": 'run "keeper import DIR" with that directory first',
+  "keeper-final-import":
+    'stop the old keeper and run "keeper import" with its directory, or with the backup and --final if that is lost',
   "keeper-export": 'run "keeper export DIR"',
   "trust-proxy": "name it with --trust-proxy",
   "other-browser-port": "choose another with --browser-port",

@@ -3,6 +3,7 @@ import { globSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { until } from "../../../../test/harness/until.ts";
+import { hostingCommands } from "../../src/commands/keepers/hosting.ts";
 import { readInvocation } from "../../src/line/invocation.ts";
 import { run, start, temporaryDirectory } from "../harness.ts";
 import { RealNode } from "../real-node.ts";
@@ -19,6 +20,12 @@ test.each([
   ["put keeper token", "put keeper token"],
 ])('"lattice %s" runs "%s"', (line, words) => {
   expect(readInvocation(line.split(" "), { env: {}, isTerminal: false }).words.join(" ")).toBe(words);
+});
+
+test.each(hostingCommands.map(({ path }) => path.join(" ")))('"%s" gets --data itself', (name) => {
+  expect(readInvocation(`${name} --data x`.split(" "), { env: {}, isTerminal: false }).words).toContain(
+    "--data=x",
+  );
 });
 
 test("a keeper runs in its own directory until a signal, and its tokens have their limits", async () => {

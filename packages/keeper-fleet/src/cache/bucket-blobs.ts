@@ -22,7 +22,7 @@ export class BucketBlobs implements BlobStorage {
 
   async open(): Promise<Map<string, number>> {
     const chunks = await this.#read<StoredObject>(
-      "select key, name, bytes from lattice.objects where team = $1 and folder = $2 and delete_ms is null",
+      "select key, name, bytes from lattice.objects where team = $1 and folder = $2 and delete_ms is null and is_lost is not true",
     );
     for (const { name, key } of chunks) this.#keys.set(name, key);
     return new Map(chunks.map(({ name, bytes }) => [name, bytes]));
@@ -31,14 +31,21 @@ export class BucketBlobs implements BlobStorage {
   async read(name: string): Promise<Uint8Array | undefined> {
     const key = this.#keys.get(name);
     const bytes = key === undefined ? undefined : await raceSignal(this.#ports.bucket.get(key), this.#fence);
-    if (bytes === undefined) await this.remove(name);
+    if (bytes === undefined && this.#keys.delete(name))
+      await this.#fence.run(
+        [SHARED, "update lattice.objects set is_lost = true from held where key = $3"],
+        [key],
+      );
     return bytes;
   }
 
   async write(name: string, bytes: Uint8Array): Promise<void> {
     const place = { team: this.#fence.team, folder: this.#store, name };
     const chunk = await raceSignal(upload(this.#ports.bucket, place, bytes), this.#fence);
-    await this.#fence.run([SHARED, listing("$3")], [JSON.stringify([chunk])]);
+    await this.#fence.run(
+      [SHARED, listing("$3"), `${FREE} and (team, folder, name) = ($1, $5, $6)`],
+      [JSON.stringify([chunk]), this.#deleteMs, this.#store, name],
+    );
     this.#keys.set(name, chunk.key);
   }
 

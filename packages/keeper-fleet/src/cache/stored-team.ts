@@ -3,16 +3,24 @@
  *
  * A snapshot is made from the last one and the frames, not from the cache. So it disturbs no session, and no damage of a cache gets into it.
  */
-import { LatticeError, sha256, toHex, type Clock, type Log } from "@lattice/model";
+import { LatticeError, sha256, sizeText, toHex, type Clock, type Log } from "@lattice/model";
+import { errorLog } from "@lattice/node/internal/keeper";
 import pLimit, { type LimitFunction } from "p-limit";
 import type { Engines } from "../engines/engines.ts";
 import { SHARED, type Fence } from "../engines/fence.ts";
 import { barsKeyOf, chunksOf, collectGarbage } from "../engines/objects.ts";
 import type { Commit } from "../frames/frame-log.ts";
-import { loadTeam, readHead } from "../frames/load-team.ts";
+import { loadTeam, readHead, type Head } from "../frames/load-team.ts";
 import { withScratch, writeSnapshot } from "../frames/snapshots.ts";
 import type { TeamDatabases } from "../frames/team-databases.ts";
-import { FRAMES_BYTES_MIN, FRAMES_SHARE_MIN, RETENTION_MS, SNAPSHOT_RETRY_MS } from "../limits.ts";
+import {
+  CACHE_FACTOR,
+  FRAMES_BYTES_MIN,
+  FRAMES_SHARE_MIN,
+  PART_BYTES,
+  SNAPSHOT_RETRY_MS,
+} from "../limits.ts";
+import { cacheRoomBytes } from "./cache-room.ts";
 
 export interface StoredTeamPorts extends Engines {
   /** That of all caches. */
@@ -31,22 +39,21 @@ export class StoredTeam {
   /** By how much the frames may still grow. */
   #roomBytes = 0;
   #notBeforeMs = 0;
-  #lostChunks: string[] = [];
+  #checked: { readonly lost: string[]; readonly found: string[] } | undefined;
 
   constructor(fence: Fence, ports: StoredTeamPorts) {
     this.#fence = fence;
     this.#ports = ports;
   }
 
-  /** Resolves with the number of the last frame. */
-  load(into: TeamDatabases): Promise<number> {
+  load(into: TeamDatabases): Promise<Head> {
     const { team, signal } = this.#fence;
-    const load = async (): Promise<number> => {
+    const load = async (): Promise<Head> => {
       signal.throwIfAborted();
       const head = await readHead(this.#ports.database, team);
-      await loadTeam(this.#ports, head, { into, signal });
+      await this.#load(head, into);
       this.#roomBytes = head.isErasing ? 0 : Math.max(FRAMES_BYTES_MIN, head.snapshotBytes) - head.frameBytes;
-      return head.seq;
+      return head;
     };
     return this.#inTurn(() => this.#ports.queues.loads(load));
   }
@@ -73,41 +80,62 @@ export class StoredTeam {
     }
   }
 
-  /** Reads all of it. Throws if it cannot be loaded, and returns one line for each lost chunk. */
+  /** Reads all of it. Throws if it cannot be loaded, and returns one line for each chunk that has gone or come back. */
   async check(): Promise<string[]> {
     const { database, bucket, directory } = this.#ports;
-    await withScratch(directory, (databases) => this.load(databases));
-    const lost: string[] = [];
-    for (const { key, name } of await chunksOf(database, this.#fence.team)) {
+    await withScratch(directory, (into) =>
+      this.#inTurn(async () => await this.#load(await readHead(database, this.#fence.team), into)),
+    );
+    const [lost, found] = [[], []] as [string[], string[]];
+    for (const { key, name, isLost } of await chunksOf(database, this.#fence.team)) {
       this.#fence.signal.throwIfAborted();
       const bytes = await bucket.get(key);
-      if (bytes === undefined || toHex(sha256(bytes)) !== name) lost.push(key);
+      const isSound = bytes !== undefined && toHex(sha256(bytes)) === name;
+      if (isSound === isLost) (isSound ? found : lost).push(key);
     }
-    this.#lostChunks = lost;
-    return this.#linesOf(lost);
+    this.#checked = { lost, found };
+    return [...this.#linesOf(lost), ...found.map((key) => `${key} is back`)];
   }
 
-  /** Forgets the chunks that `check` has missed, so that members send them again. The team must be closed. */
+  /** Notes what `check` has seen, so that members send lost chunks again. The team must be closed. */
   async repair(): Promise<string[]> {
-    const keys = this.#lostChunks.splice(0);
-    if (keys.length > 0)
+    const { lost = [], found = [] } = this.#checked ?? {};
+    this.#checked = undefined;
+    if (lost.length + found.length > 0)
       await this.#fence.run(
-        [SHARED, "update lattice.objects set delete_ms = $4 from held where key = any($3)"],
-        [keys, this.#ports.clock.now() + RETENTION_MS],
+        [SHARED, "update lattice.objects set is_lost = key = any($3) from held where key = any($4)"],
+        [lost, [...lost, ...found]],
       );
-    return this.#linesOf(keys);
+    return this.#linesOf(lost);
   }
 
   /** Its objects go at once, so a restored database cannot bring it back. This ends the fence. */
   async delete(): Promise<void> {
     const { team } = this.#fence;
-    await this.#fence.run([
-      "delete from lattice.teams where id = $1 and epoch = $2 returning id",
-      "update lattice.objects set delete_ms = 0 from held where team = $1",
-    ]);
+    await this.#fence.run(
+      [
+        "delete from lattice.teams where id = $1 and epoch = $2 returning id",
+        "update lattice.objects set delete_ms = 0 from held where team = $1",
+        "insert into lattice.objects (key, team, delete_ms) select $3, id, 0 from held on conflict do nothing",
+      ],
+      [barsKeyOf(team)],
+    );
     this.#fence.end();
-    await this.#ports.bucket.delete(barsKeyOf(team));
-    await collectGarbage(this.#ports, 0, team);
+    // The hourly collection deletes what is left.
+    await collectGarbage(this.#ports, this.#ports.clock.now(), team).catch(
+      errorLog(this.#ports.log)("delete the objects of a team"),
+    );
+  }
+
+  /** One large team must not fill the disk, which would drive out all others. */
+  async #load(head: Head, into: TeamDatabases): Promise<void> {
+    const bytes = CACHE_FACTOR * (head.snapshotBytes + head.frameBytes);
+    if (bytes > PART_BYTES && bytes > (await cacheRoomBytes(this.#ports.directory)))
+      throw new LatticeError(
+        "disk-full",
+        `its cache needs ${sizeText(bytes)}: give the process a larger disk`,
+      );
+    await loadTeam(this.#ports, head, { into, signal: this.#fence.signal });
   }
 
   async #compact(): Promise<void> {
@@ -115,7 +143,7 @@ export class StoredTeam {
     fence.signal.throwIfAborted();
     const head = await readHead(database, fence.team);
     const write = async (into: TeamDatabases): Promise<number> => {
-      await loadTeam(this.#ports, head, { into, signal: fence.signal });
+      await this.#load(head, into);
       return await writeSnapshot(into, { bucket, fence, head, nowMs: clock.now() });
     };
     const isDue = head.isErasing || head.frameBytes > head.snapshotBytes * FRAMES_SHARE_MIN;

@@ -50,9 +50,12 @@ export class TeamCache {
     const [fence, databases] = [this.#fence, new TeamDatabases(this.#directory)];
     await this.discard();
     this.#bars = (await raceSignal(getJson<Bar[]>(this.#ports.bucket, barsKeyOf(fence.team)), fence)) ?? [];
-    const frames = new FrameLog(fence, await this.#stored.load(databases), (commit) =>
-      this.#stored.noteCommit(commit),
-    );
+    const { seq, folders } = await this.#stored.load(databases);
+    // A process may have died between the removal of a store and that of its files.
+    for (const store of folders)
+      if (!databases.paths.values().some((path) => path.startsWith(`stores/${store}/`)))
+        await new BucketBlobs(store, fence, this.#ports).removeAll();
+    const frames = new FrameLog(fence, seq, (commit) => this.#stored.noteCommit(commit));
     this.#recording = { databases, frames, fence };
   }
 

@@ -6,7 +6,7 @@
  */
 import { randomUUID } from "node:crypto";
 import pLimit from "p-limit";
-import { RETENTION_MS, TRANSFERS_AT_ONCE_MAX } from "../limits.ts";
+import { COLLECTION_MS, RETENTION_MS, TEND_MS, TRANSFERS_AT_ONCE_MAX } from "../limits.ts";
 import { pagesOf, type Bucket, type Database, type Engines } from "./engines.ts";
 
 export const SNAPSHOT_FOLDER = "snapshot";
@@ -37,9 +37,10 @@ export function listing(parameter: `$${number}`): string {
     on conflict (key) do update set folder = excluded.folder, name = excluded.name, bytes = excluded.bytes, delete_ms = null`;
 }
 
-export function chunksOf(database: Database, team: string): Promise<StoredObject[]> {
+export function chunksOf(database: Database, team: string): Promise<(StoredObject & { isLost: boolean })[]> {
   return database.query(
-    "select key, team, folder, name, bytes from lattice.objects where team = $1 and folder <> $2 and delete_ms is null",
+    `select key, team, folder, name, bytes, is_lost is true as "isLost" from lattice.objects
+     where team = $1 and folder <> $2 and delete_ms is null`,
     [team, SNAPSHOT_FOLDER],
   );
 }
@@ -49,7 +50,7 @@ export function barsKeyOf(team: string): string {
   return `bars/${team}`;
 }
 
-/** Deletes the objects whose time is up. Default: those of all teams. */
+/** Deletes the objects whose time is up. It postpones them first, so that other processes take others. Default: those of all teams. */
 export async function collectGarbage(
   { database, bucket }: Engines,
   nowMs: number,
@@ -57,8 +58,10 @@ export async function collectGarbage(
 ): Promise<void> {
   for (;;) {
     const due = await database.query<StoredObject>(
-      "select key from lattice.objects where delete_ms <= $1 and ($2::text is null or team = $2) limit 256",
-      [nowMs, team],
+      `update lattice.objects set delete_ms = $3 where key = any(array(
+         select key from lattice.objects where delete_ms <= $1 and ($2::text is null or team = $2) limit 256 for update skip locked))
+       returning key`,
+      [nowMs, team, nowMs + COLLECTION_MS],
     );
     if (due.length === 0) return;
     const keys = due.map(({ key }) => key);
@@ -70,13 +73,16 @@ export async function collectGarbage(
 /** Gives a time to the uploads that the database does not list, because of a crash or a restore. One process does it each week. */
 export async function findOrphans({ database, bucket }: Engines, nowMs: number): Promise<void> {
   const due = await database.query(
-    "update lattice.keeper set listed_ms = $1 where abs(listed_ms - $1) >= $2 returning 1",
-    [nowMs, RETENTION_MS],
+    "update lattice.keeper set listed_ms = $3 where abs(listed_ms - $1) >= $2 returning 1",
+    // After an interruption, it is due again in a day.
+    [nowMs, RETENTION_MS, nowMs - RETENTION_MS + TEND_MS],
   );
-  for await (const keys of due.length > 0 ? pagesOf(bucket, "teams/") : [])
+  if (due.length === 0) return;
+  for await (const keys of pagesOf(bucket, "teams/"))
     await database.query(
       `insert into lattice.objects (key, team, delete_ms) select key, split_part(key, '/', 2), $2 from unnest($1::text[]) key
        on conflict do nothing`,
       [keys.filter((key) => KEY.test(key)), nowMs + RETENTION_MS],
     );
+  await database.query("update lattice.keeper set listed_ms = $1", [nowMs]);
 }

@@ -21,6 +21,7 @@ export class Postgres implements Database {
   readonly #leasePool: pg.Pool;
   readonly #names = new Map<string, string>();
   readonly #connections = new Set<pg.Client>();
+  #failedRenewalCount = 0;
 
   /** Connects at the first query. */
   constructor(url: string) {
@@ -47,8 +48,12 @@ export class Postgres implements Database {
     if (!this.#names.has(text)) this.#names.set(text, `lattice${this.#names.size}`);
     try {
       const query = { name: this.#names.get(text)!, text, values: [...values] };
-      return (await (isLease ? this.#leasePool : this.#pool).query(query)).rows as Row[];
+      const { rows } = await (isLease ? this.#leasePool : this.#pool).query(query);
+      if (isLease) this.#failedRenewalCount = 0;
+      return rows as Row[];
     } catch (error) {
+      // After a failover, the other connections may lead to a machine that is gone.
+      if (isLease && ++this.#failedRenewalCount === 2) this.#disconnect();
       throw this.#explain(error);
     }
   }
@@ -56,6 +61,10 @@ export class Postgres implements Database {
   /** Does not wait for a server that is silent. */
   async close(): Promise<void> {
     for (const pool of [this.#pool, this.#leasePool]) if (!pool.ending) void pool.end();
+    this.#disconnect();
+  }
+
+  #disconnect(): void {
     for (const { connection } of this.#connections) connection.stream.destroy();
   }
 
@@ -66,7 +75,11 @@ export class Postgres implements Database {
       application_name: "lattice keeper",
       keepAlive: true,
       Client: Connection,
-      onConnect: (client) => client.query("set synchronous_commit = on; set client_min_messages = warning"),
+      // A statement that waits for a lock would stay on the server after its connection has closed, and use up the connections.
+      onConnect: (client) =>
+        client.query(
+          `set synchronous_commit = on; set client_min_messages = warning; set lock_timeout = ${config.query_timeout}`,
+        ),
     });
     pool.on("connect", (client) => this.#connections.add(client as unknown as pg.Client));
     pool.on("remove", (client) => this.#connections.delete(client as unknown as pg.Client));
@@ -78,7 +91,7 @@ export class Postgres implements Database {
     const { code: state = "", message } = cause as { code?: string; message: string };
     const [code, advice] = Object.entries(REFUSALS).find(([start]) => state.startsWith(start))?.[1] ?? [
       "unavailable",
-      "check its URL, and that it runs",
+      "check its URL, and that it and its standby run",
     ];
     const details = { engine: "database" };
     return new LatticeError(code, `cannot use ${this.name} (${message || state}): ${advice}`, {

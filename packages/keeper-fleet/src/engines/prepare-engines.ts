@@ -1,5 +1,6 @@
 /** Checks at the start that the database, the bucket and the keys belong together, and sets up new engines. */
 import { LatticeError } from "@lattice/model";
+import { RETENTION_MS } from "../limits.ts";
 import { getJson, putJson, type Database, type Engines } from "./engines.ts";
 import { beat, MARK_KEY, type Mark } from "./pulse.ts";
 import { CREATE_SCHEMA, SCHEMA_VERSION } from "./schema.ts";
@@ -11,6 +12,8 @@ export interface PublicKeys {
 }
 
 export interface KnownKeeper extends PublicKeys, Mark {
+  readonly retiredTokenKeys: readonly string[];
+  readonly awaitsImport: boolean;
   /** Of those that have a lease. */
   readonly processCount: number;
 }
@@ -22,6 +25,9 @@ export async function findKeeper({ database, bucket }: Engines): Promise<KnownKe
   const mark = await getJson<Mark>(bucket, MARK_KEY);
   // Another process may set them up meanwhile: first the database, then the mark, then the first pulse.
   const known = before ?? (await readKeeper(database));
+  const isListed = async (): Promise<boolean> =>
+    (await database.query("select from lattice.objects where key = $1", [used])).length > 0;
+  if (mark === undefined && before !== undefined && (await isListed())) return known;
   if (mark === undefined && before !== undefined && before.pulse > 0)
     throw misfit(
       `${bucket.name} does not belong to ${database.name}: give the bucket that this keeper had before, or a full copy of it`,
@@ -39,11 +45,23 @@ export async function prepareEngines(engines: Engines, keys: PublicKeys, nowMs: 
   const known = (await findKeeper(engines)) ?? (await createKeeper(database, keys));
   if (known.identity !== keys.identity || (known.tokenKey !== keys.tokenKey && known.processCount > 0))
     throw otherKeys(database);
-  if (known.pulse === 0) await putJson(bucket, MARK_KEY, { id: known.id, pulse: 0 });
+  if (known.retiredTokenKeys.includes(keys.tokenKey))
+    throw misfit("this token.key was replaced, and may have leaked: copy the new one from another process");
+  const mark = await getJson<Mark>(bucket, MARK_KEY);
+  if (mark === undefined) await putJson(bucket, MARK_KEY, { id: known.id, pulse: 0, pulseMs: 0 });
+  const isTooOld = mark !== undefined && known.pulse > 0 && mark.pulseMs - known.pulseMs > RETENTION_MS;
   await beat(engines, nowMs);
-  await database.query("update lattice.keeper set token_key = $1", [keys.tokenKey]);
+  await database.query(
+    "update lattice.keeper set token_key = $1, retired_token_keys = retired_token_keys || token_key where token_key <> $1",
+    [keys.tokenKey],
+  );
   const voided = "token.key is not the one that this keeper had before, so all earlier tokens are void";
-  return [...(known.tokenKey === keys.tokenKey ? [] : [voided]), ...(await durabilityWarnings(database))];
+  const tooOld = `${database.name} is from a backup that is over seven days old, so some teams may not load: restore a newer one within a week`;
+  return [
+    ...(isTooOld ? [tooOld] : []),
+    ...(known.tokenKey === keys.tokenKey ? [] : [voided]),
+    ...(await durabilityWarnings(database)),
+  ];
 }
 
 export function otherKeys({ name }: Database): LatticeError {
@@ -72,7 +90,8 @@ async function readKeeper(database: Database): Promise<KnownKeeper | undefined> 
       `${database.name} has schema version ${version}, and this release knows only ${SCHEMA_VERSION}: update Lattice`,
     );
   const [known] = await database.query<KnownKeeper>(
-    `select id, pulse, identity, token_key as "tokenKey",
+    `select id, pulse, identity, token_key as "tokenKey", pulse_ms as "pulseMs",
+       retired_token_keys as "retiredTokenKeys", awaits_import as "awaitsImport",
        (select count(*) from lattice.processes where expires > now()) as "processCount"
      from lattice.keeper`,
   );

@@ -13,6 +13,7 @@ export const MARK_KEY = "keeper.json";
 export interface Mark {
   readonly id: string;
   readonly pulse: number;
+  readonly pulseMs: number;
 }
 
 /** What holds for all processes, as of the last pulse. */
@@ -32,9 +33,13 @@ export async function beat(engines: Engines, nowMs: number): Promise<void> {
   const { database, bucket } = engines;
   const before = await getJson<Mark>(bucket, MARK_KEY);
   if (before === undefined)
-    throw new LatticeError("corrupt", `${bucket.name} has lost ${MARK_KEY}, and perhaps more: restore it`, {
-      details: { engine: "bucket" },
-    });
+    throw new LatticeError(
+      "corrupt",
+      `${bucket.name} has lost ${MARK_KEY}, and perhaps more: restore it, or restart a process and verify the keeper`,
+      {
+        details: { engine: "bucket" },
+      },
+    );
   const isBehind =
     (await database.query("select from lattice.keeper where pulse < $1", [before.pulse])).length > 0;
   if (isBehind) await restoreTerms(engines);
@@ -46,7 +51,7 @@ export async function beat(engines: Engines, nowMs: number): Promise<void> {
        totals = (
          select jsonb_build_object('teamCount', coalesce(sum(record_count), 0), 'accountCount', count(*), 'usedBytes', coalesce(sum(bytes), 0))
          from lattice.customers where record_count > 0)
-     returning id, pulse`,
+     returning id, pulse, pulse_ms as "pulseMs"`,
     [before.pulse, nowMs],
   );
   await putJson(bucket, MARK_KEY, mark);

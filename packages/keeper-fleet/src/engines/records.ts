@@ -15,16 +15,32 @@ export function rowOf(record: TeamRecord, teamCountMax?: number): object {
   return { team, account: grant.account, ...counts, bytes, stores, guests: guestsOf(record), record };
 }
 
-const CONDITIONS = { team: "team = $1", account: "account = $1", guest: "guests @> array[$1]" } as const;
+export async function recordOf(database: Database, team: string): Promise<TeamRecord | undefined> {
+  return (await select(database, "team = $1", [team]))[0];
+}
 
-/** Default: all. */
-export async function recordsOf(
+export function hostsOf(database: Database, guest: string): Promise<TeamRecord[]> {
+  return select(database, "guests @> array[$1]", [guest]);
+}
+
+/** Reads a few at a time, because all may not fit into memory. Default: those of all accounts. */
+export async function* recordsOf(database: Database, ...account: [] | [string]): AsyncIterable<TeamRecord> {
+  const condition = `team > $1 ${account.length > 0 ? "and account = $2" : ""} order by team limit 500`;
+  for (
+    let page: TeamRecord[] = [];
+    (page = await select(database, condition, [page.at(-1)?.id ?? "", ...account])).length > 0;
+  )
+    yield* page;
+}
+
+async function select(
   database: Database,
-  ...[by, value]: [] | [keyof typeof CONDITIONS, string]
+  condition: string,
+  values: readonly string[],
 ): Promise<TeamRecord[]> {
   const rows = await database.query<{ record: TeamRecord }>(
-    `select record from lattice.records where ${by ? CONDITIONS[by] : "true"} order by team`,
-    by && [value],
+    `select record from lattice.records where ${condition}`,
+    values,
   );
   return rows.map(({ record }) => record);
 }

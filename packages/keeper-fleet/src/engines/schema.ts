@@ -16,6 +16,9 @@ export const CREATE_SCHEMA = `do $schema$ begin
     id uuid not null default gen_random_uuid(),
     identity text not null,
     token_key text not null,
+    retired_token_keys text[] not null default '{}',
+    -- An import was interrupted, or came from a backup.
+    awaits_import boolean not null default false,
     pulse bigint not null default 0,
     pulse_ms float8 not null default 0,
     listed_ms float8 not null default 0,
@@ -63,7 +66,7 @@ export const CREATE_SCHEMA = `do $schema$ begin
     guests text[] not null,
     record jsonb not null
   );
-  create index on lattice.records (account);
+  create index on lattice.records (account, team);
   create index on lattice.records using gin (stores) with (fastupdate = off);
   create index on lattice.records using gin (guests) with (fastupdate = off);
 
@@ -74,10 +77,12 @@ export const CREATE_SCHEMA = `do $schema$ begin
     folder text not null default '',
     name text not null default '',
     bytes integer not null default 0,
+    -- The bucket did not have it when it was last read. It may come back, so it is not deleted.
+    is_lost boolean,
     -- Null while it is in use.
     delete_ms float8
   );
-  create index on lattice.objects (team, folder);
+  create index on lattice.objects (team, folder, name);
   create index on lattice.objects (delete_ms) where delete_ms is not null;
 
   create table lattice.file_notes (

@@ -15,13 +15,16 @@ export interface Head {
   readonly isErasing: boolean;
   /** The keys of the snapshot. */
   readonly parts: readonly string[];
+  /** The stores that have chunks. */
+  readonly folders: readonly string[];
 }
 
 export async function readHead(database: Database, team: string): Promise<Head> {
   const [head] = await database.query<Head>(
     `select id as team, seq, frame_bytes as "frameBytes", snapshot_seq as "snapshotSeq", snapshot_bytes as "snapshotBytes",
        erased_seq > snapshot_seq as "isErasing",
-       array(select key from lattice.objects where team = $1 and folder = $2 and delete_ms is null order by length(name), name) as parts
+       array(select key from lattice.objects where team = $1 and folder = $2 and delete_ms is null order by length(name), name) as parts,
+       array(select distinct folder from lattice.objects where team = $1 and folder <> $2 and delete_ms is null) as folders
      from lattice.teams where id = $1`,
     [team, SNAPSHOT_FOLDER],
   );

@@ -9,7 +9,7 @@ import { syncInBackground } from "@lattice/storage";
 import pLimit from "p-limit";
 import { getJson } from "../engines/engines.ts";
 import { barsKeyOf, chunksOf } from "../engines/objects.ts";
-import { readOverview } from "../engines/pulse.ts";
+import { beat, readOverview } from "../engines/pulse.ts";
 import { recordsOf } from "../engines/records.ts";
 import { allTerms } from "../engines/terms.ts";
 import { loadTeam, readHead } from "../frames/load-team.ts";
@@ -24,11 +24,13 @@ export async function exportDirectory(
 ): Promise<MoveReport> {
   const { database, bucket, clock, isBackup } = ports;
   const disk = new KeeperDirectory({ directory: target, random: systemRandom });
+  // The database may have been restored since a process last ran.
+  await beat(ports, clock.now());
   const { restored } = await readOverview(database);
   if (isBackup) await writeSealed(join(target, BACKUP_FILE), { fromMs: clock.now() });
   else if (restored !== null) await writeSealed(join(target, RESTORED_FILE), restored);
   await disk.terms.write(await allTerms(database));
-  return await moveEach(await recordsOf(database), ports, async (record) => {
+  return await moveEach(recordsOf(database), ports, async (record) => {
     const directory = join(teamsIn(target), record.id);
     await exportDatabases(directory, record, ports);
     const lost = await exportFiles(directory, record, ports);

@@ -21,7 +21,7 @@ import { BucketBlobs } from "../cache/bucket-blobs.ts";
 import { putJson, type Database } from "../engines/engines.ts";
 import { Fence, SHARED } from "../engines/fence.ts";
 import { barsKeyOf } from "../engines/objects.ts";
-import { recordsOf, rowOf, SAVE_RECORD } from "../engines/records.ts";
+import { recordOf, rowOf, SAVE_RECORD } from "../engines/records.ts";
 import { changeTerms } from "../engines/terms.ts";
 import { readHead } from "../frames/load-team.ts";
 import { withScratch, writeSnapshot } from "../frames/snapshots.ts";
@@ -31,8 +31,11 @@ import { moveEach, type MovePorts, type MoveReport } from "./move-each.ts";
 
 const REPAIR = "let the old keeper repair it, and import again";
 
-/** No process may run on the engines, and none in `source`. */
-export async function importDirectory(source: string, ports: MovePorts): Promise<MoveReport> {
+/** No process may run on the engines, and none in `source`. None can start after the import of a backup, unless it `isFinal`. */
+export async function importDirectory(
+  source: string,
+  ports: MovePorts & { readonly isFinal: boolean },
+): Promise<MoveReport & { isBackup: boolean }> {
   const { database, clock } = ports;
   const unusable: MoveReport["problems"][number][] = [];
   const records = readRecords(source, (team, why) =>
@@ -43,27 +46,31 @@ export async function importDirectory(source: string, ports: MovePorts): Promise
     throw new LatticeError("corrupt", `${join(source, TERMS_FILE)} is damaged: restore it from the backup`);
   // Once the engines are in use, their decisions are the later ones.
   const isInUse = (await database.query("select from lattice.teams where seq > 0 limit 1")).length > 0;
+  await database.query("update lattice.keeper set awaits_import = $1", [!isInUse]);
   for (const terms of (value?.["items"] ?? []) as Terms[])
     await changeTerms(ports, terms.account, (known) => (isInUse ? { ...terms, ...known } : terms));
   const report = await moveEach(records, ports, (record) =>
     importTeam(join(teamsIn(source), record.id), record, ports),
   );
+  const nowMs = clock.now();
+  const restored = readRestored(source, nowMs);
+  const isBackup = restored?.atMs === nowMs && !ports.isFinal && !isInUse;
   if (!isInUse)
-    await database.query("update lattice.keeper set restored = $1", [readRestored(source, clock.now())]);
-  return { ...report, problems: [...unusable, ...report.problems] };
+    await database.query("update lattice.keeper set restored = $1, awaits_import = $2", [restored, isBackup]);
+  return { ...report, isBackup, problems: [...unusable, ...report.problems] };
 }
 
 /** Whether the database has these teams, as they are or later. */
 export async function isImported(database: Database, records: readonly TeamRecord[]): Promise<boolean> {
   for (const { id, activeMs } of records)
-    if (((await recordsOf(database, "team", id))[0]?.activeMs ?? -1) < activeMs) return false;
+    if (((await recordOf(database, id))?.activeMs ?? -1) < activeMs) return false;
   return true;
 }
 
 /** The record comes last, so that the next import repeats one that was interrupted. Resolves with whether the data has changed. */
 async function importTeam(source: string, record: TeamRecord, ports: MovePorts): Promise<boolean> {
   const [{ database, bucket, clock }, { id: team }] = [ports, record];
-  const [known] = await recordsOf(database, "team", team);
+  const known = await recordOf(database, team);
   if (!record.isOpen && isDeepStrictEqual(known, record)) return false;
   const fence = new Fence(database, { team, epoch: randomUUID() });
   const taken = await database.query(

@@ -19,16 +19,17 @@ export interface MoveReport {
 
 /** A problem of one team does not stop the others, but one of an engine or a disk does. `move` resolves with whether it had work. */
 export async function moveEach(
-  records: readonly TeamRecord[],
+  records: Iterable<TeamRecord> | AsyncIterable<TeamRecord>,
   { signal }: MovePorts,
   move: (record: TeamRecord) => Promise<boolean>,
 ): Promise<MoveReport> {
   const problems: TeamProblem[] = [];
-  let unchangedCount = 0;
-  for (const record of records) {
+  let [teamCount, unchangedCount] = [0, 0];
+  for await (const record of records) {
     signal?.throwIfAborted();
     try {
       if (!(await move(record))) unchangedCount += 1;
+      teamCount += 1;
     } catch (error) {
       const { code, message, cause } = LatticeError.from(error);
       // A fence hides the error of the database.
@@ -37,5 +38,5 @@ export async function moveEach(
       problems.push({ team: record.id, text: message });
     }
   }
-  return { teamCount: records.length - problems.length, unchangedCount, problems };
+  return { teamCount, unchangedCount, problems };
 }

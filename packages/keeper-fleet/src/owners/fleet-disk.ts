@@ -12,7 +12,8 @@ export function fleetDisk(
 ): KeeperDisk {
   const find = (id: string): Tenure | undefined => parts().tenures.get(id);
   const held = (id: string): Tenure => {
-    const tenure = parts().tenures.held(id);
+    const tenure = find(id);
+    tenure?.fence.signal.throwIfAborted();
     if (tenure === undefined)
       throw new LatticeError("unavailable", "the team moves to another process: try again");
     return tenure;

@@ -4,6 +4,7 @@ import type { Clock, Log } from "@lattice/model";
 import { errorLog } from "@lattice/node/internal/keeper";
 import type { Database } from "../engines/engines.ts";
 import { CACHE_KEEP_MS, CACHE_ROOM_BYTES, QUOTA_TOLERANCE, TEND_MS } from "../limits.ts";
+import type { Outages } from "../outages.ts";
 import type { Lease } from "./lease.ts";
 import type { Tenure } from "./tenure.ts";
 import type { Tenures } from "./tenures.ts";
@@ -12,6 +13,8 @@ interface HousekeepingOptions extends ProcessParts {
   readonly database: Database;
   readonly tenures: Tenures;
   readonly lease: Lease;
+  readonly outages: Outages;
+  readonly load: () => number;
   readonly clock: Clock;
   readonly log?: Log | undefined;
 }
@@ -37,12 +40,14 @@ export class Housekeeping {
     }
   }
 
-  /** Releases the teams that are idle, and those that this disk cannot hold. */
+  /** Releases the teams that are idle, and those that only another process can serve. */
   release(): void {
-    const { registry, teams, tenures, lease, clock } = this.#options;
-    if (teams.diskRoomBytes <= 0 && lease.others.some(({ load }) => load < 1))
-      return tenures.endAll("the disk is full or gone");
-    const keepMs = teams.load >= 1 || teams.diskRoomBytes < CACHE_ROOM_BYTES ? 0 : CACHE_KEEP_MS;
+    const { registry, teams, tenures, lease, clock, load, outages } = this.#options;
+    // By then, the others would have reported an outage that they share.
+    const isUnfit = teams.diskRoomBytes <= 0 || outages.countOf("bucket") > 3;
+    if (isUnfit && lease.others.some((other) => other.load < 1))
+      return tenures.endAll("this process lacks its disk or the bucket");
+    const keepMs = load() >= 1 || teams.diskRoomBytes < CACHE_ROOM_BYTES ? 0 : CACHE_KEEP_MS;
     for (const { fence, cache, isPinned, usedMs } of tenures.all()) {
       const id = fence.team;
       const isIdle = !isPinned && !teams.open.has(id) && !teams.isBusy(id);
@@ -71,14 +76,14 @@ export class Housekeeping {
   }
 
   async #takeDue(): Promise<Tenure | undefined> {
-    const { database, tenures, teams, lease, clock } = this.#options;
-    while (lease.id !== undefined && teams.diskRoomBytes > 0) {
+    const { database, tenures, load, lease, clock } = this.#options;
+    while (lease.id !== undefined && load() < 1) {
       const [due] = await database.query<{ id: string }>(
         `update lattice.teams set tended_ms = $2 where id = (
            select id from lattice.teams t
-           where tended_ms not between $2::float8 - $3 and $2::float8 + $3
+           where tended_ms < $2::float8 - $3
              and (owner = $1 or not exists (select from lattice.processes p where p.id = owner and expires > now()))
-           limit 1 for update skip locked)
+           order by tended_ms limit 1 for update skip locked)
          returning id`,
         [lease.id, clock.now(), TEND_MS],
       );

@@ -12,7 +12,7 @@ import { HASH_BYTES, LatticeError } from "@lattice/model";
 import { errorLog, Turns } from "@lattice/node/internal/keeper";
 import type { StoredTeamPorts } from "../cache/stored-team.ts";
 import { Fence } from "../engines/fence.ts";
-import { recordsOf } from "../engines/records.ts";
+import { recordOf } from "../engines/records.ts";
 import type { Lease, Process } from "./lease.ts";
 import type { SharedAccounts } from "./shared-accounts.ts";
 import { Tenure } from "./tenure.ts";
@@ -96,7 +96,7 @@ export class Tenures {
       [id, fence.epoch, self, seen?.epoch, this.#options.clock.now()],
     );
     if (taken.length === 0) return undefined;
-    const [record] = await recordsOf(database, "team", id);
+    const record = await recordOf(database, id);
     if (record !== undefined) await accounts.learn([record.grant.account]);
     return lease.id === self ? await this.#begin(fence, record) : undefined;
   }

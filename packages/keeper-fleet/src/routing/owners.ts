@@ -70,8 +70,10 @@ export class Owners {
     const [outcome] = await Promise.allSettled([calls[name](request)]);
     await teams.inTurn(request.id, async () => {});
     if (tenure?.fence.fault !== undefined) return undefined;
-    if (outcome.status === "rejected") throw outcome.reason;
-    return { result: outcome.value };
+    if (outcome.status === "fulfilled") return { result: outcome.value };
+    // Adding a team that is on trial drops it first, which ends its tenure.
+    if (outcome.reason === tenure?.fence.signal.reason) return undefined;
+    throw outcome.reason;
   }
 
   /** While the owner is dead, this waits for the end of its lease. A client that was turned away would wait longer each time. */

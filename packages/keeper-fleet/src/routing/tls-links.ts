@@ -17,6 +17,7 @@ const HTTP2 = {
   maxSessionMemory: 4_096,
   peerMaxConcurrentStreams: 1 << 20,
   streamResetBurst: 1 << 30,
+  streamResetRate: 1 << 30,
   maxSessionInvalidFrames: 1 << 30,
   settings: { initialWindowSize: 256 << 10 },
 } as const;

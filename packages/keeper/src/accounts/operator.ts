@@ -1,7 +1,6 @@
 /** What an operator can do with the accounts of a running keeper (keepers.md). Service. */
 import { LatticeError } from "@lattice/model";
 import type { Fleet } from "../fleet/fleet.ts";
-import type { TeamRecord } from "../team-record.ts";
 import type { TeamsOptions } from "../teams.ts";
 import type { Limits, Terms } from "./customers.ts";
 import type { Grant } from "./grant.ts";
@@ -21,7 +20,7 @@ export class Operator {
     return this.#fleet.accounts();
   }
 
-  teams(): Promise<TeamRecord[]> {
+  teams(): ReturnType<Fleet["teams"]> {
     return this.#fleet.teams();
   }
 
@@ -71,7 +70,7 @@ export class Operator {
   /** A guest stays with the teams of other customers, unless it is named. */
   async #teamsToDelete(account: string, prefix: string | undefined): Promise<string[]> {
     const ids: string[] = [];
-    for (const { id, isGuest } of await this.#fleet.teams(account)) {
+    for await (const { id, isGuest } of this.#fleet.teams(account)) {
       const hosts = prefix === undefined && isGuest === true ? await this.#fleet.hostsOf(id) : [];
       if (id.startsWith(prefix ?? "") && hosts.every(({ grant }) => grant.account === account)) ids.push(id);
     }

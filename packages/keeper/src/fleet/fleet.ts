@@ -14,7 +14,7 @@ export interface Fleet {
   /** The teams that this process should tend now. It owns each when it is yielded. */
   dueTeams(): AsyncIterable<string> | Iterable<string>;
   /** Default: those of all accounts. */
-  teams(account?: string): Promise<TeamRecord[]>;
+  teams(account?: string): AsyncIterable<TeamRecord> | Iterable<TeamRecord>;
   /** Those that have a team, or the one of them with this name. */
   accounts(name?: string): Promise<AccountFigures[]>;
   /** See `Registry`. */

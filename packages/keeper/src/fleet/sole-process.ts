@@ -23,7 +23,7 @@ export class SoleProcess implements Fleet {
     return this.#parts.registry.teams().map(({ id }) => id);
   }
 
-  async teams(account?: string): Promise<TeamRecord[]> {
+  teams(account?: string): TeamRecord[] {
     return this.#parts.registry.teams().filter(({ grant }) => grant.account === (account ?? grant.account));
   }
 

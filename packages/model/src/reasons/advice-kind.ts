@@ -149,6 +149,7 @@ export type AdviceKind =
   | "trust-proxy"
   | "keeper-engines"
   | "keeper-import"
+  | "keeper-final-import"
   | "keeper-export"
   | "other-browser-port"
   | "serve-web"

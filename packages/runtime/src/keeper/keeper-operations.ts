@@ -44,7 +44,11 @@ export function operationsOf(
   const { operator } = keeper;
   return {
     accounts: () => operator.accounts(),
-    teams: async () => (await operator.teams()).map(keptTeamOf),
+    async teams() {
+      const teams: KeptTeam[] = [];
+      for await (const record of operator.teams()) teams.push(keptTeamOf(record));
+      return teams;
+    },
     async setLimits(account, limits) {
       checkOptions("setLimits", limits, { quotaBytes: "number?", teamCountMax: "number?" });
       checkedLimits(limits);

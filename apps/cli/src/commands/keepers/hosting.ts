@@ -187,7 +187,7 @@ export const hostingCommands: readonly Command[] = [
     group: "hosting",
     summary: "Copy a stopped keeper, or a generation of its backup, into a database and a bucket",
     positionals: [{ name: "dir" }],
-    flags: [DATA, ...ENGINES],
+    flags: [DATA, ...ENGINES, { name: "final", help: "let processes start although this is only a backup" }],
     run: async (context, args) => (await import("../../keepers/move-keeper.ts")).moveIn(context, args),
   },
   {

@@ -28,6 +28,16 @@ export async function fleetHome(
   const engines = openEngines(fleet);
   opened.add(() => engines.database.close());
   const [known, old] = [await findKeeper(engines), readRecords(directory, () => undefined)];
+  if (known === undefined && isOfFleet(directory))
+    throw new LatticeError(
+      "failed-precondition",
+      `${engines.database.name} is empty, but this keeper has had teams: check both URLs, or delete ${join(directory, FLEET_FILE)} to begin without them`,
+    );
+  if (known?.awaitsImport === true)
+    throw new LatticeError(
+      "failed-precondition",
+      reason`the last import was interrupted or came from a backup, so it lacks writes: ${advice("keeper-final-import", "stop the old keeper, and import its directory")}`,
+    );
   if (known !== undefined) assertHasKeys(directory, engines);
   if (old.length > 0 && !isOfFleet(directory) && !(known && (await isImported(engines.database, old))))
     throw new LatticeError(

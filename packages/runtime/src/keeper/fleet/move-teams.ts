@@ -18,8 +18,8 @@ import { assertHasKeys, openEngines, publicKeysOf } from "./open-engines.ts";
 
 export async function moveIn(
   source: string,
-  { dataDirectory: directory, signal, ...given }: MoveOptions,
-): Promise<MoveReport> {
+  { dataDirectory: directory, signal, isFinal = false, ...given }: MoveOptions & { isFinal?: boolean },
+): Promise<MoveReport & { isBackup: boolean }> {
   if (!hasKey(source) || (isOfFleet(source) && !existsSync(join(source, "teams"))))
     throw refusal(
       `${source} has no keeper with its teams: choose the directory of one, or a generation of its backup`,
@@ -41,6 +41,7 @@ export async function moveIn(
     ...engines,
     clock,
     signal,
+    isFinal,
     directory: join(directory, "cache"),
   });
   await backUpKeys(directory, keys);
@@ -59,7 +60,8 @@ export async function moveOut(
   if (known === undefined) throw refusal(`${engines.database.name} has no keeper: check its URL`);
   assertHasKeys(directory, engines);
   const [keys, isBackup] = [loadKeys(directory, []), known.processCount > 0];
-  if (publicKeysOf(keys).identity !== known.identity) throw otherKeys(engines.database);
+  if (publicKeysOf(keys).identity !== known.identity || publicKeysOf(keys).tokenKey !== known.tokenKey)
+    throw otherKeys(engines.database);
   using _ = locked(target);
   const report = await exportDirectory(resolve(target), { ...engines, clock, signal, directory, isBackup });
   await backUpKeys(target, keys);
