@@ -60,7 +60,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     tier: "ci",
     files: [
       // Real sockets and disks.
-      ...testsIn("packages/{net,storage,files,keeper,runtime,bindings}/test"),
+      ...testsIn("packages/{net,storage,files,keeper,keeper-fleet,runtime,bindings}/test"),
       ...testsIn("packages/wire/{http,grpc-front}/test", "packages/consensus/{raft-log,raft-net}/test"),
       ...named("packages/proof/testkit/test", "libp2p lmdb-storage grpc-channel"),
       ...named("packages/wire", "rpc/test/grpc-server rpc/test/client system/test/semaphores"),
