@@ -17,8 +17,12 @@ export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
     else if (system.kindOf(change.key) === KeyKind.UNSPECIFIED) {
       const { key, what } = change;
       const isOwn = equalBytes(system.personOf(key), system.personOf(author));
-      // A removed device does not come back if its own admission is cut too.
-      if (isOwn && system.isFormerMember(key) && plan.grantsLeft(key).length === 0) continue;
+      // A device does not return to the person that has removed it if its admission there is cut too.
+      const isInPerson = ({ person = key }: weaver.Term): boolean =>
+        equalBytes(person, system.personOf(author));
+      const staysOut =
+        system.standingOf(key)?.terms.some(isInPerson) && !plan.grantsLeft(key).some(isInPerson);
+      if (op.op.oneofKind === "revoke" && staysOut) continue;
       const name = (isOwn ? system.memberName(key) : system.personName(key)) || toHex(key).slice(0, 8);
       members.add(name);
       changes.add(`${what} ${name}`);
