@@ -1,6 +1,5 @@
 import { formatMetrics } from "@lattice/http/metrics";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { FakeClock } from "../../proof/testkit/src/fakes/fake-clock.ts";
 import { KeeperLoad } from "../src/keeper/load/keeper-load.ts";
 import { ThisMachine, type Machine } from "../src/keeper/load/machine.ts";
 import { roomWithin } from "../src/keeper/load/room.ts";
@@ -32,7 +31,9 @@ describe("the room for stores", () => {
 });
 
 function watched() {
-  const [clock, lines] = [new FakeClock(), new Array<string>()];
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const lines: string[] = [];
   const state = { load: 0, noRoomCount: 0, threadShare: 0 };
   const machine: Machine = {
     room: () => ({ limit: "memory", storeCount: 100 }),
@@ -42,15 +43,14 @@ function watched() {
   const load = new KeeperLoad(
     { log: (_, text, fields) => void lines.push(text + JSON.stringify(fields ?? {})) },
     machine,
-    clock,
   );
   load.watch({ figures: () => state });
   const overloadAfter = (ms: number, changes: Partial<typeof state> = {}) => {
     Object.assign(state, changes);
-    clock.advance(ms);
+    vi.advanceTimersByTime(ms);
     return load.overload;
   };
-  return { clock, lines, load, overloadAfter };
+  return { lines, load, overloadAfter };
 }
 
 it("a full keeper logs the start and the end of its overload", () => {
@@ -77,10 +77,10 @@ it("a busy thread is an overload only if it lasts", () => {
 });
 
 it("counts all refused connections, and logs one a minute", () => {
-  const { clock, lines, load } = watched();
+  const { lines, load } = watched();
   for (let second = 0; second <= 60; second++) {
     load.noteRefusal({ limit: "host", host: "10.0.0.1" });
-    clock.advance(1_000);
+    vi.advanceTimersByTime(1_000);
   }
   expect(lines).toEqual([
     expect.stringMatching(/trustProxy.*10\.0\.0\.1/),

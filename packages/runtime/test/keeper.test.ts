@@ -7,10 +7,9 @@ import { createServer, type AddressInfo } from "node:net";
 import { performance } from "node:perf_hooks";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { systemClock, toHex } from "@lattice/model";
+import { toHex } from "@lattice/model";
 import { parseEndpoint } from "@lattice/net";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { FakeClock } from "../../proof/testkit/src/fakes/fake-clock.ts";
 import { openRuntime, type Runtime } from "../src/index.ts";
 import {
   keeperTeams,
@@ -217,12 +216,11 @@ it.each<[string, (path: string) => void]>([
 });
 
 it("shows a saturated thread in its health and its metrics", async () => {
-  const clock = new FakeClock();
-  onTestFinished(() => void vi.restoreAllMocks());
-  vi.spyOn(systemClock, "after").mockImplementation((ms, callback) => clock.after(ms, callback));
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"], shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers().restoreAllMocks());
   vi.spyOn(performance, "eventLoopUtilization").mockReturnValue({ idle: 0, active: 1, utilization: 1 });
   const { metricsUrl } = await startKeeper({ dataDirectory: directory(), metrics: { port: 0 } });
-  clock.advance(30_000);
+  vi.advanceTimersByTime(30_000).useRealTimers();
   const health = await fetch(new URL("/health", metricsUrl));
   expect([health.status, await health.text()]).toEqual([503, expect.stringContaining("thread is saturated")]);
   expect(await (await fetch(metricsUrl!)).text()).toMatch(/^lattice_keeper_overloaded 1$/m);

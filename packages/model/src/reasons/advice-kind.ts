@@ -146,6 +146,7 @@ export type AdviceKind =
   | "raise-relay-quota"
   | "listen-for-pages"
   | "admit-pages"
+  | "larger-heap"
   | "trust-proxy"
   | "keeper-engines"
   | "keeper-import"

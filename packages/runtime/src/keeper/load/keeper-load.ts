@@ -1,16 +1,7 @@
 /** Sizes a keeper for its machine, and reports when that is not enough. Service. */
 import { counter, gauge, type Metric } from "@lattice/http/metrics";
 import type { KeeperFigures, KeeperOptions } from "@lattice/keeper";
-import {
-  advice,
-  reason,
-  say,
-  systemClock,
-  type Clock,
-  type Log,
-  type Reason,
-  type Wording,
-} from "@lattice/model";
+import { advice, reason, say, systemClock, type Log, type Reason, type Wording } from "@lattice/model";
 import type { ConnectionRefusal } from "@lattice/net";
 import { ThisMachine, type Machine } from "./machine.ts";
 import type { Room } from "./room.ts";
@@ -22,9 +13,9 @@ const SATURATED_SHARE = 0.9;
 /** Strangers must not fill the log. */
 const REFUSAL_LOG_MS = 60_000;
 
-const NO_ROOM: Readonly<Record<Room["limit"], string>> = {
+const NO_ROOM: Readonly<Record<Room["limit"], Reason>> = {
   memory: "it has no memory for another team: give it more memory",
-  heap: "its heap has no room for another team: raise --max-old-space-size in NODE_OPTIONS",
+  heap: reason`its heap has no room for another team: ${advice("larger-heap", "give Node a larger heap")}`,
   descriptors: "it has no file descriptors for another team: raise the limit of open files",
 };
 const SATURATED = "its thread is saturated: give it a faster core, or fewer teams";
@@ -46,7 +37,6 @@ interface KeeperLoadOptions {
 export class KeeperLoad {
   readonly #options: KeeperLoadOptions;
   readonly #machine: Machine;
-  readonly #clock: Clock;
   readonly #refusals = { host: { count: 0, loggedMs: -Infinity }, total: { count: 0, loggedMs: -Infinity } };
   /** Oldest first. */
   #looks = Array.from({ length: LOOK_COUNT }, () => ({ threadShare: 0, noRoomCount: 0 }));
@@ -62,10 +52,9 @@ export class KeeperLoad {
     },
   };
 
-  constructor(options: KeeperLoadOptions, machine: Machine = new ThisMachine(), clock: Clock = systemClock) {
+  constructor(options: KeeperLoadOptions, machine: Machine = new ThisMachine()) {
     this.#options = options;
     this.#machine = machine;
-    this.#clock = clock;
   }
 
   /** What is short, and what to do. Undefined if nothing is. */
@@ -77,9 +66,9 @@ export class KeeperLoad {
   watch(keeper: Watched): () => void {
     const look = (): void => {
       this.#look(keeper);
-      cancel = this.#clock.after(LOOK_MS, look);
+      cancel = systemClock.after(LOOK_MS, look);
     };
-    let cancel = this.#clock.after(LOOK_MS, look);
+    let cancel = systemClock.after(LOOK_MS, look);
     const stopMachine = this.#machine.watch();
     return () => {
       cancel();
@@ -89,7 +78,7 @@ export class KeeperLoad {
 
   noteRefusal({ limit, host }: ConnectionRefusal): void {
     const { log, wording } = this.#options;
-    const [refusals, nowMs] = [this.#refusals[limit], this.#clock.now()];
+    const [refusals, nowMs] = [this.#refusals[limit], systemClock.now()];
     refusals.count += 1;
     if (Math.abs(nowMs - refusals.loggedMs) < REFUSAL_LOG_MS) return;
     refusals.loggedMs = nowMs;
@@ -121,13 +110,13 @@ export class KeeperLoad {
   }
 
   #look(keeper: Watched): void {
-    const { log } = this.#options;
+    const { log, wording } = this.#options;
     const { load, noRoomCount } = keeper.figures();
     // A large team can lack room while a small one would fit.
     const isFull = load >= 1 || noRoomCount > this.#looks[0]!.noRoomCount;
     this.#looks = [...this.#looks.slice(1), { threadShare: this.#machine.threadShare(), noRoomCount }];
     const ofThread = this.#threadShare >= SATURATED_SHARE ? SATURATED : undefined;
-    const text = isFull ? NO_ROOM[this.#limit] : ofThread;
+    const text = isFull ? say(NO_ROOM[this.#limit], wording) : ofThread;
     if (text === this.#overload) return;
     this.#overload = text;
     if (text === undefined) log?.("info", "the keeper is no longer overloaded");
