@@ -1,8 +1,8 @@
 /** A keeper whose backup hangs. A named pipe in the place of a file blocks each call that opens it. */
 import { execFileSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { until } from "../../../test/harness/until.ts";
 import { openRuntime } from "../src/index.ts";
@@ -10,9 +10,9 @@ import { keeperToken, openKeeper, verifyKeeper } from "../src/keeper/index.ts";
 
 const [host, store] = ["127.0.0.1", "team"];
 
-it.skipIf(process.platform === "win32")(
-  "serves, removes, stops and starts, and the backup catches up",
-  async () => {
+it.skipIf(process.platform === "win32").each(["accounts.json", "teams/ID.new/meta.db"])(
+  "with %s, it serves, removes, stops and starts, and the backup catches up",
+  async (hung) => {
     const top = mkdtempSync(join(tmpdir(), "lattice-keeper-"));
     onTestFinished(() => rmSync(top, { recursive: true, force: true }));
     const [dataDirectory, backupDirectory, lines] = [join(top, "data"), join(top, "backup"), [] as string[]];
@@ -36,13 +36,15 @@ it.skipIf(process.platform === "win32")(
     const { generation, problems } = await keeper.backUp();
     expect([problems, await verifyKeeper(generation!)]).toEqual([[], []]);
 
-    const pipes = ["keys.json", "accounts.json"].map((name) => join(backupDirectory, name));
+    const [id] = readdirSync(join(backupDirectory, "teams"));
+    const pipes = ["keys.json", hung.replace("ID", id!)].map((name) => join(backupDirectory, name));
     for (const path of pipes) rmSync(path, { force: true });
+    mkdirSync(dirname(pipes[1]!), { recursive: true });
     execFileSync("mkfifo", pipes);
     const failure = keeper.backUp().catch((error: unknown) => error);
     await ann.client.store.invite({ store });
     await ann.client.store.wait({ store, members: ["keeper"] });
-    const [id] = await keeper.deleteAccount("acme");
+    await keeper.deleteAccount("acme");
     expect(await failure).toMatchObject({ message: expect.stringContaining("does not answer") });
     expect(lines).toContain("the keeper goes on without its backup");
     expect(await (await fetch(keeper.metricsUrl!)).text()).toMatch(/^lattice_keeper_backup_stalled 1$/m);

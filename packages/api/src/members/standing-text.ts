@@ -45,7 +45,8 @@ export function keeperText(standing: Standing): string {
   if (lacked.length === 0) return copyText(standing);
   return [
     `lacks ${lacked.join(" and ")}`,
-    ...obstacleTexts({ ...standing, isFull: standing.outage !== undefined }),
+    ...obstacleTexts({ ...standing, isFull: false }),
+    ...(standing.outage === undefined ? [] : [`because ${standing.outage}`]),
   ].join(", ");
 }
 

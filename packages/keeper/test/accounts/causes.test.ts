@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { allOf, put } from "../../../../test/harness/nodes/steps.ts";
 import { KeeperDirectory } from "../../src/index.ts";
-import { DAY_MS } from "../kept-team.ts";
+import { DAY_MS, IDLE_WAIT_MS } from "../kept-team.ts";
 import { started } from "../scene.ts";
 import { createTeam, dataOf, findingsOf, founder, read, savePhrase, write } from "./account-scene.ts";
 
@@ -97,6 +97,21 @@ describe("a good invite and a good phrase", () => {
       expect(await problemOf(allOf(ben.join(token)))).toMatchObject(expected);
     expect(await problemOf(recover())).toMatchObject(expected);
   });
+
+  it("work once a member has repaired the damage", async () => {
+    await using mesh = new Mesh();
+    const { laptop, recover } = await founder(mesh);
+    const { token } = await laptop.client.store.invite({ store: "flat", role: "writer" });
+    await Promise.all([laptop.stop(), mesh.keeper().stop()]);
+    fill("**/log.db")(mesh.keeper().directory);
+    const [keeper, ben] = [mesh.keeper().start(), await mesh.node("ben")];
+    await expect(allOf(ben.join(token))).rejects.toThrow("damaged");
+    await laptop.start();
+    await mesh.until(() => keeper.figures().damagedTeamCount === 0, IDLE_WAIT_MS);
+    await laptop.stop();
+    await allOf(ben.join(token));
+    expect(await read(await recover(), "flat", "of")).toBe("flat");
+  });
 });
 
 it("members hear that the keeper's disk is full", async () => {
@@ -107,7 +122,7 @@ it("members hear that the keeper's disk is full", async () => {
   await put(dataOf(laptop, "flat"), "k", "v");
   expect((await laptop.client.store.listKeepers({ store: "flat" })).keepers).toMatchObject([
     {
-      summary: "lacks 1 write, takes nothing, because its disk is full",
+      summary: "lacks 1 write, because its disk is full",
       quota: { outage: "its disk is full" },
     },
   ]);
