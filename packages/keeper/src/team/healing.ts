@@ -1,13 +1,13 @@
 /** Repairs the stores of a team when it opens, and notes when members have sent again what damage had taken. Service. */
 import { verifyLog } from "@lattice/kernel/internal";
 import { fromHex, say, toHex, type Clock, type Log } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import type { Node, StoreRow } from "@lattice/node";
 import type { NodeFeature, NodeParts } from "@lattice/node/internal/keeper";
 import type { Registry } from "../accounts/registry.ts";
 import { FILE_GRACE_MS, SET_ASIDE_KEEP_MS } from "../limits.ts";
 import type { TeamRecord } from "../team-record.ts";
 import type { Deposits } from "./deposits.ts";
-import { openWaiting, repairStores } from "./repair-stores.ts";
+import { beginOrphans, openWaiting, repairStores } from "./repair-stores.ts";
 
 interface HealingOptions {
   readonly registry: Registry;
@@ -23,6 +23,7 @@ interface HealingOptions {
 export class Healing implements NodeFeature {
   readonly #id: string;
   readonly #options: HealingOptions;
+  #orphans = new Set<StoreRow>();
   /** Set while the team runs. */
   #team: { readonly parts: NodeParts; readonly deposits: Deposits } | undefined;
 
@@ -37,7 +38,7 @@ export class Healing implements NodeFeature {
     const genesis = stored && { body: fromHex(stored.body)!, signature: fromHex(stored.signature) };
     const onDamage = (): void => this.#change({ damagedMs: this.#record.damagedMs ?? clock.now() });
     try {
-      await repairStores(node, parts, { genesis, log, onDamage });
+      this.#orphans = new Set(await repairStores(node, parts, { genesis, log, onDamage }));
       await this.checkOldLogs(node, parts);
     } finally {
       this.#team = { parts, deposits };
@@ -52,6 +53,7 @@ export class Healing implements NodeFeature {
   async onTick(): Promise<void> {
     const { clock } = this.#options;
     if (this.#team !== undefined) await openWaiting(this.#team.parts);
+    if (this.#team !== undefined) await beginOrphans(this.#team.parts, this.#orphans);
     if (this.#team === undefined) return;
     const { damagedMs, healedMs = Infinity } = this.#record;
     if (damagedMs !== undefined) return await this.#noteIfWhole(damagedMs);

@@ -11,12 +11,14 @@ interface RepairOptions {
   readonly onDamage: () => void;
 }
 
+/** Returns the lost stores that cannot begin again yet, because their parents have lost their geneses. */
 export async function repairStores(
   node: Node,
   parts: NodeParts,
   { genesis, log, onDamage }: RepairOptions,
-): Promise<void> {
+): Promise<StoreRow[]> {
   const { catalog, stores, logged } = parts;
+  const orphans: StoreRow[] = [];
   // The list of the stores may have lost its rows.
   if (genesis !== undefined) await stores.begin(genesis, { inviter: undefined });
   await openWaiting(parts);
@@ -24,16 +26,29 @@ export async function repairStores(
     const isDamaged = (): boolean => catalog.get(row.id)?.isDamaged === true;
     if (isDamaged()) onDamage();
     if (isDamaged()) await node.rebuild(catalog.get(row.id)!).catch(logged("rebuild a store"));
-    const listed = isDamaged() ? catalog.parentOf(row)?.store?.system.child(row.genesisHash) : undefined;
-    const first =
-      row.parentHash === undefined
-        ? genesis
-        : listed && { body: listed.genesisBody, signature: listed.genesisSignature };
+    const first = row.parentHash === undefined ? genesis : listedGenesis(parts, row);
     if (isDamaged() && first) await beginAgain(parts, row, first);
+    else if (isDamaged()) orphans.push(row);
     const { store, problem = "" } = catalog.get(row.id) ?? {};
     if (store === undefined)
       log?.("warn", "a store is not open", { store: toHex(row.id), text: say(problem) });
   }
+  return orphans;
+}
+
+/** Begins those again whose parents have their geneses now, and takes them out of the set. */
+export async function beginOrphans(parts: NodeParts, orphans: Set<StoreRow>): Promise<void> {
+  for (const row of orphans) {
+    const [entry, genesis] = [parts.catalog.get(row.id), listedGenesis(parts, row)];
+    if (genesis === undefined) continue;
+    orphans.delete(row);
+    if (entry?.isDamaged === true) await beginAgain(parts, entry.row, genesis);
+  }
+}
+
+function listedGenesis({ catalog }: NodeParts, row: StoreRow): Offered | undefined {
+  const listed = catalog.parentOf(row)?.store?.system.child(row.genesisHash);
+  return listed && { body: listed.genesisBody, signature: listed.genesisSignature };
 }
 
 /** Opens the stores that were held back because the list had lost the row of a store above them. */
