@@ -1,4 +1,3 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { expect } from "vitest";
 import type { Postgres } from "../harness/engines/index.ts";
 import type { Scene } from "./scene.ts";
@@ -17,15 +16,15 @@ export const FAULTS = ["killed", "wiped", "frozen", ...Object.keys(CUTS)] as rea
 
 const LEASE_MS = 10_000;
 const AIMED_COUNT_MIN = 2;
-const CALM_MS = 3_000;
-const AIM_MS_MAX = 8_000;
+const CALM_MS = 8_000;
 
 /** Harms one process after the other, and the database once. */
 export class Faults {
   /** Resolves when the present fault is over. */
   healed: Promise<void> = Promise.resolve();
   readonly #scene: Scene;
-  #onAim: ((machine: Machine) => void) | undefined;
+  #aim: { team: string; step: () => Promise<unknown>; resolve: () => void } | undefined;
+  #isOver = false;
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -55,27 +54,27 @@ export class Faults {
         "processes that ended by themselves",
       ).toEqual([]);
     }
+    this.#isOver = true;
+    await this.#aim?.step().then(this.#aim.resolve);
   }
 
-  /** If a fault is due, it hits the team's process right after `step`. Chance alone would rarely find such a moment. */
+  /** The next fault hits the team's process right after `step`, unless another team has it. Chance would rarely find such a moment. */
   async aimAfter(team: string, step: () => Promise<unknown>): Promise<void> {
-    // The database may be failing over. The fault then hits any process.
-    const owner = await this.#scene.fleet.ownerOf(team).catch(() => undefined);
-    await step();
-    if (owner === undefined || this.#onAim === undefined) return;
-    this.#scene.tally.add("aimed");
-    this.#onAim(owner);
+    if (this.#aim !== undefined || this.#isOver) return void (await step());
+    await new Promise<void>((resolve) => (this.#aim = { team, step, resolve }));
   }
 
   async #nextVictim(): Promise<Machine> {
-    const { fleet, random } = this.#scene;
-    const aimed = new Promise<Machine>((resolve) => (this.#onAim = resolve));
-    const machine = await Promise.race([
-      aimed,
-      delay(AIM_MS_MAX, fleet.machines[random(fleet.machines.length)]!),
-    ]);
-    this.#onAim = undefined;
-    return machine;
+    const { fleet, random, tally } = this.#scene;
+    const aim = this.#aim;
+    const anyMachine = fleet.machines[random(fleet.machines.length)]!;
+    if (aim === undefined) return anyMachine;
+    const owner = await fleet.ownerOf(aim.team);
+    await aim.step();
+    if (owner !== undefined) tally.add("aimed");
+    this.#aim = undefined;
+    aim.resolve();
+    return owner ?? anyMachine;
   }
 
   async #harm(machine: Machine, fault: Fault): Promise<void> {
