@@ -1,4 +1,4 @@
-# One keeper as three processes behind Caddy, with your PostgreSQL and your bucket. See docs/run/keepers.md.
+# One keeper as three processes behind Caddy, with your PostgreSQL and your bucket. See docs/run/keeper-fleet.md.
 #
 #   cp example.env .env    # and fill it in
 #   docker compose up --detach

@@ -1,4 +1,4 @@
-# One keeper as three pods behind your ingress controller, with your PostgreSQL and your bucket. See docs/run/keepers.md.
+# One keeper as three pods behind your ingress controller, with your PostgreSQL and your bucket. See docs/run/keeper-fleet.md.
 # Change the name in the Ingress and the range of --trust-proxy, and put a certificate into the secret lattice-keeper-tls.
 #
 #   cp example.env .env    # and fill it in

@@ -25,7 +25,7 @@ describe.skipIf(!HAS_PROGRAMS)("a keeper whose machines and database fail", () =
 
   it(
     "loses nothing that it has confirmed, and sends nothing to removed members",
-    { timeout: (2 * MINUTES + 9) * 60_000 },
+    { timeout: (MINUTES + 18) * 60_000 },
     async () => {
       const scene = await openScene(devices, WITHOUT_RELAYS);
       const standby = await scene.postgres.addStandby();
@@ -73,13 +73,12 @@ async function liveAndVanish(team: Team, faults: Faults): Promise<Team> {
   return team;
 }
 
-/** How often a process has taken a team that another one had not released. */
+/** How often a process has taken a team from another one. */
 function takeoversIn(log: string): number {
   const owners = new Map<string, string>();
   let count = 0;
   for (const line of log.split("\n")) {
     const [, machine = "", team = ""] = /^(k\d) .*"team":"([^"]+)"/.exec(line) ?? [];
-    if (line.includes("team released") && owners.get(team) === machine) owners.delete(team);
     if (!line.includes("team taken")) continue;
     if ((owners.get(team) ?? machine) !== machine) count++;
     owners.set(team, machine);

@@ -79,19 +79,19 @@ export function deviceCalls(
       await kept();
     },
     tablesId: () => team.tablesStore.id,
-    titles: async () => (await team.tables.notes.list()).map(({ title }) => title),
+    titles: async () => (await team.tables.notes.list()).map(({ title }) => String(title)),
     recover: async (phrase, keeper) => (await app.recover({ phrase, keeper })).map((problem) => problem.text),
     async privateTitles() {
       const own = (await app.account.open())!;
       await own.synced();
-      return (await own.tables.notes.list()).map(({ title }) => title);
+      return (await own.tables.notes.list()).map(({ title }) => String(title));
     },
     async readTeam() {
       team = (await app.resume())!;
       await team.synced();
       const rows: Rows = {};
       for (const { title, scan } of await team.tables.notes.list())
-        rows[title] = await hashOf(await scan?.blob());
+        rows[String(title)] = await hashOf(await scan?.blob());
       return { rows, members: (await team.members.ready()).map(({ name }) => name).toSorted() };
     },
     status: async () => [
