@@ -22,6 +22,7 @@ function hosted() {
       directory,
       random: new Prng(1n).fork(name),
       clock: systemClock,
+      hold: (work) => work,
       connect: (key) => network.transport(key),
       addresses: [],
       onWarning: () => undefined,
@@ -75,7 +76,7 @@ describe("a team on a keeper", () => {
     expect(await get(data, "key-of-ben")).toBe("v");
     await Promise.all([data.close(), root.close()]);
     await first((await ben.open("team", type)).watchStatus(), ({ membership }) => membership === "removed");
-    expect(host.leaked(["key-of"])).toEqual([]);
+    expect(await host.leaked(["key-of"])).toEqual([]);
   });
 
   it("creates nothing with a bad token, a bad window or no keeper", async () => {
@@ -109,7 +110,7 @@ describe("a team on a keeper", () => {
     onTestFinished(() => tell.mockRestore());
     await (await ann.create(team)).close();
     await keeper.close();
-    rmSync(host.directory, { recursive: true });
+    await host.site.loseAll();
     const empty = host.start();
     await (await ann.open("team", type)).confirmed();
     expect(empty.figures().teamCount).toBe(1);

@@ -1,5 +1,4 @@
 /** Apps on simulated nodes, whose keeper is replaced or loses its teams. */
-import { rmSync } from "node:fs";
 import { toHex } from "../../packages/model/src/index.ts";
 import { expect, it, vi } from "vitest";
 import { Mesh } from "../harness/nodes/mesh.ts";
@@ -95,7 +94,7 @@ it.each(["keeperToken", "the advice"])(
     await savePhrase(ann);
     await team.close();
     await Promise.all([mesh.device("ann").stop(), mesh.keeper().stop()]);
-    rmSync(mesh.keeper().directory, { recursive: true });
+    await mesh.keeper().site.loseAll();
     mesh.skip(2 * DAY_MS);
     mesh.keeper().start();
     const keeperToken = vi

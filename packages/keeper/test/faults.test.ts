@@ -1,4 +1,4 @@
-import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { globSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { admit, storePaths, type Store } from "@lattice/kernel";
 import { equalBytes, formatStoreId, say, signerFromSeed, toHex, utf8 } from "@lattice/model";
@@ -6,6 +6,7 @@ import type { Node } from "@lattice/node";
 import { keeperOp } from "@lattice/node/internal/keeper";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
+import { hasDirectory } from "../../../test/harness/nodes/keeper-host.ts";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import {
   createChild,
@@ -18,8 +19,7 @@ import {
   redeem,
   share,
 } from "../../../test/harness/nodes/steps.ts";
-import { readRecords } from "../src/index.ts";
-import { crash, DAY_MS, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
+import { DAY_MS, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
 
 const CONTENT = utf8("content ".repeat(10_000));
 const { signal } = new AbortController();
@@ -37,11 +37,11 @@ describe("after a crash or damage, a keeper", () => {
   it("has the file that it has just confirmed, and does not take the team for one on trial", async () => {
     await using mesh = new Mesh();
     const { ann, root } = await keptTeam(mesh);
-    await mesh.until(() => readRecords(mesh.keeper().directory, () => {})[0]!.registrant === undefined);
+    await mesh.until(async () => (await mesh.keeper().site.records())[0]!.registrant === undefined);
     await putFile(ann, root, "file", CONTENT);
     await kept(mesh, ann, root);
     await ann.close();
-    await crash(mesh);
+    await mesh.keeper().site.crash();
 
     const again = mesh.keeper().start();
     const reader = await mesh.node("ann");
@@ -51,41 +51,45 @@ describe("after a crash or damage, a keeper", () => {
     ]);
   });
 
-  it("gets lost logs back from a member, and keeps the files", async () => {
-    await using mesh = new Mesh();
-    const { keeper, ann, root } = await keptTeam(mesh);
-    const child = await createChild(ann, root);
-    await putFile(ann, child, "file", CONTENT);
-    await kept(mesh, ann, root);
-    expect((await (await ann.files!.of(child)).drop(() => true, signal)).count).toBe(1);
-    await keeper.close();
-    for (const store of [root, child])
-      rmSync(join(folderOf(mesh, root, store), "intentions"), { recursive: true });
+  if (hasDirectory(import.meta))
+    it("gets lost logs back from a member, and keeps the files", async () => {
+      await using mesh = new Mesh();
+      const { keeper, ann, root } = await keptTeam(mesh);
+      const child = await createChild(ann, root);
+      await putFile(ann, child, "file", CONTENT);
+      await kept(mesh, ann, root);
+      expect((await (await ann.files!.of(child)).drop(() => true, signal)).count).toBe(1);
+      await keeper.close();
+      for (const store of [root, child])
+        rmSync(join(folderOf(mesh, root, store), "intentions"), { recursive: true });
 
-    let again = mesh.keeper().start();
-    await (await ann.keepers()).add(root, { token: mesh.keeper().token() });
-    await again.close();
-    again = mesh.keeper().start();
-    await ann.sync(root);
-    await kept(mesh, ann, root);
-    expect(await readsFile(ann, child, "file")).toBe(true);
-  });
+      let again = mesh.keeper().start();
+      await (await ann.keepers()).add(root, { token: mesh.keeper().token() });
+      await again.close();
+      again = mesh.keeper().start();
+      await ann.sync(root);
+      await kept(mesh, ann, root);
+      expect(await readsFile(ann, child, "file")).toBe(true);
+    });
 
-  it("keeps the data of a team whose record is unusable, also if adding it again fails", async () => {
-    await using mesh = new Mesh();
-    const { keeper, ann, root } = await keptTeam(mesh);
-    await keeper.close();
-    for (const name of ["team.json", "team.json.spare"]) writeFileSync(join(folderOf(mesh, root), name), "{");
-    mesh.keeper().start({ openTeamsMax: 0 });
-    await expect((await ann.keepers()).add(root, { token: mesh.keeper().token() })).rejects.toThrow(
-      /too many teams/,
-    );
-    expect(readdirSync(folderOf(mesh, root))).toContain("stores");
-  });
+  if (hasDirectory(import.meta))
+    it("keeps the data of a team whose record is unusable, also if adding it again fails", async () => {
+      await using mesh = new Mesh();
+      const { keeper, ann, root } = await keptTeam(mesh);
+      await keeper.close();
+      for (const name of ["team.json", "team.json.spare"])
+        writeFileSync(join(folderOf(mesh, root), name), "{");
+      mesh.keeper().start({ openTeamsMax: 0 });
+      await expect((await ann.keepers()).add(root, { token: mesh.keeper().token() })).rejects.toThrow(
+        /too many teams/,
+      );
+      expect(readdirSync(folderOf(mesh, root))).toContain("stores");
+    });
 });
 
 function statOf(mesh: Mesh, root: Store): number {
-  return statSync(storePaths(folderOf(mesh, root, root)).log).size;
+  const [folder] = globSync(join(mesh.keeper().directory, "*/*/stores", formatStoreId(root.id)));
+  return statSync(storePaths(folder!).log).size;
 }
 
 describe("a keeper frees no file", () => {
@@ -164,7 +168,7 @@ describe("a keeper that is no longer named", () => {
     const again = mesh.keeper().start();
     const back = await mesh.node("ann");
     await mesh.until(
-      () => readRecords(mesh.keeper().directory, () => {})[0]!.releasedMs !== undefined,
+      async () => (await mesh.keeper().site.records())[0]!.releasedMs !== undefined,
       IDLE_WAIT_MS,
     );
     await mesh.pass(5_000);
@@ -205,7 +209,7 @@ describe("the quota", () => {
     await (await ann.keepers()).add(root, { token: mesh.keeper().token() });
     await kept(mesh, ann, root);
     await mesh.until(() => ann.warnings().length === 0);
-    await mesh.until(() => readRecords(mesh.keeper().directory, () => {})[0]!.bytes > 1 << 20, TICK_WAIT_MS);
+    await mesh.until(async () => (await mesh.keeper().site.records())[0]!.bytes > 1 << 20, TICK_WAIT_MS);
   });
 
   it("counts a write once, however many members send it", async () => {

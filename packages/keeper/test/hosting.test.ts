@@ -1,10 +1,11 @@
-import { readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { equalBytes, say, toHex, utf8 } from "@lattice/model";
 import { KEEP_PROTOCOL, readFirst } from "@lattice/node/internal/keeper";
 import { keepers, sync } from "@lattice/proto";
 import { probeMembership, SYNC_PROTOCOL } from "@lattice/sync";
 import { describe, expect, it } from "vitest";
+import { hasDirectory } from "../../../test/harness/nodes/keeper-host.ts";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import {
   createChild,
@@ -16,8 +17,7 @@ import {
   redeem,
   share,
 } from "../../../test/harness/nodes/steps.ts";
-import { readRecords } from "../src/index.ts";
-import { crash, createTeam, DAY_MS, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
+import { createTeam, DAY_MS, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
 
 const KIB = 1024;
 
@@ -78,7 +78,7 @@ describe("a keeper", () => {
     expect(await ask(false)).toMatchObject({ refused: { message: "it takes only encrypted root stores" } });
     expect(await ask(true)).toMatchObject({ oneofKind: "accepted" });
     expect(keeper.figures().teamCount).toBe(2);
-    await mesh.until(() => readdirSync(join(mesh.keeper().directory, "teams")).length === 1, IDLE_WAIT_MS);
+    await mesh.until(async () => (await mesh.keeper().site.teams()).length === 1, IDLE_WAIT_MS);
     expect(keeper.figures().teamCount).toBe(1);
   });
 
@@ -89,7 +89,7 @@ describe("a keeper", () => {
     await put(root, "a", "1");
     const token = await invite(ann, root);
     await ann.close();
-    await mesh.until(() => !readRecords(mesh.keeper().directory, () => {})[0]!.isOpen, IDLE_WAIT_MS);
+    await mesh.until(async () => !(await mesh.keeper().site.records())[0]!.isOpen, IDLE_WAIT_MS);
 
     const { openedCount } = keeper.figures();
     await using transport = mesh.transport("stranger");
@@ -112,7 +112,7 @@ describe("a keeper", () => {
     await put(ann.open("child"), "a", "2");
     await kept(mesh, ann, root);
     await ann.close();
-    await crash(mesh);
+    await mesh.keeper().site.crash();
 
     mesh.keeper().start();
     const back = await mesh.node("ben");
@@ -151,40 +151,41 @@ describe("a keeper", () => {
     await mesh.until(() => expect(keeper.figures()).toMatchObject({ load: 0, openTeamCount: 1 }));
   });
 
-  it("starts from its backup, and leaves out only a team whose record is damaged", async () => {
-    await using mesh = new Mesh();
-    const backupDirectory = mesh.directoryOf("backup");
-    const keeper = mesh.keeper().start({ backupDirectory });
-    const ann = await mesh.node("ann");
-    const [root, other] = [
-      await createTeam(ann, mesh.keeper().token()),
-      await createTeam(ann, mesh.keeper().token(), "other"),
-    ];
-    const content = utf8("content".repeat(1000));
-    await putFile(ann, root, "file", content);
-    await kept(mesh, ann, root);
-    await keeper.sweep();
-    await put(root, "later", "yes");
-    const token = await invite(ann, root);
-    await kept(mesh, ann, root);
-    await ann.close();
-    await keeper.sweep();
-    expect(keeper.figures().backupMs).toBeGreaterThan(0);
-    await keeper.close();
+  if (hasDirectory(import.meta))
+    it("starts from its backup, and leaves out only a team whose record is damaged", async () => {
+      await using mesh = new Mesh();
+      const backupDirectory = mesh.directoryOf("backup");
+      const keeper = mesh.keeper().start({ backupDirectory });
+      const ann = await mesh.node("ann");
+      const [root, other] = [
+        await createTeam(ann, mesh.keeper().token()),
+        await createTeam(ann, mesh.keeper().token(), "other"),
+      ];
+      const content = utf8("content".repeat(1000));
+      await putFile(ann, root, "file", content);
+      await kept(mesh, ann, root);
+      await keeper.sweep();
+      await put(root, "later", "yes");
+      const token = await invite(ann, root);
+      await kept(mesh, ann, root);
+      await ann.close();
+      await keeper.sweep();
+      expect(keeper.figures().backupMs).toBeGreaterThan(0);
+      await keeper.close();
 
-    rmSync(mesh.keeper().directory, { recursive: true });
-    renameSync(backupDirectory, mesh.keeper().directory);
-    for (const name of ["team.json", "team.json.spare"])
-      writeFileSync(join(mesh.keeper().directory, "teams", toHex(other.genesisHash), name), "{");
-    expect(mesh.keeper().start().figures().teamCount).toBe(1);
-    const ben = await mesh.node("ben");
-    const bens = await redeem(ben, token);
-    expect([await get(bens, "later"), equalBytes(await getFile(ben, bens, "file"), content)]).toEqual([
-      "yes",
-      true,
-    ]);
-    expect(mesh.warnings).toEqual([]);
-  });
+      rmSync(mesh.keeper().directory, { recursive: true });
+      renameSync(backupDirectory, mesh.keeper().directory);
+      for (const name of ["team.json", "team.json.spare"])
+        writeFileSync(join(mesh.keeper().directory, "teams", toHex(other.genesisHash), name), "{");
+      expect(mesh.keeper().start().figures().teamCount).toBe(1);
+      const ben = await mesh.node("ben");
+      const bens = await redeem(ben, token);
+      expect([await get(bens, "later"), equalBytes(await getFile(ben, bens, "file"), content)]).toEqual([
+        "yes",
+        true,
+      ]);
+      expect(mesh.warnings).toEqual([]);
+    });
 });
 
 describe("a full quota", () => {

@@ -1,7 +1,6 @@
 /** Teams on the keepers of a mesh. */
-import { cpSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
-import { join } from "node:path";
 import type { Store } from "@lattice/kernel";
+import { toHex } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import { createRoot } from "../../../test/harness/nodes/steps.ts";
@@ -35,20 +34,6 @@ export function kept(mesh: Mesh, node: Node, root: Store): Promise<void> {
   );
 }
 
-/** Stops the keeper, and leaves its directory as it was while it ran. */
-export async function crash(mesh: Mesh): Promise<void> {
-  const [directory, crashed] = [mesh.keeper().directory, mesh.directoryOf("crashed")];
-  cpSync(directory, crashed, { recursive: true });
-  await mesh.keeper().stop();
-  rmSync(directory, { recursive: true });
-  renameSync(crashed, directory);
-}
-
-/** The content of a team's files on the keeper's disk, whether or not it counts for the quota. */
-export function fileBytesOn(mesh: Mesh, { genesisHash }: { genesisHash: Uint8Array }): number {
-  const team = join(mesh.keeper().directory, "teams", Buffer.from(genesisHash).toString("hex"));
-  return readdirSync(team, { recursive: true, encoding: "utf8" }).reduce(
-    (sum, name) => sum + (/files.[0-9a-f]{64}$/.test(name) ? statSync(join(team, name)).size : 0),
-    0,
-  );
+export function fileBytesOn(mesh: Mesh, { genesisHash }: Store): Promise<number> {
+  return mesh.keeper().site.fileBytes(toHex(genesisHash));
 }

@@ -62,7 +62,9 @@ describe("a team with only a keeper online", () => {
       "Annabel",
       "Benedict",
     ];
-    expect(mesh.keeper().leaked([...secrets, "encrypted:core:kvstore"])).toEqual(["encrypted:core:kvstore"]);
+    expect(await mesh.keeper().leaked([...secrets, "encrypted:core:kvstore"])).toEqual([
+      "encrypted:core:kvstore",
+    ]);
     expect(mesh.warnings).toEqual([]);
   });
 
@@ -136,7 +138,7 @@ describe("a team with only a keeper online", () => {
     const session = { store: root, peer: ann.keepersOf(root)[0], send: (frame: unknown) => sent.push(frame) };
     digests(session as never).receive.digestRequest!({});
     expect(sent).toMatchObject([{ digest: { stateDigest: new Uint8Array(32), partial: true } }]);
-    expect(mesh.keeper().leaked([root.state!.digest()])).toEqual([]);
+    expect(await mesh.keeper().leaked([root.state!.digest()])).toEqual([]);
 
     // That copy is then destroyed, and the keeper's is enough.
     const link = ann.link(root);
@@ -215,7 +217,7 @@ describe("a team with only a keeper online", () => {
     await mesh.until(async () => (await ann.sync(child))[0]!.same);
     await putFile(ann, child, "later", utf8("later"));
     await kept(mesh, ann, root);
-    expect(fileBytesOn(mesh, root)).toBeGreaterThan(2 * CONTENT.length);
+    expect(await fileBytesOn(mesh, root)).toBeGreaterThan(2 * CONTENT.length);
     mesh.skip(2 * DAY_MS);
     // A writer would ask for the files again, which protects them for another week.
     const token = await invite(ann, root, Role.READER);
@@ -227,10 +229,10 @@ describe("a team with only a keeper online", () => {
     await redeem(ben, token);
     await mesh.until(async () => (await get(ben.open("child"), "key-that-stays")) === "value-that-stays");
     expect(ben.open("child").history.snapshot).toBeDefined();
-    await mesh.until(() => fileBytesOn(mesh, root) < 1.5 * CONTENT.length, TICK_WAIT_MS);
+    await mesh.until(async () => (await fileBytesOn(mesh, root)) < 1.5 * CONTENT.length, TICK_WAIT_MS);
     expect(equalBytes(await getFile(ben, ben.open("child"), "stays"), CONTENT)).toBe(true);
     expect(await getFile(ben, ben.open("child"), "later")).toEqual(utf8("later"));
-    expect(mesh.keeper().leaked(["that-stays"])).toEqual([]);
+    expect(await mesh.keeper().leaked(["that-stays"])).toEqual([]);
     expect(mesh.warnings).toEqual([]);
   });
 

@@ -1,6 +1,7 @@
 /** One member, team or account cannot stop the others on a keeper. */
 import { say } from "@lattice/model";
 import { describe, expect, it, vi } from "vitest";
+import { hasDirectory } from "../../../test/harness/nodes/keeper-host.ts";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import { createChild, put, putFile, share } from "../../../test/harness/nodes/steps.ts";
 import { KeeperDirectory } from "../src/index.ts";
@@ -25,31 +26,32 @@ describe("a full keeper takes a removal", () => {
     await mesh.until(() => ann.warnings().some((line) => say(line).includes("quota is full")));
   });
 
-  it("whose disk is full, and says that it is", async () => {
-    await using mesh = new Mesh();
-    const disk = new KeeperDirectory({ directory: mesh.keeper().directory, random: mesh.random });
-    const keeper = mesh.keeper().start({ disk });
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
-    const root = await createTeam(ann, mesh.keeper().token());
-    const child = await createChild(ann, root);
-    await share(ann, root, ben);
-    await Promise.all([ben.close(), kept(mesh, ann, root)]);
-    disk.freeBytes = () => MIB;
-    await put(child, "key", "v");
-    await mesh.until(() =>
-      expect(
-        ann
-          .warnings()
-          .map((line) => say(line))
-          .join(),
-      ).toContain("because its disk is full: tell its operator"),
-    );
-    await mesh.until(() => expect(mesh.warnings).toEqual([expect.stringContaining("the disk is full")]));
-    await ann.roles.remove(root, { member: ben.self, force: true, signal });
-    expect([(await ann.sync(root))[0]!.same, keeper.figures().isDiskFull]).toEqual([true, true]);
-    disk.freeBytes = () => Infinity;
-    await kept(mesh, ann, root);
-  });
+  if (hasDirectory(import.meta))
+    it("whose disk is full, and says that it is", async () => {
+      await using mesh = new Mesh();
+      const disk = new KeeperDirectory({ directory: mesh.keeper().directory, random: mesh.random });
+      const keeper = mesh.keeper().start({ disk });
+      const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+      const root = await createTeam(ann, mesh.keeper().token());
+      const child = await createChild(ann, root);
+      await share(ann, root, ben);
+      await Promise.all([ben.close(), kept(mesh, ann, root)]);
+      disk.freeBytes = () => MIB;
+      await put(child, "key", "v");
+      await mesh.until(() =>
+        expect(
+          ann
+            .warnings()
+            .map((line) => say(line))
+            .join(),
+        ).toContain("because its disk is full: tell its operator"),
+      );
+      await mesh.until(() => expect(mesh.warnings).toEqual([expect.stringContaining("the disk is full")]));
+      await ann.roles.remove(root, { member: ben.self, force: true, signal });
+      expect([(await ann.sync(root))[0]!.same, keeper.figures().isDiskFull]).toEqual([true, true]);
+      disk.freeBytes = () => Infinity;
+      await kept(mesh, ann, root);
+    });
 });
 
 it("an account with many open stores makes room for another", async () => {
@@ -68,16 +70,15 @@ it("an account with many open stores makes room for another", async () => {
 
 it("a large team makes room while its record is being saved, and its returns are logged once", async () => {
   await using mesh = new Mesh();
-  const disk = new KeeperDirectory({ directory: mesh.keeper().directory, random: mesh.random });
-  const keeper = mesh.keeper().start({ disk, openStoresMax: 6 });
+  const { site } = mesh.keeper();
+  const keeper = mesh.keeper().start({ openStoresMax: 6 });
   const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
   const large = await createTeam(ann, mesh.keeper().token({ account: "large" }));
   for (const name of "abcd") await createChild(ann, large, name);
   await kept(mesh, ann, large);
-  const [write, slowWrite] = [disk.write.bind(disk), Promise.withResolvers<void>()];
-  const writes = vi
-    .spyOn(disk, "write")
-    .mockImplementationOnce((record) => slowWrite.promise.then(() => write(record)));
+  const slowWrite = Promise.withResolvers<void>();
+  const writes = vi.fn<() => Promise<void>>(() => slowWrite.promise);
+  site.delayNextRecord(writes);
   await mesh.until(() => expect(writes).toHaveBeenCalled(), TICK_WAIT_MS);
   try {
     await kept(mesh, ben, await createTeam(ben, mesh.keeper().token({ account: "small" })));
@@ -88,7 +89,7 @@ it("a large team makes room while its record is being saved, and its returns are
     slowWrite.resolve();
   }
   await mesh.until(() => keeper.figures().failedOpeningCount > 5, TICK_WAIT_MS);
-  expect(new Set(disk.records().map(({ stores }) => stores.length))).toEqual(new Set([1, 5]));
+  expect(new Set((await site.records()).map(({ stores }) => stores.length))).toEqual(new Set([1, 5]));
   expect(mesh.warnings).toEqual([expect.stringContaining("too many teams are active")]);
 });
 
@@ -114,12 +115,11 @@ it("erased files stop counting at once, and leave the disk although no member co
   await kept(mesh, ann, root);
   expect((await (await ann.keepers()).status(root))[0]!.quota!.usedBytes).toBeLessThan(1.5 * MIB);
   await ann.close();
-  const fileBytes = () => fileBytesOn(mesh, root);
   for (let day = 0; day < 5; day++) {
     await mesh.until(() => keeper.figures().openTeamCount === 0, IDLE_WAIT_MS);
     mesh.skip(2 * DAY_MS);
     await keeper.sweep();
   }
   await mesh.pass(TICK_WAIT_MS);
-  expect(Math.round(fileBytes() / MIB)).toBe(1);
+  expect(Math.round((await fileBytesOn(mesh, root)) / MIB)).toBe(1);
 });

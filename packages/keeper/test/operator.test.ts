@@ -74,6 +74,7 @@ it.each(["account", "team"])("a deleted %s stays away, until a later token adds 
   const again = await restart(mesh);
   await mesh.pass(600_000);
   expect(again.figures()).toMatchObject({ teamCount: 0, refusalCount: 1 });
+  expect(await mesh.keeper().site.teams()).toEqual([]);
   await expect((await ann.keepers()).add(root, { token: early })).rejects.toThrow("has deleted this team");
   const second = createTeam(ann, early, "second").then(() => "added", String);
   expect(await second).toContain(what === "team" ? "added" : "has revoked the token");
@@ -93,5 +94,5 @@ it("a revoked token adds no team, and the account's other tokens and its teams s
   await expect(createTeam(ann, other!, "fourth")).rejects.toThrow("has revoked the token");
   await put(root, "key", "v");
   await kept(mesh, ann, root);
-  expect(mesh.keeper().leaked(["a request to add a team is refused"])).toHaveLength(1);
+  expect(await mesh.keeper().leaked(["a request to add a team is refused"])).toHaveLength(1);
 });

@@ -1,16 +1,8 @@
-import {
-  cpSync,
-  existsSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHUNK_BYTES, equalBytes, say, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
+import { hasDirectory } from "../../../test/harness/nodes/keeper-host.ts";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import { get, getFile, invite, put, putFile, redeem } from "../../../test/harness/nodes/steps.ts";
 import { createTeam, DAY_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
@@ -25,7 +17,7 @@ describe("a keeper that has lost a team", () => {
     await putFile(ann, root, "file", CONTENT);
     await kept(mesh, ann, root);
     await Promise.all([ann.close(), keeper.close()]);
-    rmSync(mesh.keeper().directory, { recursive: true });
+    await mesh.keeper().site.loseAll();
     mesh.skip(aheadMs);
     const empty = mesh.keeper().start();
     ann = await mesh.node("ann");
@@ -74,13 +66,12 @@ describe("a keeper that is restored from a backup", () => {
   });
 
   async function restore(mesh: Mesh, { hasInvite = true, aheadMs = 0, isRemoved = false }) {
-    const [directory, backup] = [mesh.keeper().directory, mesh.directoryOf("backup")];
     let keeper = mesh.keeper().start();
     const ann = await mesh.node("ann");
     const root = await createTeam(ann, mesh.keeper().token());
     const early = hasInvite ? await invite(ann, root) : undefined;
     await keeper.close();
-    cpSync(directory, backup, { recursive: true });
+    const rollBack = await mesh.keeper().site.backUp();
     keeper = mesh.keeper().start();
     const token = early ?? (await invite(ann, root));
     await ann.close();
@@ -90,8 +81,7 @@ describe("a keeper that is restored from a backup", () => {
     await kept(mesh, ben, bens);
     await keeper.close();
     await mesh.until(() => ben.livePeers().length === 0);
-    rmSync(directory, { recursive: true });
-    renameSync(backup, directory);
+    await rollBack();
     mesh.skip(aheadMs);
     mesh.keeper().start();
     if (isRemoved) {
@@ -117,28 +107,29 @@ describe("a keeper that is restored from a backup", () => {
   }
 });
 
-describe("a keeper with a damaged file", () => {
-  it("finds that within a week, logs it, and gets the file again", async () => {
-    await using mesh = new Mesh();
-    const { keeper, ann, root } = await keptTeam(mesh);
-    await putFile(ann, root, "file", CONTENT);
-    await kept(mesh, ann, root);
-    const directory = mesh.keeper().directory;
-    const isChunk = (path: string): boolean => /files.*[0-9a-f]{64}$/.test(path);
-    const chunk = readdirSync(directory, { recursive: true, encoding: "utf8" })
-      .filter(isChunk)
-      .map((path) => join(directory, path))
-      .find((path) => statSync(path).size > CHUNK_BYTES)!;
-    const sound = readFileSync(chunk);
-    writeFileSync(chunk, new Uint8Array(sound.length));
+if (hasDirectory(import.meta))
+  describe("a keeper with a damaged file", () => {
+    it("finds that within a week, logs it, and gets the file again", async () => {
+      await using mesh = new Mesh();
+      const { keeper, ann, root } = await keptTeam(mesh);
+      await putFile(ann, root, "file", CONTENT);
+      await kept(mesh, ann, root);
+      const directory = mesh.keeper().directory;
+      const isChunk = (path: string): boolean => /files.*[0-9a-f]{64}$/.test(path);
+      const chunk = readdirSync(directory, { recursive: true, encoding: "utf8" })
+        .filter(isChunk)
+        .map((path) => join(directory, path))
+        .find((path) => statSync(path).size > CHUNK_BYTES)!;
+      const sound = readFileSync(chunk);
+      writeFileSync(chunk, new Uint8Array(sound.length));
 
-    mesh.skip(8 * DAY_MS);
-    await keeper.sweep();
-    await mesh.until(() => existsSync(chunk) && readFileSync(chunk).equals(sound), TICK_WAIT_MS);
-    expect(mesh.warnings).toEqual([expect.stringContaining("damaged")]);
-    const token = await invite(ann, root);
-    await ann.close();
-    const ben = await mesh.node("ben");
-    expect(equalBytes(await getFile(ben, await redeem(ben, token), "file"), CONTENT)).toBe(true);
+      mesh.skip(8 * DAY_MS);
+      await keeper.sweep();
+      await mesh.until(() => existsSync(chunk) && readFileSync(chunk).equals(sound), TICK_WAIT_MS);
+      expect(mesh.warnings).toEqual([expect.stringContaining("damaged")]);
+      const token = await invite(ann, root);
+      await ann.close();
+      const ben = await mesh.node("ben");
+      expect(equalBytes(await getFile(ben, await redeem(ben, token), "file"), CONTENT)).toBe(true);
+    });
   });
-});

@@ -5,7 +5,6 @@ import { expect, it } from "vitest";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import type { Device } from "../../../test/harness/nodes/device.ts";
 import { allOf } from "../../../test/harness/nodes/steps.ts";
-import { readRecords } from "../src/index.ts";
 import { accountOf, founder, invited, read, write } from "./accounts/account-scene.ts";
 import { started } from "./scene.ts";
 
@@ -51,8 +50,8 @@ async function cutWhileAdding(mesh: Mesh) {
   return scene;
 }
 
-function teamsOn(mesh: Mesh, name = "keeper"): string[] {
-  return readRecords(mesh.keeper(name).directory, () => undefined)
+async function teamsOn(mesh: Mesh, name = "keeper"): Promise<string[]> {
+  return (await mesh.keeper(name).site.records())
     .filter(({ isGuest }) => isGuest !== true)
     .map(({ grant, releasedMs }) => `${releasedMs === undefined ? "kept" : "released"} for ${grant.account}`);
 }
@@ -61,7 +60,7 @@ it("takes a team back from an admin that it has never seen, with that admin's to
   await using mesh = new Mesh();
   const { laptop, ben, addAgain } = await withNewAdmin(mesh);
   await addAgain();
-  expect(teamsOn(mesh)).toEqual(["kept for b"]);
+  expect(await teamsOn(mesh)).toEqual(["kept for b"]);
   await mesh.pass(5_000);
   await mesh.keeper("next").stop();
   await write(ben, "flat", "later");
@@ -83,7 +82,7 @@ it("takes it back although its old customer is suspended", async () => {
   const { keeper, addAgain } = await withNewAdmin(mesh);
   await keeper.operator.setSuspended("a", true);
   await addAgain();
-  expect(teamsOn(mesh)).toEqual(["kept for b"]);
+  expect(await teamsOn(mesh)).toEqual(["kept for b"]);
 });
 
 it("takes it back at the second attempt if its old customer is suspended and the root has grown much", async () => {
@@ -96,7 +95,7 @@ it("takes it back at the second attempt if its old customer is suspended and the
   mesh.heal(ben, mesh.keeper());
   await mesh.pass(60_000);
   await addAgain();
-  expect(teamsOn(mesh)).toEqual(["kept for b"]);
+  expect(await teamsOn(mesh)).toEqual(["kept for b"]);
 });
 
 it.each([0, 300_000])("takes the new token as advised, after an outage of %i ms", async (ms) => {
@@ -105,7 +104,7 @@ it.each([0, 300_000])("takes the new token as advised, after an outage of %i ms"
   await mesh.pass(ms);
   mesh.heal(ben, mesh.keeper());
   await addAgain();
-  expect(teamsOn(mesh)).toEqual(["kept for b"]);
+  expect(await teamsOn(mesh)).toEqual(["kept for b"]);
 });
 
 it("keeps a later token when the admin whose first sync has failed comes back", async () => {
@@ -119,7 +118,7 @@ it("keeps a later token when the admin whose first sync has failed comes back", 
   await ben.start();
   await mesh.pass(180_000);
   expect(ben.node.livePeers(ben.node.open("flat"))).toContainEqual(mesh.keeper().self);
-  expect(teamsOn(mesh)).toEqual(["kept for c"]);
+  expect(await teamsOn(mesh)).toEqual(["kept for c"]);
 });
 
 it("needs no second attempt after an outage if it has never had the team", async () => {
@@ -136,7 +135,7 @@ it("needs no second attempt after an outage if it has never had the team", async
   mesh.heal(laptop, next);
   await mesh.pass(180_000);
   expect(laptop.node.livePeers(laptop.node.open("flat"))).toContainEqual(next.self);
-  expect(teamsOn(mesh, "next")).toEqual(["kept for b"]);
+  expect(await teamsOn(mesh, "next")).toEqual(["kept for b"]);
 });
 
 it("says that an older member must come online if only an invite has admitted the admin", async () => {
@@ -155,7 +154,7 @@ it("says that an older member must come online if only an invite has admitted th
   await laptop.start();
   await mesh.pass(5_000);
   await addAgain();
-  expect(teamsOn(mesh)).toEqual(["kept for b"]);
+  expect(await teamsOn(mesh)).toEqual(["kept for b"]);
 });
 
 it("does not take a team back as the guest of another, at its old customer's cost", async () => {
@@ -166,7 +165,7 @@ it("does not take a team back as the guest of another, at its old customer's cos
   await expect((await ben.node.keepers()).add(ben.node.open("flat"), choice)).rejects.toThrow(
     "does not know this device",
   );
-  expect(teamsOn(mesh).sort()).toEqual(["kept for c", "released for a"]);
+  expect((await teamsOn(mesh)).sort()).toEqual(["kept for c", "released for a"]);
 });
 
 it("hears no later member that has shown no token, because it would not know of a revocation", async () => {
@@ -177,7 +176,7 @@ it("hears no later member that has shown no token, because it would not know of 
   await root.submitNote(keeperOp({ identity: mesh.keeper().self, addresses, isPresent: true }));
   await mesh.pass(120_000);
   expect(ben.node.livePeers(root)).toEqual([mesh.keeper("next").self]);
-  expect(teamsOn(mesh)).toEqual(["released for a"]);
+  expect(await teamsOn(mesh)).toEqual(["released for a"]);
 });
 
 it("takes an account back from a device that it has never seen, and keeps it as a guest", async () => {
@@ -194,7 +193,7 @@ it("takes an account back from a device that it has never seen, and keeps it as 
   expect((await accountOf(tablet)).saved).toBe(true);
   tablet.loseDisk();
   await keeper.sweep();
-  const guests = readRecords(mesh.keeper().directory, () => undefined).filter(({ isGuest }) => isGuest);
+  const guests = (await mesh.keeper().site.records()).filter(({ isGuest }) => isGuest);
   expect(guests.map(({ hostlessMs, releasedMs }) => hostlessMs ?? releasedMs)).toEqual([undefined]);
   expect(await read(await recover("phone"), "diary", "of")).toBe("diary");
 });

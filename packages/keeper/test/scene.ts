@@ -1,5 +1,4 @@
 /** A team on a keeper that a test directs through the API. Ann has a phrase, and owns `team` with the child `notes`. */
-import { cpSync, renameSync, rmSync } from "node:fs";
 import { say } from "@lattice/model";
 import { join } from "../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../test/harness/nodes/device.ts";
@@ -90,16 +89,12 @@ export function warningsOf({ node }: Device): string[] {
 
 /** Returns a function that restores the keeper from this backup. With `keepsBars`, it then still knows whom its teams have removed. */
 export async function backUpKeeper(mesh: Mesh, { keepsBars = false } = {}): Promise<() => Promise<void>> {
-  const [{ directory }, backup] = [mesh.keeper(), mesh.directoryOf("backup")];
   await mesh.keeper().stop();
-  cpSync(directory, backup, { recursive: true });
+  const restore = await mesh.keeper().site.backUp({ keepsBars });
   mesh.keeper().start();
   return async () => {
     await mesh.keeper().stop();
-    const filter = (path: string) => /(teams|teams.\w+|bars\.json)$/.test(path);
-    if (keepsBars) cpSync(`${directory}/teams`, `${backup}/teams`, { recursive: true, filter });
-    rmSync(directory, { recursive: true });
-    renameSync(backup, directory);
+    await restore();
     mesh.keeper().start();
   };
 }

@@ -1,14 +1,5 @@
-/** A machine that runs a keeper. It has a real directory, because that is a part of the keeper. */
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import {
-  DirectoryBackup,
-  Keeper,
-  KeeperDirectory,
-  makeToken,
-  type Grant,
-  type KeeperOptions,
-} from "../../../packages/keeper/src/index.ts";
+/** Runs a keeper, with its keys and tokens. It has a real directory, or real engines after `useFleet`. */
+import { makeToken, type Grant, type Keeper } from "../../../packages/keeper/src/index.ts";
 import {
   SEED_BYTES,
   signerFromSeed,
@@ -19,11 +10,21 @@ import {
 import type { Transport } from "../../../packages/net/src/index.ts";
 import { Wiretap } from "../../../packages/proof/sim/src/life/keeper/wiretap.ts";
 import type { Prng } from "../../../packages/proof/sim/src/prng.ts";
+import { DirectorySite } from "../keepers/directory-site.ts";
+import type { KeeperSite, SiteOptions, SitePorts } from "../keepers/keeper-site.ts";
 
 const TOKEN_LIFE_MS = 86_400_000;
 
-interface KeeperHostOptions {
-  readonly directory: string;
+export const keeperMode = {
+  newSite: (ports: SitePorts): KeeperSite => new DirectorySite(ports),
+};
+
+/** False if `describeInFleet` has loaded this test file. It then leaves out the tests of a directory's backup, damage and full disk. */
+export function hasDirectory({ url }: ImportMeta): boolean {
+  return !url.endsWith("?fleet");
+}
+
+interface KeeperHostOptions extends SitePorts {
   readonly random: Prng;
   readonly clock: Clock;
   readonly connect: (key: PubKey) => Transport;
@@ -37,7 +38,7 @@ export class KeeperHost {
   readonly #tokenKey: Signer;
   readonly #wiretap: Wiretap;
   readonly #logged: string[] = [];
-  #keeper: Keeper | undefined;
+  readonly site: KeeperSite;
   readonly directory: string;
 
   constructor(options: KeeperHostOptions) {
@@ -47,6 +48,7 @@ export class KeeperHost {
     this.#tokenKey = signerFromSeed(random.fork("token key").bytes(SEED_BYTES));
     this.#wiretap = new Wiretap(random.fork("wiretap"));
     this.directory = options.directory;
+    this.site = keeperMode.newSite(options);
   }
 
   get self(): PubKey {
@@ -54,13 +56,10 @@ export class KeeperHost {
   }
 
   /** The previous keeper must be closed. */
-  start({ backupDirectory, ...given }: Partial<KeeperOptions> & { backupDirectory?: string } = {}): Keeper {
-    const { directory, random, clock, connect, onWarning } = this.#options;
+  start(given: Partial<SiteOptions> = {}): Keeper {
+    const { random, clock, connect, onWarning } = this.#options;
     const { signer = this.signer } = given;
-    const backup =
-      backupDirectory === undefined ? undefined : new DirectoryBackup(directory, backupDirectory);
-    this.#keeper = new Keeper({
-      disk: new KeeperDirectory({ directory, backup, random, clock }),
+    return this.site.start({
       transport: this.#wiretap.around(connect(signer.publicKey)),
       signer,
       tokenKey: this.#tokenKey.publicKey,
@@ -72,11 +71,10 @@ export class KeeperHost {
       },
       ...given,
     });
-    return this.#keeper;
   }
 
   async stop(): Promise<void> {
-    await this.#keeper?.close();
+    await this.site.stop();
   }
 
   /** Its identity and addresses, without a grant. */
@@ -96,11 +94,9 @@ export class KeeperHost {
     return makeToken({ identity: this.self, addresses: this.#options.addresses }, { grant, tokenKey });
   }
 
-  /** Those that occur in its directory, in what it has received, or in its log. */
-  leaked<Secret extends string | Uint8Array>(secrets: readonly Secret[]): Secret[] {
-    const all = readdirSync(this.directory, { recursive: true, withFileTypes: true })
-      .filter((each) => each.isFile())
-      .map((each) => readFileSync(join(each.parentPath, each.name)));
+  /** Those that occur in what it has stored, in what it has received, or in its log. */
+  async leaked<Secret extends string | Uint8Array>(secrets: readonly Secret[]): Promise<Secret[]> {
+    const all = await this.site.contents();
     all.push(Buffer.concat(this.#wiretap.received), Buffer.from(this.#logged.join()));
     return secrets.filter((secret) => all.some((bytes) => bytes.includes(Buffer.from(secret))));
   }

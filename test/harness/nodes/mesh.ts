@@ -173,6 +173,7 @@ export class Mesh implements AsyncDisposable {
       directory: this.directoryOf(name),
       random: this.random.fork(name),
       clock: this.clock,
+      hold: (work) => this.#time.hold(work),
       connect: (key) => this.network.attach(name, key),
       addresses: [this.network.places.addressOf(name)],
       onWarning: (line) => this.warnings.push(line),

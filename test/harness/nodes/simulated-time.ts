@@ -10,6 +10,7 @@ const IDLE_PORT_COUNT = process.getActiveResourcesInfo().filter((kind) => kind =
 
 export class SimulatedTime implements Scheduler {
   readonly #queue = new EventQueue();
+  readonly #held = new Set<Promise<unknown>>();
   #stuckAtMs = STUCK_MS;
   #isStopped = false;
   /** Real storage also continues its work in later turns of the event loop, which no list shows. */
@@ -33,6 +34,12 @@ export class SimulatedTime implements Scheduler {
     return new Promise((resolve) => void this.after(ms, "pause", resolve));
   }
 
+  /** Time stands still until the work has ended, so that must not wait for a timer. */
+  hold<T>(work: Promise<T>): Promise<T> {
+    this.#held.add(work);
+    return work.finally(() => this.#held.delete(work));
+  }
+
   stop(): void {
     this.#isStopped = true;
   }
@@ -41,7 +48,8 @@ export class SimulatedTime implements Scheduler {
     await settled();
     while (!this.#isStopped) {
       if (this.hasRealDisks) await nextTurn();
-      if (isRealWorkPending() || (await this.#queue.step()) === undefined) await delay(1);
+      if (this.#held.size > 0) await Promise.allSettled(this.#held);
+      else if (isRealWorkPending() || (await this.#queue.step()) === undefined) await delay(1);
       if (this.nowMs > this.#stuckAtMs) throw new Error("the test waits for something that never happens");
     }
   }

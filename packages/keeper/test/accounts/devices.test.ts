@@ -37,7 +37,7 @@ it("creates an encrypted team with a window, which is saved only once the phrase
   const phrase = await savePhrase(laptop);
   expect(await accountOf(laptop)).toMatchObject({ saved: true, warnings: [] });
   expect(await laptop.client.node.showPhrase({})).toEqual({ phrase: "" });
-  expect(mesh.keeper().leaked([phrase, "flat"])).toEqual([]);
+  expect(await mesh.keeper().leaked([phrase, "flat"])).toEqual([]);
   expect(await laptop.diskText()).not.toContain(phrase);
   expect(mesh.warnings).toEqual([]);
 });

@@ -1,20 +1,19 @@
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createChild, put } from "../../../../test/harness/nodes/steps.ts";
-import { readRecords } from "../../src/index.ts";
 import { DAY_MS } from "../../src/limits.ts";
 import { started } from "../scene.ts";
 import { accountOf, findingsOf, founder, invited, savePhrase } from "./account-scene.ts";
 
-function guestCount(mesh: Mesh): number {
-  return readRecords(mesh.keeper().directory, () => undefined).filter(({ isGuest }) => isGuest).length;
+async function guestCount(mesh: Mesh): Promise<number> {
+  return (await mesh.keeper().site.records()).filter(({ isGuest }) => isGuest).length;
 }
 
 it("holds an account at the cost of its team, and does not count it as a team", async () => {
   await using mesh = new Mesh();
   const { keeper, laptop } = await founder(mesh, ["flat"], { teamCountMax: 1 });
   await invited(mesh, laptop, "flat", "ben");
-  expect([guestCount(mesh), await keeper.operator.accounts()]).toMatchObject([
+  expect([await guestCount(mesh), await keeper.operator.accounts()]).toMatchObject([
     2,
     [{ account: "a", teamCount: 1 }],
   ]);
@@ -43,7 +42,7 @@ it("gives a guest 5 MiB, until it brings a token", async () => {
   expect(findingsOf(laptop)).toMatch(/quota is full \(.* of 5.0 MiB/);
   await laptop.client.node.saveAccount({ keeper: mesh.keeper().token({ account: "ann" }) });
   await mesh.until(async () => (await accountOf(laptop)).saved, 60_000);
-  expect(guestCount(mesh)).toBe(0);
+  expect(await guestCount(mesh)).toBe(0);
 });
 
 it("drops a guest 30 days after its last membership, and no other", async () => {
@@ -61,7 +60,7 @@ it("drops a guest 30 days after its last membership, and no other", async () => 
   ] as const) {
     mesh.skip(days * DAY_MS);
     await keeper.sweep();
-    expect(guestCount(mesh)).toBe(count);
+    expect(await guestCount(mesh)).toBe(count);
   }
 });
 
@@ -71,10 +70,10 @@ it("keeps the last two accounts of a person", async () => {
   for (let count = 0; count < 2; count++)
     await laptop.client.node.renewAccount({}).then(() => savePhrase(laptop));
   await keeper.sweep();
-  expect(guestCount(mesh)).toBe(3);
+  expect(await guestCount(mesh)).toBe(3);
   mesh.skip(31 * DAY_MS);
   await keeper.sweep();
-  expect(guestCount(mesh)).toBe(2);
+  expect(await guestCount(mesh)).toBe(2);
 });
 
 /** Ben has a team of his own on another keeper, and was removed from the only team that he had on the first. */
