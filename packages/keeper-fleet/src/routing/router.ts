@@ -127,7 +127,7 @@ export class Router {
     );
   }
 
-  /** The request names no team. A member has other channels to its owner, but a newcomer has only an invite. */
+  /** The request names no team. Most clients have other channels to its owner, but one that has just joined or started has none. */
   async #findRelay(peer: string, first: Uint8Array): Promise<string | undefined> {
     const { lease, peers } = this.#options;
     const known = new Set(
@@ -136,17 +136,18 @@ export class Router {
         ?.values()
         .map(({ id }) => id),
     );
-    const asksAll = relayRequestIn(first).secretHash.length > 0 && this.#searchCount < RELAY_SEARCHES_MAX;
     const ask = async (other: Process): Promise<string> =>
       (await peers.ask<string | undefined>(other, { kind: "relay", peer, first: toHex(first) }))?.result ??
       Promise.reject(new Error("not there"));
-    this.#searchCount += Number(asksAll);
-    // No process has such a team.
-    const team = await Promise.any(lease.others.filter(({ id }) => asksAll || known.has(id)).map(ask)).catch(
-      () => undefined,
+    // None of them has such a team.
+    const search = (among: readonly Process[]): Promise<string | undefined> =>
+      Promise.any(among.map(ask)).catch(() => undefined);
+    const team = await search(lease.others.filter(({ id }) => known.has(id)));
+    if (team !== undefined || this.#searchCount >= RELAY_SEARCHES_MAX) return team;
+    this.#searchCount += 1;
+    return await search(lease.others.filter(({ id }) => !known.has(id))).finally(
+      () => (this.#searchCount -= 1),
     );
-    this.#searchCount -= Number(asksAll);
-    return team;
   }
 
   async #offer(channel: Channel, owner: Process, team: string): Promise<{ result: void } | undefined> {
