@@ -140,10 +140,13 @@ export class KeeperProcess {
     const { database, bucket, clock, log } = this.#options;
     const before = this.restored;
     this.#overview = await readOverview(database);
-    if (this.restored !== undefined && this.restored.atMs !== before?.atMs)
+    if (this.restored !== undefined && this.restored.atMs !== before?.atMs) {
       log?.("info", "the database was restored, and lacks later writes until members send them", {
         from: new Date(this.restored.fromMs).toISOString(),
       });
+      // The caches still have those writes, so no member would send them.
+      this.#member.tenures.endAll("the database was restored");
+    }
     try {
       // The key or the route of this process may have failed, while others keep the pulse going.
       const isDue =
