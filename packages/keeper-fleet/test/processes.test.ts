@@ -1,0 +1,422 @@
+/** What only a keeper of several processes has. The tests in test/keeper/in-fleet cover what it shares with a single one. */
+import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { say, toHex, utf8 } from "@lattice/model";
+import type { Node } from "@lattice/node";
+import { describe, expect, it } from "vitest";
+import type { HeldEngines } from "../../../test/harness/keepers/held-engines.ts";
+import { useFleet } from "../../../test/harness/keepers/use-fleet.ts";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import {
+  createChild,
+  get,
+  getFile,
+  invite,
+  put,
+  putFile,
+  redeem,
+  share,
+} from "../../../test/harness/nodes/steps.ts";
+import * as accounts from "../../keeper/test/accounts/account-scene.ts";
+import { createTeam, DAY_MS, kept, TICK_WAIT_MS } from "../../keeper/test/kept-team.ts";
+import { started } from "../../keeper/test/scene.ts";
+import { chunksOf, upload } from "../src/engines/objects.ts";
+import { readHead } from "../src/frames/load-team.ts";
+import { LEASE_MS, TICK_MS } from "../src/limits.ts";
+import { lacked, ownedBy, startFleet, teamOnA } from "./two-processes.ts";
+
+const MIB = 1 << 20;
+const CONTENT = utf8("content ".repeat(1_000));
+const COMMIT = "insert into lattice.frames";
+const NOTHING = { writes: 0, files: 0 };
+const { signal } = new AbortController();
+
+useFleet();
+
+function warningsOf(node: Node): string {
+  return node
+    .warnings()
+    .map((line) => say(line))
+    .join();
+}
+
+/** Some bytes of the last large write, as the keeper has them. */
+async function sampleOf({ database }: HeldEngines): Promise<Buffer> {
+  const [frame] = await database.query<{ sample: Buffer }>(
+    "select substring(body from length(body) / 2 for 32) as sample from lattice.frames where length(body) > 50000 order by seq desc",
+  );
+  return frame!.sample;
+}
+
+describe("the teams of an account with two owners", () => {
+  it("share its quota and its number of teams", async () => {
+    await using mesh = new Mesh();
+    const grant = { quotaBytes: 2 * MIB, teamCountMax: 2 };
+    const { host, a, b, ann, root } = await teamOnA(mesh, grant);
+    const ben = await mesh.node("ben");
+    const bens = await createTeam(ben, host.token(grant));
+    expect(ownedBy(a, b)).toEqual([1, 1]);
+    await expect(createTeam(ann, host.token(grant), "third")).rejects.toThrow("may have 2 teams");
+    await putFile(ann, root, "file", new Uint8Array(MIB));
+    await kept(mesh, ann, root);
+    await mesh.pass(2 * TICK_MS);
+    await putFile(ben, bens, "file", new Uint8Array(MIB));
+    await mesh.until(() => expect(warningsOf(ben)).toContain("has no room for 1 file"));
+    await a.keeper.operator.setLimits("a", { quotaBytes: 4 * MIB });
+    await kept(mesh, ben, bens);
+  });
+
+  it("cannot both take the last place at the same moment", async () => {
+    await using mesh = new Mesh();
+    const { host, site, a, b } = startFleet(mesh);
+    const both = Promise.withResolvers<void>();
+    let count = 0;
+    a.gates.database = b.gates.database = (text, run) => {
+      if (!text.includes("insert into lattice.records")) return run();
+      if (++count === 2) both.resolve();
+      return both.promise.then(run);
+    };
+    const add = async (name: string) =>
+      await createTeam(await mesh.node(name), host.token({ teamCountMax: 1 })).then(() => "added", String);
+    expect(await Promise.all([add("ann"), add("ben")])).toEqual(
+      expect.arrayContaining(["added", expect.stringContaining("may have 1 team")]),
+    );
+    await mesh.until(async () => (await site.teams()).length === 1);
+    expect(await b.keeper.operator.accounts()).toMatchObject([{ teamCount: 1 }]);
+  });
+});
+
+describe("a process that is not the owner", () => {
+  it("suspends, revokes and deletes at once", async () => {
+    await using mesh = new Mesh();
+    const { host, site, engines, a, b, ann, root } = await teamOnA(mesh);
+    const [{ operator }, token, child] = [b.keeper, host.token(), await createChild(ann, root)];
+    await putFile(ann, root, "file", CONTENT);
+    await kept(mesh, ann, root);
+    await operator.setSuspended("a", true);
+    await put(child, "key", "v");
+    await mesh.until(() => expect(warningsOf(ann)).toContain("the account is suspended"));
+    expect(await lacked(ann, root)).toEqual({ writes: 1, files: 0 });
+    await operator.setSuspended("a", false);
+    await kept(mesh, ann, root);
+    expect(ownedBy(a, b)).toEqual([1, 0]);
+
+    await operator.revoke({ account: "a" });
+    await expect(createTeam(ann, token, "second")).rejects.toThrow("has revoked the token");
+    expect(await operator.delete("a")).toEqual([toHex(root.genesisHash)]);
+    expect([await site.records(), await engines.keys("teams/"), a.figures().sessionCount]).toEqual([
+      [],
+      [],
+      0,
+    ]);
+    await mesh.until(() => expect(globSync(`${a.directory}/*/*`)).toEqual([]));
+  });
+
+  it("holds a guest for as long as the team has its person", async () => {
+    await using mesh = new Mesh();
+    const { site, a, b } = startFleet(mesh);
+    const ann = await started(mesh, "ann");
+    await accounts.createTeam(mesh, ann, "flat");
+    await accounts.invited(mesh, ann, "flat", "ben");
+    expect(ownedBy(a, b)).toEqual([2, 1]);
+    const guestsAfterAMonth = async (): Promise<number> => {
+      await b.keeper.sweep();
+      mesh.skip(31 * DAY_MS);
+      await b.keeper.sweep();
+      return (await site.records()).filter(({ isGuest }) => isGuest).length;
+    };
+    expect(await guestsAfterAMonth()).toBe(2);
+    await ann.client.store.revoke({ store: "flat", member: "ben" });
+    await mesh.pass(TICK_MS);
+    expect(await guestsAfterAMonth()).toBe(1);
+  });
+
+  it.each([
+    ["ann", "ben"],
+    ["ben", "ann"],
+  ])("passes on a relay from %s to %s", async (from, to) => {
+    await using mesh = new Mesh();
+    for (const name of [from, to]) mesh.network.places.move(name, { router: "symmetric" });
+    const { a, b, ann, root } = await teamOnA(mesh);
+    await share(ann, root, await mesh.node("ben"));
+    await mesh.device(from).stop();
+    const node = await mesh.node(from);
+    await node.sync(node.open("team"));
+    await mesh.until(() => expect(node.livePeers()).toContainEqual(mesh.device(to).self), TICK_WAIT_MS);
+    expect(ownedBy(a, b)).toEqual([1, 0]);
+  });
+});
+
+describe("a snapshot", () => {
+  function having(samples: readonly Buffer[], contents: Iterable<Buffer>): boolean[] {
+    const all = Buffer.concat([...contents]);
+    return samples.map((sample) => all.includes(sample));
+  }
+
+  it("replaces frames that have grown, and a cold load adds the later ones", async () => {
+    await using mesh = new Mesh();
+    const { engines, ann, root, loadCold } = await teamOnA(mesh);
+    const value = toHex(mesh.random.bytes(200_000));
+    for (const key of "abcd") await put(root, key, value).then(() => kept(mesh, ann, root));
+    const head = await readHead(engines.database, toHex(root.genesisHash));
+    expect(head.snapshotBytes).toBeGreaterThan(MIB);
+    expect(await engines.database.query("select min(seq), sum(length(body)) from lattice.frames")).toEqual([
+      { min: head.snapshotSeq + 1, sum: head.frameBytes },
+    ]);
+    const cold = await loadCold();
+    for (const key of "abcd") expect(await get(cold.root, key)).toBe(value);
+    expect(mesh.warnings).toEqual([]);
+  });
+
+  it("takes erased writes out of the database with their log, and out of the bucket after seven days", async () => {
+    await using mesh = new Mesh();
+    const { engines, a, b, ann, root, loadCold } = await teamOnA(mesh);
+    const child = await createChild(ann, root, "child", { windowMs: DAY_MS });
+    const write = (bytes: number) =>
+      put(child, "key", mesh.random.bytes(bytes)).then(() => kept(mesh, ann, root));
+    const samples = [await write(500_000).then(() => sampleOf(engines))];
+    for (const bytes of [300_000, 300_000]) await write(bytes);
+    samples.push(await write(60_000).then(() => sampleOf(engines)));
+    const inDatabase = async () => having(samples, await engines.databaseContents());
+    const inBucket = async () => having(samples, (await engines.objects()).values());
+    expect([await inBucket(), await inDatabase()]).toEqual([
+      [true, false],
+      [false, true],
+    ]);
+
+    await put(child, "key", "last");
+    await mesh.pass(1_000);
+    await ann.pruning.prune(child, { isErasure: true });
+    await kept(mesh, ann, root);
+    // Each member keeps the old log for a day.
+    const archives = () => globSync(`${a.directory}/**/archive-*.db`);
+    await mesh.until(() => expect(archives()).toHaveLength(1));
+    mesh.skip(DAY_MS);
+    await mesh.until(() => expect(archives()).toEqual([]), 8 * TICK_WAIT_MS);
+    await mesh.pass(1);
+    expect(await inDatabase()).toEqual([false, false]);
+    for (const [days, isThere] of [
+      [6, true],
+      [1, false],
+    ] as const) {
+      mesh.skip(days * DAY_MS);
+      await b.collect();
+      expect(await inBucket()).toEqual([isThere, false]);
+    }
+    const { node } = await loadCold();
+    await mesh.until(async () => (await get(node.open("child"), "key")) === "last");
+  });
+});
+
+describe("a commit", () => {
+  it.each(["at once", "late", "never"])("without an answer loses nothing, if it arrives %s", async (when) => {
+    await using mesh = new Mesh();
+    const { a, ann, root, loadCold } = await teamOnA(mesh);
+    let late: (() => Promise<unknown>) | undefined;
+    a.gates.database = async (text, run) => {
+      if (!text.includes(COMMIT)) return await run();
+      a.heal("database");
+      if (when === "at once") await run();
+      if (when === "late") late = run;
+      throw new Error("the connection broke");
+    };
+    await put(root, "first", "1");
+    await mesh.until(() => a.fleetFigures().lostCount === 1);
+    expect(await lacked(ann, root)).toEqual({ writes: 1, files: 0 });
+    await mesh.until(() => a.fleetFigures().takenCount === 2);
+    expect((await late?.()) ?? []).toEqual([]);
+    await put(root, "second", "2");
+    await kept(mesh, ann, root);
+    const cold = await loadCold();
+    expect([await get(cold.root, "first"), await get(cold.root, "second")]).toEqual(["1", "2"]);
+  });
+
+  it("of a former owner is refused, and reaches nobody whom the new owner has seen removed", async () => {
+    await using mesh = new Mesh();
+    const { site, engines, a, b, ann, root } = await teamOnA(mesh);
+    const [ben, cara] = [await mesh.node("ben"), await mesh.node("cara")];
+    for (const node of [ben, cara]) site.balancer!.send(node, "a");
+    const [bens, caras] = [await share(ann, root, ben), await share(ann, root, cara)];
+    await mesh.pass(2_000);
+    await ann.close();
+    mesh.cut(ben, ann, cara);
+    mesh.cut(ann, cara);
+    // It believes in a lease that has expired.
+    a.gates.database = async (text, run) =>
+      text.includes("insert into lattice.processes") ? [] : await run();
+    await engines.database.query("delete from lattice.processes where address = 'a'");
+    site.balancer!.send(ann, "b");
+    const back = await mesh.node("ann");
+    await back.roles.remove(back.open("team"), { member: ben.self, force: true, signal });
+    await kept(mesh, back, back.open("team"));
+    expect(ownedBy(a, b)).toEqual([1, 1]);
+
+    await put(caras, "later", "v");
+    await mesh.until(async () => (await get(back.open("team"), "later")) === "v");
+    expect([await get(bens, "later"), ownedBy(a, b)]).toEqual([undefined, [0, 1]]);
+    expect(mesh.warnings).toEqual([expect.stringContaining("another process has taken it")]);
+  });
+});
+
+it.each([
+  ["database", 1],
+  ["bucket", 0],
+] as const)(
+  "while the %s is down, nothing that needs it is confirmed, and afterwards all is",
+  async (engine, writes) => {
+    await using mesh = new Mesh();
+    const { a, b, ann, root, loadCold } = await teamOnA(mesh);
+    for (const each of [a, b]) each.cut(engine);
+    await putFile(ann, root, "file", CONTENT);
+    await mesh.pass(2 * LEASE_MS);
+    expect(await lacked(ann, root)).toEqual({ writes, files: 1 });
+    expect(a.fleetFigures()).toMatchObject({ outage: `the ${engine} is down`, isReady: engine === "bucket" });
+    expect(warningsOf(ann)).not.toContain("does not have the store");
+
+    for (const each of [a, b]) each.heal(engine);
+    await mesh.until(async () => expect(await lacked(ann, root)).toEqual(NOTHING), 2 * TICK_WAIT_MS);
+    await mesh.until(() => expect(a.fleetFigures()).toMatchObject({ outage: undefined, isReady: true }));
+    const cold = await loadCold();
+    expect(await getFile(cold.node, cold.root, "file")).toEqual(CONTENT);
+  },
+);
+
+describe("a team is whole again", () => {
+  function damage(directory: string, sample: Buffer): void {
+    for (const path of globSync(`${directory}/**/intentions/*`)) {
+      const bytes = readFileSync(path);
+      const at = bytes.indexOf(sample);
+      if (at >= 0) writeFileSync(path, bytes.fill(0, at, at + sample.length), { flag: "r+" });
+    }
+  }
+
+  it.each(["deleted", "damaged"])("after its cache was %s while in use", async (harm) => {
+    await using mesh = new Mesh();
+    const { host, engines, ann, root, loadCold } = await teamOnA(mesh);
+    await put(root, "before", "v".repeat(50_000));
+    const token = await invite(ann, root);
+    await kept(mesh, ann, root);
+    // After a load, the rows are in the files, and not only in memory.
+    await host.stop();
+    const { a } = startFleet(mesh);
+    await mesh.until(() => a.figures().sessionCount === 1);
+    const ben = await mesh.node("ben");
+    mesh.cut(ann, ben);
+    if (harm === "deleted") rmSync(a.directory, { recursive: true });
+    else damage(a.directory, await sampleOf(engines));
+    await put(root, "after", "v");
+    await kept(mesh, ann, root);
+    await redeem(ben, token);
+    await mesh.until(() => a.fleetFigures().lostCount === 1);
+    await mesh.until(async () => (await get(ben.open("team"), "before"))?.length === 50_000);
+    await ben.close();
+    const cold = await loadCold();
+    expect([(await get(cold.root, "before"))?.length, await get(cold.root, "after")]).toEqual([50_000, "v"]);
+  });
+
+  it.each(["lost", "damaged"])("after the bucket has %s a chunk", async (harm) => {
+    await using mesh = new Mesh();
+    const { site, engines, b, ann, root, loadCold } = await teamOnA(mesh);
+    await putFile(ann, root, "file", CONTENT);
+    await kept(mesh, ann, root);
+    const team = toHex(root.genesisHash);
+    const { key } = (await chunksOf(engines.database, team)).find(({ bytes }) => bytes > CONTENT.length)!;
+    await (harm === "lost" ? engines.bucket.delete(key) : engines.bucket.put(key, CONTENT));
+    expect(await b.keeper.verify()).toEqual([{ team, text: `${key} in the bucket is damaged or missing` }]);
+    await mesh.until(async () => (await site.records())[0]!.damagedMs === undefined, 2 * TICK_WAIT_MS);
+    expect(await b.keeper.verify()).toEqual([]);
+    const cold = await loadCold();
+    expect(await getFile(cold.node, cold.root, "file")).toEqual(CONTENT);
+  });
+});
+
+describe("a restored database", () => {
+  it("undoes no decision of the operator and no removal, and a recovery hears of it", async () => {
+    await using mesh = new Mesh();
+    const { host, site, a } = startFleet(mesh);
+    const [ann, ben, cara] = [await started(mesh, "ann"), await mesh.node("ben"), await mesh.node("cara")];
+    await accounts.createTeam(mesh, ann, "flat");
+    const [phrase, flat] = [await accounts.savePhrase(ann), ann.node.open("flat")];
+    await kept(mesh, ben, await share(ann.node, flat, ben));
+    await createTeam(cara, host.token({ account: "deleted" }));
+    await Promise.all([ben.close(), cara.close()]);
+    const restore = await site.backUp({ keepsBars: true });
+    await ann.node.roles.remove(flat, { member: ben.self, force: true, signal });
+    await kept(mesh, ann.node, flat);
+    await a.keeper.operator.setLimits("a", { teamCountMax: 3 });
+    await a.keeper.operator.delete("deleted");
+    await ann.stop();
+    await site.crash();
+    await restore();
+
+    const { b } = startFleet(mesh);
+    const outsiders = [await mesh.node("ben"), await mesh.node("cara")];
+    await mesh.pass(2 * LEASE_MS);
+    expect(outsiders.flatMap((node) => node.livePeers())).toEqual([]);
+    expect(await b.keeper.operator.accounts()).toMatchObject([{ account: "a", teamCountMax: 3 }]);
+    const { client } = await started(mesh, "tablet");
+    const { account } = await client.node.recoverAccount({ phrase, keeper: host.address() });
+    expect(account!.warnings).toContainEqual(expect.stringContaining("was restored from a backup"));
+  });
+
+  it("under running processes gets the lost writes and files again", async () => {
+    await using mesh = new Mesh();
+    const { site, b, ann, root, loadCold } = await teamOnA(mesh);
+    await mesh.pass(TICK_WAIT_MS);
+    const restore = await site.backUp({ keepsBars: true });
+    await putFile(ann, root, "file", CONTENT);
+    await mesh.pass(3 * TICK_MS);
+    await restore();
+    await mesh.until(() => b.restored !== undefined, TICK_WAIT_MS);
+    await mesh.pass(2 * TICK_MS);
+    await kept(mesh, ann, root);
+    const cold = await loadCold();
+    expect(await getFile(cold.node, cold.root, "file")).toEqual(CONTENT);
+  });
+});
+
+describe("upkeep", () => {
+  it("checks, compacts and drops teams that nobody owns, on a process with room", async () => {
+    await using mesh = new Mesh();
+    const { host, site, engines, ann, root } = await teamOnA(mesh);
+    await (
+      await ann.keepers()
+    ).remove(await createTeam(ann, host.token(), "left"), host.self, { force: true });
+    await ann.close();
+    await host.stop();
+    mesh.skip(31 * DAY_MS);
+    const [{ a, b }, sinceMs] = [startFleet(mesh, { a: {}, b: { openTeamsMax: 0 } }), mesh.clock.now()];
+    await mesh.until(() => b.fleetFigures().isReady);
+    await b.keeper.sweep();
+    expect(ownedBy(a, b)).toEqual([0, 0]);
+    await a.keeper.sweep();
+    expect((await site.records()).map(({ id, scrubbedMs }) => [id, scrubbedMs! >= sinceMs])).toEqual([
+      [toHex(root.genesisHash), true],
+    ]);
+    expect(await engines.database.query("select from lattice.frames")).toEqual([]);
+    await mesh.until(() => expect(ownedBy(a, b)).toEqual([0, 0]));
+    expect(mesh.warnings).toEqual([]);
+  });
+
+  it("deletes an orphan seven days after it has found it, and nothing else", async () => {
+    await using mesh = new Mesh();
+    const { engines, b, ann, root } = await teamOnA(mesh);
+    await putFile(ann, root, "file", CONTENT);
+    await kept(mesh, ann, root);
+    await engines.bucket.put("teams/notes.txt", CONTENT);
+    const before = await engines.keys();
+    const { key } = await upload(
+      engines.bucket,
+      { team: toHex(root.genesisHash), folder: "", name: "" },
+      CONTENT,
+    );
+    for (const [days, orphans] of [
+      [7, [key]],
+      [6, [key]],
+      [1, []],
+    ] as const) {
+      mesh.skip(days * DAY_MS);
+      await b.collect();
+      expect(new Set(await engines.keys())).toEqual(new Set([...before, ...orphans]));
+    }
+  });
+});
