@@ -6,16 +6,7 @@ import { describe, expect, it } from "vitest";
 import type { HeldEngines } from "../../../test/harness/keepers/held-engines.ts";
 import { useFleet } from "../../../test/harness/keepers/use-fleet.ts";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
-import {
-  createChild,
-  get,
-  getFile,
-  invite,
-  put,
-  putFile,
-  redeem,
-  share,
-} from "../../../test/harness/nodes/steps.ts";
+import { createChild, get, getFile, put, putFile, share } from "../../../test/harness/nodes/steps.ts";
 import * as accounts from "../../keeper/test/accounts/account-scene.ts";
 import { createTeam, DAY_MS, kept, TICK_WAIT_MS } from "../../keeper/test/kept-team.ts";
 import { started } from "../../keeper/test/scene.ts";
@@ -292,20 +283,20 @@ describe("a team is whole again", () => {
   it.each(["deleted", "damaged"])("after its cache was %s while in use", async (harm) => {
     await using mesh = new Mesh();
     const { host, engines, ann, root, loadCold } = await teamOnA(mesh);
+    await share(ann, root, await mesh.node("ben"));
+    await mesh.device("ben").stop();
+    mesh.cut(ann, mesh.device("ben"));
     await put(root, "before", "v".repeat(50_000));
-    const token = await invite(ann, root);
     await kept(mesh, ann, root);
     // After a load, the rows are in the files, and not only in memory.
     await host.stop();
     const { a } = startFleet(mesh);
     await mesh.until(() => a.figures().sessionCount === 1);
-    const ben = await mesh.node("ben");
-    mesh.cut(ann, ben);
     if (harm === "deleted") rmSync(a.directory, { recursive: true });
     else damage(a.directory, await sampleOf(engines));
     await put(root, "after", "v");
     await kept(mesh, ann, root);
-    await redeem(ben, token);
+    const ben = await mesh.node("ben");
     await mesh.until(() => a.fleetFigures().lostCount === 1);
     await mesh.until(async () => (await get(ben.open("team"), "before"))?.length === 50_000);
     await ben.close();
