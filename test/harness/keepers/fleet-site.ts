@@ -7,6 +7,7 @@ import { prepareEngines, type Engines } from "../../../packages/keeper-fleet/src
 import type { Keeper, TeamRecord } from "../../../packages/keeper/src/index.ts";
 import { assert, toHex } from "../../../packages/model/src/index.ts";
 import { MemoryNetwork } from "../../../packages/proof/testkit/src/index.ts";
+import { allOf } from "../nodes/steps.ts";
 import { Balancer } from "./balancer.ts";
 import { filesIn } from "./directory-site.ts";
 import { FleetProcess } from "./fleet-process.ts";
@@ -86,7 +87,7 @@ export class FleetSite implements KeeperSite {
   }
 
   records(): Promise<TeamRecord[]> {
-    return Array.fromAsync(recordsOf(this.engines.database));
+    return allOf(recordsOf(this.engines.database));
   }
 
   delayNextRecord(wait: () => Promise<void>): void {
