@@ -2,6 +2,7 @@
 import type { AccountFigures, TeamRecord, Terms } from "@lattice/keeper";
 import type { Fleet, ProcessParts } from "@lattice/keeper/internal";
 import type { Transport } from "@lattice/net";
+import { errorLog } from "@lattice/node/internal/keeper";
 import pLimit from "p-limit";
 import type { StoredTeamPorts } from "./cache/stored-team.ts";
 import { beat } from "./engines/pulse.ts";
@@ -19,7 +20,7 @@ import { Peers } from "./routing/peers.ts";
 import { Router } from "./routing/router.ts";
 import { serveLinks } from "./routing/serve-links.ts";
 
-export interface MemberPorts extends Omit<StoredTeamPorts, "queues"> {
+export interface MemberPorts extends Omit<StoredTeamPorts, "queues" | "onLoss"> {
   readonly transport: Transport;
   readonly links: Links;
 }
@@ -56,6 +57,10 @@ export class FleetMember implements Fleet {
       ...parts,
       lease,
       accounts,
+      onLoss: (id) =>
+        void teams
+          .inTurn(id, () => teams.repair(id, { withFiles: false }))
+          .catch(errorLog(log)("repair a team")),
       queues: { loads: pLimit(LOADS_AT_ONCE_MAX), snapshots: pLimit(1) },
     });
     const shared = { ...parts, lease, accounts, tenures, peers: new Peers({ ...parts, lease }) };

@@ -4,7 +4,7 @@ export { findKeeper, otherKeys, prepareEngines, type KnownKeeper } from "./engin
 export { S3Bucket } from "./engines/s3-bucket.ts";
 export { KeeperProcess, type FleetFigures, type KeeperProcessOptions } from "./keeper-process.ts";
 export { exportDirectory } from "./moving/export-directory.ts";
-export { importDirectory, isImported } from "./moving/import-directory.ts";
+export { importDirectory } from "./moving/import-directory.ts";
 export type { MoveReport } from "./moving/move-each.ts";
 export type { Links } from "./routing/links.ts";
 export { openTlsLinks } from "./routing/tls-links.ts";

@@ -6,6 +6,7 @@ import type { Transport } from "@lattice/net";
 import { errorLog } from "@lattice/node/internal/keeper";
 import { cacheRoomBytes } from "./cache/cache-room.ts";
 import { collectGarbage, findOrphans } from "./engines/objects.ts";
+import { durabilityWarnings } from "./engines/prepare-engines.ts";
 import { beat, MARK_KEY, readOverview, type Overview } from "./engines/pulse.ts";
 import { FleetMember, type MemberPorts } from "./fleet-member.ts";
 import { COLLECTION_MS, HANDOVER_MS, PULSE_MS, TEND_MS, TICK_MS } from "./limits.ts";
@@ -34,6 +35,7 @@ export class KeeperProcess {
   readonly #timers = new Map<string, () => void>();
   #member!: FleetMember;
   #overview: Overview | undefined;
+  #hasStandby = false;
   #freeBytes = Infinity;
   #closed: Promise<void> | undefined;
 
@@ -98,6 +100,7 @@ export class KeeperProcess {
     await this.#member.lease.keep();
     void this.#repeat("share the quotas", TICK_MS, () => this.#shareQuotas());
     void this.#repeat("greet the other processes", TICK_MS, () => this.#greet());
+    void this.#repeat("check the standby", PULSE_MS, () => this.#checkStandby());
     void this.#repeat("delete unused objects", COLLECTION_MS, () => this.collect());
   }
 
@@ -151,12 +154,22 @@ export class KeeperProcess {
       // The key or the route of this process may have failed, while others keep the pulse going.
       const isDue =
         Math.abs(clock.now() - this.#overview.pulseMs) >= PULSE_MS || this.#outages.countOf("bucket") > 0;
-      await (isDue ? beat(this.#options, clock.now()) : bucket.get(MARK_KEY));
+      const cancel = clock.after(PULSE_MS, () =>
+        this.#outages.note("bucket", `${bucket.name} does not answer: check its server`),
+      );
+      await (isDue ? beat(this.#options, clock.now()) : bucket.get(MARK_KEY)).finally(cancel);
       this.#outages.note("bucket");
     } catch (error) {
       if (LatticeError.from(error).details["engine"] !== "bucket") throw error;
       this.#outages.note("bucket", error);
     }
+  }
+
+  /** A failover often leaves the database without one. The start has its own warning. */
+  async #checkStandby(): Promise<void> {
+    const [text] = await durabilityWarnings(this.#options.database);
+    if (this.#hasStandby && text !== undefined) this.#options.log?.("warn", "warning", { text });
+    this.#hasStandby = text === undefined;
   }
 
   async #greet(): Promise<void> {

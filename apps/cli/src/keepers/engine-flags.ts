@@ -15,7 +15,9 @@ export function enginesOf({ session }: Context, args: CommandArguments): KeeperE
   if (database === undefined)
     throw new UsageError("a bucket needs a database: add --database postgres://USER:PASSWORD@HOST/NAME");
   if (bucket === undefined)
-    throw new UsageError("a database needs a bucket: add --bucket https://HOST/BUCKET");
+    throw new UsageError(
+      `a database needs a bucket: add --bucket https://HOST/BUCKET${args.value("database") ? "" : ", or unset LATTICE_KEEPER_DATABASE for a keeper with a directory"}`,
+    );
   const keys = file === undefined ? env : readKeys(file);
   const [accessKeyId, secretAccessKey, sessionToken] = [
     "ACCESS_KEY_ID",

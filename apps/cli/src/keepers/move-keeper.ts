@@ -46,6 +46,6 @@ function report(context: Context, { teamCount, problems }: MovedKeeper, line: st
   if (problems.length > 0)
     throw new LatticeError(
       "failed-precondition",
-      `${counted(problems.length, "team")} did not arrive whole: keep the source until that is mended`,
+      `${counted(problems.length, "problem")}: keep the source, and follow the advice above`,
     );
 }

@@ -133,7 +133,8 @@ export const COMMAND_WORDING: Required<Wording> = {
   "listen-for-pages": "add --browsers",
   "admit-pages": "start the node with --browsers",
   "keeper-engines": "start the keeper with --database and --bucket",
-  "keeper-import": 'run "keeper import DIR" with that directory first',
+  "keeper-import":
+    'start it without --database and LATTICE_KEEPER_DATABASE, or run "keeper import DIR" and use the --data of that',
   "keeper-final-import":
     'stop the old keeper and run "keeper import" with its directory, or with the backup and --final if that is lost',
   "keeper-export": 'run "keeper export DIR"',

@@ -27,6 +27,8 @@ export interface StoredTeamPorts extends Engines {
   readonly directory: string;
   readonly clock: Clock;
   readonly log?: Log | undefined;
+  /** The engines have lost a part of the logs. The team must close, and be repaired. */
+  readonly onLoss: (team: string) => void;
   /** All teams of the process share these. */
   readonly queues: { readonly loads: LimitFunction; readonly snapshots: LimitFunction };
 }
@@ -39,6 +41,8 @@ export class StoredTeam {
   /** By how much the frames may still grow. */
   #roomBytes = 0;
   #notBeforeMs = 0;
+  /** Why the logs could not be loaded. */
+  #loss: { readonly text: string; isNoted: boolean } | undefined;
   #checked: { readonly lost: string[]; readonly found: string[] } | undefined;
 
   constructor(fence: Fence, ports: StoredTeamPorts) {
@@ -98,7 +102,7 @@ export class StoredTeam {
   }
 
   /** Notes what `check` has seen, so that members send lost chunks again. The team must be closed. */
-  async repair(): Promise<string[]> {
+  async repairFiles(): Promise<string[]> {
     const { lost = [], found = [] } = this.#checked ?? {};
     this.#checked = undefined;
     if (lost.length + found.length > 0)
@@ -107,6 +111,27 @@ export class StoredTeam {
         [lost, [...lost, ...found]],
       );
     return this.#linesOf(lost);
+  }
+
+  /** If the engines have lost a part of the logs, a sound cache replaces them. The team must be closed. Returns one line for a new loss. */
+  async repairLogs(cache: TeamDatabases | undefined): Promise<string[]> {
+    const [{ database, bucket, clock }, fence, loss] = [this.#ports, this.#fence, this.#loss];
+    if (loss === undefined || loss.isNoted) return [];
+    if (cache !== undefined)
+      await this.#inTurn(async () =>
+        writeSnapshot(cache, {
+          bucket,
+          fence,
+          head: await readHead(database, fence.team),
+          nowMs: clock.now(),
+        }),
+      );
+    this.#loss = cache === undefined ? { ...loss, isNoted: true } : undefined;
+    return [
+      cache === undefined
+        ? loss.text
+        : "an engine has lost a part of its logs, and got it again from the cache",
+    ];
   }
 
   /** Its objects go at once, so a restored database cannot bring it back. This ends the fence. */
@@ -135,7 +160,15 @@ export class StoredTeam {
         "disk-full",
         `its cache needs ${sizeText(bytes)}: give the process a larger disk`,
       );
-    await loadTeam(this.#ports, head, { into, signal: this.#fence.signal });
+    try {
+      await loadTeam(this.#ports, head, { into, signal: this.#fence.signal });
+      this.#loss = undefined;
+    } catch (error) {
+      const { message: text, details } = LatticeError.from(error);
+      if (details["engine"] === "data" && this.#loss?.isNoted !== true) this.#ports.onLoss(this.#fence.team);
+      if (details["engine"] === "data") this.#loss ??= { text, isNoted: false };
+      throw error;
+    }
   }
 
   async #compact(): Promise<void> {

@@ -78,8 +78,17 @@ export class TeamCache {
     await this.#recording?.frames.flush();
   }
 
-  /** The team must be closed. */
-  async discardIfDamaged(): Promise<void> {
+  /** The cache and the engines mend each other. The team must be closed. Returns one line for each loss in the engines. */
+  async repair(): Promise<string[]> {
+    await this.flush();
+    await this.#discardIfDamaged();
+    return [
+      ...(await this.#stored.repairLogs(this.#recording?.databases)),
+      ...(await this.#stored.repairFiles()),
+    ];
+  }
+
+  async #discardIfDamaged(): Promise<void> {
     if (this.#recording === undefined) return;
     const [damage] = await findDamage(this.#directory, { withFiles: false });
     if (damage === undefined && !this.isGone) return;
@@ -87,7 +96,6 @@ export class TeamCache {
       team: this.#fence.team,
       text: damage?.text,
     });
-    await this.flush();
     await this.discard();
   }
 

@@ -91,7 +91,9 @@ export class Postgres implements Database {
     const { code: state = "", message } = cause as { code?: string; message: string };
     const [code, advice] = Object.entries(REFUSALS).find(([start]) => state.startsWith(start))?.[1] ?? [
       "unavailable",
-      "check its URL, and that it and its standby run",
+      /SSL|certificate/.test(message)
+        ? "check sslmode and sslrootcert in its URL"
+        : "check its URL, and that it and its standby run",
     ];
     const details = { engine: "database" };
     return new LatticeError(code, `cannot use ${this.name} (${message || state}): ${advice}`, {

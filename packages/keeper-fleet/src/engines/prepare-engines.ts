@@ -34,7 +34,7 @@ export async function findKeeper({ database, bucket }: Engines): Promise<KnownKe
     );
   if (mark === undefined ? used !== undefined : mark.id !== known?.id)
     throw misfit(
-      `${bucket.name} has data that ${database.name} does not know: give the database that belongs to it, or an empty bucket`,
+      `${bucket.name} has data that ${database.name} does not know: give a database and a bucket that belong together, or two empty ones`,
     );
   return known;
 }
@@ -66,7 +66,7 @@ export async function prepareEngines(engines: Engines, keys: PublicKeys, nowMs: 
 
 export function otherKeys({ name }: Database): LatticeError {
   return misfit(
-    `this data directory lacks the keys of the keeper in ${name}: copy keeper.key and token.key from another of its processes into an empty one`,
+    `this data directory lacks one or both keys of the keeper in ${name}: copy keeper.key and token.key from another of its processes into an empty one`,
   );
 }
 
@@ -98,7 +98,7 @@ async function readKeeper(database: Database): Promise<KnownKeeper | undefined> 
   return known;
 }
 
-async function durabilityWarnings(database: Database): Promise<string[]> {
+export async function durabilityWarnings(database: Database): Promise<string[]> {
   const [settings] = await database.query<{ fsync: string; standbys: string }>(
     "select current_setting('fsync') as fsync, current_setting('synchronous_standby_names') as standbys",
   );

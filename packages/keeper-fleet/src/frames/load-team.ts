@@ -50,7 +50,7 @@ export async function loadTeam(
   await into.replay(checked()).catch((cause: unknown) => {
     const { code, message, details } = LatticeError.from(cause);
     if (code !== "corrupt" || details["file"] !== undefined) throw cause;
-    const text = `cannot read ${source} (${message}): restore that, or delete the team and let an admin add it with a new token`;
+    const text = `cannot read ${source} (${message}): if the next verification says the same, restore that; or, if a member has all data, delete the team and let an admin add it with a new token`;
     throw new LatticeError(code, text, { cause, details: { engine: "data" } });
   });
 }

@@ -18,7 +18,7 @@ import { LatticeError, sha256, toHex } from "@lattice/model";
 import { copyLmdbStorage } from "@lattice/storage";
 import pLimit from "p-limit";
 import { BucketBlobs } from "../cache/bucket-blobs.ts";
-import { putJson, type Database } from "../engines/engines.ts";
+import { putJson } from "../engines/engines.ts";
 import { Fence, SHARED } from "../engines/fence.ts";
 import { barsKeyOf } from "../engines/objects.ts";
 import { recordOf, rowOf, SAVE_RECORD } from "../engines/records.ts";
@@ -58,13 +58,6 @@ export async function importDirectory(
   if (!isInUse)
     await database.query("update lattice.keeper set restored = $1, awaits_import = $2", [restored, isBackup]);
   return { ...report, isBackup, problems: [...unusable, ...report.problems] };
-}
-
-/** Whether the database has these teams, as they are or later. */
-export async function isImported(database: Database, records: readonly TeamRecord[]): Promise<boolean> {
-  for (const { id, activeMs } of records)
-    if (((await recordOf(database, id))?.activeMs ?? -1) < activeMs) return false;
-  return true;
 }
 
 /** The record comes last, so that the next import repeats one that was interrupted. Resolves with whether the data has changed. */

@@ -30,8 +30,7 @@ export function fleetDisk(
     remove: async (id) => await find(id)?.stored.delete(),
     async check(id, { repairs }) {
       if (!repairs) return find(id)?.saved === undefined ? [] : await held(id).stored.check();
-      await held(id).cache.discardIfDamaged();
-      return await held(id).stored.repair();
+      return await held(id).cache.repair();
     },
     freeBytes: () => state.freeBytes(),
     get restored() {

@@ -181,6 +181,10 @@ async function listen(
   const { port = KEEPER_PORT + 1, carriers } = typeof browsers === "boolean" ? {} : browsers;
   const ports = { websocket: port, webtransport: port, webrtc: port && port + 1 };
   const onWarning = (warning: Reason): void => void warnings.push(warning);
+  if (announce.some((address) => /(^|[/.])localhost($|[:/])/i.test(address)))
+    onWarning(
+      "nodes do not reconnect to a name that leads to the loopback: announce 127.0.0.1 instead of localhost",
+    );
   const transport = await openLibp2pTransport({
     seed,
     listen: addresses,

@@ -1,10 +1,9 @@
 /** The home of a keeper whose truth is in a database and a bucket. Its directory has only the keys and a cache. */
 import { join } from "node:path";
 import { counter, gauge, type Metric } from "@lattice/http/metrics";
-import { readRecords, replaceFile } from "@lattice/keeper";
+import { readRecords } from "@lattice/keeper";
 import {
   findKeeper,
-  isImported,
   KeeperProcess,
   openTlsLinks,
   prepareEngines,
@@ -12,7 +11,7 @@ import {
 } from "@lattice/keeper-fleet";
 import { advice, LatticeError, reason } from "@lattice/model";
 import type { Home, HomeOptions } from "../home.ts";
-import { FLEET_FILE, isOfFleet, type FleetOptions } from "./fleet-options.ts";
+import { FLEET_FILE, isOfFleet, markAsOfFleet, type FleetOptions } from "./fleet-options.ts";
 import { assertHasKeys, openEngines, publicKeysOf } from "./open-engines.ts";
 
 export async function fleetHome(
@@ -25,9 +24,15 @@ export async function fleetHome(
       "invalid-argument",
       `other processes cannot reach ${peer.host}: give the private address of this machine as its peer address`,
     );
+  const hasTeams = readRecords(directory, () => undefined).length > 0;
+  if (hasTeams && !isOfFleet(directory))
+    throw new LatticeError(
+      "failed-precondition",
+      reason`${directory} has teams of its own: ${advice("keeper-import", "start it without a database, or import it")}`,
+    );
   const engines = openEngines(fleet);
   opened.add(() => engines.database.close());
-  const [known, old] = [await findKeeper(engines), readRecords(directory, () => undefined)];
+  const known = await findKeeper(engines);
   if (known === undefined && isOfFleet(directory))
     throw new LatticeError(
       "failed-precondition",
@@ -39,12 +44,7 @@ export async function fleetHome(
       reason`the last import was interrupted or came from a backup, so it lacks writes: ${advice("keeper-final-import", "stop the old keeper, and import its directory")}`,
     );
   if (known !== undefined) assertHasKeys(directory, engines);
-  if (old.length > 0 && !isOfFleet(directory) && !(known && (await isImported(engines.database, old))))
-    throw new LatticeError(
-      "failed-precondition",
-      reason`${directory} has teams or changes that ${engines.database.name} lacks: ${advice("keeper-import", "import them first")}`,
-    );
-  if (old.length > 0)
+  if (hasTeams)
     warnings.push(
       `${join(directory, "teams")} is no longer used, and keeps what teams erase: delete it if its import had no problem`,
     );
@@ -54,7 +54,7 @@ export async function fleetHome(
     // From now on the database knows these keys, so a start that fails must not remove them.
     keepDirectory();
     warnings.push(...(await prepareEngines(engines, publicKeysOf(keys), options.clock.now())));
-    if (!isOfFleet(directory)) await replaceFile(join(directory, FLEET_FILE), "{}\n");
+    await markAsOfFleet(directory);
     const running = new KeeperProcess({ ...options, ...engines, links, directory: join(directory, "cache") });
     opened.add(() => running.close());
     await running.start();

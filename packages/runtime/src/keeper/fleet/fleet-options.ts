@@ -1,6 +1,7 @@
 /** The options of a keeper on several machines. Nothing here loads the code for that. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { replaceFile } from "@lattice/keeper";
 import { advice, LatticeError, reason } from "@lattice/model";
 
 /** Where a keeper on several machines has its truth (docs/run/keeper-fleet.md). */
@@ -34,6 +35,10 @@ export const FLEET_FILE = "fleet.json";
 
 export function isOfFleet(directory: string): boolean {
   return existsSync(join(directory, FLEET_FILE));
+}
+
+export async function markAsOfFleet(directory: string): Promise<void> {
+  if (!isOfFleet(directory)) await replaceFile(join(directory, FLEET_FILE), "{}\n");
 }
 
 /** Without its engines, such a process would seem to have lost all teams, and would confirm writes that the others never see. */

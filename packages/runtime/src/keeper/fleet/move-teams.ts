@@ -13,7 +13,7 @@ import { equalBytes, LatticeError, systemClock as clock } from "@lattice/model";
 import { KEEPER_IDENTITY_FILE } from "../../data-directory.ts";
 import { lockKeeperDirectory } from "../keeper-files.ts";
 import { backUpKeys, loadKeys } from "../keeper-keys.ts";
-import { isOfFleet, type MoveOptions } from "./fleet-options.ts";
+import { isOfFleet, markAsOfFleet, type MoveOptions } from "./fleet-options.ts";
 import { assertHasKeys, openEngines, publicKeysOf } from "./open-engines.ts";
 
 export async function moveIn(
@@ -24,6 +24,8 @@ export async function moveIn(
     throw refusal(
       `${source} has no keeper with its teams: choose the directory of one, or a generation of its backup`,
     );
+  if (resolve(source) !== resolve(directory) && existsSync(join(directory, "teams")))
+    throw refusal(`${directory} has teams of its own: choose an empty data directory`);
   using _source = locked(source);
   using _own = resolve(source) === resolve(directory) ? undefined : locked(directory);
   await using engines = openEngines(given);
@@ -45,6 +47,9 @@ export async function moveIn(
     directory: join(directory, "cache"),
   });
   await backUpKeys(directory, keys);
+  // After a problem, the old keeper must be able to start, and repair it.
+  if (resolve(source) !== resolve(directory) || (report.problems.length === 0 && !report.isBackup))
+    await markAsOfFleet(directory);
   return report;
 }
 
