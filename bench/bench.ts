@@ -8,6 +8,7 @@ import { benchEncryption } from "./encryption/encryption.ts";
 import { benchFleet } from "./encryption/fleet.ts";
 import { benchGroup } from "./encryption/group.ts";
 import { benchNeighbours } from "./encryption/neighbours.ts";
+import { benchOnline } from "./encryption/online.ts";
 import { benchKeeper } from "./encryption/keeper.ts";
 import { benchFiles } from "./mesh/files.ts";
 import { benchFirstContent } from "./first-content.ts";
@@ -45,6 +46,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   encryption: benchEncryption,
   keeper: benchKeeper,
   fleet: benchFleet,
+  online: benchOnline,
   group: benchGroup,
   neighbours: benchNeighbours,
   idle: benchIdle,

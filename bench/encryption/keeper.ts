@@ -11,6 +11,7 @@ import { timedIn, withPage } from "../member-page.ts";
 import { median, report, timed } from "../report.ts";
 import { withScratch } from "../scratch.ts";
 import { diskBytesOf } from "../tables/figures.ts";
+import { megabytesOf, metricOf, start, type Running } from "./metered-keeper.ts";
 import { openMember } from "./open-member.ts";
 
 const TEAM_COUNT = 10_000;
@@ -20,11 +21,6 @@ const TEAMS_PER_MEMBER = 50;
 const PAGE_TEAM_COUNT = 5;
 const PUT_COUNT = 20;
 const WINDOW_MS = 30 * 86_400_000;
-
-interface Running {
-  readonly process: KeeperDaemon;
-  readonly metrics: string;
-}
 
 export function benchKeeper(): Promise<void> {
   return withScratch((directory) => withPage(join(directory, "browser"), (page) => measure(directory, page)));
@@ -87,7 +83,10 @@ async function reportActive(keeper: Running, members: readonly Runtime[]): Promi
         }),
       );
     }
-  const [teamCount, sessionCount] = [await metricOf(keeper, "teams"), await metricOf(keeper, "sessions")];
+  const [teamCount, sessionCount] = [
+    await metricOf(keeper, "lattice_keeper_teams"),
+    await metricOf(keeper, "lattice_keeper_sessions"),
+  ];
   if (teamCount !== TEAM_COUNT || sessionCount < 2 * ACTIVE_COUNT) throw new Error("some teams are missing");
   report(`memory with ${ACTIVE_COUNT} of them active`, memoryOf(keeper), "≤ 500 MB");
   report("  open files", String(readdirSync(`/proc/${keeper.process.pid}/fd`).length), "-");
@@ -121,20 +120,7 @@ function addClosedTeams(teams: string): void {
   }
 }
 
-async function start(daemon: KeeperDaemon): Promise<Running> {
-  const { metrics } = JSON.parse(await daemon.start("--metrics", "0", "--json")) as { metrics: string };
-  return { process: daemon, metrics };
-}
-
-async function metricOf({ metrics }: Running, name: string): Promise<number> {
-  const text = await (await fetch(metrics)).text();
-  return Number(new RegExp(`^lattice_keeper_${name} (\\d+)`, "m").exec(text)![1]);
-}
-
 /** Mapped databases are in the second figure only. The system takes those pages back when it needs them. */
-function memoryOf({ process: { pid } }: Running): string {
-  const status = readFileSync(`/proc/${pid}/status`, "utf8");
-  const megabytes = (name: string): number =>
-    Math.round((Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)![1]) * 1024) / 1e6);
-  return `${megabytes("RssAnon")} MB private, ${megabytes("VmRSS")} MB in all`;
+function memoryOf(keeper: Running): string {
+  return `${megabytesOf(keeper, "RssAnon")} MB private, ${megabytesOf(keeper, "VmRSS")} MB in all`;
 }

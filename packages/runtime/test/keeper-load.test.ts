@@ -9,7 +9,7 @@ describe("the room for stores", () => {
   const unused = { heapBytes: 0, bufferBytes: 0, openCount: 0 };
 
   it.each([
-    [{}, "memory", 6_250],
+    [{}, "memory", 5_000],
     [{ memoryBytes: 100e6 }, "memory", 65],
     [{ heapBytes: (256 + 192) << 20 }, "heap", 1_563],
     [{ descriptorCount: 1_024 }, "descriptors", 64],
@@ -20,13 +20,13 @@ describe("the room for stores", () => {
   it("shrinks if the open stores are large", () => {
     const countWith = (bufferBytes: number) =>
       roomWithin(limits, { heapBytes: 45e6, bufferBytes, openCount: 100 }).storeCount;
-    expect([0, 1_260e6, 1_500e6, 1_700e6].map(countWith)).toEqual([6_250, 1_100, 100, 90]);
+    expect([0, 1_260e6, 1_500e6, 1_700e6].map(countWith)).toEqual([5_000, 900, 100, 90]);
   });
 
   it("follows the limit of a container", () => {
     const limit = vi.spyOn(process, "constrainedMemory").mockReturnValue(400e6);
     onTestFinished(() => limit.mockRestore());
-    expect(new ThisMachine().room(0).storeCount).toBeLessThanOrEqual(250);
+    expect(new ThisMachine().room(0).storeCount).toBeLessThanOrEqual(200);
   });
 });
 

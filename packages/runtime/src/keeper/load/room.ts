@@ -30,7 +30,7 @@ interface Cost {
 }
 
 /** The base includes the two processes for pages. */
-const MEMORY: Cost = { baseBytes: 300e6, storeBytes: 240e3, share: 0.9 };
+const MEMORY: Cost = { baseBytes: 300e6, storeBytes: 300e3, share: 0.9 };
 const HEAP: Cost = { baseBytes: 45e6, storeBytes: 100e3, share: 0.75 };
 /** Garbage and native objects take about as much as the live heap. */
 const RESIDENT_FACTOR = 2;
