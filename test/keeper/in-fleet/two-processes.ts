@@ -1,13 +1,13 @@
 /** A fleet of the processes `a` and `b` in a mesh. Ann connects to `a`, which so owns her teams. All others connect to `b`. */
-import type { Store } from "@lattice/kernel";
-import type { Node } from "@lattice/node";
-import type { FleetProcess } from "../../../test/harness/keepers/fleet-process.ts";
-import type { FleetSite } from "../../../test/harness/keepers/fleet-site.ts";
-import type { Mesh } from "../../../test/harness/nodes/mesh.ts";
-import { redeem } from "../../../test/harness/nodes/steps.ts";
-import type { Grant } from "../../keeper/src/index.ts";
-import { Role } from "../../systemstore/src/index.ts";
-import { createTeam, DAY_MS, kept } from "../../keeper/test/kept-team.ts";
+import type { Store } from "../../../packages/kernel/src/index.ts";
+import type { Node } from "../../../packages/node/src/index.ts";
+import type { FleetProcess } from "../../harness/keepers/fleet-process.ts";
+import type { FleetSite } from "../../harness/keepers/fleet-site.ts";
+import type { Mesh } from "../../harness/nodes/mesh.ts";
+import { redeem } from "../../harness/nodes/steps.ts";
+import type { Grant } from "../../../packages/keeper/src/index.ts";
+import { Role } from "../../../packages/systemstore/src/index.ts";
+import { createTeam, DAY_MS, kept } from "../../../packages/keeper/test/kept-team.ts";
 
 export function startFleet(mesh: Mesh, layout: FleetSite["layout"] = { a: {}, b: {} }) {
   const host = mesh.keeper();

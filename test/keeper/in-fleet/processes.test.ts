@@ -1,18 +1,18 @@
-/** What only a keeper of several processes has. The tests in test/keeper/in-fleet cover what it shares with a single one. */
+/** What only a keeper of several processes has. The other files here cover what it shares with a single one. */
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { say, toHex, utf8 } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import { say, toHex, utf8 } from "../../../packages/model/src/index.ts";
+import type { Node } from "../../../packages/node/src/index.ts";
 import { describe, expect, it } from "vitest";
-import type { HeldEngines } from "../../../test/harness/keepers/held-engines.ts";
-import { useFleet } from "../../../test/harness/keepers/use-fleet.ts";
-import { Mesh } from "../../../test/harness/nodes/mesh.ts";
-import { createChild, get, getFile, put, putFile, share } from "../../../test/harness/nodes/steps.ts";
-import * as accounts from "../../keeper/test/accounts/account-scene.ts";
-import { createTeam, DAY_MS, kept, TICK_WAIT_MS } from "../../keeper/test/kept-team.ts";
-import { started } from "../../keeper/test/scene.ts";
-import { chunksOf, upload } from "../src/engines/objects.ts";
-import { readHead } from "../src/frames/load-team.ts";
-import { LEASE_MS, TICK_MS } from "../src/limits.ts";
+import type { HeldEngines } from "../../harness/keepers/held-engines.ts";
+import { useFleet } from "../../harness/keepers/use-fleet.ts";
+import { Mesh } from "../../harness/nodes/mesh.ts";
+import { createChild, get, getFile, put, putFile, share } from "../../harness/nodes/steps.ts";
+import * as accounts from "../../../packages/keeper/test/accounts/account-scene.ts";
+import { createTeam, DAY_MS, kept, TICK_WAIT_MS } from "../../../packages/keeper/test/kept-team.ts";
+import { started } from "../../../packages/keeper/test/scene.ts";
+import { chunksOf, upload } from "../../../packages/keeper-fleet/src/engines/objects.ts";
+import { readHead } from "../../../packages/keeper-fleet/src/frames/load-team.ts";
+import { LEASE_MS, TICK_MS } from "../../../packages/keeper-fleet/src/limits.ts";
 import { lacked, ownedBy, startFleet, teamOnA } from "./two-processes.ts";
 
 const MIB = 1 << 20;
