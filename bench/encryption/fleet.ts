@@ -1,9 +1,9 @@
 /** A keeper on several machines, behind Caddy. The setups that it compares take turns, so that noise hits both. */
 import { join } from "node:path";
-import type { Device } from "../../test/fleet/devices/device.ts";
-import { nodeDevice } from "../../test/fleet/devices/node-device.ts";
-import { Fleet, type FleetOptions } from "../../test/fleet/servers/fleet.ts";
-import { versionOf } from "../../packages/proof/testkit/src/clusters/index.ts";
+import type { Device } from "../../test/harness/fleet/device.ts";
+import { nodeDevice } from "../../test/harness/fleet/node-device.ts";
+import { Fleet, type FleetOptions } from "../../test/harness/fleet/fleet.ts";
+import { versionOf } from "@lattice/testkit/clusters";
 import { HAS_ENGINES, Postgres, Seaweed } from "../../test/harness/engines/index.ts";
 import { measureProcessors } from "../cluster/processor-time.ts";
 import { median, report, timed } from "../report.ts";

@@ -1,8 +1,8 @@
 import { expect } from "vitest";
 import type { Postgres } from "../harness/engines/index.ts";
 import type { Scene } from "./scene.ts";
-import type { Machine } from "./servers/machine.ts";
-import type { Destination } from "./servers/network.ts";
+import type { Machine } from "../harness/fleet/machine.ts";
+import type { Destination } from "../harness/fleet/network.ts";
 
 const CUTS = {
   "cut off from the database": ["database"],

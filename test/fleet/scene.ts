@@ -11,9 +11,9 @@ import { HAS_ENGINES, Postgres, Seaweed } from "../harness/engines/index.ts";
 import { CHROMIUM } from "../harness/launch-chromium.ts";
 import { temporaryDirectory } from "../harness/temporary-directory.ts";
 import { seededNumbers } from "../seeded-numbers.ts";
-import type { Device } from "./devices/device.ts";
+import type { Device } from "../harness/fleet/device.ts";
 import type { Devices } from "./devices/devices.ts";
-import { Fleet } from "./servers/fleet.ts";
+import { Fleet } from "../harness/fleet/fleet.ts";
 import { Tally } from "./tally.ts";
 
 export const HAS_PROGRAMS: boolean =

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { DEADLINE_MS } from "../harness/until.ts";
-import type { Rows } from "./devices/device-calls.ts";
-import type { Device } from "./devices/device.ts";
+import type { Rows } from "../harness/fleet/device-calls.ts";
+import type { Device } from "../harness/fleet/device.ts";
 import type { Scene } from "./scene.ts";
 
 export interface Person {

@@ -5,9 +5,9 @@ import { launchChromium } from "../../harness/launch-chromium.ts";
 import { suiteDirectory } from "../../harness/temporary-directory.ts";
 import { appPage } from "../../web/page-files.ts";
 import { Site } from "../../web/site.ts";
-import type { Entrance } from "../servers/caddy.ts";
-import { Device } from "./device.ts";
-import { nodeDevice } from "./node-device.ts";
+import type { Entrance } from "../../harness/fleet/caddy.ts";
+import { Device } from "../../harness/fleet/device.ts";
+import { nodeDevice } from "../../harness/fleet/node-device.ts";
 
 export const KINDS = ["page", "node of 0.4", "page of 0.4", "node"] as const;
 

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { ServerProcess } from "../../harness/engines/server-process.ts";
-import { freePort } from "../../harness/free-port.ts";
+import { ServerProcess } from "../engines/server-process.ts";
+import { freePort } from "../free-port.ts";
 
 const CADDYFILE = join(import.meta.dirname, "../../../deploy/keeper/Caddyfile");
 const HOST = "127.0.0.1";

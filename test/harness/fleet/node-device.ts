@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { releasedPackages } from "../../harness/daemons/releases.ts";
-import type { Entrance } from "../servers/caddy.ts";
+import { releasedPackages } from "../daemons/releases.ts";
+import type { Entrance } from "./caddy.ts";
 import { Device } from "./device.ts";
 
 const TODAY = join(import.meta.dirname, "../../../packages/sdk/app");

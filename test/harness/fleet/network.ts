@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort } from "../../harness/free-port.ts";
+import { freePort } from "../free-port.ts";
 import { Cable, type CableState, type Endpoint } from "./cable.ts";
 
 export type Destination = "database" | "bucket" | "peers";

@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { BUCKET_KEYS, sql, type Postgres, type Seaweed } from "../../harness/engines/index.ts";
-import { freePort } from "../../harness/free-port.ts";
+import { BUCKET_KEYS, sql, type Postgres, type Seaweed } from "../engines/index.ts";
+import { freePort } from "../free-port.ts";
 import { startCaddy, type Entrance } from "./caddy.ts";
 import { Machine } from "./machine.ts";
 import { Network, type Host, type Plug } from "./network.ts";

@@ -1,8 +1,8 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Daemon, type DaemonOptions } from "../../harness/daemons/daemon.ts";
-import { until } from "../../harness/until.ts";
+import { Daemon, type DaemonOptions } from "../daemons/daemon.ts";
+import { until } from "../until.ts";
 
 interface MachineOptions extends DaemonOptions {
   readonly name: string;

@@ -1,5 +1,5 @@
-import { Daemon } from "../../harness/daemons/daemon.ts";
-import { DEADLINE_MS } from "../../harness/until.ts";
+import { Daemon } from "../daemons/daemon.ts";
+import { DEADLINE_MS } from "../until.ts";
 import { run, type Tab } from "../../web/in-tab.ts";
 import type { DeviceCalls } from "./device-calls.ts";
 
