@@ -4,7 +4,7 @@ import type { Fleet, ProcessParts } from "@lattice/keeper/internal";
 import type { Transport } from "@lattice/net";
 import { errorLog } from "@lattice/node/internal/keeper";
 import pLimit from "p-limit";
-import type { StoredTeamPorts } from "./cache/stored-team.ts";
+import type { StoredTeamOptions } from "./cache/stored-team.ts";
 import { beat } from "./engines/pulse.ts";
 import { hostsOf, recordsOf } from "./engines/records.ts";
 import { changeTerms } from "./engines/terms.ts";
@@ -20,7 +20,7 @@ import { Peers } from "./routing/peers.ts";
 import { Router } from "./routing/router.ts";
 import { serveLinks } from "./routing/serve-links.ts";
 
-export interface MemberPorts extends Omit<StoredTeamPorts, "queues" | "onLoss"> {
+export interface MemberPorts extends Omit<StoredTeamOptions, "queues" | "onLoss"> {
   readonly transport: Transport;
   readonly links: Links;
 }
@@ -35,8 +35,8 @@ export class FleetMember implements Fleet {
   readonly housekeeping: Housekeeping;
   readonly call: Fleet["call"];
 
-  constructor(parts: MemberPorts & ProcessParts, outages: Outages) {
-    const { teams, links, log } = parts;
+  constructor(options: MemberPorts & ProcessParts, outages: Outages) {
+    const { teams, links, log } = options;
     const load = (): number =>
       teams.diskRoomBytes > 0 && outages.countOf("bucket") === 0 && !teams.signal.aborted ? teams.load : 1;
     const onLapse = (): void => {
@@ -46,15 +46,15 @@ export class FleetMember implements Fleet {
       tenures.endAll("the lease has lapsed");
     };
     const lease = new Lease({
-      ...parts,
+      ...options,
       address: links.address,
       load,
       onLapse,
       onRenewal: (error) => outages.note("database", error),
     });
-    const accounts = new SharedAccounts({ ...parts, lease });
+    const accounts = new SharedAccounts({ ...options, lease });
     const tenures = new Tenures({
-      ...parts,
+      ...options,
       lease,
       accounts,
       onLoss: (id) =>
@@ -63,9 +63,9 @@ export class FleetMember implements Fleet {
           .catch(errorLog(log)("repair a team")),
       queues: { loads: pLimit(LOADS_AT_ONCE_MAX), snapshots: pLimit(1) },
     });
-    const shared = { ...parts, lease, accounts, tenures, peers: new Peers({ ...parts, lease }) };
+    const shared = { ...options, lease, accounts, tenures, peers: new Peers({ ...options, lease }) };
     const owners = new Owners({ ...shared, load });
-    this.parts = parts;
+    this.parts = options;
     this.lease = lease;
     this.tenures = tenures;
     this.sharedAccounts = accounts;

@@ -22,7 +22,7 @@ import {
 } from "../limits.ts";
 import { cacheRoomBytes } from "./cache-room.ts";
 
-export interface StoredTeamPorts extends Engines {
+export interface StoredTeamOptions extends Engines {
   /** That of all caches. */
   readonly directory: string;
   readonly clock: Clock;
@@ -35,7 +35,7 @@ export interface StoredTeamPorts extends Engines {
 
 export class StoredTeam {
   readonly #fence: Fence;
-  readonly #ports: StoredTeamPorts;
+  readonly #options: StoredTeamOptions;
   /** A snapshot deletes the frames that a load would read. */
   readonly #inTurn = pLimit(1);
   /** By how much the frames may still grow. */
@@ -45,33 +45,33 @@ export class StoredTeam {
   #loss: { readonly text: string; isNoted: boolean } | undefined;
   #checked: { readonly lost: string[]; readonly found: string[] } | undefined;
 
-  constructor(fence: Fence, ports: StoredTeamPorts) {
+  constructor(fence: Fence, options: StoredTeamOptions) {
     this.#fence = fence;
-    this.#ports = ports;
+    this.#options = options;
   }
 
   load(into: TeamDatabases): Promise<Head> {
     const { team, signal } = this.#fence;
     const load = async (): Promise<Head> => {
       signal.throwIfAborted();
-      const head = await readHead(this.#ports.database, team);
+      const head = await readHead(this.#options.database, team);
       await this.#load(head, into);
       this.#roomBytes = head.isErasing ? 0 : Math.max(FRAMES_BYTES_MIN, head.snapshotBytes) - head.frameBytes;
       return head;
     };
-    return this.#inTurn(() => this.#ports.queues.loads(load));
+    return this.#inTurn(() => this.#options.queues.loads(load));
   }
 
   noteCommit({ bytes, isErasing }: Commit): void {
     this.#roomBytes = isErasing ? 0 : this.#roomBytes - bytes;
-    if (this.#roomBytes > 0 || this.#ports.clock.now() < this.#notBeforeMs) return;
+    if (this.#roomBytes > 0 || this.#options.clock.now() < this.#notBeforeMs) return;
     this.#roomBytes = Infinity;
     void this.compact();
   }
 
   /** Makes a snapshot, unless the frames are few and erase nothing. Never rejects. */
   async compact(): Promise<void> {
-    const { queues, clock, log } = this.#ports;
+    const { queues, clock, log } = this.#options;
     try {
       await queues.snapshots(() => this.#inTurn(() => this.#compact()));
     } catch (error) {
@@ -86,7 +86,7 @@ export class StoredTeam {
 
   /** Reads all of it. Throws if it cannot be loaded, and returns one line for each chunk that has gone or come back. */
   async check(): Promise<string[]> {
-    const { database, bucket, directory } = this.#ports;
+    const { database, bucket, directory } = this.#options;
     await withScratch(directory, (into) =>
       this.#inTurn(async () => await this.#load(await readHead(database, this.#fence.team), into)),
     );
@@ -115,7 +115,7 @@ export class StoredTeam {
 
   /** If the engines have lost a part of the logs, a sound cache replaces them. The team must be closed. Returns one line for a new loss. */
   async repairLogs(cache: TeamDatabases | undefined): Promise<string[]> {
-    const [{ database, bucket, clock }, fence, loss] = [this.#ports, this.#fence, this.#loss];
+    const [{ database, bucket, clock }, fence, loss] = [this.#options, this.#fence, this.#loss];
     if (loss === undefined || loss.isNoted) return [];
     if (cache !== undefined)
       await this.#inTurn(async () =>
@@ -147,32 +147,33 @@ export class StoredTeam {
     );
     this.#fence.end();
     // The hourly collection deletes what is left.
-    await collectGarbage(this.#ports, this.#ports.clock.now(), team).catch(
-      errorLog(this.#ports.log)("delete the objects of a team"),
+    await collectGarbage(this.#options, this.#options.clock.now(), team).catch(
+      errorLog(this.#options.log)("delete the objects of a team"),
     );
   }
 
   /** One large team must not fill the disk, which would drive out all others. */
   async #load(head: Head, into: TeamDatabases): Promise<void> {
     const bytes = CACHE_FACTOR * (head.snapshotBytes + head.frameBytes);
-    if (bytes > PART_BYTES && bytes > (await cacheRoomBytes(this.#ports.directory)))
+    if (bytes > PART_BYTES && bytes > (await cacheRoomBytes(this.#options.directory)))
       throw new LatticeError(
         "disk-full",
         `its cache needs ${sizeText(bytes)}: give the process a larger disk`,
       );
     try {
-      await loadTeam(this.#ports, head, { into, signal: this.#fence.signal });
+      await loadTeam(this.#options, head, { into, signal: this.#fence.signal });
       this.#loss = undefined;
     } catch (error) {
       const { message: text, details } = LatticeError.from(error);
-      if (details["engine"] === "data" && this.#loss?.isNoted !== true) this.#ports.onLoss(this.#fence.team);
+      if (details["engine"] === "data" && this.#loss?.isNoted !== true)
+        this.#options.onLoss(this.#fence.team);
       if (details["engine"] === "data") this.#loss ??= { text, isNoted: false };
       throw error;
     }
   }
 
   async #compact(): Promise<void> {
-    const [{ database, bucket, directory, clock }, fence] = [this.#ports, this.#fence];
+    const [{ database, bucket, directory, clock }, fence] = [this.#options, this.#fence];
     fence.signal.throwIfAborted();
     const head = await readHead(database, fence.team);
     const write = async (into: TeamDatabases): Promise<number> => {
@@ -187,6 +188,6 @@ export class StoredTeam {
   }
 
   #linesOf(keys: readonly string[]): string[] {
-    return keys.map((key) => `${key} in ${this.#ports.bucket.name} is damaged or missing`);
+    return keys.map((key) => `${key} in ${this.#options.bucket.name} is damaged or missing`);
   }
 }

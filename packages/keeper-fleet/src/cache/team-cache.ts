@@ -13,12 +13,12 @@ import { TeamDatabases } from "../frames/team-databases.ts";
 import { BucketBlobs } from "./bucket-blobs.ts";
 import { recordedPlace } from "./recorded-place.ts";
 import { RecordedStorage, type Recording } from "./recorded-storage.ts";
-import type { StoredTeam, StoredTeamPorts } from "./stored-team.ts";
+import type { StoredTeam, StoredTeamOptions } from "./stored-team.ts";
 
 export class TeamCache {
   readonly #fence: Fence;
   readonly #stored: StoredTeam;
-  readonly #ports: StoredTeamPorts;
+  readonly #options: StoredTeamOptions;
   readonly #directory: string;
   #recording: Recording | undefined;
   #bars: readonly Bar[] = [];
@@ -27,16 +27,16 @@ export class TeamCache {
     read: () => [...this.#bars],
     write: async (bars) => {
       this.#fence.signal.throwIfAborted();
-      await raceSignal(putJson(this.#ports.bucket, barsKeyOf(this.#fence.team), bars), this.#fence);
+      await raceSignal(putJson(this.#options.bucket, barsKeyOf(this.#fence.team), bars), this.#fence);
       this.#bars = bars;
     },
   };
 
-  constructor(fence: Fence, stored: StoredTeam, ports: StoredTeamPorts) {
+  constructor(fence: Fence, stored: StoredTeam, options: StoredTeamOptions) {
     this.#fence = fence;
     this.#stored = stored;
-    this.#ports = ports;
-    this.#directory = join(ports.directory, fence.epoch);
+    this.#options = options;
+    this.#directory = join(options.directory, fence.epoch);
   }
 
   /** Whether somebody has deleted its files. */
@@ -49,19 +49,19 @@ export class TeamCache {
     if (this.#recording !== undefined) return;
     const [fence, databases] = [this.#fence, new TeamDatabases(this.#directory)];
     await this.discard();
-    this.#bars = (await raceSignal(getJson<Bar[]>(this.#ports.bucket, barsKeyOf(fence.team)), fence)) ?? [];
+    this.#bars = (await raceSignal(getJson<Bar[]>(this.#options.bucket, barsKeyOf(fence.team)), fence)) ?? [];
     const { seq, folders } = await this.#stored.load(databases);
     // A process may have died between the removal of a store and that of its files.
     for (const store of folders)
       if (!databases.paths.values().some((path) => path.startsWith(`stores/${store}/`)))
-        await new BucketBlobs(store, fence, this.#ports).removeAll();
+        await new BucketBlobs(store, fence, this.#options).removeAll();
     const frames = new FrameLog(fence, seq, (commit) => this.#stored.noteCommit(commit));
     this.#recording = { databases, frames, fence };
   }
 
   open(): TeamDisk {
     const recording = defined(this.#recording, "a team is loaded before it opens");
-    const blobsOf = (store: string): BucketBlobs => new BucketBlobs(store, this.#fence, this.#ports);
+    const blobsOf = (store: string): BucketBlobs => new BucketBlobs(store, this.#fence, this.#options);
     // An error ends the fence.
     const freeFiles = (store: string): void =>
       void blobsOf(store)
@@ -92,7 +92,7 @@ export class TeamCache {
     if (this.#recording === undefined) return;
     const [damage] = await findDamage(this.#directory, { withFiles: false });
     if (damage === undefined && !this.isGone) return;
-    this.#ports.log?.("warn", "a cache is damaged, and is loaded again: check the disk", {
+    this.#options.log?.("warn", "a cache is damaged, and is loaded again: check the disk", {
       team: this.#fence.team,
       text: damage?.text,
     });

@@ -1,5 +1,5 @@
 /**
- * The right to change one team in the database. Whoever takes a team gives it a new random *epoch*, and a statement takes effect
+ * The right to change one team in the database. A process that takes a team gives it a new random *epoch*, and a statement takes effect
  * only while it holds a lock on the team's row with that epoch. So a new owner sees all that the former one has ever confirmed.
  * This needs no clock.
  */

@@ -93,7 +93,9 @@ export class Postgres implements Database {
       "unavailable",
       /SSL|certificate/.test(message)
         ? "check sslmode and sslrootcert in its URL"
-        : "check its URL, and that it and its standby run",
+        : /timeout/i.test(message)
+          ? "check that it and its standby run, and that no machine is overloaded"
+          : "check its URL, and that it runs",
     ];
     const details = { engine: "database" };
     return new LatticeError(code, `cannot use ${this.name} (${message || state}): ${advice}`, {

@@ -3,7 +3,7 @@ import { setMaxListeners } from "node:events";
 import type { TeamRecord } from "@lattice/keeper";
 import { toHex } from "@lattice/model";
 import type { Channel } from "@lattice/net";
-import { StoredTeam, type StoredTeamPorts } from "../cache/stored-team.ts";
+import { StoredTeam, type StoredTeamOptions } from "../cache/stored-team.ts";
 import { TeamCache } from "../cache/team-cache.ts";
 import { SHARED, type Fence } from "../engines/fence.ts";
 import { rowOf, SAVE_RECORD } from "../engines/records.ts";
@@ -23,7 +23,7 @@ export class Tenure {
   /** When a client last came. */
   usedMs: number = -Infinity;
 
-  constructor(fence: Fence, saved: TeamRecord | undefined, ports: StoredTeamPorts) {
+  constructor(fence: Fence, saved: TeamRecord | undefined, ports: StoredTeamOptions) {
     this.fence = fence;
     this.#saved = saved;
     this.stored = new StoredTeam(fence, ports);

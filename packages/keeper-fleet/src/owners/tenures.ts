@@ -10,7 +10,7 @@ import type { TeamRecord } from "@lattice/keeper";
 import type { ProcessParts } from "@lattice/keeper/internal";
 import { HASH_BYTES, LatticeError } from "@lattice/model";
 import { errorLog, Turns } from "@lattice/node/internal/keeper";
-import type { StoredTeamPorts } from "../cache/stored-team.ts";
+import type { StoredTeamOptions } from "../cache/stored-team.ts";
 import { Fence } from "../engines/fence.ts";
 import { recordOf } from "../engines/records.ts";
 import type { Lease, Process } from "./lease.ts";
@@ -25,7 +25,7 @@ export interface Location {
   readonly owner: (Process & { readonly leftMs: number }) | null;
 }
 
-interface TenuresOptions extends StoredTeamPorts, ProcessParts {
+interface TenuresOptions extends StoredTeamOptions, ProcessParts {
   readonly lease: Lease;
   readonly accounts: SharedAccounts;
 }
@@ -102,7 +102,8 @@ export class Tenures {
   }
 
   async #begin(fence: Fence, record: TeamRecord | undefined): Promise<Tenure | undefined> {
-    const [{ registry, calls, log }, id] = [this.#options, fence.team];
+    const { registry, calls, log } = this.#options;
+    const id = fence.team;
     const tenure = new Tenure(fence, record, this.#options);
     this.#all.set(id, tenure);
     this.counts.takenCount += 1;
@@ -115,7 +116,8 @@ export class Tenures {
   }
 
   async #cleanUp({ fence, cache }: Tenure): Promise<void> {
-    const [{ teams, lease, log }, { team: id, fault }] = [this.#options, fence];
+    const { teams, lease, log } = this.#options;
+    const { team: id, fault } = fence;
     const hasLease = lease.id !== undefined;
     this.counts.lostCount += Number(fault !== undefined);
     // One line about the lease is enough for all teams.
