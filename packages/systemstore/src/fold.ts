@@ -35,6 +35,7 @@ import type { Ancestry } from "./ancestry.ts";
 import { applyOp, applyRedeem, type Authority, type SystemOpAt } from "./apply-op.ts";
 import { KeptWrites } from "./kept-writes.ts";
 import { Affiliations } from "./people/affiliations.ts";
+import { settleNewDevice } from "./people/new-device.ts";
 import { mayWrite, Role, type RoleSource } from "./roles.ts";
 import {
   CUT,
@@ -43,6 +44,7 @@ import {
   parse,
   PEOPLE_KEY,
   prefixRange,
+  readRow,
   SCHEMA_KEY,
   STANDING,
   TICKETS_KEY,
@@ -76,6 +78,13 @@ type Settled = Pick<SettledMembers, "verdicts"> & Partial<Pick<SettledMembers, "
 const NOTHING = new Uint8Array(0);
 /** The authority of an op that had an effect when a snapshot replaced it. */
 const COVERED: Authority = { granted: Role.OWNER, role: Role.OWNER, isInRoot: false };
+const NEW_DEVICE = {
+  kind: weaver.KeyKind.UNSPECIFIED,
+  counts: true,
+  isTicket: false,
+  isUse: false,
+  isRival: false,
+};
 const SETTLED_KINDS: ReadonlySet<string | undefined> = new Set(["revoke", "stepDown", "cut", "redeem"]);
 const GRANTING_KINDS: ReadonlySet<string | undefined> = new Set(["admit", "invite"]);
 
@@ -96,7 +105,7 @@ function putGenesis(table: Rows, genesis: GenesisAt): void {
 export function foldSystemOp(tx: StateTx, at: SystemOpAt, context: FoldContext): Folded {
   const ops = tx.table("system-ops");
   if (needsRefold(tx, at)) {
-    foldLateSystemOps(tx, [at], context);
+    foldNewSystemOps(tx, [at], context);
     return { void: parse(weaver.OpRow, ops.get(at.id)!).void, refolded: true };
   }
   const table = tx.table("system");
@@ -112,7 +121,18 @@ export function needsRefold(read: StateReader, { id, op }: Pick<SystemOpAt, "id"
   return [...read.table("system-ops").range({ gt: id, limit: 1 })].length > 0;
 }
 
-/** Like `foldSystemOp` for each op, but folds again only once. */
+/** Like `foldSystemOp` for each op, but folds again at most once. */
+export function foldNewSystemOps(tx: StateTx, added: readonly SystemOpAt[], context: FoldContext): void {
+  const at = added[0]!;
+  const device = added.length === 1 && settleNewDevice(tx, at, context.ancestry);
+  if (!device) return foldLateSystemOps(tx, added, context);
+  const table = tx.table("system");
+  const reason = applyOp(table, at, { ...authorityOf(table, at, context), affiliation: NEW_DEVICE });
+  table.put(concatBytes(STANDING, device.member), weaver.Standing.toBinary(device.standing));
+  tx.table("system-ops").put(at.id, weaver.OpRow.toBinary({ author: at.author, op: at.op, void: reason }));
+}
+
+/** Adds the ops and always folds again, so the caller may have deleted others. */
 export function foldLateSystemOps(tx: StateTx, late: readonly SystemOpAt[], context: FoldContext): void {
   const ops = tx.table("system-ops");
   for (const { id, author, op } of late) ops.put(id, weaver.OpRow.toBinary({ author, op, void: "" }));
@@ -214,11 +234,6 @@ function standingInRoot(table: Rows, author: PubKey): Standing | undefined {
 function standingInChild(table: Rows, author: PubKey, roles: RoleSource): Standing | undefined {
   const standing = roles.standingOf?.(author);
   return standing && withCuts(standing, (name) => readRow(table, concatBytes(CUT, name), weaver.CutRow));
-}
-
-function readRow<Row>(table: Rows, key: Uint8Array, type: Parameters<typeof parse<Row>>[0]): Row | undefined {
-  const stored = table.get(key);
-  return stored && parse(type, stored);
 }
 
 /** Recovers the genesis from the rows that it wrote. */

@@ -15,6 +15,7 @@ export {
   foldAgain,
   foldGenesis,
   foldLateSystemOps,
+  foldNewSystemOps,
   foldSystemOp,
   needsRefold,
   refold,

@@ -40,6 +40,11 @@ export function prefixRange(prefix: Uint8Array): { gte: Uint8Array; lt: Uint8Arr
   return { gte: prefix, lt: prefixEnd(prefix)! };
 }
 
+export function readRow<Row>(table: Pick<Rows, "get">, key: Uint8Array, type: RowType<Row>): Row | undefined {
+  const stored = table.get(key);
+  return stored && parse(type, stored);
+}
+
 /** Decodes a stored row. Throws `corrupt` if it is invalid. */
 export function parse<Row>(type: RowType<Row>, stored: Uint8Array): Row {
   try {

@@ -62,12 +62,18 @@ export interface FirstCut extends weaver.Cut {
   readonly by: PubKey;
 }
 
+/** A key with the rows that it was decoded from. */
+interface DecodedKey extends KnownKey {
+  readonly stored: Uint8Array;
+  readonly settled: Uint8Array | undefined;
+}
+
 /** It also provides the roles of a root store. A *member* is a device: recovery keys and invites have roles, but are not listed. */
 export class SystemState implements RoleSource {
   readonly #read: StateReader;
   /** Rows that every write or every session reads. Only members are cached, so strangers cannot fill the memory. */
   readonly #cache: () => {
-    readonly members: Map<string, KnownKey>;
+    readonly members: Map<string, DecodedKey>;
     allKeys?: readonly PubKey[];
     keys?: readonly PubKey[];
     raises?: readonly weaver.SchemaRaise[];
@@ -78,6 +84,8 @@ export class SystemState implements RoleSource {
     invites?: readonly InviteState[];
     firstCuts?: readonly FirstCut[];
   };
+  /** All keys as they were last read. A change of the table leaves most of their rows as they are. */
+  #decoded: ReadonlyMap<string, DecodedKey> | undefined;
 
   /** Turns a name from an op into the one to show. In an encrypted store, that can change while the table does not. */
   readonly openName: (name: string) => string;
@@ -201,6 +209,8 @@ export class SystemState implements RoleSource {
   /** Much cheaper than `members` in a store without revocations, because it decodes no rows. */
   memberKeys(): readonly PubKey[] {
     if (!this.hasLevelOps()) return this.allKeys();
+    // The people come first, because reading them also lists the keys.
+    this.hasPeople();
     return (this.#cache().keys ??= this.allKeys().filter((key) => this.isMember(key)));
   }
 
@@ -336,7 +346,12 @@ export class SystemState implements RoleSource {
 
   op(id: IntentionId): weaver.OpRow | undefined {
     const stored = this.#read.table("system-ops").get(id);
-    return stored && parse(weaver.OpRow, stored);
+    return stored && parse(weaver.OpRow, stored.slice());
+  }
+
+  /** Changes with each op, even one that has no effect. Undefined if the storage has no versions. */
+  opsVersion(): number | undefined {
+    return (this.#read.table("system-ops") as { version?: number }).version;
   }
 
   /** Yields all system ops in the order of their ids. */
@@ -356,7 +371,7 @@ export class SystemState implements RoleSource {
     cache.people ??=
       this.#table.has(PEOPLE_KEY) &&
       new People({
-        keys: this.allKeys().map((key) => this.#member(key)!),
+        keys: this.#readAllKeys(),
         ticketsSinceId: this.#table.get(TICKETS_KEY)?.slice(),
         nameOf: (person) => this.#text(concatBytes(PERSON_NAME, person)),
         claimedName: (keys) => this.#claimedName(keys),
@@ -425,13 +440,33 @@ export class SystemState implements RoleSource {
     const name = bytesKey(key);
     const cached = members.get(name);
     if (cached !== undefined) return cached;
-    const row = this.#row(concatBytes(MEMBER, key), weaver.MemberRow);
-    if (row === undefined) return undefined;
-    const settled = this.hasLevelOps() ? this.#row(concatBytes(STANDING, key), weaver.Standing) : undefined;
-    const standing = settled ?? plainStanding(row.grants);
-    const known = { ...row, key, standing, role: rankOf(standing).role };
+    const stored = this.#table.get(concatBytes(MEMBER, key));
+    if (stored === undefined) return undefined;
+    const settled = this.hasLevelOps() ? this.#table.get(concatBytes(STANDING, key)) : undefined;
+    const known = decodeKey({ key, stored: stored.slice(), settled: settled?.slice() });
     members.set(name, known);
     return known;
+  }
+
+  /** Two scans cost much less than two lookups for each key. */
+  #readAllKeys(): KnownKey[] {
+    const cache = this.#cache();
+    const standings = new Map<string, Uint8Array>();
+    for (const [row, value] of this.#table.range(prefixRange(STANDING)))
+      standings.set(bytesKey(row).slice(STANDING.length), value);
+    const all = Array.from(this.#table.range(prefixRange(MEMBER)), ([row, stored]) => {
+      const key = row.slice(MEMBER.length) as PubKey;
+      const name = bytesKey(key);
+      const [last, settled] = [this.#decoded?.get(name), standings.get(name)];
+      const isSame =
+        last?.settled && settled && equalBytes(last.settled, settled) && equalBytes(last.stored, stored);
+      const known = isSame ? last : decodeKey({ key, stored: stored.slice(), settled: settled?.slice() });
+      cache.members.set(name, known);
+      return known;
+    });
+    this.#decoded = cache.members;
+    cache.allKeys ??= all.map(({ key }) => key);
+    return all;
   }
 
   #row<Row>(key: Uint8Array, type: RowType<Row>): Row | undefined {
@@ -446,6 +481,12 @@ export class SystemState implements RoleSource {
       row: parse(type, value.slice()),
     }));
   }
+}
+
+function decodeKey({ key, stored, settled }: Pick<DecodedKey, "key" | "stored" | "settled">): DecodedKey {
+  const row = parse(weaver.MemberRow, stored);
+  const standing = settled ? parse(weaver.Standing, settled) : plainStanding(row.grants);
+  return { ...row, key, stored, settled, standing, role: rankOf(standing).role };
 }
 
 function toChange({ id, by }: Pick<weaver.Grant, "id" | "by">, kind: RoleChange["kind"]): RoleChange {

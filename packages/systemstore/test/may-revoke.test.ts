@@ -5,7 +5,7 @@ import { fuzzRuns } from "@lattice/testkit";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { keyOf, SystemScript } from "../../../test/harness/system-script.ts";
-import { mayEndGrant, mayRevoke, remainingRole, Role } from "../src/index.ts";
+import { foldAgain, mayEndGrant, mayRevoke, remainingRole, Role } from "../src/index.ts";
 
 /** Each key consents to one person. */
 const PERSON_OF: Record<string, string> = {
@@ -50,6 +50,9 @@ function play({
     const person = verb === "admit" && PERSON_OF[member] !== member ? ` person=${PERSON_OF[member]}` : "";
     write(script, author, verb === "step-down" ? `${verb} ${role}` : `${verb} ${member} ${role}${person}`);
   }
+  const rows = script.tables.dump();
+  foldAgain(script.tables, script.genesis, script.context);
+  expect(script.tables.dump()).toBe(rows);
   return script;
 }
 

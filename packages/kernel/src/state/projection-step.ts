@@ -17,7 +17,7 @@ import {
   agreedAt,
   foldAgain,
   foldGenesis,
-  foldLateSystemOps,
+  foldNewSystemOps,
   foldSystemOp,
   isLevel,
   KeyKind,
@@ -204,7 +204,7 @@ export class ProjectionStep {
       if (op?.oneofKind === "system")
         late.push({ id: intention.id, author: intention.author, op: op.system });
     }
-    foldLateSystemOps(this.#system, late, this.#context);
+    foldNewSystemOps(this.#system, late, this.#context);
     this.#standings.reviewAll(this.#meta, this.wseq);
     assert(this.until >= this.systemWseq, "the fold never moves back within a step");
     this.systemWseq = this.until;
