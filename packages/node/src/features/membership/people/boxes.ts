@@ -1,5 +1,13 @@
 /** Finds the sealed seeds of recovery keys in a root store (people.md §4). */
-import { equalBytes, sha256Parts, utf8, type Hash, type IntentionId, type PubKey } from "@lattice/model";
+import {
+  bytesKey,
+  equalBytes,
+  sha256Parts,
+  utf8,
+  type Hash,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, type SystemState } from "@lattice/systemstore";
 
@@ -9,6 +17,16 @@ export interface Recovery {
   readonly tag: Uint8Array;
   readonly sealed: Uint8Array;
 }
+
+/** The maps are by the `bytesKey` of a recovery key. */
+interface Found {
+  readonly version: number | undefined;
+  readonly recoveries: Map<string, Recovery | undefined>;
+  boxIds?: ReadonlyMap<string, IntentionId>;
+}
+
+/** Anybody can ask for a tag, so only the first request after a change may search the ops. */
+const found = new WeakMap<SystemState, Found>();
 
 const TAG_CONTEXT = utf8("lattice/box-tag/1");
 
@@ -30,6 +48,12 @@ export function recoveryKeysWith(system: SystemState, tag: Uint8Array): Recovery
 
 /** Undefined unless the key is a recovery key with a box. It need not be present. */
 export function recoveryOf(system: SystemState, key: PubKey): Recovery | undefined {
+  const [{ recoveries }, name] = [foundIn(system), bytesKey(key)];
+  if (!recoveries.has(name)) recoveries.set(name, readRecovery(system, key));
+  return recoveries.get(name);
+}
+
+function readRecovery(system: SystemState, key: PubKey): Recovery | undefined {
   const terms = system.standingOf(key)!.terms.filter(({ kind }) => kind === KeyKind.RECOVERY);
   const counting = terms.flatMap(({ id }) => admitIn(system.op(id as IntentionId)?.op) ?? []);
   const first = admitIn(system.op(system.admissionOf(key)!)?.op);
@@ -42,10 +66,26 @@ export function recoveryOf(system: SystemState, key: PubKey): Recovery | undefin
 
 /** Any former admin can date another admission of the key before the true one. */
 function boxByPerson(system: SystemState, key: PubKey): weaver.Admit["box"] {
-  return Iterator.from(system.ops())
-    .filter(({ author }) => equalBytes(system.personOf(author), system.personOf(key)))
-    .map(({ op }) => admitIn(op))
-    .find((admit) => admit?.box && equalBytes(admit.member, key))?.box;
+  const id = (foundIn(system).boxIds ??= readBoxIds(system)).get(bytesKey(key));
+  return id && admitIn(system.op(id)?.op)?.box;
+}
+
+function readBoxIds(system: SystemState): Map<string, IntentionId> {
+  const ids = new Map<string, IntentionId>();
+  for (const { id, author, op } of system.ops()) {
+    const admit = admitIn(op);
+    if (!admit?.box || ids.has(bytesKey(admit.member))) continue;
+    if (equalBytes(system.personOf(author), system.personOf(admit.member as PubKey)))
+      ids.set(bytesKey(admit.member), id.slice() as IntentionId);
+  }
+  return ids;
+}
+
+function foundIn(system: SystemState): Found {
+  const version = system.opsVersion();
+  if (version === undefined || found.get(system)?.version !== version)
+    found.set(system, { version, recoveries: new Map() });
+  return found.get(system)!;
 }
 
 function admitIn(op: weaver.SystemOp | undefined): weaver.Admit | undefined {
