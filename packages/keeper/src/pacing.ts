@@ -3,12 +3,31 @@
  *
  * A batch cannot be interrupted. So while others are at work, a team pauses after each batch. After a slow one, it pauses much longer,
  * so that such waits stay rare. But it has some credit, because a large team has a slow batch whenever its members change.
+ * Only time on the thread counts, never the wait for a commit.
  */
-import { steadyNow, type Clock } from "@lattice/model";
+import type { Store } from "@lattice/kernel";
+import {
+  bytesKey,
+  durationText,
+  equalBytes,
+  LatticeError,
+  steadyNow,
+  type Clock,
+  type PubKey,
+} from "@lattice/model";
 import type { SessionExtension, SessionPort } from "@lattice/sync";
 import { AT_WORK_MS, PAUSE_CREDIT_MS, PAUSE_FACTOR_MAX, SHORT_BATCH_MS, SLOW_BATCH_MS } from "./limits.ts";
 
-export type Pacer = (session: SessionPort) => SessionExtension;
+export interface Pacer {
+  readonly extend: (session: SessionPort) => SessionExtension;
+  /** See `Keeping.paceJoin`. */
+  readonly join: <T>(root: Store, answer: () => Promise<T>) => Promise<T>;
+  /** Called within `join`, which the key's person then pays for. A newcomer cannot wait for minutes, so a pause is a refusal. */
+  readonly assertMayEnrol: (root: Store, key: PubKey) => void;
+}
+
+/** Charges the time since `startMs`. */
+type Bill = (debt: Debt, startMs: number) => void;
 
 interface Debt {
   resumeMs: number;
@@ -25,9 +44,20 @@ export class Pacing {
     this.#clock = clock;
   }
 
-  /** The admins of a team pause apart from the others, so that nobody can delay its own removal. */
   pacerOf(team: string, onSlow: (tookMs: number) => void): Pacer {
-    const [ofAdmins, ofOthers] = [newDebt(), newDebt()];
+    const ofOthers = newDebt();
+    const bill: Bill = (debt, startMs) => {
+      const nowMs = steadyNow(this.#clock);
+      this.#last = { team, atMs: nowMs, otherMs: this.#lastOfOthersMs(team) };
+      charge(debt, { nowMs, tookMs: nowMs - startMs });
+      if (nowMs - startMs > SLOW_BATCH_MS) onSlow(nowMs - startMs);
+    };
+    return { extend: this.#sessionsOf(team, ofOthers, bill), ...this.#joinsOf(team, ofOthers, bill) };
+  }
+
+  /** The admins of a team pause apart from the others, so that nobody can delay its own removal. */
+  #sessionsOf(team: string, ofOthers: Debt, bill: Bill): Pacer["extend"] {
+    const ofAdmins = newDebt();
     return ({ store, peer }) => {
       const clock = this.#clock;
       const debtNow = (): Debt => (store.roster.can(peer, "admin") ? ofAdmins : ofOthers);
@@ -46,18 +76,62 @@ export class Pacing {
         });
       };
       const onTaken = (): void => {
-        const nowMs = steadyNow(clock);
-        this.#last = { team, atMs: nowMs, otherMs: this.#lastOfOthersMs(team) };
-        charge(debt, { nowMs, tookMs: nowMs - startMs });
-        if (nowMs - startMs > SLOW_BATCH_MS) onSlow(nowMs - startMs);
+        readMembers(store);
+        bill(debt, startMs);
       };
       return { receive: {}, screen, onTaken, close: () => end?.() };
+    };
+  }
+
+  /**
+   * Each person pauses alone, and their first phrase apart from their other keys, so that nobody can delay another's recovery.
+   * A round without an enrolment proves no person, so it never pauses. It is slow only after a change, so the team's batches pay.
+   */
+  #joinsOf(team: string, ofOthers: Debt, bill: Bill): Omit<Pacer, "extend"> {
+    const debts = new Map<string, Debt>();
+    let payer: Debt | undefined;
+    const finish = async (root: Store, startMs: number): Promise<void> => {
+      const debt = payer;
+      payer = undefined;
+      readMembers(root);
+      if (debt !== undefined) bill(debt, startMs);
+      else if (steadyNow(this.#clock) - startMs > SHORT_BATCH_MS) {
+        const { paidMs, resumeMs } = ofOthers;
+        bill(ofOthers, startMs);
+        // This round has not waited, so it must not shorten a pause.
+        if (ofOthers.resumeMs < resumeMs) Object.assign(ofOthers, { paidMs, resumeMs });
+      }
+    };
+    return {
+      join: async (root, answer) => {
+        const startMs = steadyNow(this.#clock);
+        const [grant] = await Promise.all([answer(), finish(root, startMs)]);
+        return grant;
+      },
+      assertMayEnrol: ({ system }, key) => {
+        const first = system.recoveryKeyOf(key);
+        const name = bytesKey(system.personOf(key)) + (first && equalBytes(first, key) ? "phrase" : "");
+        const [debt, nowMs] = [debts.get(name) ?? newDebt(), steadyNow(this.#clock)];
+        if (Math.min(debt.paidMs, this.#lastOfOthersMs(team) + AT_WORK_MS) > nowMs) {
+          const wait = durationText(Math.ceil((debt.paidMs - nowMs) / 60_000) * 60_000);
+          throw new LatticeError(
+            "resource-exhausted",
+            `the keeper is too busy to admit another device: try again in ${wait}`,
+          );
+        }
+        debts.set(name, (payer = debt));
+      },
     };
   }
 
   #lastOfOthersMs(team: string): number {
     return this.#last.team === team ? this.#last.otherMs : this.#last.atMs;
   }
+}
+
+/** After a change, the node would otherwise read them once the commit has ended, when nobody pays. */
+function readMembers(store: Store): void {
+  if (store.isOpen) store.system.memberKeys();
 }
 
 function newDebt(): Debt {

@@ -1,11 +1,13 @@
 /** One member, team or account cannot stop the others on a keeper. */
-import { say } from "@lattice/model";
+import { Store } from "@lattice/kernel";
+import { say, steadyNow } from "@lattice/model";
 import { describe, expect, it, vi } from "vitest";
 import { hasDirectory } from "../../../test/harness/nodes/keeper-host.ts";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import { createChild, put, putFile, share } from "../../../test/harness/nodes/steps.ts";
 import { KeeperDirectory } from "../src/index.ts";
 import { createTeam, DAY_MS, fileBytesOn, IDLE_WAIT_MS, kept, keptTeam, TICK_WAIT_MS } from "./kept-team.ts";
+import { founded } from "./scene.ts";
 
 const MIB = 1 << 20;
 const { signal } = new AbortController();
@@ -52,6 +54,24 @@ describe("a full keeper takes a removal", () => {
       disk.freeBytes = () => Infinity;
       await kept(mesh, ann, root);
     });
+});
+
+it("a person whose recovery was slow must wait while another team is at work", async () => {
+  await using mesh = new Mesh();
+  const { ann, recover } = await founded(mesh);
+  await kept(mesh, ann.node, ann.node.open("team"));
+  await ann.node.close();
+  await mesh.keeper().stop();
+  using enrolments = vi.spyOn(Store.prototype, "ingest");
+  const { clock } = mesh;
+  const steadyMs = () => steadyNow(clock) + 2_000 * enrolments.mock.calls.length;
+  mesh.keeper().start({ clock: { now: () => clock.now(), after: clock.after.bind(clock), steadyMs } });
+  await (await recover("tablet")).node.close();
+  const ben = await mesh.node("ben");
+  await kept(mesh, ben, await createTeam(ben, mesh.keeper().token({ account: "other" })));
+  await expect(recover("phone")).rejects.toThrow("too busy to admit another device");
+  await mesh.pass(120_000);
+  await recover("watch");
 });
 
 it("an account with many open stores makes room for another", async () => {

@@ -20,6 +20,8 @@ export interface Keeping {
   extendAppeal(session: SessionPort): SessionExtension[];
   /** Throws `resource-exhausted` if it takes no enrolment that this invite or recovery key has signed. */
   assertMayEnrol(root: Store, key: PubKey): void;
+  /** Runs one round of a join. `answer` does its work before it returns, and then only waits for the disk. */
+  paceJoin?(root: Store, answer: () => Promise<JoinGrant>): Promise<JoinGrant>;
   /** Adds the keeper's own faults to the answer to a join. */
   explainJoin?(request: sync.JoinRequest, answer: Promise<JoinGrant>): Promise<JoinGrant>;
   /** The size of the largest snapshot that the store may switch to now. */

@@ -2,7 +2,7 @@ import { toBatches } from "@lattice/kernel";
 import { equalBytes, LatticeError } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import { setImmediate } from "node:timers/promises";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { put, Team } from "../../../test/harness/stores/team.ts";
 import { toBatchFrame } from "../src/frames.ts";
 import { Intake } from "../src/intake.ts";
@@ -16,9 +16,11 @@ async function stalledReceiver() {
   let flush = Promise.resolve();
   const [store, sender] = [await team.member(0, { disk: () => flush }), await team.member(1)];
   const errors: unknown[] = [];
+  const onTaken = vi.fn<() => void>();
   const intake = new Intake({
     outbox: new Outbox(store.history),
     send: () => {},
+    onTaken,
     onError: (error) => errors.push(error),
   });
   const receive = async (): Promise<void> => {
@@ -31,7 +33,7 @@ async function stalledReceiver() {
   await intake.saved;
   flush = disk.promise;
   const confirmedSeq = () => store.durableTips().find(({ author }) => equalBytes(author, sender.author))?.seq;
-  return { intake, disk, errors, receive, confirmedSeq };
+  return { onTaken, intake, disk, errors, receive, confirmedSeq };
 }
 
 it("a limited number of batches is taken in ahead of the disk, and none is confirmed before it is there", async () => {
@@ -47,6 +49,13 @@ it("a limited number of batches is taken in ahead of the disk, and none is confi
   await intake.saved;
   const all = 2 + 2 * UNSAVED_BATCHES_MAX;
   expect([intake.newCount, confirmedSeq()]).toEqual([all, all]);
+});
+
+it("a batch is reported as taken before it is on disk, so a keeper does not charge for a stalled commit", async () => {
+  const { onTaken, disk, receive } = await stalledReceiver();
+  await receive();
+  expect(onTaken).toHaveBeenCalledTimes(2);
+  disk.resolve();
 });
 
 it("batches that the disk refuses are reported and not counted", async () => {

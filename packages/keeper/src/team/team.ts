@@ -267,7 +267,8 @@ export class Team {
           hearsStranger: (peer) => !this.isReleased || this.#isBringingBack(peer),
           takesInvites: () => !this.isReleased,
           bars: (key) => this.bars([key]),
-          extendAppeal: (session) => [this.#quota.gateOf(session), pacer(session)],
+          extendAppeal: (session) => [this.#quota.gateOf(session), pacer.extend(session)],
+          paceJoin: pacer.join,
           assertMayEnrol: (root, key) => this.#assertMayEnrol(root, key),
           explainJoin: (request, answer) =>
             explainJoin(
@@ -288,7 +289,7 @@ export class Team {
               log?.("info", "a file does not fit", { account: this.#record.grant.account, bytes }),
             isInDoubt: () => (this.#record.damagedMs ?? this.#record.healedMs) !== undefined,
           });
-          const paced = { extend: pacer };
+          const paced = { extend: pacer.extend };
           return [this.#feature(), this.#bouncer, this.#quota, paced, this.#deposits, this.#healing];
         },
       });
@@ -320,6 +321,7 @@ export class Team {
         "the keeper's quota is full, so it admits no more of a group: ask an admin for a larger token";
       throw new LatticeError("resource-exhausted", text);
     }
+    this.#options.pacer.assertMayEnrol(root, key);
     countEnrolment(new Allowances(this.#id, this.#options), root, key);
   }
 

@@ -1,8 +1,10 @@
 /** A team whose batches are slow gets little of the keeper's thread, but only while others need it. */
+import type { Store } from "@lattice/kernel";
 import type { SessionPort } from "@lattice/sync";
 import { FakeClock } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
+import { keyOf, SystemScript } from "../../../../test/harness/system-script.ts";
 import { AT_WORK_MS, PAUSE_CREDIT_MS, PAUSE_FACTOR_MAX, SHORT_BATCH_MS } from "../../src/limits.ts";
 import { Pacing } from "../../src/pacing.ts";
 
@@ -12,14 +14,31 @@ function twoTeams() {
   const [clock, slowMs] = [new FakeClock(), [] as number[]];
   const pacing = new Pacing(clock);
   const [large, small] = ["busy", "quiet"].map((team) => pacing.pacerOf(team, (ms) => slowMs.push(ms)));
-  const sessionOf = (isAdmin: boolean) => partOf<SessionPort>({ store: { roster: { can: () => isAdmin } } });
-  const [busy, admin, quiet] = [large!(sessionOf(false)), large!(sessionOf(true)), small!(sessionOf(false))];
+  const sessionOf = (isAdmin: boolean) =>
+    partOf<SessionPort>({ store: { isOpen: false, roster: { can: () => isAdmin } } });
+  const [busy, admin, quiet] = [
+    large!.extend(sessionOf(false)),
+    large!.extend(sessionOf(true)),
+    small!.extend(sessionOf(false)),
+  ];
   const work = (ms: number, gate = busy) => {
     expect(gate.screen!(BATCH)).toBe(true);
     clock.advance(ms);
     gate.onTaken!([]);
   };
+  const { system } = new SystemScript().play(`
+    ann raise 4; ann admit ben reader; ann admit cy reader; cy admit cys reader person=cy kind=recovery
+    ben admit first reader person=ben kind=recovery; ben admit second reader person=ben kind=recovery
+    ben admit third reader person=ben kind=recovery`);
+  const root = partOf<Store>({ isOpen: true, system });
+  const join = (ms: number, key?: string, commit?: Promise<void>) =>
+    large!.join(root, async () => {
+      if (key !== undefined) large!.assertMayEnrol(root, keyOf(key));
+      clock.advance(ms);
+      await commit;
+    });
   return {
+    join,
     clock,
     slowMs,
     work,
@@ -67,4 +86,40 @@ it("the pause of a reader holds up no admin, and ends with its session", async (
   const waiting = busy();
   gate.close!();
   expect(await waiting).toBe(false);
+});
+
+it("slow enrolments pause their person, but neither the first phrase nor another person", async () => {
+  const { clock, join, work, quiet } = twoTeams();
+  work(2_000);
+  await join(2_000, "second");
+  quiet();
+  await expect(join(1, "third")).rejects.toThrow("too busy to admit another device: try again in 2 min");
+  await join(2_000, "first");
+  await expect(join(1, "first")).rejects.toThrow("too busy");
+  await join(1, "cys");
+  clock.advance(120_000);
+  quiet();
+  await join(1, "third");
+});
+
+it("a slow first round pauses the team's batches, but no recovery, and a later one does not shorten that", async () => {
+  const { clock, join, busy, quiet } = twoTeams();
+  await join(2_000);
+  quiet();
+  await join(SHORT_BATCH_MS + 1);
+  await join(1, "cys");
+  clock.advance(5_000);
+  expect(busy()).not.toBe(true);
+});
+
+it("a stalled commit of an enrolment earns no pause", async () => {
+  const { clock, join, slowMs, busy, quiet } = twoTeams();
+  const commit = Promise.withResolvers<void>();
+  const joining = join(1, "first", commit.promise);
+  clock.advance(20_000);
+  commit.resolve();
+  await joining;
+  quiet();
+  await join(1, "first");
+  expect([busy(), slowMs]).toEqual([true, []]);
 });

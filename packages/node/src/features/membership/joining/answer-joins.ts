@@ -32,14 +32,16 @@ export function answerJoins(ports: AnswerPorts, returners: Returners): (channel:
     const { genesisHash, addresses, nodeName, timeMs } = request;
     const { peer } = channel;
     const store = catalog.open().find((candidate) => equalBytes(candidate.genesisHash, genesisHash));
-    const granting = grantJoin(store, request, {
-      peer,
-      clock,
-      limiter,
-      peers: () => reach.addressList(store!),
-      onAsksBack: (root, key) => returners.note(root, key),
-      assertMayEnrol: (root, key) => keeping?.assertMayEnrol(root, key),
-    });
+    const decide = (): Promise<JoinGrant> =>
+      grantJoin(store, request, {
+        peer,
+        clock,
+        limiter,
+        peers: () => reach.addressList(store!),
+        onAsksBack: (root, key) => returners.note(root, key),
+        assertMayEnrol: (root, key) => keeping?.assertMayEnrol(root, key),
+      });
+    const granting = (store && keeping?.paceJoin?.(store, decide)) ?? decide();
     const grant = await (keeping?.explainJoin?.(request, granting) ?? granting);
     if (grant.enrol !== undefined) return grant;
     await features.emit("onAdmitted", store!, { peer, level: request.level });
