@@ -49,7 +49,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     name: "long",
     tier: "soak",
     files: [
-      "packages/keeper/test/damage.test.ts",
+      ...named("packages/keeper/test", "damage accounts/stand-ins return"),
       "packages/runtime/test/hung-backup.test.ts",
       ...named("apps/cli/test", "keepers/hosting people/account-backup people/team-ids"),
     ],
