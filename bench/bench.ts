@@ -102,8 +102,18 @@ app compares a list of issues in Chromium with other libraries, which it install
   --quick          fewer issues, writes and rounds
 
 tables follows rows through an encrypted team with a keeper, beside other libraries:
-  --of NAME,...    some of lattice, sqlite, tinybase, loro, dexie and text (default: all)
-  --count N,...    the rows (default: 10000,100000)
+  --only JOB,...   some of these (default: all except others):
+                     small, large   import, checkpoint, join, start and search 10,000 or 100,000 rows, beside SQLite
+                     snapshot       each further row of a snapshot, in Node
+                     page           join and reload in Chromium, beside SQLite-wasm and Dexie
+                     grown          join 10,000 single writes of three people
+                     live           insert beside 100 live queries
+                     teams          open one of 30 teams
+                     swift, kotlin  compile a native app, and join 10,000 rows
+                     text           download a rich text, beside Yjs
+                     others         10,000 rows in TinyBase and Loro
+  --scale N        multiply the numbers of rows, writes and teams (default: 1)
+  --rounds N       repeat short measurements, and reloads twice more, for a median (default: 3)
   --no-page        leave out Chromium
   --trace FILE     take the edits of the text from an editing trace: JSON with txns, each with patches`;
 

@@ -42,7 +42,7 @@ export async function openSite(name: string, folder: string): Promise<Site> {
   let counted: Set<string> | undefined;
   const server = createServer(({ url = "" }, response) => {
     const path = url.split("?", 1)[0]!;
-    if (!path.endsWith(".js")) {
+    if (!/\.(js|wasm)$/.test(path)) {
       const script = path === "/" ? '<script type="module" src="/page.js"></script>' : "";
       return void response.setHeader("content-type", "text/html").end(HEAD + script);
     }
@@ -50,7 +50,7 @@ export async function openSite(name: string, folder: string): Promise<Site> {
     counted?.add(path);
     response
       .writeHead(200, {
-        "content-type": "text/javascript",
+        "content-type": path.endsWith(".js") ? "text/javascript" : "application/wasm",
         "cache-control": counted ? "no-store" : "max-age=3600",
       })
       .end(readFileSync(join(outDir, path)));

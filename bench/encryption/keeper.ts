@@ -10,7 +10,7 @@ import { KeeperDaemon } from "../../test/harness/daemons/keeper-daemon.ts";
 import { timedIn, withPage } from "../member-page.ts";
 import { median, report, timed } from "../report.ts";
 import { withScratch } from "../scratch.ts";
-import { diskBytesOf } from "../tables/figures.ts";
+import { diskBytesOf } from "../tables/meters.ts";
 import { megabytesOf, metricOf, start, type Running } from "./metered-keeper.ts";
 import { openMember } from "./open-member.ts";
 

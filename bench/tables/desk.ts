@@ -1,7 +1,11 @@
 /** The schema of the programs and of the page. */
-import { defineApp, richText, table } from "@lattice/app";
+import { defineApp, richText, table, type Team } from "@lattice/app";
 import * as v from "valibot";
-import { STATUSES } from "./tickets.ts";
+import { LIST_COUNT, STATUSES } from "./tickets.ts";
+
+export type Desk = Team<typeof desk.schema>;
+
+export const LIST = { where: { status: "open" }, orderBy: "due", limit: LIST_COUNT } as const;
 
 export const desk = defineApp({
   tables: {

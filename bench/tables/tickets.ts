@@ -1,8 +1,9 @@
 /** The rows that all libraries hold: eight fields, and about 300 bytes of JSON. */
 
 export const STATUSES = ["open", "waiting", "solved", "closed"] as const;
-/** No ticket has it. */
-export const ABSENT_WORD = "zeppelin";
+export const ASSIGNEE_COUNT = 40;
+export const LIST_COUNT = 50;
+const BATCH_COUNT = 500;
 
 export interface Ticket {
   readonly id: string;
@@ -41,17 +42,23 @@ export function* makeTickets(count: number): Generator<Ticket> {
       note: words(8 + below(24)),
       status: STATUSES[below(STATUSES.length)]!,
       priority: below(5),
-      assignee: `person-${below(40)}`,
+      assignee: `person-${below(ASSIGNEE_COUNT)}`,
       amount: below(500_000) / 100,
       due: new Date(Date.UTC(2026, 0) + below(365) * DAY_MS).toISOString().slice(0, 10),
       isPaid: below(3) > 0,
     };
 }
 
-export function* inBatches(count: number, size: number): Generator<Ticket[]> {
-  const all = makeTickets(count);
-  for (let left = count; left > 0; left -= size)
-    yield Array.from({ length: Math.min(size, left) }, () => all.next().value as Ticket);
+/** Each is one transaction. Call it before measuring, or its cost would make the libraries look more alike. */
+export function makeBatches(count: number): Ticket[][] {
+  const all = [...makeTickets(count)];
+  return Array.from({ length: Math.ceil(count / BATCH_COUNT) }, (_, at) =>
+    all.slice(at * BATCH_COUNT, (at + 1) * BATCH_COUNT),
+  );
+}
+
+export function idsOf(rows: readonly { readonly id: string }[]): string[] {
+  return rows.map(({ id }) => id);
 }
 
 export function jsonBytes(count: number): number {

@@ -1,14 +1,15 @@
 import { Dexie } from "dexie";
-import { inBatches } from "../../tables/tickets.ts";
-import type { Source } from "./run-page.ts";
+import { LIST_COUNT } from "../../tables/tickets.ts";
+import { runTables } from "./run-tables.ts";
 
 const database = new Dexie("tickets");
-database.version(1).stores({ tickets: "id, status, assignee, due" });
+database.version(1).stores({ tickets: "id, [status+due], assignee, due" });
 const tickets = database.table("tickets");
 
-async function fill({ count }: Source): Promise<number> {
-  for (const batch of inBatches(count, 5_000)) await tickets.bulkAdd(batch);
-  return await tickets.count();
-}
-
-Object.assign(globalThis, { fill });
+runTables({
+  async fill({ batches }) {
+    for (const batch of batches) await tickets.bulkAdd(batch);
+    return await tickets.count();
+  },
+  list: () => tickets.where("[status+due]").between(["open", "0"], ["open", "9"]).limit(LIST_COUNT).toArray(),
+});

@@ -1,6 +1,24 @@
-import { desk } from "../../tables/desk.ts";
-import type { Source } from "./run-page.ts";
+import { desk, LIST, type Desk } from "../../tables/desk.ts";
+import { runTables } from "./run-tables.ts";
+
+let team: Desk | undefined;
+
+runTables({
+  async fill({ invite }) {
+    team = await desk.join(invite);
+    return await team.tables.tickets.count();
+  },
+  async list() {
+    team ??= await desk.resume({ store: "desk" });
+    const query = team!.tables.tickets.query(LIST);
+    // A page saves only the queries that are in use.
+    query.subscribe(() => undefined);
+    return await query.ready();
+  },
+});
 
 Object.assign(globalThis, {
-  fill: async ({ invite }: Source) => await (await desk.join(invite)).tables.tickets.count(),
+  // A join needs no rows to import.
+  prepare: () => undefined,
+  joinOther: async (invite: string) => void (await desk.join(invite)),
 });

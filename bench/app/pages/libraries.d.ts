@@ -44,3 +44,16 @@ declare module "dexie" {
   }
   export function liveQuery<T>(query: () => Promise<T>): { subscribe(listener: (value: T) => void): void };
 }
+
+declare module "@sqlite.org/sqlite-wasm" {
+  export interface Database {
+    exec(sql: string): void;
+    prepare(sql: string): { bind(values: unknown[]): { stepReset(): void }; finalize(): void };
+    transaction(work: () => void): void;
+    selectObjects(sql: string): unknown[];
+    selectValue(sql: string): unknown;
+  }
+  export default function initialize(): Promise<{
+    installOpfsSAHPoolVfs(options: object): Promise<{ OpfsSAHPoolDb: new (file: string) => Database }>;
+  }>;
+}
