@@ -78,3 +78,5 @@ export const INDEXED_ELEMENT_COUNT_MAX = 16;
 /** The conditions of one query that get an index, and the indexes that one table keeps. */
 export const INDEXED_CONDITION_COUNT_MAX = 8;
 export const INDEX_COUNT_MAX = 24;
+/** The searched texts that one store keeps in memory. */
+export const TEXT_COLUMNS_BYTES_MAX = 32 << 20;

@@ -151,6 +151,7 @@ test("queries give the rows of the model in both layouts, and the first converts
           for (const member of members) if (member.has(id)) member.reapply([{ id, role: "cut" }]);
         }
         await expectModel(on, asked);
+        await expectModel(on, { ...asked, where: { p: { contains: "É" } } });
       }
       for (const member of members) for (const other of members) member.pull(other);
       const [old, ...others] = members as [Replica, Replica, Replica];

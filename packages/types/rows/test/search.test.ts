@@ -181,15 +181,79 @@ test("an index reads only the rows that were written since the last query", asyn
   expect([await ids(query), take()]).toMatchObject(["68 02 62", { rows: 3 + 3, scanned: 0 }]);
 });
 
-test("a sorted search for a rare text scans the table, once it has read many rows in vain", async () => {
+test("a sorted search that no column serves scans the table, once it has read many rows in vain", async () => {
   const { ids, take } = readerOf(await tableOf(128, (n) => ({ n, title: n % 60 === 5 ? "needle" : "hay" })));
   const found = async (contains: string) => [
-    await ids({ where: { title: { contains } }, orderBy: "n", limit: 10 }),
+    await ids({ where: { title: { contains } }, orderBy: "n", limit: 10, defaults: { title: contains } }),
     take().rows,
   ];
   // It gives up after 64 rows and one in 32.
   expect(await found("needle")).toEqual(["05 65 125", 69 + 3]);
   expect(await found("thread")).toEqual(["", 69]);
+});
+
+describe("a column of searched text", () => {
+  const having = (contains: string, field = "title") => ({ where: { [field]: { contains } } });
+  const haystack = (count: number) => tableOf(count, (n) => ({ n, title: n % 20 === 5 ? "Needle" : "hay" }));
+
+  test("lets further searches read only the rows that they find", async () => {
+    const { ids, take } = readerOf(await haystack(100));
+    await ids({ ...having("needle"), orderBy: "n" });
+    expect(take().scanned).toBe(2 * 100);
+    const cases: [Query, string, number][] = [
+      [having("EED"), "05 25 45 65 85", 5],
+      [having("yneed"), "", 0],
+      [{ ...having("e"), orderBy: "-id", limit: 1, after: { id: "45" } }, "25", 1],
+      [{ ...having("e"), orderBy: "-n", limit: 2 }, "85 65", 2],
+      [{ ...having("thread"), orderBy: "title" }, "", 0],
+    ];
+    for (const [query, found, rows] of cases)
+      expect([query, await ids(query), take()]).toMatchObject([query, found, { rows, scanned: 0 }]);
+  });
+
+  test("follows writes, also in a tiny table", async () => {
+    const ann = await tableOf(3, (n) => ({ title: n < 2 ? "needle" : "hay" }));
+    const { ids, take } = readerOf(ann);
+    expect([await ids(having("needle")), take().scanned]).toEqual(["00 01", 3]);
+    const fields = { title: "needles" };
+    await write(ann, { id: "00", kind: DELETE }, { id: "01", fields: { title: 1 } }, { id: "02", fields });
+    await write(ann, { id: "0", kind: INSERT, fields });
+    expect([await ids(having("needle")), take().scanned]).toEqual(["0 02", 0]);
+  });
+
+  test("is filled only as far as a common word needs, and goes on from there", async () => {
+    const { ids, count, take } = readerOf(await haystack(1200));
+    expect([await ids({ ...having("hay"), limit: 1 }), take().scanned]).toEqual(["00", 2 * 500]);
+    expect([await count(having("needle").where), take().scanned]).toEqual([60, 700]);
+  });
+
+  test("serves two searches at once, and misses no write during their pauses", async () => {
+    const ann = await tableOf(12, () => ({}));
+    for (let n = 0; n < 10; n++)
+      await write(ann, { id: `0${n}`, fields: { title: "x".repeat(260_000) + n } });
+    const { ids, take } = readerOf(ann, () => write(ann, { id: "00", fields: { title: "late" } }));
+    expect(await Promise.all([ids(having("9")), ids(having("1"))])).toEqual(["09", "01"]);
+    expect([take().scanned, await ids(having("late")), take().scanned]).toEqual([12, "00", 0]);
+  });
+
+  test("makes room for another, and is not kept if it is too large alone", async () => {
+    // This letter unfolds into 18, so each text takes 3 MB.
+    const text = "\ufdfa".repeat(85_000);
+    const ann = await tableOf(12, () => ({ a: "x", b: "x" }));
+    const fill = (n: number, field: string) =>
+      write(ann, { id: String(n).padStart(2, "0"), fields: { [field]: text } });
+    for (let n = 0; n < 12; n++) await fill(n, n < 6 ? "a" : "b");
+    const { count, take } = readerOf(ann);
+    const found = async (field: string) => [await count({ [field]: { search: "x" } }), take().scanned].join();
+    expect([await found("a"), await found("b"), await found("b"), await found("a")]).toEqual([
+      "6,12",
+      "6,12",
+      "6,0",
+      "6,12",
+    ]);
+    for (let n = 6; n < 11; n++) await fill(n, "a");
+    expect(await found("a")).toBe("1,12");
+  });
 });
 
 test("a page by id begins after its cursor, backwards too, and also if the query names one row", async () => {
@@ -240,7 +304,7 @@ test("a count reads no row if the index can tell", async () => {
     [{ odd: { not: 0 }, n: { lt: 4 } }, 2, 0],
     [{ odd: 0, text: `${LONG}9` }, 1, 2],
     [{ odd: 1, most: null }, 3, 0],
-    [{ odd: 0, text: { search: "X" } }, 2, 0],
+    [{ odd: 0, text: { search: "X" } }, 2, 3],
   ];
   for (const [where, ...expected] of cases) {
     const { count, take } = readerOf(ann);

@@ -61,8 +61,10 @@ const condition = fc.oneof(
   operator,
   fc.tuple(operator, operator).map(([a, b]) => ({ ...a, ...b })),
 );
+const part = fc.constantFrom("a", "A", "aa", "b", "E", "é", "xa", "1", "\0", "\ud83d", "\u0301", "");
+const ofText = fc.dictionary(fc.constantFrom("contains", "search"), part, { minKeys: 1, maxKeys: 2 });
 const query = fc.record({
-  where: fc.dictionary(name, condition, { maxKeys: 2 }) as fc.Arbitrary<Where>,
+  where: fc.dictionary(name, fc.oneof(condition, condition, ofText), { maxKeys: 2 }) as fc.Arbitrary<Where>,
   orderBy: fc.array(
     fc.tuple(fc.constantFrom("", "-"), name).map((parts) => parts.join("")),
     { maxLength: 2 },
@@ -77,7 +79,7 @@ test("queries, counts and pages give what the plain rules give", async () => {
   const rows = fc.uniqueArray(row, { selector: (each) => each.id, maxLength: 40, size: "max" });
   let pagedCount = 0;
   await fc.assert(
-    fc.asyncProperty(rows, fc.array(query, { minLength: 15, maxLength: 15 }), async (all, queries) => {
+    fc.asyncProperty(rows, fc.array(query, { minLength: 20, maxLength: 20 }), async (all, queries) => {
       const ann = replica("ann");
       const drafts = all.map(({ id, fields, elements }): Draft => ({
         kind: INSERT,

@@ -1,8 +1,8 @@
 /**
  * Finds the rows of a query, in its order. Core; no I/O.
  *
- * The candidates come from the ids that the query names, from a scan, or from the index. query.ts then decides about each.
- * A row that changes during a pause may be missing or come twice, but all others come once.
+ * The candidates come from the ids that the query names, from a column of texts, from a scan, or from the index. query.ts then
+ * decides about each. A row that changes during a pause may be missing or come twice, but all others come once.
  */
 import type { StateRange } from "@lattice/store";
 import { idProblem } from "../names.ts";
@@ -15,11 +15,14 @@ import { inOrder } from "./in-order.ts";
 import { indexedConditions, indexedSearch } from "./indexed-search.ts";
 import { orderedField, readerOf, type Selection } from "./selection.ts";
 import type { IndexContext } from "./table-index.ts";
+import { textCandidates } from "./text-candidates.ts";
 import { Turn, type Steps } from "./turn.ts";
 
 /** After reading this part of a table in vain, row by row, a search scans it. */
 const MISSED_PART_MAX = 1 / 32;
 const MISSED_COUNT_MIN = 64;
+/** Reading a row costs as much as passing this many in the index. */
+const SLOTS_PER_ROW = 64;
 
 export class Search {
   readonly #context: IndexContext;
@@ -35,15 +38,18 @@ export class Search {
     const [context, selection, turn] = [this.#context, this.#selection, this.#turn];
     const ids = this.#namedIds();
     if (ids?.length === 1 && selection.after === undefined) return yield* this.#read(ids);
-    if (ids !== undefined) return yield* this.#confirmed(inOrder(() => this.#ordersOf(ids), selection));
+    if (ids !== undefined) return yield* this.#sorted(ids);
     const count = rowCount(context.read, selection.table);
     if (count === 0) return;
+    const found = yield* textCandidates(context, selection, turn);
+    if (found !== undefined && this.#isFew(found.size, count)) return yield* this.#sorted(found);
     if (this.#isInOrderOfKeys) return yield* this.#read(this.#scan(this.#rest));
     const search = yield* indexedSearch(context, selection, { turn, isOrdered: true });
     const scanned = (): Steps<FieldReader> => this.#ordersOf(this.#scan(below(selection.table)));
     yield* this.#confirmed(
       search?.candidates() ?? inOrder(scanned, selection),
       MISSED_COUNT_MIN + count * MISSED_PART_MAX,
+      found,
     );
   }
 
@@ -51,7 +57,7 @@ export class Search {
     const [context, selection, turn] = [this.#context, this.#selection, this.#turn];
     const [all, { length }] = [rowCount(context.read, selection.table), Object.keys(selection.where)];
     if (all === 0 || length === 0) return all;
-    const ids = this.#namedIds();
+    const ids = this.#namedIds() ?? (yield* textCandidates(context, selection, turn));
     const isIndexed = ids === undefined && indexedConditions(selection).length === length;
     const search = isIndexed
       ? yield* indexedSearch(context, selection, { turn, isOrdered: false })
@@ -71,10 +77,28 @@ export class Search {
     return named && [...new Set(named as string[])].filter((each) => idProblem(each) === undefined);
   }
 
+  /** Whether sorting the candidates is cheaper than walking the index until it has passed enough of them. */
+  #isFew(foundCount: number, count: number): boolean {
+    const passedCount = count * Math.min(1, this.#selection.limit / foundCount);
+    return this.#isById || foundCount <= 1 + passedCount / SLOTS_PER_ROW;
+  }
+
+  #sorted(ids: Iterable<string>): Steps<StoredRow> {
+    const selection = this.#selection;
+    if (!this.#isById) return this.#confirmed(inOrder(() => this.#ordersOf(ids), selection));
+    const [last, isReversed] = [selection.after?.("id") as string | undefined, selection.orderBy[0] !== "id"];
+    const rest = [...ids].filter((id) => last === undefined || (isReversed ? id < last : id > last)).sort();
+    return this.#read(isReversed ? rest.reverse() : rest);
+  }
+
+  get #isById(): boolean {
+    return orderedField(this.#selection.orderBy[0]!) === "id";
+  }
+
   get #isInOrderOfKeys(): boolean {
-    const { table, orderBy } = this.#selection;
+    const { table } = this.#selection;
     return (
-      orderedField(orderBy[0]!) === "id" &&
+      this.#isById &&
       indexedConditions(this.#selection).length === 0 &&
       kindsOf(this.#context.read, table, WIDE_IDS).size === 0
     );
@@ -121,11 +145,15 @@ export class Search {
     }
   }
 
-  /** Yields the rows of the candidates that meet all conditions, and still have their place. */
-  *#confirmed(candidates: Steps<FieldReader>, missedCountMax = Infinity): Steps<StoredRow> {
+  /** Yields the rows of the candidates that meet all conditions, and still have their place. Only those in `among` can. */
+  *#confirmed(
+    candidates: Steps<FieldReader>,
+    missedCountMax = Infinity,
+    among?: ReadonlySet<string>,
+  ): Steps<StoredRow> {
     const selection = this.#selection;
     let missedCount = 0;
-    let scanned: ReadonlySet<string> | undefined;
+    let scanned = among;
     for (const candidate of candidates) {
       const id = candidate?.("id") as string | undefined;
       if (id === undefined || this.#turn.isOverAfter(1 / 4)) yield;

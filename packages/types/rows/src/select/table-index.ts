@@ -29,8 +29,12 @@ const indexes: Cache<RowsOp, Map<string, TableIndex>> = {
   update(byTable, { payload }) {
     for (const { table, id } of payload.rows) byTable.get(table)?.touch(id);
   },
-  weightOf: ({ payload }) => Math.max(1, payload.rows.length / ROWS_PER_WEIGHT),
+  weightOf,
 };
+
+export function weightOf({ payload }: { readonly payload: RowsOp }): number {
+  return Math.max(1, payload.rows.length / ROWS_PER_WEIGHT);
+}
 
 /** Ask again after each pause, because only that tells the index of new writes. */
 export function indexOf({ read, cached }: IndexContext, table: string): TableIndex {
