@@ -3,13 +3,14 @@ import { applyCutWrite, applyWrite, openRegisters } from "@lattice/kvstore/inter
 import { utf8 } from "@lattice/model";
 import { Refusal, type Op, type Seeing, type StateTx } from "@lattice/store";
 import * as documents from "@lattice/yjs/internal";
-import type { Birth, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
+import type { RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { documentOpOf } from "../text/document-name.ts";
 import { OpenRecord, RECORD_LAYOUT, withCells } from "./cells.ts";
 import { refusalOfOp } from "./check-op.ts";
-import { fileContent, REMOVED } from "./content.ts";
-import { entriesOf, IndexWriter } from "./indexes.ts";
+import { birthContent, fileContent, REMOVED } from "./content.ts";
+import { entriesOf, entriesOfNew, IndexWriter } from "./indexes.ts";
 import { BIRTH, cellKey, cellOf, CELLS, ELEMENTS, EXISTENCE, NOTHING, rowKey, TEXTS } from "./keys.ts";
+import { NewRows } from "./new-rows.ts";
 import { StoredRow } from "./stored-row.ts";
 
 type Write = Op<RowsOp> & Seeing;
@@ -27,14 +28,19 @@ function applyRows(tx: StateTx, op: Write, isCut: boolean): string[] {
   if (op.layout === RECORD_LAYOUT && op.payload.rows.length === 0) return [];
   const refusal = refusalOfOp(op.id, op.payload);
   if (refusal !== undefined) throw new Refusal(refusal);
-  const { rows } = op.payload;
+  const indexes = new IndexWriter(tx);
+  const newRows = op.layout === RECORD_LAYOUT && !isCut ? new NewRows(tx, op) : undefined;
+  const rows: RowWrite[] = [];
+  for (const row of op.payload.rows) {
+    if (newRows?.put(row) === true) indexes.replace(entriesOfNew(tx, row));
+    else rows.push(row);
+  }
   // A range is slow after a write to its table, so all reads come before the writes or after them.
   const before = rows.map((row) => entriesOf(tx, new StoredRow(tx, row)));
   for (const row of rows) applyRow(tx, row, { op, isCut });
-  const indexes = new IndexWriter(tx);
   for (const [at, row] of rows.entries()) indexes.replace(entriesOf(tx, new StoredRow(tx, row)), before[at]);
   indexes.finish();
-  return rows.map(rowKey);
+  return op.payload.rows.map(rowKey);
 }
 
 function applyRow(tx: StateTx, row: RowWrite, { op, isCut }: { op: Write; isCut: boolean }): void {
@@ -66,10 +72,6 @@ function applyRow(tx: StateTx, row: RowWrite, { op, isCut }: { op: Write; isCut:
     if (tx.table(documents.UPDATES).has(documents.keyOf(payload.name, op.id)))
       tx.table(TEXTS).put(utf8(payload.name), NOTHING);
   }
-}
-
-function birthContent({ generation, createdMs }: Birth): string {
-  return createdMs === undefined ? String(generation) : `${generation} ${createdMs}`;
 }
 
 export function replaceIds({ rows, hasRules }: RowsOp, newIdOf: (id: Uint8Array) => Uint8Array): RowsOp {

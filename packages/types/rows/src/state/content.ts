@@ -2,7 +2,7 @@
 import { fromHex, isFileRef, toHex } from "@lattice/model";
 import type { Head } from "@lattice/kvstore/internal";
 import { damagedState } from "@lattice/store";
-import type { CellWrite, FileField } from "../gen/lattice/rows/v1/rows.ts";
+import type { Birth, CellWrite, FileField } from "../gen/lattice/rows/v1/rows.ts";
 import { FILE_LABEL_BYTES_MAX } from "../limits.ts";
 import { byteCount } from "../names.ts";
 import type { Json } from "../query.ts";
@@ -52,6 +52,10 @@ export function valueOf(content: string): Json {
   } catch (error) {
     throw damagedState("a value of a row is not JSON", error);
   }
+}
+
+export function birthContent({ generation, createdMs }: Birth): string {
+  return createdMs === undefined ? String(generation) : `${generation} ${createdMs}`;
 }
 
 export function fileContent({ size, hash, name, type }: FileField): string {
