@@ -11,6 +11,7 @@ import {
   toRegister,
   type Register,
 } from "@lattice/kvstore/internal";
+import { utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import { namesFrom } from "@lattice/yjs/internal";
 import type { CellWrite, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
@@ -22,17 +23,20 @@ import {
   ELEMENT,
   EXISTENCE,
   FIELD,
+  isRecordKey,
   rowKey,
   rowNameOf,
   textOf,
   type RowName,
 } from "../state/keys.ts";
+import { findCell, hasValueAt } from "../state/record.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { generationOf, hasTexts, textWriteOf } from "../text/document-name.ts";
 import { loadEditing } from "../text/load-editing.ts";
 import { opOf, rowBytes, type Context } from "./submit.ts";
 
 const STEP_ENTRY_COUNT = 1000;
+const EXISTENCE_NAME = utf8(EXISTENCE);
 
 export async function forget(context: Context): Promise<void> {
   for (let after: Uint8Array | undefined = new Uint8Array(); after !== undefined; await context.pause?.()) {
@@ -50,6 +54,11 @@ function planStep(read: StateReader, after: Uint8Array): { rows: RowWrite[]; las
   let last: Uint8Array | undefined;
   let bytes = 0;
   for (const [at, value] of read.table(CELLS).range(range)) {
+    // Most entries are records of rows that exist, which have nothing to forget.
+    if (isRecordKey(at) && showsExistence(value)) {
+      last = at.slice();
+      continue;
+    }
     const row = rowNameOf(textOf(at));
     const exists = readRegister(readCells(read), cellKey(row, EXISTENCE))?.shown.value !== undefined;
     for (const [key, stored] of cellsIn(at, value)) {
@@ -64,6 +73,11 @@ function planStep(read: StateReader, after: Uint8Array): { rows: RowWrite[]; las
     last = at.slice();
   }
   return { rows, last };
+}
+
+function showsExistence(record: Uint8Array): boolean {
+  const place = findCell(record, EXISTENCE_NAME);
+  return place >= 0 && hasValueAt(record, place);
 }
 
 /** The key of an element is its text, and a snapshot drops it only if a single removal is left. */
