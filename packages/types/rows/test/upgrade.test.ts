@@ -1,12 +1,13 @@
-/** An encrypted child with a window moves from schema 1 to schema 2, before and after its checkpoints. */
-import { sha256 } from "@lattice/model";
+/** An encrypted child with a window before and after its checkpoints: its move to schema 2, and its searches. */
+import { LatticeError, sha256 } from "@lattice/model";
 import { syncStores, verifyStore, type Store } from "@lattice/kernel";
-import { copiedSnapshot, switchStore, writeSnapshot } from "@lattice/kernel/internal/pruning";
-import { expect, test } from "vitest";
+import { unlock } from "@lattice/kernel/internal";
+import { copiedSnapshot, forgetDeleted, switchStore, writeSnapshot } from "@lattice/kernel/internal/pruning";
+import { expect, test, vi } from "vitest";
 import { Device } from "../../../../test/harness/stores/device.ts";
 import { logOf } from "../../../../test/harness/stores/team.ts";
 import { rows, type RowsClient } from "../src/index.ts";
-import { changeOf, fileNamed, INSERT } from "./replicas.ts";
+import { changeOf, DELETE, fileNamed, INSERT, UPSERT } from "./replicas.ts";
 
 type Rows = Store<RowsClient>;
 
@@ -73,4 +74,62 @@ test("rows keep their conflicts and authors, all members agree, and snapshots sh
   expect(bytesOf(parts) / bytesOf(old)).toBeLessThan(0.1);
   ann = await switched(annsDevice, ann, parts);
   expect([await listOf(ann), ann.state!.digest()]).toEqual([before, ben.state!.digest()]);
+});
+
+test("a search finds the right rows after a cut, a late key, a rollback and an erasure", async () => {
+  const annsDevice = await Device.found("ann", { isEncrypted: true });
+  const [bensDevice, carasDevice] = [await annsDevice.admit("ben"), await annsDevice.admit("cara")];
+  const ann = await annsDevice.createChild(rows, { windowMs: 60_000 });
+  const put = (on: Rows, id: string, title: string) =>
+    on.methods.write({ changes: [changeOf({ kind: UPSERT, id, fields: { title } })] });
+  const copyOn = async (device: Device): Promise<Rows> => {
+    await device.pull(annsDevice);
+    const copy = await device.openChild(rows, logOf(ann)[0]!);
+    await syncStores(ann, copy);
+    return copy;
+  };
+  const found = async (on: Rows, operator = "contains"): Promise<string> => {
+    const where = JSON.stringify({ title: { [operator]: "needle" } });
+    return (await on.methods.list({ table: "t", where })).rows.map(({ id }) => id).join();
+  };
+  await put(ann, "a", "needle");
+  const [ben, cara] = [await copyOn(bensDevice), await copyOn(carasDevice)];
+  await put(cara, "a", "hay");
+  await annsDevice.pull(carasDevice);
+  await bensDevice.pull(annsDevice);
+  await syncStores(cara, ben);
+  expect(await found(ben)).toBe("");
+
+  await annsDevice.remove(carasDevice);
+  await bensDevice.pull(annsDevice);
+  const revocation = annsDevice.root.system.standingOf(cara.author)!.terms[0]!.revocations[0]!.name;
+  await ann.reconsider();
+  await ann.submitSystem({ oneofKind: "cut", cut: { revocation, member: cara.author, tips: [] } });
+  await ben.reconsider();
+  await ben.ingest(logOf(ann).slice(1));
+  await ben.state!.rebuilt();
+  expect(await found(ben)).toBe("a");
+
+  await put(ann, "b", "needle");
+  await ben.ingest(logOf(ann).slice(1));
+  expect(await found(ben)).toBe("a");
+  await bensDevice.pull(annsDevice);
+  expect([await unlock(ben), await found(ben)]).toEqual([true, "a,b"]);
+
+  await put(ben, "c", "hay");
+  const disk = ben.logRows as unknown as { flush(): Promise<void>; rollback(): void };
+  let meanwhile: string | undefined;
+  vi.spyOn(disk, "flush").mockImplementationOnce(async () => {
+    // This column is new, so it never sees the text that comes back.
+    meanwhile = await found(ben, "search");
+    disk.rollback();
+    throw new LatticeError("disk-full", "the disk is full");
+  });
+  await expect(put(ben, "a", "hay")).rejects.toMatchObject({ code: "disk-full" });
+  expect([meanwhile, await found(ben, "search")]).toEqual(["b", "a,b"]);
+
+  await ben.methods.write({ changes: [changeOf({ kind: DELETE })] });
+  await forgetDeleted(ben);
+  expect(await found(ben)).toBe("b");
+  expect(await found(await switched(bensDevice, ben, await snapshotOf(ben)))).toBe("b");
 });

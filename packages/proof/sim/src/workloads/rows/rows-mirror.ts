@@ -2,7 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import { rows, type rowsV1 } from "@lattice/rows";
 import { methodsOf, type Mirror } from "../workload.ts";
-import { applyStep, checkedRows, rowText, TABLES, WHOLE_TABLES, type Rows } from "./tables.ts";
+import { applyStep, checkedRows, checkQueries, rowText, TABLES, WHOLE_TABLES, type Rows } from "./tables.ts";
 
 export class RowsMirror implements Mirror {
   readonly #rows: Rows = new Map();
@@ -33,6 +33,7 @@ export class RowsMirror implements Mirror {
       if (event.position.length === 0) continue;
       applyStep(this.#rows, step.splice(0));
       this.#since = event.position;
+      await checkQueries(store, signal);
     }
     return false;
   }

@@ -40,6 +40,16 @@ const QUESTIONS: readonly Question[] = [
   { where: { status: "todo" }, fits: ({ status }) => status === "todo", ...byCreation },
   { where: { rank: null }, fits: ({ rank }) => (rank ?? null) === null, ...byUpdate },
   {
+    where: { status: { contains: "N" } },
+    fits: ({ status }) => status === "doing" || status === "done",
+    ...byCreation,
+  },
+  {
+    where: { title: { search: "<1" } },
+    fits: ({ title }) => typeof title === "string" && title.includes("<1"),
+    ...byUpdate,
+  },
+  {
     where: { labels: { has: "bug" } },
     fits: ({ labels }) => (labels as string[] | undefined)?.[0] === "bug",
     ...byUpdate,
@@ -57,30 +67,11 @@ export const WHOLE_TABLES = TABLES.map((table) => rowsV1.Query.create({ table })
 /** Reads all rows of an idle store, and compares its indexes with a scan of them. */
 export async function checkedRows(store: Store): Promise<Rows> {
   const methods = methodsOf(store, rows);
-  const queries = QUESTIONS.map(({ where, orderBy }) => ({
-    table: "issues",
-    where: JSON.stringify(where),
-    orderBy: [orderBy],
-  }));
-  const events: rowsV1.FollowEvent[] = [];
-  for await (const event of methods.follow({ queries: [...WHOLE_TABLES, ...queries] }))
-    if (events.push(event) > 0 && event.position.length > 0) break;
-  const all: Rows = new Map();
-  applyStep(all, events);
-  const results = events.flatMap((event) => event.results);
-  for (const [at, { where, orderBy, fits, rank }] of QUESTIONS.entries()) {
-    const found = results.flatMap((result) => (result.query === TABLES.length + at ? result.rows : []));
-    const sign = orderBy.startsWith("-") ? -1 : 1;
-    const wanted = [...all]
-      .filter(([name, { values }]) => name.startsWith("issues/") && fits(values))
-      .toSorted(([a, x], [b, y]) => rank(x) - rank(y) || (a < b ? -sign : sign))
-      .map(([name]) => name);
-    const { count } = await methods.count({ table: "issues", where: JSON.stringify(where), defaults: "{}" });
-    assertSame(
-      JSON.stringify(where),
-      [count, found.map(({ id }) => `issues/${id}`)],
-      [wanted.length, wanted],
-    );
+  const all = checkedAnswers(await ask(store, WHOLE_TABLES));
+  for (const question of QUESTIONS) {
+    const where = JSON.stringify(question.where);
+    const { count } = await methods.count({ table: "issues", where, defaults: "{}" });
+    assertSame(`the count of ${where}`, count, wantedBy(question, all).length);
   }
   const { tables } = await methods.tables({});
   const sizes = Map.groupBy([...all.keys()].toSorted(), (name) => name.split("/")[0]);
@@ -90,6 +81,56 @@ export async function checkedRows(store: Store): Promise<Rows> {
     [...sizes].map(([name, { length }]) => [name, length]),
   );
   return all;
+}
+
+/** For a store in use, whose indexes and columns of text must then follow all that happens to it. */
+export async function checkQueries(store: Store, signal: AbortSignal): Promise<void> {
+  const issues = WHOLE_TABLES.map((query, at) => (at === 0 ? query : { ...query, table: "none" }));
+  const events = await ask(store, issues, signal);
+  const isWhole = events.some(({ position }) => position.length > 0);
+  if (isWhole && events.every(({ changes }) => changes.length === 0)) checkedAnswers(events);
+}
+
+async function ask(
+  store: Store,
+  tables: rowsV1.Query[],
+  signal?: AbortSignal,
+): Promise<rowsV1.FollowEvent[]> {
+  const queries = QUESTIONS.map(({ where, orderBy }) => ({
+    table: "issues",
+    where: JSON.stringify(where),
+    orderBy: [orderBy],
+  }));
+  const events: rowsV1.FollowEvent[] = [];
+  for await (const event of methodsOf(store, rows).follow(
+    { queries: [...tables, ...queries] },
+    signal && { signal },
+  ))
+    if (events.push(event) > 0 && event.position.length > 0) break;
+  return events;
+}
+
+function checkedAnswers(events: readonly rowsV1.FollowEvent[]): Rows {
+  const all: Rows = new Map();
+  applyStep(all, events);
+  const results = events.flatMap((event) => event.results);
+  for (const [at, question] of QUESTIONS.entries()) {
+    const found = results.flatMap((result) => (result.query === TABLES.length + at ? result.rows : []));
+    assertSame(
+      JSON.stringify(question.where),
+      found.map(({ id }) => `issues/${id}`),
+      wantedBy(question, all),
+    );
+  }
+  return all;
+}
+
+function wantedBy({ orderBy, fits, rank }: Question, all: Rows): string[] {
+  const sign = orderBy.startsWith("-") ? -1 : 1;
+  return [...all]
+    .filter(([name, { values }]) => name.startsWith("issues/") && fits(values))
+    .toSorted(([a, x], [b, y]) => rank(x) - rank(y) || (a < b ? -sign : sign))
+    .map(([name]) => name);
 }
 
 /** Throws if the rows then show half a write. */
