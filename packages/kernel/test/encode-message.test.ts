@@ -3,6 +3,7 @@ import { LongType, MessageType, RepeatType, ScalarType } from "@protobuf-ts/runt
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { encodeMessage } from "../src/base/encode-message.ts";
+import { decodeMessage } from "../src/state/decode-ops.ts";
 
 const SIGNED = fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n);
 const VALUES = {
@@ -17,7 +18,7 @@ const VALUES = {
   UINT32: fc.nat(2 ** 32 - 1),
   FIXED32: fc.nat(),
   BOOL: fc.boolean(),
-  STRING: fc.oneof(fc.string(), fc.string({ unit: "binary" })),
+  STRING: fc.oneof(fc.string(), fc.string({ maxLength: 600, size: "max" }), fc.string({ unit: "binary" })),
   BYTES: fc.uint8Array({ maxLength: 200, size: "max" }),
 };
 
@@ -41,6 +42,27 @@ it("every type of field is encoded as protobuf-ts encodes it", () => {
       expect(encodeMessage(Every, message)).toEqual(Every.toBinary(message));
     }),
   );
+});
+
+it("a short text is decoded or refused as protobuf-ts does it", () => {
+  const tag = Every.toBinary(Every.create({ STRING: "a" }))[0]!;
+  const texts = [
+    [],
+    [0, 0x7f],
+    [97, 0xc3, 0xa9],
+    [97, 0x80],
+    Array<number>(12).fill(97),
+    Array<number>(13).fill(97),
+  ];
+  for (const text of texts) {
+    const whole = Uint8Array.of(tag, text.length, ...text, 9 << 3, 1);
+    for (let end = 0; end <= whole.length; end++) {
+      const bytes = whole.subarray(0, end);
+      const decoded = decodeMessage(Every, bytes);
+      if (decoded === undefined) expect(() => Every.fromBinary(bytes)).toThrow(/EOF|valid/);
+      else expect(decoded).toEqual(Every.fromBinary(bytes));
+    }
+  }
 });
 
 it("a nested message is right at each size where its length takes another byte", () => {

@@ -5,6 +5,8 @@ import { BinaryWriter, type BinaryWriteOptions, type IMessageType } from "@proto
 /** A buffer that has grown beyond this is not used again. */
 const KEPT_BYTES_MAX = 1 << 20;
 const VARINT_BYTES_MAX = 8;
+/** For a longer text, an encoder is faster although it allocates. */
+const COPIED_UNIT_COUNT_MAX = 512;
 const WRITING: BinaryWriteOptions = { writeUnknownFields: true, writerFactory: () => new BinaryWriter() };
 
 let idle: FlatWriter | undefined;
@@ -39,8 +41,8 @@ class FlatWriter extends BinaryWriter {
   }
 
   override string(value: string): this {
-    if (typeof value === "string") this.bytes(utf8(value));
-    else super.string(value);
+    if (typeof value !== "string") super.string(value);
+    else if (value.length > COPIED_UNIT_COUNT_MAX || !this.#appendAscii(value)) this.bytes(utf8(value));
     return this;
   }
 
@@ -72,6 +74,20 @@ class FlatWriter extends BinaryWriter {
     const bytes = copyBytes(this.#bytes.subarray(0, this.#end));
     this.#end = 0;
     return bytes;
+  }
+
+  /** Returns false, and appends nothing, if the text has other letters. */
+  #appendAscii(text: string): boolean {
+    this.#reserve(VARINT_BYTES_MAX + text.length);
+    const start = this.#writeVarint(text.length, this.#end);
+    const bytes = this.#bytes;
+    for (let at = 0; at < text.length; at++) {
+      const unit = text.charCodeAt(at);
+      if (unit > 0x7f) return false;
+      bytes[start + at] = unit;
+    }
+    this.#end = start + text.length;
+    return true;
   }
 
   #append(value: number): void {

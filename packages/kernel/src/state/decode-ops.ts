@@ -7,8 +7,10 @@ import { BinaryReader, type BinaryReadOptions, type IMessageType } from "@protob
 const DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const READING: BinaryReadOptions = {
   readUnknownField: true,
-  readerFactory: (bytes) => new BinaryReader(bytes, DECODER),
+  readerFactory: (bytes) => new ShortTextReader(bytes),
 };
+/** A decoder is slower for shorter texts, such as most names. */
+const SHORT_BYTES = 12;
 
 export function decodeOps(intention: Intention): weaver.Ops | undefined {
   return decodeMessage(weaver.Ops, intention.ops);
@@ -25,5 +27,28 @@ export function decodeMessage<T extends object>(
     return type.internalBinaryRead(options.readerFactory(bytes), bytes.length, options);
   } catch {
     return undefined;
+  }
+}
+
+class ShortTextReader extends BinaryReader {
+  readonly #bytes: Uint8Array;
+
+  constructor(bytes: Uint8Array) {
+    super(bytes, DECODER);
+    this.#bytes = bytes;
+  }
+
+  override string(): string {
+    const bytes = this.#bytes;
+    const length = bytes[this.pos] ?? Infinity;
+    const end = this.pos + 1 + length;
+    if (length > SHORT_BYTES || end > bytes.length) return super.string();
+    let text = "";
+    for (let at = this.pos + 1; at < end; at++) {
+      if (bytes[at]! > 0x7f) return super.string();
+      text += String.fromCharCode(bytes[at]!);
+    }
+    this.pos = end;
+    return text;
   }
 }
