@@ -5,8 +5,14 @@ import type { Json } from "./query.ts";
 
 export type JsonObject = Readonly<Record<string, Json>>;
 
+/** Most values: texts that need no escapes, small whole numbers and booleans. */
+const PLAIN = /^(?:"[ !#-[\]-\ud7ff]*"|0|[1-9]\d{0,14}|true|false)$/;
+/** An engine may run out of stack if a pattern repeats very often. */
+const PLAIN_UNIT_COUNT_MAX = 1024;
+
 /** Whether `JSON.stringify` would write this text, so that equal values have equal texts. Malformed JSON gives false. */
 export function isCanonical(text: string): boolean {
+  if (text.length <= PLAIN_UNIT_COUNT_MAX && PLAIN.test(text)) return true;
   if ((text[0] === "[" || text[0] === "{") && depthOf(text) > VALUE_DEPTH_MAX) return false;
   try {
     return text[0]! > " " && JSON.stringify(JSON.parse(text)) === text;
@@ -24,7 +30,8 @@ export function parseObject(text: string, what: string): JsonObject {
 }
 
 export function parseJson(text: string, what: string, depthMax: number = VALUE_DEPTH_MAX): Json {
-  if (text.length > 2 * depthMax && depthOf(text) > depthMax)
+  const isFlat = !text.includes("[", 1) && !text.includes("{", 1);
+  if (text.length > 2 * depthMax && !isFlat && depthOf(text) > depthMax)
     throw new LatticeError(
       "too-large",
       `a value in ${what} is nested more than ${VALUE_DEPTH_MAX} levels deep`,

@@ -1,6 +1,6 @@
 /** Turns a text into the form in which the operator `search` compares it. Core; no I/O. */
 
-const BEYOND_ASCII = /[^\0-\x7f]/;
+export const BEYOND_ASCII: RegExp = /[^\0-\x7f]/;
 /** The marks of other scripts, such as the vowels of Hindi, are letters of their own. */
 const ACCENTS = /[\u0300-\u036f]/g;
 /** Unicode does not decompose these. */

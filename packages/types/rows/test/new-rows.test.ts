@@ -6,6 +6,7 @@ import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { effort } from "../../../../test/harness/effort.ts";
 import { rows, rowsV1 } from "../src/index.ts";
+import { isCanonical } from "../src/json.ts";
 import { RECORD_CELL_COUNT_MAX, RECORD_VALUE_BYTES_MAX } from "../src/limits.ts";
 import { RECORD_LAYOUT } from "../src/state/cells.ts";
 import { NewRows } from "../src/state/new-rows.ts";
@@ -60,6 +61,12 @@ function opAt(time: number) {
     isCut: mostly(false, true),
     payload: fc
       .uniqueArray(row, { selector: ({ id }) => id, minLength: 1, maxLength: 3 })
+      // Neighbours with the same fields share work.
+      .map((all) => {
+        const last = all.at(-1)!;
+        const cells = last.cells.map((each) => (each.value === "1" ? { ...each, value: "false" } : each));
+        return [...all, { ...last, id: "d" }, { ...last, id: "e", cells }];
+      })
       .map((all) => rowsV1.RowsOp.create({ rows: all as rowsV1.RowWrite[] })),
   });
 }
@@ -82,13 +89,22 @@ test("any writes in any order give the same tables, indexes and events on both w
   let shortCount = 0;
   fc.assert(
     fc.property(histories, (ops) => {
-      put.mockReturnValue(false);
+      put.mockReturnValue(undefined);
       const expected = outcomeOf(ops);
       put.mockReset();
       expect(outcomeOf(ops)).toEqual(expected);
-      shortCount += put.mock.results.filter(({ value }) => value === true).length;
+      shortCount += put.mock.results.filter(({ value }) => value !== undefined).length;
     }),
-    { numRuns: effort(200, 5000) },
+    { numRuns: effort(150, 5000) },
   );
   expect(shortCount).toBeGreaterThan(50);
+});
+
+test("a plain value is canonical only if JSON would write it so", () => {
+  for (const unit of [...Array(256).keys(), 0x2028, 0xd7ff, 0xd800, 0xdfff, 0xe000]) {
+    const letter = String.fromCharCode(unit);
+    expect([unit, isCanonical(`"${letter}"`)]).toEqual([unit, JSON.stringify(letter).length === 3]);
+  }
+  const valid = ["0", "10", "9".repeat(15), "true", '""'];
+  expect([...valid, "-0", "01", "9".repeat(16), "1\n", "true1", '"', ""].filter(isCanonical)).toEqual(valid);
 });

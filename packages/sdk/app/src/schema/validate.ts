@@ -33,6 +33,8 @@ export function validateToStore(schema: StandardSchemaV1, input: unknown): Verdi
     return {
       problem: `${stranger} cannot be stored: use texts, numbers, booleans, null, arrays and plain objects`,
     };
+  // The schema has just read this very value. JSON turns -0 into 0.
+  if (first.value === input && typeof input !== "object" && input !== 0) return first;
   const json = JSON.stringify(first.value);
   const second = validate(schema, JSON.parse(json));
   return second.problem === undefined && JSON.stringify(second.value) === json

@@ -5,13 +5,13 @@ import { fileFieldOf } from "../content/stored-file.ts";
 import { invalid, type TableSchema, type Validated } from "../schema/table-schema.ts";
 import { isPlainObject, validateToStore } from "../schema/validate.ts";
 
-const { Change, Change_Kind: Kind } = rowsV1;
+const { Change_Kind: Kind } = rowsV1;
 
 export function bareChange(schema: TableSchema, kind: rowsV1.Change_Kind, id: string): rowsV1.Change {
   if (typeof id !== "string")
     throw invalid(`the id of a row of ${schema.name} must be a text, not ${kindOf(id)}`);
   checkRowId(id);
-  return Change.create({ kind, table: schema.storedName, id });
+  return { kind, table: schema.storedName, id, fields: "", files: [], unset: [], sets: [], references: [] };
 }
 
 /**
@@ -57,7 +57,11 @@ class FieldWriter {
     const verdict = validateToStore(schema, given);
     if (verdict.problem !== undefined) return this.refuse(verdict.problem);
     if (verdict.value === undefined) return undefined;
-    const { length } = utf8(JSON.stringify(verdict.value));
+    const { value } = verdict;
+    // A code unit takes at most six bytes, so most values need no encoding.
+    const mayBeLarge =
+      typeof value === "string" ? value.length > VALUE_BYTES_MAX / 8 : typeof value === "object";
+    const length = mayBeLarge ? utf8(JSON.stringify(value)).length : 0;
     if (length > VALUE_BYTES_MAX)
       this.refuse(
         `${sizeText(length)} is over the limit of ${sizeText(VALUE_BYTES_MAX)}: use file() or richText()`,

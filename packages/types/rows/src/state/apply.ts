@@ -8,7 +8,7 @@ import { documentOpOf } from "../text/document-name.ts";
 import { OpenRecord, RECORD_LAYOUT, withCells } from "./cells.ts";
 import { refusalOfOp } from "./check-op.ts";
 import { birthContent, fileContent, REMOVED } from "./content.ts";
-import { entriesOf, entriesOfNew, IndexWriter } from "./indexes.ts";
+import { entriesOf, IndexWriter } from "./indexes.ts";
 import { BIRTH, cellKey, cellOf, CELLS, ELEMENTS, EXISTENCE, NOTHING, rowKey, TEXTS } from "./keys.ts";
 import { NewRows } from "./new-rows.ts";
 import { StoredRow } from "./stored-row.ts";
@@ -32,8 +32,9 @@ function applyRows(tx: StateTx, op: Write, isCut: boolean): string[] {
   const newRows = op.layout === RECORD_LAYOUT && !isCut ? new NewRows(tx, op) : undefined;
   const rows: RowWrite[] = [];
   for (const row of op.payload.rows) {
-    if (newRows?.put(row) === true) indexes.replace(entriesOfNew(tx, row));
-    else rows.push(row);
+    const entries = newRows?.put(row);
+    if (entries === undefined) rows.push(row);
+    else indexes.replace(entries);
   }
   // A range is slow after a write to its table, so all reads come before the writes or after them.
   const before = rows.map((row) => entriesOf(tx, new StoredRow(tx, row)));

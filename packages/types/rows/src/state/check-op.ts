@@ -4,7 +4,7 @@ import type { IntentionId } from "@lattice/model";
 import type { CellWrite, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { isCanonical } from "../json.ts";
 import { ELEMENT_BYTES_MAX, TIME_MS_MAX, VALUE_BYTES_MAX } from "../limits.ts";
-import { byteCount, fieldProblem, idProblem, tableProblem } from "../names.ts";
+import { fieldProblem, idProblem, isWithin, tableProblem } from "../names.ts";
 import { splitName } from "../rules.ts";
 import { fileProblem, PRESENT } from "./content.ts";
 import { cellOf, rowKey } from "./keys.ts";
@@ -20,7 +20,7 @@ export function isTime(ms: number): boolean {
 }
 
 export function isElement(json: string): boolean {
-  return !"[{n".includes(json[0]!) && byteCount(json) <= ELEMENT_BYTES_MAX && isCanonical(json);
+  return !"[{n".includes(json[0]!) && isWithin(json, ELEMENT_BYTES_MAX) && isCanonical(json);
 }
 
 /** The problems of names quote them, which older and newer engines might do differently. */
@@ -37,7 +37,8 @@ function rowProblem(id: IntentionId, row: RowWrite): string | undefined {
   if (firstOf([...cells, ...texts], ({ field }) => fieldProblem(field)) !== undefined)
     return "the name of a field is invalid";
   if (birth?.createdMs !== undefined && !isTime(birth.createdMs)) return "a time of creation is invalid";
-  if (repeats(cells, cellOf) || repeats(texts, ({ field }) => field)) return "it writes a field twice";
+  if ((repeats(cells, fieldOf) && repeats(cells, cellOf)) || repeats(texts, fieldOf))
+    return "it writes a field twice";
   return (
     firstOf(cells, cellProblem) ??
     firstOf([row, birth ?? row, ...cells], ({ supersedes }) => refusalOfWrite({ id, supersedes }))
@@ -51,8 +52,12 @@ function cellProblem({ element, value, file }: CellWrite): string | undefined {
   }
   if (file !== undefined)
     return value === "" && fileProblem(file) === undefined ? undefined : "a file is invalid";
-  if (byteCount(value) > VALUE_BYTES_MAX) return `a value has more than ${VALUE_BYTES_MAX} bytes`;
+  if (!isWithin(value, VALUE_BYTES_MAX)) return `a value has more than ${VALUE_BYTES_MAX} bytes`;
   return value === "" || isCanonical(value) ? undefined : "a value is not canonical JSON";
+}
+
+function fieldOf({ field }: { readonly field: string }): string {
+  return field;
 }
 
 function repeats<Item>(items: readonly Item[], keyOf: (item: Item) => string): boolean {

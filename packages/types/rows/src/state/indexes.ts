@@ -18,7 +18,6 @@ import {
   type FileRef,
 } from "@lattice/model";
 import type { StateReader, StateTx } from "@lattice/store";
-import type { RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { textFieldsOf } from "../text/document-name.ts";
 import { COUNTS, WIDE_IDS } from "./catalog.ts";
 import { fileOf, isFile, kindOfContent, REMOVED } from "./content.ts";
@@ -52,17 +51,6 @@ export function entriesOf(read: StateReader, row: StoredRow): Entries {
   for (const field of row.sets.keys()) count(field, "set");
   for (const field of textFieldsOf(read, row)) count(field, "text");
   return entries;
-}
-
-/** Like `entriesOf`, for a row that `NewRows` has written. */
-export function entriesOfNew(read: StateReader, { table, id, birth, cells }: RowWrite): Entries {
-  const counts = cells.map(({ field, value }) => `${table}\0${field}\0${kindOfContent(value)}`);
-  counts.push(`${table}\0id\0string`);
-  if (/[^\0-\ud7ff]/.test(id)) counts.push(`${table}\0${WIDE_IDS}\0string`);
-  // A cut write may have left a rich text.
-  for (const field of textFieldsOf(read, { table, id, generation: birth!.generation }))
-    counts.push(`${table}\0${field}\0text`);
-  return { counts, files: [] };
 }
 
 /** Changes the indexes for the rows of one write. */

@@ -8,56 +8,94 @@ import { compareBytes, utf8 } from "@lattice/model";
 import type { Op, StateTx } from "@lattice/store";
 import type { RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { RECORD_CELL_COUNT_MAX, RECORD_VALUE_BYTES_MAX } from "../limits.ts";
-import { birthContent, REMOVED } from "./content.ts";
-import { BIRTH, cellKey, CELLS, EXISTENCE, FIELD } from "./keys.ts";
-import { encodeRecord, type RecordCell } from "./record.ts";
+import { isWithin } from "../names.ts";
+import { textFieldsOf } from "../text/document-name.ts";
+import { WIDE_IDS } from "./catalog.ts";
+import { birthContent, kindOfContent, REMOVED } from "./content.ts";
+import type { Entries } from "./indexes.ts";
+import { BIRTH, cellKey, cellOf, CELLS, EXISTENCE } from "./keys.ts";
+import { encodeNewRecord } from "./record.ts";
+
+/** What rows share if they have the same table, fields and kinds, as the neighbours in a write mostly do. */
+interface Shape {
+  readonly row: RowWrite;
+  /** The places of the row's cells, by name. */
+  readonly order: readonly number[];
+  readonly names: readonly Uint8Array[];
+  readonly counts: readonly string[];
+}
 
 export class NewRows {
   readonly #tx: StateTx;
   readonly #op: Op<RowsOp>;
-  /** The rows of one write mostly have the same fields. */
-  readonly #names = new Map<string, Uint8Array>();
+  #shape: Shape | undefined;
 
   constructor(tx: StateTx, op: Op<RowsOp>) {
     this.#tx = tx;
     this.#op = op;
   }
 
-  /** Takes a valid row of a write that counts, in layout 2. Returns false if it needs the registers. */
-  put(row: RowWrite): boolean {
-    if (!isPlain(row)) return false;
-    const [table, key] = [this.#tx.table(CELLS), cellKey(row, "")];
-    if (table.get(key) !== undefined) return false;
-    const cells = [
-      this.#cell(utf8(EXISTENCE), String(this.#op.seq)),
-      this.#cell(utf8(BIRTH), birthContent(row.birth!)),
-    ];
-    for (const { field, value } of row.cells) cells.push(this.#cell(this.#nameOf(field), value));
-    if (cells.some((cell) => cell.row!.winner.value!.length > RECORD_VALUE_BYTES_MAX)) return false;
-    cells.sort((a, b) => compareBytes(a.name, b.name));
-    table.put(key, encodeRecord({ hasElements: false, cells }));
-    return true;
-  }
-
-  #cell(name: Uint8Array, content: string): RecordCell {
-    const { id, author } = this.#op;
-    return { name, row: { winner: { id, author, value: utf8(content) }, loserCount: 0 } };
-  }
-
-  #nameOf(field: string): Uint8Array {
-    let name = this.#names.get(field);
-    if (name === undefined) this.#names.set(field, (name = utf8(FIELD + field)));
-    return name;
+  /** Takes a valid row of a write that counts, in layout 2. Returns its entries, or undefined if it needs the registers. */
+  put(row: RowWrite): Entries | undefined {
+    if (!isPlain(row)) return undefined;
+    const key = cellKey(row, "");
+    if (this.#tx.table(CELLS).get(key) !== undefined) return undefined;
+    if (this.#shape === undefined || !isAlike(row, this.#shape.row)) this.#shape = shapeOf(row);
+    const { table, id, birth, cells } = row;
+    const contents = [String(this.#op.seq), birthContent(birth!)];
+    for (const at of this.#shape.order) contents.push(cells[at]!.value);
+    this.#tx.table(CELLS).put(key, encodeNewRecord(this.#op, this.#shape.names, contents));
+    const counts = [...this.#shape.counts];
+    if (/[^\0-\ud7ff]/.test(id)) counts.push(`${table}\0${WIDE_IDS}\0string`);
+    // A cut write may have left a rich text.
+    for (const field of textFieldsOf(this.#tx, { table, id, generation: birth!.generation }))
+      counts.push(`${table}\0${field}\0text`);
+    return { counts, files: [] };
   }
 }
 
-/** An insertion of a few values that replaces nothing. */
+function shapeOf(row: RowWrite): Shape {
+  const { table, cells } = row;
+  const names = cells.map((cell) => utf8(cellOf(cell)));
+  const order = [...names.keys()].sort((a, b) => compareBytes(names[a]!, names[b]!));
+  return {
+    row,
+    order,
+    names: [utf8(EXISTENCE), utf8(BIRTH), ...order.map((at) => names[at]!)],
+    counts: [
+      `${table}\0id\0string`,
+      ...cells.map(({ field, value }) => `${table}\0${field}\0${kindOfContent(value)}`),
+    ],
+  };
+}
+
+function isAlike(row: RowWrite, { table, cells }: RowWrite): boolean {
+  return (
+    row.table === table &&
+    row.cells.length === cells.length &&
+    row.cells.every(({ field, value }, at) => {
+      const other = cells[at]!;
+      return (
+        field === other.field &&
+        (value[0] === other.value[0] || kindOfContent(value) === kindOfContent(other.value))
+      );
+    })
+  );
+}
+
+/** An insertion of a few small values that replaces nothing. */
 function isPlain({ isDeleted, supersedes, birth, cells, texts }: RowWrite): boolean {
   return (
     !isDeleted &&
     birth !== undefined &&
     supersedes.length + birth.supersedes.length + texts.length === 0 &&
     cells.length + 2 <= RECORD_CELL_COUNT_MAX &&
-    cells.every((cell) => cell.element === "" && cell.value !== REMOVED && cell.supersedes.length === 0)
+    cells.every(
+      (cell) =>
+        cell.element === "" &&
+        cell.value !== REMOVED &&
+        cell.supersedes.length === 0 &&
+        isWithin(cell.value, RECORD_VALUE_BYTES_MAX),
+    )
   );
 }

@@ -8,9 +8,18 @@
  * Cells are in the order of their names, and writes in that of their first use. So a record depends only on its registers.
  */
 import type { Head, Row } from "@lattice/kvstore/internal";
-import { equalBytes, ID_BYTES, newBytes, PUBKEY_BYTES, type IntentionId, type PubKey } from "@lattice/model";
+import {
+  equalBytes,
+  ID_BYTES,
+  newBytes,
+  PUBKEY_BYTES,
+  utf8,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
 import { damagedState } from "@lattice/store";
 import { RECORD_CELL_COUNT_MAX } from "../limits.ts";
+import { byteCount } from "../names.ts";
 import { textOf } from "./keys.ts";
 
 export interface RecordCell {
@@ -67,6 +76,39 @@ export function encodeRecord({ hasElements, cells }: RowRecord): Uint8Array {
     out[at++] = value?.length ?? 0;
     if (value !== undefined) append(value);
     if (row?.loserCount) for (const shift of [24, 16, 8, 0]) out[at++] = row.loserCount >>> shift;
+  }
+  return out;
+}
+
+/** Like `encodeRecord`, for cells that all have a small value from the same write, and no losers. */
+export function encodeNewRecord(
+  { id, author }: Pick<Head, "id" | "author">,
+  names: readonly Uint8Array[],
+  contents: readonly string[],
+): Uint8Array {
+  const lengths = contents.map(byteCount);
+  let at = WRITES_AT + WRITE_BYTES;
+  const out = newBytes(
+    names.reduce((sum, name, cell) => sum + 1 + name.length + VALUE_AT + lengths[cell]!, at),
+  );
+  out[1] = 1;
+  out[2] = names.length;
+  out.set(id, WRITES_AT);
+  out.set(author, WRITES_AT + ID_BYTES);
+  for (let cell = 0; cell < names.length; cell++) {
+    const name = names[cell]!;
+    const content = contents[cell]!;
+    const length = lengths[cell]!;
+    out[at++] = name.length;
+    out.set(name, at);
+    at += name.length;
+    out[at++] = HAS_VALUE;
+    out[at++] = 0;
+    out[at++] = length >> 8;
+    out[at++] = length;
+    if (length > content.length) out.set(utf8(content), at);
+    else for (let unit = 0; unit < length; unit++) out[at + unit] = content.charCodeAt(unit);
+    at += length;
   }
   return out;
 }

@@ -3,7 +3,7 @@ import { LatticeError, sizeText } from "@lattice/model";
 import type { FileField } from "../gen/lattice/rows/v1/rows.ts";
 import type { JsonObject } from "../json.ts";
 import { ELEMENT_BYTES_MAX, VALUE_BYTES_MAX } from "../limits.ts";
-import { byteCount, checkFieldName } from "../names.ts";
+import { byteCount, checkFieldName, isWithin } from "../names.ts";
 import type { Json } from "../query.ts";
 import { fileContent, fileProblem, REMOVED } from "../state/content.ts";
 
@@ -23,7 +23,7 @@ export function contentsOf({ values, files = [], unset = [] }: Given): Map<strin
     contents.set(field, contentOf());
   };
   for (const field of new Set(unset)) add(field, () => REMOVED);
-  for (const [field, value] of Object.entries(values)) add(field, () => valueContent(field, value));
+  for (const field of Object.keys(values)) add(field, () => valueContent(field, values[field]!));
   for (const file of files) add(file.field, () => checkedFile(file));
   return contents;
 }
@@ -42,11 +42,10 @@ export function elementOf(field: string, value: Json): string {
 
 function valueContent(field: string, value: Json): string {
   const content = JSON.stringify(value);
-  const bytes = byteCount(content);
-  if (bytes <= VALUE_BYTES_MAX) return content;
+  if (isWithin(content, VALUE_BYTES_MAX)) return content;
   throw new LatticeError(
     "too-large",
-    `the value of "${field}" has ${bytes} bytes; at most ${VALUE_BYTES_MAX} (${sizeText(VALUE_BYTES_MAX)}) are allowed: store it as a file`,
+    `the value of "${field}" has ${byteCount(content)} bytes; at most ${VALUE_BYTES_MAX} (${sizeText(VALUE_BYTES_MAX)}) are allowed: store it as a file`,
   );
 }
 

@@ -9,7 +9,16 @@ import type { Json } from "../query.ts";
 import { hasRule, shownName } from "../rules.ts";
 import { readCells } from "../state/cells.ts";
 import { isElement } from "../state/check-op.ts";
-import { contentFields, contentOf, fileOf, isFile, PRESENT, REMOVED, valueOf } from "../state/content.ts";
+import {
+  contentFields,
+  contentOf,
+  fileOf,
+  isFile,
+  isValue,
+  PRESENT,
+  REMOVED,
+  valueOf,
+} from "../state/content.ts";
 import { BIRTH, cellKey, cellOf, EXISTENCE, type RowName } from "../state/keys.ts";
 import { StoredRow, type StoredVersion } from "../state/stored-row.ts";
 
@@ -32,6 +41,7 @@ const ALL: Scope = (heads) => heads;
 export class RowDraft {
   readonly stored: StoredRow;
   readonly #read: StateReader;
+  /** By field, followed by a zero and the element if there is one. */
   readonly #cells = new Map<string, CellChange & { readonly scopes: readonly Scope[] }>();
   /** The elements of each set as they will be. A set is copied when it is first used. */
   readonly #sets = new Map<string, Set<string>>();
@@ -100,7 +110,7 @@ export class RowDraft {
   }
 
   content(field: string): string {
-    return this.#cells.get(cellOf({ field }))?.after ?? this.#storedContent({ field, element: "" });
+    return this.#cells.get(field)?.after ?? this.#storedContent({ field, element: "" });
   }
 
   elements(field: string): ReadonlySet<string> {
@@ -148,7 +158,8 @@ export class RowDraft {
   newFiles(): FileField[] {
     if (!this.#exists) return [];
     const restored = this.stored.exists ? [] : this.stored.fields.keys();
-    const fields = new Set([...restored, ...this.changes().map(({ field }) => field)]);
+    const changed = this.changes().filter(({ after }) => isFile(after));
+    const fields = new Set([...restored, ...changed.map(({ field }) => field)]);
     return [...fields]
       .filter((field) => isFile(this.content(field)))
       .map((field) => fileOf(field, this.content(field)));
@@ -158,7 +169,9 @@ export class RowDraft {
   write(): RowWrite | undefined {
     const { stored } = this;
     if (!this.#exists && !stored.exists) return undefined;
-    const cells = [...this.#cells.values()].flatMap((cell) => this.#cellWrite(cell) ?? []);
+    const cells = [...this.#cells.values()]
+      .map((cell) => this.#cellWrite(cell))
+      .filter((cell) => cell !== undefined);
     const isSame = this.#exists === stored.exists && this.#birth === undefined;
     if (isSame && cells.length + this.#texts.length === 0) return undefined;
     this.#checkSize();
@@ -195,7 +208,7 @@ export class RowDraft {
   }
 
   #change({ field, element }: Cell, after: string, scope: Scope): void {
-    const key = cellOf({ field, element });
+    const key = element === "" ? field : `${field}\0${element}`;
     const earlier = this.#cells.get(key);
     const before = earlier?.before ?? this.#storedContent({ field, element });
     const scopes = scope === ALL ? [ALL] : [...(earlier?.scopes ?? []), scope];
@@ -210,8 +223,10 @@ export class RowDraft {
     after,
     scopes,
   }: CellChange & { readonly scopes: readonly Scope[] }): CellWrite | undefined {
-    const heads = this.#heads(cellOf({ field, element }), this.#register({ field, element }));
-    const chosen = new Set(heads.length === 0 ? [] : scopes.flatMap((scope) => scope(heads)));
+    const register = this.#register({ field, element });
+    if (register === undefined && isValue(after)) return { field, element, value: after, supersedes: [] };
+    const heads = this.#heads(cellOf({ field, element }), register);
+    const chosen = new Set(scopes.flatMap((scope) => scope(heads)));
     const replaced = heads.filter(
       (each) => chosen.has(each) || each.content === REMOVED || each.content === after,
     );

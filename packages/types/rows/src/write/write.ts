@@ -72,6 +72,7 @@ class Transaction {
           return false;
         if (kind === Change_Kind.UPSERT && draft.exists) return true;
         draft.insert();
+        if (defaults === "") return true;
         for (const [field, content] of contentsOf({ values: parseObject(defaults, "the defaults") }))
           draft.set(field, content);
         return true;
@@ -106,7 +107,7 @@ class Transaction {
       draft.set(field, content, ofSeen ?? ((heads) => heads.filter((head) => head.content === shown)));
     };
     // In this order, one change can turn a value into a set, or a set into a value.
-    for (const [field, content] of contents) if (content === REMOVED) set(field, content);
+    for (const field of new Set(unset)) set(field, REMOVED);
     for (const { field, add, remove } of sets) {
       checkFieldName(field);
       const parsed = (element: string): string =>
