@@ -389,8 +389,11 @@ describe("a child store", () => {
     const payload = kvPayload([{ key: utf8("k"), value: utf8("v"), supersedes: [] }]);
     const above = made.submit({ op: { oneofKind: "app", app: { schema: 4, payload } } }, { sign: true });
     expect(made.projection.poisonReason(above.intention.id)).toBe("schema above the agreed one");
+    // Positions contain this, so a stream cannot continue across the change.
+    expect(made.projection.cuts()).toBeDefined();
     isAdmin = true;
     const { projected } = made.rolesChanged();
+    expect(made.projection.cuts()).toBeUndefined();
     expect(projected[0]!.restarted).toBe(true);
     while (made.catchUp().more);
     expect(made.projection.paused).toContain("schema 4");

@@ -32,6 +32,8 @@ export const SPANS_PART = "spans";
 export const FILES_PART = "files";
 /** Not a table: the sum over the hashes of those writes in `poison` that are cut. */
 export const CUT_SUM = "cut";
+/** A sum over those whose schema is not agreed. Release 0.4 does not keep it, so it only serves to notice a change. */
+export const UNAGREED_SUM = "unagreed";
 
 /** The prefix separates a store type's tables from the kernel's. */
 export function appTable(name: string): string {

@@ -19,7 +19,7 @@ import {
   type SystemOpAt,
 } from "@lattice/systemstore";
 import { parseGenesis } from "../base/genesis.ts";
-import { appTable, CUT_SUM, POISON_TABLE } from "../base/tables.ts";
+import { appTable, CUT_SUM, POISON_TABLE, UNAGREED_SUM } from "../base/tables.ts";
 import type { WitnessLog } from "../log/log.ts";
 import type { Replaced } from "../log/replace-in-log.ts";
 import type { AppliedStandings } from "./applied-standings.ts";
@@ -135,7 +135,8 @@ export class Corrections {
 
 /** Resets the sums of the store type's tables and of the poison table. Their rows are removed later, in steps. */
 export function forgetApp(sums: PendingSums, type: StoreType): void {
-  for (const name of [POISON_TABLE, CUT_SUM, ...allTables(type).map(appTable)]) sums.reset(name);
+  for (const name of [POISON_TABLE, CUT_SUM, UNAGREED_SUM, ...allTables(type).map(appTable)])
+    sums.reset(name);
 }
 
 function systemOpOf(intention: Intention): SystemOpAt | undefined {

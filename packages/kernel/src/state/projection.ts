@@ -65,6 +65,7 @@ import {
   POISON_TABLE,
   seenTables,
   stateTables,
+  UNAGREED_SUM,
 } from "../base/tables.ts";
 import { MissingType } from "./missing-type.ts";
 import { PoisonReason } from "./poison-reasons.ts";
@@ -453,9 +454,10 @@ export class Projection {
     return row === undefined ? undefined : new TextDecoder().decode(row);
   }
 
-  /** Changes whenever the set of cut or locked writes does. Undefined while it is empty. */
+  /** Changes with the set of writes that are cut, locked or above the agreed schema. Undefined while it is empty. */
   cuts(): Uint8Array | undefined {
-    const sum = this.#ledger.sumOf(this.#type.cipher === undefined ? CUT_SUM : POISON_TABLE);
+    const isOnlyCuts = this.#type.cipher === undefined && this.#ledger.sumOf(UNAGREED_SUM).count === 0;
+    const sum = this.#ledger.sumOf(isOnlyCuts ? CUT_SUM : POISON_TABLE);
     return sum.count === 0 ? undefined : sum.sum();
   }
 

@@ -7,7 +7,7 @@ import { decodeCursor, encodeCursor, type Code, type Cursor } from "./cursor.ts"
 import { IndexUpdater } from "./index-updater.ts";
 import type { WitnessLog } from "../log/log.ts";
 import { PendingSums, sumKey } from "./pending-sums.ts";
-import { CUT_SUM, digestedTables, indexTables, META_TABLE } from "../base/tables.ts";
+import { CUT_SUM, digestedTables, indexTables, META_TABLE, UNAGREED_SUM } from "../base/tables.ts";
 
 /** The digest of one table. */
 export interface TableSum {
@@ -49,7 +49,7 @@ export class StateLedger {
     const systemWseq = stored === undefined ? 0 : Number.MAX_SAFE_INTEGER;
     this.#cursor = (stored && decodeCursor(stored)) ?? { ...this.#cursorAt(START), systemWseq };
     this.indexes = new IndexUpdater(type, meta, stored);
-    for (const name of [...digestedTables(type), ...indexTables(type), CUT_SUM]) {
+    for (const name of [...digestedTables(type), ...indexTables(type), CUT_SUM, UNAGREED_SUM]) {
       const row = meta.get(sumKey(name));
       this.#sums.set(name, (row && SetSum.decode(row)) ?? new SetSum());
     }

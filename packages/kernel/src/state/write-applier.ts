@@ -5,7 +5,7 @@
  * which happens alike on every node. A failure of the disk must not do that, because it hits only this node, so it ends the
  * whole transaction. A write whose author's role changes later is undone and applied again, if the type has an `undo`.
  */
-import { assert, ID_BYTES, LatticeError, utf8, type IntentionId } from "@lattice/model";
+import { assert, ID_BYTES, LatticeError, sha256, utf8, type IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Table } from "@lattice/storage";
 import { Refusal, type AppliedOp, type AuthorRole, type Seeing } from "@lattice/store";
@@ -22,7 +22,7 @@ import { PoisonReason, refusedBecause } from "./poison-reasons.ts";
 import type { Witnessed } from "../log/records.ts";
 import { SeenIndex } from "./seen-index.ts";
 import type { Sealable } from "../base/cipher.ts";
-import { CUT_SUM, POISON_TABLE, SEEN_TABLE } from "../base/tables.ts";
+import { CUT_SUM, POISON_TABLE, SEEN_TABLE, UNAGREED_SUM } from "../base/tables.ts";
 
 export interface WriteApplierOptions {
   readonly table: (name: string) => Table;
@@ -113,6 +113,7 @@ export class WriteApplier {
 
   poison(id: IntentionId, reason: string): void {
     this.#poison.put(id, utf8(reason));
+    if (reason === PoisonReason.schemaAboveAgreed) this.#options.sums.of(UNAGREED_SUM).add(sha256(id));
   }
 
   #seeingAt({ intention, wseq }: Witnessed): Seeing {
