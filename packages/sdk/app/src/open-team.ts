@@ -106,6 +106,7 @@ function followWithPreview(parts: TeamParts, place: PreviewPlace): void {
       tablesStore,
       members: members.read().value,
       holdings: holdings.read().value,
+      position: follower.position,
       slices: (follower.error ?? members.read().error) === undefined ? follower.slices : undefined,
     }),
     parts.closed,

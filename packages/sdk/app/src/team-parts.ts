@@ -14,9 +14,9 @@ import { Texts } from "./content/texts.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
 import { Watched } from "./people/watched.ts";
-import { savedRows, type SavedPreview } from "./preview/saved-preview.ts";
+import { savedSlice, type SavedPreview } from "./preview/saved-preview.ts";
 import { Follower } from "./reading/follower.ts";
-import type { RowSlice } from "./reading/row-slice.ts";
+import type { RowSlice, SavedSlice } from "./reading/row-slice.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
 import { LiveQueries } from "./tables/live-queries.ts";
 import type { TeamStatus } from "./team.ts";
@@ -107,12 +107,15 @@ export class TeamParts {
     });
     this.download = (file, options) => tablesStore.downloadFile(file, options);
     let hasAnswered = false;
-    const previewOf = (slice: RowSlice) => (hasAnswered ? undefined : preview && savedRows(preview, slice));
+    const previewOf = (slice: RowSlice): SavedSlice | undefined =>
+      preview && (!hasAnswered || preview.position === follower.position)
+        ? savedSlice(preview, slice)
+        : undefined;
     const follower = (this.follower = new Follower({
       client,
+      position: preview?.position,
       onRow: (table, id, row) => this.queries.get(table)!.noteRow(id, row),
-      onStep: (tables) => {
-        for (const table of tables) this.queries.get(table)!.noteChange();
+      onStep: () => {
         hasAnswered = true;
         onChange();
         this.steps.notify();

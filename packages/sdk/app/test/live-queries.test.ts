@@ -1,6 +1,6 @@
 import { QUERY_COUNT_MAX } from "@lattice/rows/client";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { effort } from "../../../../test/harness/effort.ts";
 import type { Query } from "../src/index.ts";
 import { alone, annAndBen, titles, valueWhen, watched, type tracker } from "./tracker.ts";
@@ -99,6 +99,36 @@ describe("a live query", () => {
     expect(titles(list.now())).toEqual(["#1199", "#1198"]);
     const rare = ben.tables.issues.query({ filter: ({ rank }) => rank! % 500 === 499, limit: 5 });
     expect(titles(await rare.ready())).toEqual(["#499", "#999"]);
+  });
+
+  it("is not evaluated again for the writes and receipts of other rows", async () => {
+    const { ann, ben, settled } = await annAndBen();
+    const { issues } = ann.tables;
+    const isHeld = (id: string) => valueWhen(issues.row(id), (row) => row?.$heldBy.length);
+    const filter = vi.fn(() => true);
+    const done = await watched(issues.query({ where: { status: "done" }, filter }));
+    await isHeld(await issues.insert({ title: "a", status: "done" }));
+    await settled();
+    expect(done.now()[0]!.$heldBy).toHaveLength(1);
+    filter.mockClear();
+    await isHeld(await issues.insert({ title: "own" }));
+    await ben.tables.issues.insert({ title: "other" });
+    await settled();
+    expect(filter).not.toHaveBeenCalled();
+  });
+
+  it("loads before those that nobody watches after a large step, which show no old rows meanwhile", async () => {
+    const { ann, ben, settled } = await annAndBen();
+    const [hidden, shown] = [1, 2].map((limit) => ben.tables.issues.query({ limit }));
+    await Promise.all([hidden!.ready(), shown!.ready()]);
+    const readiness: boolean[] = [];
+    shown!.subscribe(() => readiness.push(hidden!.getSnapshot().isReady));
+    await ann.transaction(() => {
+      for (let rank = 0; rank < 501; rank++) void ann.tables.issues.insert({ title: "a", rank });
+    });
+    await settled();
+    expect(readiness[0]).toBe(false);
+    expect(hidden!.getSnapshot()).toMatchObject({ isReady: true, value: [{ title: "a" }] });
   });
 
   it("loads more queries at once than one stream takes", async () => {

@@ -32,12 +32,31 @@ export class Holders {
     this.#version += 1;
   }
 
+  /** Returns a test of whether the holders of these rows may have changed since now. Most receipts are for later writes. */
+  changeTest(rows: readonly { readonly message: rowsV1.Row }[]): () => boolean {
+    let [version, before] = [this.#version, this.#holdings];
+    let latest: [author: string, seq: number][] | undefined;
+    return () => {
+      if (version === this.#version) return false;
+      latest ??= latestWrites(rows.map(({ message }) => message));
+      const isSame = ({ member, seqs }: Holding, at: number): boolean =>
+        member === before[at]!.member &&
+        latest!.every(
+          ([author, seq]) =>
+            Math.min(seq, seqs[author] ?? -1) === Math.min(seq, before[at]!.seqs[author] ?? -1),
+        );
+      if (!latest || before.length !== this.#holdings.length || !this.#holdings.every(isSame)) return true;
+      [version, before] = [this.#version, this.#holdings];
+      return false;
+    };
+  }
+
   /** Returns keys. In doubt, it leaves a member out. */
-  of({ tips, files, conflicts }: rowsV1.Row): string[] {
+  of(row: rowsV1.Row): string[] {
+    const { tips } = row;
     if (tips.length === 0) return [];
     const writes = tips.map(({ author, seq }) => [toHex(author), seq] as const);
-    const rivals = conflicts.flatMap(({ versions }) => versions.flatMap(({ file }) => file ?? []));
-    const contents = [...files, ...rivals].map((file) => this.#ofFile(file));
+    const contents = filesOf(row).map((file) => this.#ofFile(file));
     return this.#holdings
       .filter(({ seqs }) => writes.every(([author, seq]) => (seqs[author] ?? -1) >= seq))
       .map(({ member }) => member)
@@ -61,4 +80,15 @@ export class Holders {
     this.#version += 1;
     this.#options.onChange();
   }
+}
+
+/** Undefined if a row has a file, whose holders do not follow from receipts. */
+function latestWrites(rows: readonly rowsV1.Row[]): [author: string, seq: number][] | undefined {
+  if (rows.some((row) => filesOf(row).length > 0)) return undefined;
+  const tips = rows.flatMap((row) => row.tips).sort((a, b) => a.seq - b.seq);
+  return [...new Map(tips.map(({ author, seq }) => [toHex(author), seq]))];
+}
+
+function filesOf({ files, conflicts }: rowsV1.Row): FileRef[] {
+  return [...files, ...conflicts.flatMap(({ versions }) => versions.flatMap(({ file }) => file ?? []))];
 }

@@ -1,5 +1,6 @@
 /**
  * What a page keeps in `localStorage`, so that it can show its last rows before its node has started.
+ * The node then reports only what has changed since their position.
  *
  * It has only the queries that were last loaded, and goes with every change. So it never outlasts a deletion or an erasure.
  */
@@ -7,8 +8,9 @@ import type { Holding, MemberInfo, StoreHandle } from "@lattice/handle";
 import { fromHex, toHex } from "@lattice/model";
 import { rowsV1 } from "@lattice/rows/client";
 import { later } from "../later.ts";
-import { PREVIEW_LENGTH_MAX, PREVIEW_ROW_COUNT_MAX, PREVIEW_SAVE_MS } from "../limits.ts";
-import type { RowSlice } from "../reading/row-slice.ts";
+import { PREVIEW_LENGTH_MAX, PREVIEW_ROW_COUNT_MAX, PREVIEW_SAVE_MS, SPARE_ROW_COUNT } from "../limits.ts";
+import type { RowSlice, SavedSlice } from "../reading/row-slice.ts";
+import { StoredRow } from "../reading/stored-row.ts";
 
 export type SavedStore = Pick<StoreHandle<unknown>, "id" | "name" | "isEncrypted">;
 
@@ -19,6 +21,16 @@ export interface SavedPreview {
   readonly holdings: Holding[];
   /** By query: its rows, encoded and in hex. */
   readonly queries: Readonly<Record<string, readonly string[]>>;
+  /** In hex. Release 0.4 saves neither this nor `extents`. */
+  readonly position?: string;
+  /** By query. A release whose queries select or sort differently must rename this field. */
+  readonly extents?: Readonly<Record<string, Extent>>;
+}
+
+interface Extent {
+  readonly hasMore: boolean;
+  /** The only part of a schema that decides which rows a slice has. */
+  readonly defaults: string;
 }
 
 /** One entry of a storage. It never throws, because an app works without a preview. */
@@ -29,7 +41,7 @@ export interface PreviewPlace {
   write(text?: string): void;
 }
 
-interface Previewed extends Omit<SavedPreview, "queries"> {
+interface Previewed extends Omit<SavedPreview, "queries" | "extents"> {
   /** Undefined if the team cannot be read now. */
   readonly slices: readonly RowSlice[] | undefined;
 }
@@ -48,9 +60,18 @@ export function parsePreview(text: string | null | undefined): SavedPreview | un
 }
 
 /** Damaged ones count as none. */
-export function savedRows({ queries }: SavedPreview, slice: RowSlice): rowsV1.Row[] | undefined {
+export function savedSlice(
+  { queries, position, extents }: SavedPreview,
+  slice: RowSlice,
+): SavedSlice | undefined {
   try {
-    return queries[keyOf(slice)]?.map((hex) => rowsV1.Row.fromBinary(fromHex(hex)!));
+    const key = keyOf(slice);
+    const rows = queries[key]?.map(
+      (hex) => new StoredRow(slice.schema, rowsV1.Row.fromBinary(fromHex(hex)!)),
+    );
+    const { hasMore = false, defaults } = extents?.[key] ?? {};
+    const continues = defaults === slice.query.defaults && fromHex(position ?? "")?.length;
+    return rows && { rows, hasMore, position: continues ? position : undefined };
   } catch {
     return undefined;
   }
@@ -74,15 +95,17 @@ export function keepPreview(place: PreviewPlace, current: () => Previewed, close
   };
 }
 
-function textOf({ store, tablesStore, members, holdings, slices }: Previewed): string | undefined {
+function textOf({ store, tablesStore, members, holdings, position, slices }: Previewed): string | undefined {
   if (slices === undefined) return undefined;
   const named = ({ id, name, isEncrypted }: SavedStore): SavedStore => ({ id, name, isEncrypted });
   const queries: Record<string, string[]> = {};
+  const extents: Record<string, Extent> = {};
   let length = 0;
   for (const slice of slices) {
-    const rows = slice.rows.slice(0, slice.selection.limit);
+    const rows = slice.rows.slice(0, PREVIEW_ROW_COUNT_MAX + SPARE_ROW_COUNT);
+    const shownCount = Math.min(rows.length, slice.selection.limit ?? Infinity);
     // A part of a list would pass for all of it.
-    if (slice.needsLoad || rows.length > PREVIEW_ROW_COUNT_MAX) continue;
+    if (slice.needsLoad || shownCount > PREVIEW_ROW_COUNT_MAX) continue;
     if (rows.reduce((sum, { message }) => sum + 2 * message.fields.length, length) > PREVIEW_LENGTH_MAX)
       continue;
     const encoded = rows.map(({ message }) => toHex(rowsV1.Row.toBinary(message)));
@@ -90,6 +113,9 @@ function textOf({ store, tablesStore, members, holdings, slices }: Previewed): s
     if (length + added > PREVIEW_LENGTH_MAX) continue;
     length += added;
     queries[keyOf(slice)] = encoded;
+    const hasMore = slice.hasMore || rows.length < slice.rows.length;
+    // The last row becomes the edge.
+    if (rows.length > 0 || !hasMore) extents[keyOf(slice)] = { hasMore, defaults: slice.query.defaults };
   }
   return JSON.stringify({
     format: FORMAT,
@@ -98,6 +124,8 @@ function textOf({ store, tablesStore, members, holdings, slices }: Previewed): s
     members,
     holdings,
     queries,
+    position,
+    extents,
   });
 }
 

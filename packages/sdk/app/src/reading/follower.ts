@@ -2,9 +2,10 @@
  * Keeps the slices of all queries of a team at one position of the store, through a single stream.
  *
  * With a stream for each query, two lists could show different halves of a transaction. So the stream is started again
- * whenever a slice needs rows: it loads those, and continues from the last position for all others.
+ * whenever a slice needs rows: it loads those, and continues from the last position for all others. Saved rows
+ * continue from their position in the same way, and count as loaded once the node has said what has changed since.
  */
-import { LatticeError } from "@lattice/model";
+import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { QUERY_COUNT_MAX, rowsV1, type RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 import { later } from "../later.ts";
@@ -15,10 +16,11 @@ import { StoredRow } from "./stored-row.ts";
 
 export interface FollowerOptions {
   readonly client: Pick<Methods<RowsClient>, "follow">;
+  /** The position of the saved rows, in hex. */
+  readonly position: string | undefined;
   /** Gets each row that was loaded or has changed, also if no slice has it. */
   readonly onRow: (table: string, id: string, row: StoredRow | undefined) => void;
-  /** Called after each step, with the tables whose slices may have changed. */
-  readonly onStep: (tables: ReadonlySet<string>) => void;
+  readonly onStep: () => void;
 }
 
 interface Step {
@@ -26,12 +28,12 @@ interface Step {
   readonly changes: [table: string, id: string, row: StoredRow | undefined][];
 }
 
-const NOWHERE = new Uint8Array(0);
+const NOWHERE = "";
 
 export class Follower {
   readonly #options: FollowerOptions;
   readonly #slices = new Map<TableSchema, Set<RowSlice>>();
-  #position: Uint8Array = NOWHERE;
+  #position: string;
   #stream: AbortController | undefined;
   /** A stream is not interrupted before its first step, or frequent writes could keep a long query from ever loading. */
   #state: "idle" | "starting" | "loading" | "following" | "closed" = "idle";
@@ -41,6 +43,12 @@ export class Follower {
 
   constructor(options: FollowerOptions) {
     this.#options = options;
+    this.#position = options.position ?? NOWHERE;
+  }
+
+  /** In hex. All slices that need no load are at this position. */
+  get position(): string {
+    return this.#position;
   }
 
   get error(): LatticeError | undefined {
@@ -91,7 +99,7 @@ export class Follower {
     this.#state = "closed";
     this.#stream?.abort();
     this.#cancelRetry?.();
-    this.#tell(error, this.#waiters.splice(0), new Set());
+    this.#tell(error, this.#waiters.splice(0));
   }
 
   async #run(): Promise<void> {
@@ -100,7 +108,7 @@ export class Follower {
     this.#stream?.abort();
     if (this.#slices.size === 0) {
       [this.#state, this.#position] = ["idle", NOWHERE];
-      return this.#tell(undefined, this.#waiters.splice(0), new Set());
+      return this.#tell(undefined, this.#waiters.splice(0));
     }
     const { signal } = (this.#stream = new AbortController());
     this.#state = "loading";
@@ -113,11 +121,16 @@ export class Follower {
 
   async #follow(signal: AbortSignal): Promise<void> {
     const schemas = new Map([...this.#slices.keys()].map((schema) => [schema.storedName, schema]));
-    const loading = this.slices.filter(({ needsLoad }) => needsLoad).slice(0, QUERY_COUNT_MAX);
+    const deferred = this.#deferred();
+    const loading = this.slices
+      .filter(
+        (slice) => slice.needsLoad && slice.saved?.position !== this.#position && !deferred.includes(slice),
+      )
+      .slice(0, QUERY_COUNT_MAX);
     const request = {
       tables: [...schemas.keys()],
       queries: loading.map(({ query }) => query),
-      since: this.#position,
+      since: fromHex(this.#position) ?? new Uint8Array(0),
     };
     let waiterCount = this.#waiters.length;
     let step: Step = { results: new Map(), changes: [] };
@@ -141,11 +154,21 @@ export class Follower {
         for (const id of deleted) step.changes.push([table, id, undefined]);
       }
       if (event.position.length === 0) continue;
-      this.#position = event.position;
-      this.#endStep(this.#apply(step, schemas), waiterCount);
+      // Old rows must not show beside new ones.
+      if (deferred.some(isWatched)) return this.#startOver();
+      for (const slice of deferred.splice(0)) slice.reset();
+      this.#apply(step, schemas);
+      this.#position = toHex(event.position);
+      this.#endStep(waiterCount);
       [step, waiterCount] = [{ results: new Map(), changes: [] }, 0];
     }
     throw new LatticeError("closed", "the store is closed: open the team again");
+  }
+
+  /** After a gap, the slices that nobody watches load after the others. */
+  #deferred(): RowSlice[] {
+    const slices = this.#position === NOWHERE ? this.slices : [];
+    return slices.some(isWatched) ? slices.filter((slice) => slice.isLoaded && !isWatched(slice)) : [];
   }
 
   /** An unchanged row stays the same object. */
@@ -156,7 +179,10 @@ export class Follower {
       : new StoredRow(schema, message);
   }
 
-  #apply({ results, changes }: Step, schemas: ReadonlyMap<string, TableSchema>): Set<string> {
+  #apply({ results, changes }: Step, schemas: ReadonlyMap<string, TableSchema>): void {
+    for (const slice of this.slices)
+      if (slice.saved?.position === this.#position && schemas.has(slice.schema.storedName))
+        results.set(slice, slice.saved);
     for (const [slice, { rows, hasMore }] of results) {
       slice.load(rows, hasMore);
       for (const row of rows) this.#options.onRow(slice.schema.storedName, row.id, row);
@@ -165,20 +191,16 @@ export class Follower {
       for (const slice of this.#slices.get(schemas.get(table)!) ?? []) slice.change(id, row);
       this.#options.onRow(table, id, row);
     }
-    return new Set([
-      ...[...results.keys()].map(({ schema }) => schema.storedName),
-      ...changes.map(([table]) => table),
-    ]);
   }
 
-  #endStep(tables: ReadonlySet<string>, waiterCount: number): void {
+  #endStep(waiterCount: number): void {
     if (this.#state === "loading") this.#state = "following";
     const slices = this.slices;
     // A slice without its first rows may be showing an own write, which must stay until that slice has it too.
     const done = slices.every(({ isLoaded }) => isLoaded) ? this.#waiters.splice(0, waiterCount) : [];
     if (slices.length === 0 || this.#waiters.length > 0 || slices.some(({ needsLoad }) => needsLoad))
       this.refresh();
-    this.#tell(undefined, done, tables);
+    this.#tell(undefined, done);
   }
 
   #startOver(): void {
@@ -193,20 +215,20 @@ export class Follower {
     if (this.#state === "starting") return;
     this.#state = "idle";
     if (error.code !== "closed") this.#cancelRetry = later(RETRY_MS, () => this.refresh());
-    if (!error.retry) this.#tell(error, this.#waiters.splice(0), new Set());
+    if (!error.retry) this.#tell(error, this.#waiters.splice(0));
   }
 
-  #tell(
-    error: LatticeError | undefined,
-    waiters: readonly (() => void)[],
-    tables: ReadonlySet<string>,
-  ): void {
+  #tell(error: LatticeError | undefined, waiters: readonly (() => void)[]): void {
     if (error?.message !== this.#error?.message) this.#error = error;
     for (const waiter of waiters) waiter();
-    this.#options.onStep(tables);
+    this.#options.onStep();
   }
 
   get slices(): RowSlice[] {
     return [...this.#slices.values()].flatMap((slices) => [...slices]);
   }
+}
+
+function isWatched({ watcherCount }: RowSlice): boolean {
+  return watcherCount > 0;
 }

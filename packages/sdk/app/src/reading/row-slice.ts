@@ -13,6 +13,14 @@ import type { StoredRow } from "./stored-row.ts";
 /** The largest limit that a request can carry. */
 const COUNT_MAX = 2 ** 32 - 1;
 
+/** The rows that a slice had when a page was last open. */
+export interface SavedSlice {
+  readonly rows: StoredRow[];
+  readonly hasMore: boolean;
+  /** Where the store had exactly these rows, in hex. Undefined if they may only be shown. */
+  readonly position: string | undefined;
+}
+
 export class RowSlice {
   readonly schema: TableSchema;
   readonly selection: Selection;
@@ -22,7 +30,9 @@ export class RowSlice {
   #edge: StoredRow | undefined;
   #wantedCount: number;
   #state: "empty" | "outdated" | "current" = "empty";
-  #hasPreview = false;
+  #saved: SavedSlice | undefined;
+  #version = 0;
+  watcherCount = 0;
 
   constructor(schema: TableSchema, selection: Selection) {
     this.schema = schema;
@@ -33,6 +43,11 @@ export class RowSlice {
   /** In the order of the query. */
   get rows(): readonly StoredRow[] {
     return this.#rows;
+  }
+
+  /** Grows when the rows or the edge change. */
+  get version(): number {
+    return this.#version;
   }
 
   get isLoaded(): boolean {
@@ -56,19 +71,21 @@ export class RowSlice {
     return this.#byId.get(id);
   }
 
-  get hasPreview(): boolean {
-    return this.#hasPreview;
+  /** Set while the slice shows a preview. */
+  get saved(): SavedSlice | undefined {
+    return this.#saved;
   }
 
-  /** Shows saved rows until the first load. */
-  preview(rows: StoredRow[] | undefined): void {
-    this.#hasPreview = rows !== undefined;
-    this.#rows = rows ?? [];
-    this.#byId = new Map(rows?.map((row) => [row.id, row]));
+  /** Has only the saved rows, or none, until the next load. */
+  reset(saved?: SavedSlice): void {
+    this.load(saved?.rows ?? [], false);
+    this.#saved = saved;
+    this.#state = "empty";
   }
 
   load(rows: StoredRow[], hasMore: boolean): void {
-    this.#hasPreview = false;
+    this.#saved = undefined;
+    this.#version += 1;
     this.#edge = hasMore ? rows.at(-1) : undefined;
     this.#byId = new Map(rows.map((row) => [row.id, row]));
     this.#rows = rows;
@@ -91,7 +108,8 @@ export class RowSlice {
     if (old === row || !this.isLoaded) return;
     if (old !== undefined) this.#rows.splice(this.#rows.indexOf(old), 1);
     if (row !== undefined && this.place(row, this.#rows)) this.#byId.set(id, row);
-    else this.#byId.delete(id);
+    else if (!this.#byId.delete(id)) return;
+    this.#version += 1;
     if (this.#rows.length <= 2 * this.#wantedCount) return;
     for (const dropped of this.#rows.splice(this.#wantedCount)) this.#byId.delete(dropped.id);
     this.#edge = this.#rows.at(-1);
@@ -99,16 +117,22 @@ export class RowSlice {
 
   /** Inserts a row into a sorted list if it belongs in this slice. Returns whether it does. */
   place(row: StoredRow, rows: StoredRow[]): boolean {
-    const { where, orderBy } = this.selection;
-    const isAfter = (other: StoredRow): boolean => compareRows(orderBy, row.read, other.read) > 0;
-    if (!matches(where, row.read) || (this.#edge !== undefined && isAfter(this.#edge))) return false;
+    if (!this.covers(row)) return false;
     let [low, high] = [0, rows.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (isAfter(rows[middle]!)) low = middle + 1;
+      if (this.#isAfter(row, rows[middle]!)) low = middle + 1;
       else high = middle;
     }
     rows.splice(low, 0, row);
     return true;
+  }
+
+  covers(row: StoredRow): boolean {
+    return matches(this.selection.where, row.read) && !(this.#edge && this.#isAfter(row, this.#edge));
+  }
+
+  #isAfter(row: StoredRow, other: StoredRow): boolean {
+    return compareRows(this.selection.orderBy, row.read, other.read) > 0;
   }
 }

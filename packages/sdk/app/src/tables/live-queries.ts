@@ -2,17 +2,16 @@
  * The live queries of one table. Each shows a slice of rows from the node, with own writes over it, and without the rows that
  * fail the schema or the predicate. Queries that differ only in their predicate share a slice.
  */
-import type { rowsV1 } from "@lattice/rows/client";
 import { liveOf, type Listeners, type Live, type LiveSource, type Snapshot } from "@lattice/store/live";
 import { later } from "../later.ts";
 import { LINGER_MS } from "../limits.ts";
 import type { Follower } from "../reading/follower.ts";
-import { RowSlice } from "../reading/row-slice.ts";
+import { RowSlice, type SavedSlice } from "../reading/row-slice.ts";
 import type { Selection } from "../reading/selection.ts";
-import { StoredRow } from "../reading/stored-row.ts";
+import type { StoredRow } from "../reading/stored-row.ts";
 import type { InvalidRow, Row } from "../schema/row-types.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
-import { Overlay, type OwnChange } from "../writing/overlay.ts";
+import { Overlay, type Merged, type OwnChange } from "../writing/overlay.ts";
 import { RowObjects, type RowServices } from "./row-objects.ts";
 
 export interface RowsSnapshot<Value> extends Snapshot<Value> {
@@ -33,8 +32,8 @@ export interface LiveRows<Value> extends Live<Value, RowsSnapshot<Value>> {
 export interface QueryServices extends RowServices {
   readonly follower: Follower;
   readonly listeners: Listeners;
-  /** The saved rows of a query, while its node has not answered. */
-  readonly previewOf: (slice: RowSlice) => readonly rowsV1.Row[] | undefined;
+  /** The saved rows of a query, unless its node has reported a later state. */
+  readonly previewOf: (slice: RowSlice) => SavedSlice | undefined;
 }
 
 type Filter = ((row: Row) => boolean) | undefined;
@@ -43,8 +42,16 @@ type Rows = RowsSnapshot<readonly Row[]>;
 /** A slice while it is in use, and a little longer. */
 interface Shared {
   readonly slice: RowSlice;
-  watcherCount: number;
   cancelRelease: () => void;
+}
+
+/** What a snapshot was worked out from. */
+interface Basis {
+  readonly slice: RowSlice;
+  readonly merged: Merged;
+  readonly isLoaded: boolean;
+  readonly namesVersion: number;
+  readonly haveHoldersChanged: () => boolean;
 }
 
 export class LiveQueries {
@@ -57,7 +64,6 @@ export class LiveQueries {
   readonly #lives = new Map<string, { rows?: LiveRows<readonly Row[]>; row?: LiveRows<Row | undefined> }>();
   /** By id: the problems of the rows that have failed the schema since the team was opened. */
   readonly problems = new Map<string, string>();
-  #version = 0;
 
   constructor(schema: TableSchema, services: QueryServices) {
     this.#schema = schema;
@@ -80,6 +86,7 @@ export class LiveQueries {
     const { follower, listeners } = this.#services;
     const slice = new RowSlice(this.#schema, selection);
     await new Promise<void>((resolve) => follower.whenCurrent(resolve));
+    slice.watcherCount = 1;
     follower.add(slice);
     try {
       const live = liveOf({
@@ -89,29 +96,19 @@ export class LiveQueries {
       await live.ready();
       return live.getSnapshot();
     } finally {
-      follower.remove(slice);
+      this.#remove(slice);
     }
   }
 
   /** Shows an own change until the returned function is called. */
   show(own: OwnChange): () => void {
-    const hide = this.#overlay.add(own);
-    this.#version += 1;
-    return () => {
-      hide();
-      this.noteChange();
-    };
+    return this.#overlay.add(own);
   }
 
   noteRow(id: string, row: StoredRow | undefined): void {
     this.#overlay.rebase(id, row);
     if (typeof row?.values === "string") this.problems.set(id, row.values);
     else this.problems.delete(id);
-  }
-
-  noteChange(): void {
-    this.#overlay.outdate();
-    this.#version += 1;
   }
 
   #livesOf(selection: Selection): { rows?: LiveRows<readonly Row[]>; row?: LiveRows<Row | undefined> } {
@@ -128,11 +125,11 @@ export class LiveQueries {
       watch: (onChange) => {
         const [shared, remove] = [this.#share(key, selection), this.#services.listeners.add(onChange)];
         let isWatching = true;
-        shared.watcherCount += 1;
+        shared.slice.watcherCount += 1;
         shared.cancelRelease();
         return () => {
           remove();
-          if (isWatching && --shared.watcherCount === 0) this.#releaseLater(key, shared);
+          if (isWatching && --shared.slice.watcherCount === 0) this.#releaseLater(key, shared);
           isWatching = false;
         };
       },
@@ -145,16 +142,12 @@ export class LiveQueries {
     if (shared !== undefined) return shared;
     shared = {
       slice: new RowSlice(this.#schema, selection),
-      watcherCount: 0,
       cancelRelease: () => undefined,
     };
     this.#shared.set(key, shared);
-    shared.slice.preview(
-      this.#services.previewOf(shared.slice)?.map((row) => new StoredRow(this.#schema, row)),
-    );
+    shared.slice.reset(this.#services.previewOf(shared.slice));
     this.#services.follower.add(shared.slice);
     this.#releaseLater(key, shared);
-    this.noteChange();
     return shared;
   }
 
@@ -162,25 +155,36 @@ export class LiveQueries {
     shared.cancelRelease = later(LINGER_MS, () => {
       this.#shared.delete(key);
       this.#lives.delete(key);
-      this.#services.follower.remove(shared.slice);
+      this.#remove(shared.slice);
     });
+  }
+
+  #remove(slice: RowSlice): void {
+    this.#overlay.forget(slice);
+    this.#services.follower.remove(slice);
   }
 
   /** Returns a function that works the snapshot out again only after a change, and keeps what is equal. */
   #reader(sliceOf: () => RowSlice, filter: Filter): () => Rows {
     const { follower, people, holders } = this.#services;
     let last: Rows = { value: [], invalid: [], isReady: false, error: undefined };
-    let lastVersion = -1;
-    let lastSlice: RowSlice | undefined;
+    let basis: Basis | undefined;
     return () => {
-      const [slice, { error }] = [sliceOf(), follower];
-      const version = this.#version + people.version + holders.version;
-      if (version === lastVersion && error === last.error) return last;
-      // A query that was not used for a while has lost its slice.
-      const wasReady = last.isReady && slice === lastSlice;
-      const found = this.#evaluate(slice, filter);
+      const slice = sliceOf();
+      const merged = this.#overlay.over(slice);
+      const { error } = follower;
+      if (
+        merged === basis?.merged &&
+        people.version === basis.namesVersion &&
+        error === last.error &&
+        !basis.haveHoldersChanged()
+      )
+        return last;
+      // A query that nobody watches can lose its slice, or the rows in it.
+      const wasReady = last.isReady && slice === basis?.slice && (slice.isLoaded || !basis.isLoaded);
+      const found = this.#evaluate(slice, merged.rows, filter);
       const isReady = wasReady || found.isComplete;
-      const isPreview = !isReady && slice.hasPreview && error === undefined;
+      const isPreview = !isReady && slice.saved !== undefined && error === undefined;
       const value = sameOr(last.value, isReady || isPreview ? found.value : []);
       const invalid =
         !isReady || JSON.stringify(found.invalid) === JSON.stringify(last.invalid)
@@ -194,15 +198,24 @@ export class LiveQueries {
         error !== last.error
       )
         last = { value, invalid, isReady, error, ...(isPreview && { isPreview }) };
-      [lastVersion, lastSlice] = [version, slice];
+      basis = {
+        slice,
+        merged,
+        isLoaded: slice.isLoaded,
+        namesVersion: people.version,
+        haveHoldersChanged: holders.changeTest(merged.rows),
+      };
       return last;
     };
   }
 
   /** Asks for more rows if too few are left. */
-  #evaluate(slice: RowSlice, filter: Filter): { value: Row[]; invalid: InvalidRow[]; isComplete: boolean } {
+  #evaluate(
+    slice: RowSlice,
+    rows: readonly StoredRow[],
+    filter: Filter,
+  ): { value: Row[]; invalid: InvalidRow[]; isComplete: boolean } {
     const { where, limit = Infinity } = slice.selection;
-    const rows = this.#overlay.over(slice);
     const [value, invalid]: [Row[], InvalidRow[]] = [[], []];
     for (const stored of rows) {
       if (value.length === limit) break;
@@ -214,7 +227,7 @@ export class LiveQueries {
       slice.grow();
       this.#services.follower.refresh();
     }
-    const isOwnRow = typeof where["id"] === "string" && rows.length === 1 && !slice.hasPreview;
+    const isOwnRow = typeof where["id"] === "string" && rows.length === 1 && !slice.saved;
     return { value, invalid, isComplete: (slice.isLoaded && !isShort) || isOwnRow };
   }
 }

@@ -25,12 +25,22 @@ interface Entry {
   shown: { readonly row: StoredRow | undefined } | undefined;
 }
 
+/** The rows of a slice with the own changes. It stays the same object until they change. */
+export interface Merged {
+  readonly rows: StoredRow[];
+  /** The ids of the rows that own changes have placed. */
+  readonly placed: Set<string>;
+  readonly sliceVersion: number;
+}
+
 export class Overlay {
   readonly #schema: TableSchema;
   readonly #find: (id: string) => StoredRow | undefined;
   readonly #entries = new Map<string, Entry>();
   /** Kept between own writes, so that each of many places only its own row. */
-  readonly #merged = new Map<RowSlice, StoredRow[]>();
+  readonly #merged = new Map<RowSlice, Merged>();
+  /** The rows that have lost a change or got another base since `#merged` was checked. */
+  readonly #outdated = new Set<string>();
 
   /** `find` returns a row as the node has last sent it. */
   constructor(schema: TableSchema, find: (id: string) => StoredRow | undefined) {
@@ -38,20 +48,19 @@ export class Overlay {
     this.#find = find;
   }
 
-  /** The rows of a slice with the own changes. */
-  over(slice: RowSlice): readonly StoredRow[] {
-    if (this.#entries.size === 0) return slice.rows;
-    if (!this.#merged.has(slice)) {
-      const rows = slice.rows.filter(({ id }) => !this.#entries.has(id));
-      for (const id of this.#entries.keys()) this.#place(id, slice, rows);
-      this.#merged.set(slice, rows);
-    }
-    return this.#merged.get(slice)!;
+  over(slice: RowSlice): Merged {
+    if (this.#outdated.size > 0) this.#dropOutdated();
+    let merged = this.#merged.get(slice);
+    if (merged?.sliceVersion === slice.version) return merged;
+    const rows = slice.rows.filter(({ id }) => !this.#entries.has(id));
+    merged = { rows, placed: new Set(), sliceVersion: slice.version };
+    for (const id of this.#entries.keys()) place(this.#shown(id), slice, merged);
+    this.#merged.set(slice, merged);
+    return merged;
   }
 
-  /** To be called after any slice has changed. */
-  outdate(): void {
-    this.#merged.clear();
+  forget(slice: RowSlice): void {
+    this.#merged.delete(slice);
   }
 
   /** Returns a function that takes the change away again. */
@@ -61,30 +70,49 @@ export class Overlay {
     this.#entries.set(id, entry);
     entry.changes.push(own);
     entry.shown &&= { row: this.#changed(entry.shown.row, own) };
-    for (const [slice, rows] of this.#merged) {
-      const at = rows.findIndex((row) => row.id === id);
-      if (at >= 0) rows.splice(at, 1);
-      this.#place(id, slice, rows);
+    const shown = this.#merged.size > 0 ? this.#shown(id) : undefined;
+    for (const [slice, merged] of this.#merged) {
+      const at =
+        merged.placed.delete(id) || slice.get(id) ? merged.rows.findIndex((row) => row.id === id) : -1;
+      if (at >= 0) merged.rows.splice(at, 1);
+      if (place(shown, slice, merged) || at >= 0) this.#merged.set(slice, { ...merged });
     }
     return () => {
-      this.outdate();
       entry.changes = entry.changes.filter((each) => each !== own);
-      entry.shown = undefined;
+      this.#outdate(id, entry);
       if (entry.changes.length === 0) this.#entries.delete(id);
     };
   }
 
   rebase(id: string, base: StoredRow | undefined): void {
     const entry = this.#entries.get(id);
-    if (entry !== undefined && entry.base !== base) [entry.base, entry.shown] = [base, undefined];
+    if (entry === undefined || entry.base === base) return;
+    entry.base = base;
+    this.#outdate(id, entry);
   }
 
-  /** Leaves the row out if it is deleted, or is not loaded. */
-  #place(id: string, slice: RowSlice, rows: StoredRow[]): void {
-    const [entry, found] = [this.#entries.get(id)!, this.#find(id)];
+  #outdate(id: string, entry: Entry): void {
+    entry.shown = undefined;
+    if (this.#merged.size > 0) this.#outdated.add(id);
+  }
+
+  #dropOutdated(): void {
+    for (const id of this.#outdated) {
+      const shown = this.#shown(id);
+      for (const [slice, { placed }] of this.#merged)
+        if (placed.has(id) || slice.get(id) || (shown && slice.covers(shown))) this.forget(slice);
+    }
+    this.#outdated.clear();
+  }
+
+  /** Undefined if the row has no own changes, is deleted, or is not loaded. */
+  #shown(id: string): StoredRow | undefined {
+    const entry = this.#entries.get(id);
+    if (entry === undefined) return undefined;
+    const found = this.#find(id);
     if (found !== undefined) this.rebase(id, found);
     entry.shown ??= { row: entry.changes.reduce((row, own) => this.#changed(row, own), entry.base) };
-    if (entry.shown.row !== undefined) slice.place(entry.shown.row, rows);
+    return entry.shown.row;
   }
 
   #changed(row: StoredRow | undefined, { change, author, timeMs }: OwnChange): StoredRow | undefined {
@@ -115,6 +143,12 @@ export class Overlay {
       tips: [],
     });
   }
+}
+
+function place(row: StoredRow | undefined, slice: RowSlice, { rows, placed }: Merged): boolean {
+  const isPlaced = row !== undefined && slice.place(row, rows);
+  if (isPlaced) placed.add(row.id);
+  return isPlaced;
 }
 
 function changedSet(before: Json | undefined, { add, remove }: rowsV1.SetChange): Json[] {
