@@ -1,15 +1,29 @@
-/** An app that follows all tables, and continues from its position after a crash. */
+/** An app that follows all tables, and continues from its position after a crash. In the end, it also reloads from earlier positions. */
 import type { Store } from "@lattice/kernel";
 import { rows, type rowsV1 } from "@lattice/rows";
+import { Violation } from "../../violation.ts";
 import { methodsOf, type Mirror } from "../workload.ts";
 import { applyStep, checkedRows, checkQueries, rowText, TABLES, WHOLE_TABLES, type Rows } from "./tables.ts";
+
+interface Saved {
+  readonly all: Rows;
+  readonly since: Uint8Array;
+}
+
+const SAVED_COUNT_MAX = 8;
 
 export class RowsMirror implements Mirror {
   readonly #rows: Rows = new Map();
   #since: Uint8Array = new Uint8Array();
+  /** What a page would have if it had closed just before a gap or a restart. */
+  readonly #saved: Saved[] = [];
 
   async follow(store: Store, signal: AbortSignal): Promise<void> {
-    while (await this.#followToGap(store, signal)) this.#since = new Uint8Array();
+    this.#save();
+    while (await this.#followToGap(store, signal)) {
+      this.#save();
+      this.#since = new Uint8Array();
+    }
   }
 
   text(): string {
@@ -17,7 +31,18 @@ export class RowsMirror implements Mirror {
   }
 
   async expected(store: Store): Promise<string> {
-    return textOf(await checkedRows(store));
+    const text = textOf(await checkedRows(store));
+    for (const saved of this.#saved.splice(0)) {
+      const shown = (await reloaded(store, saved)) ?? text;
+      if (shown !== text) throw new Violation("stream", `a reload shows ${shown}, but the store has ${text}`);
+    }
+    return text;
+  }
+
+  #save(): void {
+    const since = this.#since;
+    if (since.length === 0 || since === this.#saved.at(-1)?.since) return;
+    if (this.#saved.push({ all: new Map(this.#rows), since }) > SAVED_COUNT_MAX) this.#saved.shift();
   }
 
   /** Returns false if the stream ends otherwise. */
@@ -37,6 +62,18 @@ export class RowsMirror implements Mirror {
     }
     return false;
   }
+}
+
+/** Undefined after a gap. */
+async function reloaded(store: Store, { all, since }: Saved): Promise<string | undefined> {
+  const step: rowsV1.FollowEvent[] = [];
+  for await (const event of methodsOf(store, rows).follow({ tables: [...TABLES], since })) {
+    if (event.isGap) return undefined;
+    step.push(event);
+    if (event.position.length > 0) break;
+  }
+  applyStep(all, step);
+  return textOf(all);
 }
 
 function textOf(all: Rows): string {
