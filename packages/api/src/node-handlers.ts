@@ -24,7 +24,7 @@ const NEEDS_FAMILY = new Set(["status", "wait", "receipts"]);
 /** Returns the handlers of all services of a node, for any transport. */
 export function nodeHandlers(node: Node, facts: ProcessFacts): LatticeHandlers {
   const untilReady = (call: Call): Promise<void> | undefined =>
-    node.isStarting ? untilOpen(node, call) : untilSwitched(node, call);
+    node.isStarting ? (node.whenRootsOpen() ?? untilOpen(node, call)) : untilSwitched(node, call);
   return {
     node: waiting(nodeService(node, facts), () => node.whenStarted()),
     store: withTeamNames(node, waiting(storeService(node), untilReady)),

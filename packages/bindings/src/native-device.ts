@@ -94,6 +94,7 @@ async function start(database: Database, { keyStore, types = [] }: NativeDeviceO
     clock: systemClock,
     random: systemRandom,
     relayQuotaBytes: 0,
+    opensRootsLater: true,
     // An app ends without warning, and would then take confirmed writes for unconfirmed ones.
     receiptsSaveMs: 0,
     openFiles: (host) => new PageFiles(host, (id) => filesOf(formatStoreId(id)).blobs()),

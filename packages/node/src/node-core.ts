@@ -100,7 +100,7 @@ export class NodeCore implements AsyncDisposable {
       parts.features.add(...parts.encryption.features, parts.account.feature);
     const leftovers = parts.inventory.drafts();
     if (leftovers.length > 0) await parts.drafts.removeLeftovers(leftovers);
-    await parts.startup.run({ opensChildrenLater: options.opensChildrenLater === true });
+    await parts.startup.run(options);
     return node;
   }
 
@@ -125,6 +125,16 @@ export class NodeCore implements AsyncDisposable {
     return this.#parts.startup.whenOpen(text);
   }
 
+  /** See `Startup.whenRootsOpen`. */
+  whenRootsOpen(): Promise<void> | undefined {
+    return this.#parts.startup.whenRootsOpen();
+  }
+
+  /** See `Startup.whenFamilyOpen`. */
+  whenFamilyOpen(text: string): Promise<void> | undefined {
+    return this.#parts.startup.whenFamilyOpen(text);
+  }
+
   get self(): PubKey {
     return this.#parts.self;
   }
@@ -143,8 +153,9 @@ export class NodeCore implements AsyncDisposable {
   }
 
   /** Adds a store type to a running node, and opens the stores that have waited for it. */
-  addType(type: StoreType): Promise<void> {
-    return this.#parts.stores.addType(type);
+  async addType(type: StoreType): Promise<void> {
+    if (this.isStarting && !this.types.some((known) => known.type === type.type)) await this.whenStarted();
+    await this.#parts.stores.addType(type);
   }
 
   addresses(): readonly string[] {

@@ -96,6 +96,8 @@ export interface NodeOptions {
   readonly receiptsSaveMs?: number | undefined;
   /** Whether `start` resolves once the roots are open. See `Startup` for what must wait then. Default: false. */
   readonly opensChildrenLater?: boolean | undefined;
+  /** Whether it does not wait for the roots either. Default: false. */
+  readonly opensRootsLater?: boolean | undefined;
   /** Creates the part that keeps the content of files. Default: this node has only the references to them. */
   readonly openFiles?: ((host: FilesHost) => Files) | undefined;
   /** Gets the errors of work that nobody waits for. */

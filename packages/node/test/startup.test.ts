@@ -4,7 +4,15 @@ import { hlcToMs, signerFromSeed, toHex, utf8, type Clock } from "@lattice/model
 import type { Transport } from "@lattice/net";
 import { describe, expect, it, vi, type MockInstance } from "vitest";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
-import { createChild, createRoot, get, put, share } from "../../../test/harness/nodes/steps.ts";
+import {
+  createChild,
+  createRoot,
+  get,
+  invite,
+  put,
+  redeem,
+  share,
+} from "../../../test/harness/nodes/steps.ts";
 import { INVENTORY_TABLES, type Node } from "../src/index.ts";
 import { DIALS_AT_ONCE_MAX, START_DELAY_MS } from "../src/limits.ts";
 
@@ -36,6 +44,25 @@ async function team(mesh: Mesh): Promise<{ ann: Node; ben: Node }> {
   await mesh.until(() => openNames(ben).length === 4);
   return { ann, ben };
 }
+
+describe("a node that opens its roots later", () => {
+  it.each(["member", "newcomer", "command"])("opens all stores for a %s", async (caller) => {
+    await using mesh = new Mesh();
+    const { ann: before, ben } = await team(mesh);
+    const token = await invite(before, before.open("notes"));
+    await ben.close();
+    const ann = await mesh.node("ann", {
+      opensRootsLater: true,
+      wrap: ({ clock }) => ({ clock: resting(clock) }),
+    });
+    await mesh.pass(1_000);
+    expect(openNames(ann)).toEqual([]);
+    if (caller === "member") await mesh.node("ben").then(() => mesh.until(() => ann.livePeers().length > 0));
+    else if (caller === "newcomer") await redeem(await mesh.node("cara"), token);
+    else await mesh.device("ann").client.store.digest({ store: "notes" });
+    expect(openNames(ann)).toHaveLength(4);
+  });
+});
 
 describe("a node that opens its child stores later", () => {
   it("opens only the store that is needed and those above it, and syncs them both ways", async () => {

@@ -4,7 +4,7 @@ import { LocalDevice } from "@lattice/handle/host";
 import { checkOptions, kindOf, LatticeError } from "@lattice/model";
 import { realPath } from "@lattice/storage";
 import { eraseIdentity } from "./data-directory.ts";
-import { openRuntime, type Runtime } from "./open-runtime.ts";
+import { startRuntime, type Runtime } from "./open-runtime.ts";
 import { checkRuntimeOptions, type RuntimeOptions } from "./runtime-options.ts";
 
 /** The options of `openRuntime`, such as `listen`. */
@@ -24,7 +24,7 @@ export function folderDevice(folder: string, options: FolderDeviceOptions = {}):
   const all = { ...options, dataDirectory: folder };
   checkRuntimeOptions(all);
   const key = Object.keys(options).length === 0 ? () => realPath(folder) : undefined;
-  return deviceIn(folder, () => openRuntime(all), key);
+  return deviceIn(folder, () => startRuntime(all, { opensRootsLater: true }), key);
 }
 
 export function deviceIn(folder: string, start: () => Promise<Runtime>, key?: () => string): LocalDevice {

@@ -65,7 +65,14 @@ export interface Runtime extends AsyncDisposable {
  * Opens a node. Throws `in-use` if another process owns the data directory, or a one-line error if the
  * directory, the identity or the inventory is unusable.
  */
-export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
+export function openRuntime(options: RuntimeOptions): Promise<Runtime> {
+  return startRuntime(options, { opensRootsLater: false });
+}
+
+export async function startRuntime(
+  options: RuntimeOptions,
+  { opensRootsLater }: { opensRootsLater: boolean },
+): Promise<Runtime> {
   checkRuntimeOptions(options);
   const { dataDirectory } = options;
   const opened = new OpenedParts();
@@ -99,6 +106,7 @@ export async function openRuntime(options: RuntimeOptions): Promise<Runtime> {
       seed,
       inventory,
       transport,
+      opensRootsLater,
       onFlush: surface?.onFlush,
     });
     opened.add(() => node.close());
@@ -202,6 +210,7 @@ function startNode(
     seed: Uint8Array;
     inventory: Storage;
     transport: Transport;
+    opensRootsLater: boolean;
     onFlush: ((durationMs: number) => void) | undefined;
   },
 ): Promise<Node> {
@@ -220,6 +229,7 @@ function startNode(
     log,
     relayQuotaBytes: options.relayQuotaBytes,
     opensChildrenLater: options.opensChildrenLater,
+    opensRootsLater: options.opensRootsLater,
     openFiles: (host) =>
       new NodeFiles(
         host,

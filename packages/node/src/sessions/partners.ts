@@ -49,6 +49,9 @@ export function partnersOf({
     keeping,
     whyRemoved: (store, peer) => membership.whyRemoved(store, peer),
     whenOpen: (genesisHash, peer) => {
+      // The members are not known yet, so everybody waits, whatever store they ask for.
+      const opening = startup.whenRootsOpen();
+      if (opening !== undefined) return opening;
       const entry = catalog.byGenesis(genesisHash);
       if (startup.isDone && entry?.store !== undefined) return undefined;
       const root = entry && catalog.rootAbove(entry.row)?.store;

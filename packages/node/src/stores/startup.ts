@@ -4,6 +4,8 @@
  * With its roots open, a node can work. A child opens when a call needs it. The others open in the background after a
  * short delay, in which the first calls have the processor to themselves and a single command can end.
  *
+ * With `opensRootsLater`, roots open in the same way. Nothing syncs then until all are open, so calls can only read before that.
+ *
  * Invariants
  *  1. A parent opens before its children.
  *  2. A name finds the same store as it will when all are open, because the inventory remembers the names.
@@ -30,6 +32,8 @@ export interface StartupOptions {
   readonly logged: Logged;
 }
 
+type Laziness = Partial<Record<"opensChildrenLater" | "opensRootsLater", boolean | undefined>>;
+
 interface Waiter {
   /** Returns the store that the caller waits for; undefined if it waits for all. */
   readonly find: () => StoreRow | undefined;
@@ -39,13 +43,14 @@ interface Waiter {
 
 export class Startup {
   readonly #options: StartupOptions;
-  /** The child stores that are not open yet. */
+  /** The stores that are not open yet. */
   readonly #unopened = new Map<string, StoreRow>();
   readonly #waiters = new Set<Waiter>();
   #background: Promise<void> | undefined;
   #isDelaying = true;
   /** Set while the background waits for the end of its first delay, or for a call that needs a store. */
   #resume: (() => void) | undefined;
+  #hasAllRoots = false;
   #isDone = false;
   #isStopped = false;
 
@@ -59,10 +64,10 @@ export class Startup {
 
   /** Whether the open stores may sync. */
   get isServing(): boolean {
-    return this.#isDone || this.#background !== undefined;
+    return this.#isDone || (this.#hasAllRoots && this.#background !== undefined);
   }
 
-  async run({ opensChildrenLater }: { opensChildrenLater: boolean }): Promise<void> {
+  async run({ opensChildrenLater = false, opensRootsLater = false }: Laziness): Promise<void> {
     const { inventory, catalog, stores } = this.#options;
     const rows = inventory.stores();
     const roots = rows.filter(({ parentHash }) => parentHash === undefined);
@@ -70,9 +75,12 @@ export class Startup {
     // Listing all of them first keeps a parent from creating a child that exists.
     for (const row of [...roots, ...children])
       catalog.put({ row, store: undefined, problem: "it is opening", name: inventory.storeName(row.id) });
-    for (const row of children) this.#unopened.set(bytesKey(row.id), row);
-    const isLater = opensChildrenLater && children.length > 0 && !rows.some((row) => this.#needsAll(row));
-    for (const row of roots) await stores.open(row);
+    const later = opensRootsLater ? [...roots, ...children] : children;
+    for (const row of later) this.#unopened.set(bytesKey(row.id), row);
+    const isLater =
+      (opensChildrenLater || opensRootsLater) && later.length > 0 && !rows.some((row) => this.#needsAll(row));
+    if (!opensRootsLater) for (const row of roots) await stores.open(row);
+    this.#hasAllRoots = !opensRootsLater;
     if (!isLater) return await this.#finish();
     this.#background = this.#finishInBackground()
       .catch((error: unknown) => {
@@ -91,9 +99,25 @@ export class Startup {
     return this.#background;
   }
 
+  /** Like `whenDone`, but only if the roots were left for later. */
+  whenRootsOpen(): Promise<void> | undefined {
+    return this.#hasAllRoots ? undefined : this.whenDone();
+  }
+
   /** Resolves when the store with this name or id is open, which then comes first. Undefined if there is no need to wait. */
   whenOpen(text: string): Promise<void> | undefined {
     return this.#wait({ find: () => this.#resolve(text), isUrgent: true });
+  }
+
+  /** Like `whenOpen`, for the root of the store and all stores below that. */
+  whenFamilyOpen(text: string): Promise<void> | undefined {
+    const { catalog } = this.#options;
+    const find = (): StoreRow | undefined => {
+      const named = this.#resolve(text);
+      const root = named && catalog.rootAbove(named);
+      return root && (catalog.subtree(root).find(({ row }) => this.#isUnopened(row)) ?? root).row;
+    };
+    return this.#wait({ find, isUrgent: true });
   }
 
   /** Like `whenOpen`, but the store does not open ahead of the others. */
@@ -108,12 +132,14 @@ export class Startup {
   }
 
   /** Returning and leaving concern all stores of a root, and an interrupted redating must end before anything is sent. */
-  #needsAll({ id, genesisHash, parentHash, isReturning, leaving }: StoreRow): boolean {
+  #needsAll(row: StoreRow): boolean {
+    const { id, genesisHash, isReturning, leaving } = row;
     const { inventory } = this.#options;
     if (isReturning === true || leaving !== undefined) return true;
-    return parentHash === undefined
-      ? inventory.redating(genesisHash) !== undefined
-      : inventory.storeName(id) === undefined;
+    return (
+      inventory.redating(genesisHash) !== undefined ||
+      (this.#isUnopened(row) && inventory.storeName(id) === undefined)
+    );
   }
 
   async #finishInBackground(): Promise<void> {
@@ -121,7 +147,7 @@ export class Startup {
     const turn = (): Promise<void> => new Promise((resolve) => clock.after(0, resolve));
     const cancel = clock.after(START_DELAY_MS, () => this.#endRest());
     await turn();
-    if (!this.#isStopped) void features.emit("onStoresChanged");
+    if (!this.#isStopped && this.isServing) void features.emit("onStoresChanged");
     await this.#finish(async () => {
       if (this.#isDelaying && !this.#waiters.values().some(({ isUrgent }) => isUrgent))
         await new Promise<void>((resolve) => (this.#resume = resolve));

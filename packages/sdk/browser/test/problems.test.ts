@@ -38,7 +38,7 @@ it("the leading tab passes on the whole problem of a call", async () => {
   const calls = new Calls("tab", (message) => leader.receive(message));
   const leader: Leader = new Leader({
     lease: { term: 1 } as never,
-    member: Promise.resolve({ handlers: { status: fail } } as never),
+    member: Promise.resolve({ handlers: { status: fail }, gate: { whenReady: () => undefined } } as never),
     send: (message) => calls.receive(structuredClone(message)),
     types: [],
   });

@@ -28,7 +28,8 @@ export interface Handlers {
   join(request: JoinRequest, signal: AbortSignal): AsyncIterable<JoinEvent>;
   joinWithPhrase: Handlers["join"];
   newPhrase(): Promise<string>;
-  list(): Promise<StoreInfo[]>;
+  /** With the id of a store, the answer need only be right for the stores of its team. */
+  list(store: string | undefined): Promise<StoreInfo[]>;
   find(request: { store: string | undefined; type: string }): Promise<StoreInfo>;
   create(request: { name: string; type: string; phrase?: string | undefined }): Promise<StoreInfo>;
   /** Returns the team if the device has it already, so it may run twice. */

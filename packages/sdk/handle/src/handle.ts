@@ -150,7 +150,7 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   async children({ signal }: SignalOptions = {}): Promise<StoreInfo[]> {
-    const all = await this.#read("list", undefined, signal);
+    const all = await this.#read("list", this.id, signal);
     return all.filter(({ parent, isDestroyed }) => parent === this.id && isDestroyed !== true);
   }
 

@@ -4,7 +4,7 @@
  * The handlers are those of every device. This file adds what only a page has: its database, and the calls on its identity.
  */
 import type { Handlers as CommonHandlers } from "@lattice/handle";
-import { forgetAll, handlersOf, type Host } from "@lattice/handle/host";
+import { forgetAll, handlersOf, StartGate, type Host } from "@lattice/handle/host";
 import { counted, LatticeError, SEED_BYTES, signerFromSeed, systemClock, systemRandom } from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import { NodeCore } from "@lattice/node";
@@ -27,6 +27,7 @@ export interface MemberOptions {
 export interface Member {
   readonly node: NodeCore;
   readonly handlers: Handlers;
+  readonly gate: StartGate;
   close(): Promise<void>;
 }
 
@@ -53,6 +54,7 @@ export async function startMember({ blocks, openTransport, ...options }: MemberO
     clock: systemClock,
     random: systemRandom,
     relayQuotaBytes: 0,
+    opensRootsLater: true,
     // A tab ends without warning, and would then take confirmed writes for unconfirmed ones.
     receiptsSaveMs: 0,
     openFiles: (host) => new LazyFiles(host, lease, hasBlobs),
@@ -67,7 +69,7 @@ export async function startMember({ blocks, openTransport, ...options }: MemberO
       await disk.close();
     }
   };
-  return { node, handlers: pageHandlers(node, disk, options), close };
+  return { node, handlers: pageHandlers(node, disk, options), gate: new StartGate(), close };
 }
 
 function pageHandlers(

@@ -134,7 +134,9 @@ export class Leader implements Term {
   async #run(running: Running): Promise<unknown> {
     const { call } = running;
     const { signal } = running.stopped;
-    const handler = (await this.#member).handlers[call.name] as Handler | undefined;
+    const { node, handlers, gate } = await this.#member;
+    await gate.whenReady(node, call);
+    const handler = handlers[call.name] as Handler | undefined;
     if (handler === undefined)
       throw new LatticeError("unimplemented", "another tab of this site runs older code: reload all tabs");
     if (call.isWrite && !this.#lease.start(call.tab, call.id))

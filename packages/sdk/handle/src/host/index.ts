@@ -5,4 +5,5 @@ export { handlersOf } from "./handlers.ts";
 export type { Host, Words } from "./host.ts";
 export { LocalDevice, type Running } from "./local-device.ts";
 export { lacksOne } from "./read-chunk.ts";
+export { StartGate } from "./waits/start-gate.ts";
 export { createRoot, joinWithPhrase } from "./with-phrase.ts";

@@ -11,17 +11,18 @@ import type {
   RequestOptions,
   StreamOptions,
 } from "../calls.ts";
+import type { GatedCall } from "./waits/start-gate.ts";
 
 type Handler<Result> = (argument: unknown, signal: AbortSignal) => Result;
 
 export class LocalCalls implements Calls {
-  readonly #handlers: () => Promise<Handlers>;
+  readonly #handlers: (call: GatedCall) => Promise<Handlers>;
   readonly #ended: AbortSignal;
   /** Stops each running call. One listener for each would be too many for a signal. */
   readonly #stops = new Set<(error: LatticeError) => void>();
 
   /** All calls fail with the reason of `ended`, also later ones. */
-  constructor(handlers: () => Promise<Handlers>, ended: AbortSignal) {
+  constructor(handlers: (call: GatedCall) => Promise<Handlers>, ended: AbortSignal) {
     this.#handlers = handlers;
     this.#ended = ended;
     ended.addEventListener("abort", () => {
@@ -36,7 +37,9 @@ export class LocalCalls implements Calls {
   ): Promise<Reply<N>> {
     const call = this.#begin(options.signal);
     const answer = async (): Promise<Reply<N>> => {
-      const handler = (await this.#handlers())[name] as Handler<Promise<Reply<N>>>;
+      const handler = (await this.#handlers({ name, argument, isWrite: options.isWrite }))[name] as Handler<
+        Promise<Reply<N>>
+      >;
       call.signal.throwIfAborted();
       return await handler(argument, call.signal);
     };
@@ -61,9 +64,9 @@ export class LocalCalls implements Calls {
     const call = this.#begin(signal);
     try {
       call.signal.throwIfAborted();
-      const handler = (await Promise.race([this.#handlers(), call.stopped]))[name] as Handler<
-        AsyncIterable<EventOf<N>>
-      >;
+      const handler = (await Promise.race([this.#handlers({ name, argument: first }), call.stopped]))[
+        name
+      ] as Handler<AsyncIterable<EventOf<N>>>;
       for await (const event of handler(first, call.signal)) {
         if (call.signal.aborted) break;
         yield event;

@@ -22,6 +22,7 @@ import { forgetAll } from "./forget.ts";
 import { handlersOf } from "./handlers.ts";
 import { DEVICE_WORDS, type Host } from "./host.ts";
 import { LocalCalls } from "./local-calls.ts";
+import { StartGate } from "./waits/start-gate.ts";
 import type { CalledType } from "../store-service.ts";
 import type { SignalOptions } from "../types.ts";
 
@@ -92,6 +93,7 @@ export class LocalDevice implements Device {
         if (force && problemOf(error).code === "identity-missing") return undefined;
         throw error;
       });
+      await host?.node.whenStarted();
       if (signal.aborted) throw LatticeError.from(signal.reason);
       if (host !== undefined) await forgetAll(host, { force, store }, signal);
       if (host !== undefined && host.node.entries().length > 0)
@@ -144,13 +146,18 @@ export class LocalDevice implements Device {
 class Run {
   readonly #running: Promise<Running>;
   readonly #ended = new AbortController();
+  readonly #gate = new StartGate();
   readonly #newTypes: StoreType[] = [];
   #host: Promise<Host & { readonly handlers: Handlers }>;
   readonly onReleased: () => void;
   shareCount = 0;
   /** Set once the stop has begun. */
   stopped: Promise<void> | undefined;
-  readonly calls: Calls = new LocalCalls(async () => (await this.host()).handlers, this.#ended.signal);
+  readonly calls: Calls = new LocalCalls(async (call) => {
+    const { node, handlers } = await this.host();
+    await this.#gate.whenReady(node, call);
+    return handlers;
+  }, this.#ended.signal);
 
   constructor(home: Home, earlier: Promise<void> | undefined, onReleased: () => void) {
     this.onReleased = onReleased;
@@ -172,7 +179,6 @@ class Run {
   host(): Promise<Host & { readonly handlers: Handlers }> {
     for (const type of this.#newTypes.splice(0))
       this.#host = this.#host.then(async (host) => {
-        await host.node.whenStarted();
         await host.node.addType(type);
         return host;
       });

@@ -15,7 +15,10 @@ export async function callMethod(host: Host, request: MethodCall, signal: AbortS
   await node.whenReopened(request.store);
   const store = openedStore(host, request.store);
   if (checkedMethod(host, store, request).kind === "command") assertMember(node, store);
-  return (await call(node, { stale: false, resume: NONE, ...request }, signal)).message;
+  const { message } = await call(node, { stale: false, resume: NONE, ...request }, signal);
+  // The caller has its first answer, so the other stores may open.
+  void node.whenStarted();
+  return message;
 }
 
 /** Continues after a switch. Fails with `closed` if the store stays closed, so that a watch does not end silently. */
@@ -35,6 +38,7 @@ export async function* streamMethod(
     let failure: unknown = new LatticeError("closed", "the store was forgotten or has failed: open it again");
     try {
       for await (const event of eventsOf(store, { stale: false, ...request, resume }, signal)) {
+        if (!hasBegun) void node.whenStarted();
         hasBegun = true;
         if (event.resume.length > 0) resume = event.resume;
         yield event;

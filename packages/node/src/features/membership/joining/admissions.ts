@@ -20,6 +20,7 @@ import { createInvite, type MadeInvite, type NewInvite } from "./create-invite.t
 import { secondUses } from "./invites.ts";
 import { Returners } from "./returners.ts";
 import type { Membership } from "../../../stores/membership.ts";
+import type { Startup } from "../../../stores/startup.ts";
 import type { Named } from "../../../reach/dialler.ts";
 import {
   INVITE_ADDRESSES_MAX,
@@ -34,6 +35,7 @@ export interface AdmissionsOptions extends AnswerPorts {
   readonly random: Random;
   readonly membership: Membership;
   readonly lastSeen: LastSeen;
+  readonly startup: Startup;
 }
 
 export class Admissions implements NodeFeature {
@@ -44,7 +46,10 @@ export class Admissions implements NodeFeature {
     this.#options = options;
     this.#returners = new Returners(options.clock);
     const answer = answerJoins(options, this.#returners);
-    options.transport.handle(JOIN_PROTOCOL, (channel) => void answer(channel));
+    options.transport.handle(
+      JOIN_PROTOCOL,
+      (channel) => void (options.startup.whenRootsOpen()?.then(() => answer(channel)) ?? answer(channel)),
+    );
   }
 
   findings(store: Store): Reason[] {

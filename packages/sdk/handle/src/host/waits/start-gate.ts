@@ -1,0 +1,35 @@
+/** Holds calls back while a node starts. A read of one team waits only for that team, and any other call for all stores. */
+import type { NodeCore } from "@lattice/node";
+import type { CallName } from "../../calls.ts";
+
+export interface GatedCall {
+  readonly name: string;
+  readonly argument: unknown;
+  readonly isWrite?: boolean | undefined;
+}
+
+type Naming = string | { readonly store?: string; readonly parent?: string } | undefined;
+
+const NEEDS_ONE_TEAM: readonly string[] = [
+  "find",
+  "list",
+  "findChild",
+  "watchMembers",
+  "watchHoldings",
+  "call",
+  "subscribe",
+] satisfies CallName[];
+
+export class StartGate {
+  /** A read must not overtake a write. */
+  #hasWrite = false;
+
+  /** Undefined if there is no need to wait. */
+  whenReady(node: NodeCore, { name, argument, isWrite = false }: GatedCall): Promise<void> | undefined {
+    if (!node.isStarting) return undefined;
+    this.#hasWrite ||= isWrite;
+    const naming = !this.#hasWrite && NEEDS_ONE_TEAM.includes(name) ? (argument as Naming) : undefined;
+    const store = typeof naming === "string" ? naming : (naming?.store ?? naming?.parent);
+    return store === undefined ? node.whenStarted() : node.whenFamilyOpen(store);
+  }
+}
