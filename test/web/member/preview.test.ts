@@ -52,6 +52,20 @@ describeInBrowser("the preview of an app", () => {
     });
   });
 
+  it("continues from the saved rows, which the node does not read again", async () => {
+    await until(async () => expect(await hasSaved("edited")).toBe(true));
+    await page.reload();
+    const [real, marked] = ["second title", "second TITLE"].map((text) => Buffer.from(text).toString("hex"));
+    const mark = `for (const [key, text] of Object.entries(localStorage)) localStorage[key] = text.replace("${real}", "${marked}");`;
+    expect(await run(page, `${mark} ${OPEN} await list.ready(); ${SHOWN}`)).toMatchObject({
+      titles: ["edited", "second TITLE"],
+    });
+    await run(
+      page,
+      `await team.tables.issues.update("second", { title: "second title, again" }); await team.flush()`,
+    );
+  });
+
   it("does not outlast the deletion of a row", async () => {
     await until(async () => expect(await hasSaved("edited")).toBe(true));
     await run(page, `await team.tables.issues.delete("second"); await team.flush()`);
