@@ -2,7 +2,13 @@
 import { ed25519 } from "@noble/curves/ed25519.js";
 import type { KeyPair } from "./key-pair.ts";
 
+/** Each start builds a table for its first key. This one takes little over half the time of the default, and signs almost as fast. */
+const WINDOW_BITS = 4;
+let hasTable = false;
+
 export function keyPair(seed: Uint8Array): KeyPair {
+  if (!hasTable) ed25519.Point.BASE.precompute(WINDOW_BITS);
+  hasTable = true;
   const own = new Uint8Array(seed);
   return { publicKey: ed25519.getPublicKey(own), sign: (message) => ed25519.sign(message, own) };
 }
