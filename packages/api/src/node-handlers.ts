@@ -24,11 +24,13 @@ const NEEDS_FAMILY = new Set(["status", "wait", "receipts"]);
 /** Returns the handlers of all services of a node, for any transport. */
 export function nodeHandlers(node: Node, facts: ProcessFacts): LatticeHandlers {
   const untilReady = (call: Call): Promise<void> | undefined =>
-    node.isStarting ? (node.whenRootsOpen() ?? untilOpen(node, call)) : untilSwitched(node, call);
+    node.isStarting ? untilOpen(node, call) : untilSwitched(node, call);
+  // Only an open root can say which child has the data of its team.
+  const untilNamed = (): Promise<void> | undefined => node.whenRootsOpen();
   return {
     node: waiting(nodeService(node, facts), () => node.whenStarted()),
-    store: withTeamNames(node, waiting(storeService(node), untilReady)),
-    dynamic: withTeamNames(node, waiting(dynamicStoreService(node), untilReady)),
+    store: waiting(withTeamNames(node, waiting(storeService(node), untilReady)), untilNamed),
+    dynamic: waiting(withTeamNames(node, waiting(dynamicStoreService(node), untilReady)), untilNamed),
   };
 }
 

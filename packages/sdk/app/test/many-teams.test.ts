@@ -51,5 +51,10 @@ it("reads one team before it opens the others, and then syncs all", async () => 
   await written;
   expect(await (await restart()).app.account.showPhrase()).toBeDefined();
   expect(await (await restart()).app.resume({ store: "none" })).toBeUndefined();
+
+  // A command that names the team means the child with its tables.
+  await restart();
+  const tables = () => mesh.device("ann").client.dynamic.call({ store: "one", method: "Tables" });
+  expect((await tables()).message).toEqual((await tables()).message);
   expect(mesh.warnings).toEqual([]);
 });
