@@ -22,7 +22,7 @@ import {
 import type { Storage, Table, TableReader } from "@lattice/storage";
 import { Role } from "@lattice/systemstore";
 import { FakeClock, signerNamed } from "@lattice/testkit";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { effort } from "../../../test/harness/effort.ts";
 import { admitOps, putOps, system } from "../../../test/harness/stores/ops.ts";
 import { idsOf, picture } from "../../../test/harness/stores/picture.ts";
@@ -36,6 +36,7 @@ import {
   type Forged,
 } from "../../../test/harness/stores/world.ts";
 import { toBatches, type Offered } from "../src/index.ts";
+import { verifyAhead } from "../src/ingest/verify-ahead.ts";
 import { FLOATING_PER_AUTHOR_MAX, GROUP_COUNT_MAX } from "../src/base/limits.ts";
 
 const world = new World();
@@ -929,4 +930,34 @@ it("the tests encode and sign forged intentions like real ones", () => {
   const again = encodeIntention(decodeIntention(intention.body) as Intention);
   expect(again.id).toEqual(intention.id);
   expect(signed(again, alice).signature).toEqual(signIntention(alice, intention.hash));
+});
+
+describe("signatures that Web Crypto checks ahead", () => {
+  function engine() {
+    const verify = vi.spyOn(crypto.subtle, "verify");
+    onTestFinished(() => verify.mockRestore());
+    return verify;
+  }
+
+  async function witnessedCount(offered: Offered): Promise<number> {
+    await verifyAhead([offered], () => false);
+    return world.replica().ingest([offered]).report.witnessed.length;
+  }
+
+  it("are checked again only if it has not confirmed them", async () => {
+    const forged = { body: admitAlice.body, signature: admitBob.signature };
+    expect(await witnessedCount({ ...forged })).toBe(0);
+    engine().mockResolvedValueOnce(false).mockResolvedValueOnce(true);
+    expect(await witnessedCount({ ...admitAlice })).toBe(1);
+    expect(await witnessedCount({ ...forged })).toBe(1);
+  });
+
+  it("leave out writes that are malformed, held or vouched for", async () => {
+    const verify = engine();
+    const batch = [{ ...admitAlice }, { body: noSignature, signature: noSignature }, { ...admitBob }];
+    await verifyAhead(batch, () => true);
+    expect(verify).toHaveBeenCalledTimes(0);
+    await verifyAhead(batch, () => false);
+    expect(verify).toHaveBeenCalledTimes(1);
+  });
 });

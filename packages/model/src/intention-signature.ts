@@ -1,5 +1,6 @@
 /** Authors sign the hash of the body with a prefix that no other signature uses (weaver.md §1). */
 import { concatBytes, utf8 } from "./bytes.ts";
+import { confirmSignature } from "./ed25519/web-crypto.ts";
 import type { Hash } from "./hash.ts";
 import { verifySignature, type PubKey, type Signer } from "./keys.ts";
 
@@ -11,4 +12,9 @@ export function signIntention(signer: Signer, hash: Hash): Uint8Array {
 
 export function verifyIntention(author: PubKey, hash: Hash, signature: Uint8Array): boolean {
   return verifySignature(author, concatBytes(CONTEXT, hash), signature);
+}
+
+/** Asks Web Crypto. True means valid, and false means that `verifyIntention` must decide. */
+export function confirmIntention(author: PubKey, hash: Hash, signature: Uint8Array): Promise<boolean> {
+  return confirmSignature(author, concatBytes(CONTEXT, hash), signature);
 }

@@ -25,6 +25,39 @@ export function edgeCases(): EdgeCase[] {
   return [...rfcCases(), ...smallOrderCases(), ...scalarCases(), ...mixedOrderCases(), ...brokenCases()];
 }
 
+export function honestCases(seed = "honest"): EdgeCase[] {
+  return Array.from({ length: 16 }, (_, at) => {
+    const signer = signerFromSeed(sha256(utf8(`${seed} ${at}`)));
+    return { name: `${seed} ${at}`, key: signer.publicKey, message, signature: signer.sign(message) };
+  });
+}
+
+/** An author can make these with a real key. They pass if a verifier reduces or masks S, or encodes R again for the hash. */
+export function misreadCases(): EdgeCase[] {
+  const secret = 12345n;
+  const key = Point.BASE.multiply(secret).toBytes();
+  const caseOf = (name: string, r: Uint8Array, s: bigint): EdgeCase => ({
+    name,
+    key,
+    message,
+    signature: concatBytes(r, littleEndian(s)),
+  });
+  const base = Point.BASE.toBytes();
+  const valid = (1n + challenge(base, key) * secret) % L;
+  return [
+    ...[L, 2n * L, 8n * L, 1n << 253n, 1n << 254n, 1n << 255n].map((more) =>
+      caseOf(`S + ${more}`, base, valid + more),
+    ),
+    ...smallOrder()
+      .slice(8)
+      .flatMap((r) =>
+        [r, Point.fromBytes(r, true).toBytes()].map((hashed) =>
+          caseOf(`R ${toHex(r)}, hashed as ${toHex(hashed)}`, r, (challenge(hashed, key) * secret) % L),
+        ),
+      ),
+  ];
+}
+
 /** Keys that may or may not be valid identities. */
 export function edgeKeys(): { name: string; key: Uint8Array }[] {
   const written = Array.from({ length: 19 }, (_, at) => P + BigInt(at)).flatMap((y) =>

@@ -1,8 +1,7 @@
 /** Takes in the intentions that a peer sends, fetches their missing parents, and counts the invalid ones. */
 import { LatticeError } from "@lattice/model";
 import type { IngestReport, Offered } from "@lattice/kernel";
-import type { sync } from "@lattice/proto";
-import { fromBatchFrame, type Frame } from "./frames.ts";
+import type { Frame } from "./frames.ts";
 import { FETCH_COUNT_MAX, REJECTS_MAX, UNSAVED_BATCHES_MAX, UNSAVED_BYTES_MAX } from "./limits.ts";
 import type { Outbox } from "./outbox.ts";
 
@@ -40,8 +39,7 @@ export class Intake {
    * Resolves when the next batch may follow, which need not wait for the disk. Throws `invalid-argument` if the peer has sent too
    * many invalid intentions.
    */
-  receive(batch: sync.Batch): Promise<void> {
-    const offered = fromBatchFrame(batch);
+  receive(offered: readonly Offered[]): Promise<void> {
     const { report, durable } = this.#options.outbox.feed.ingest(offered);
     this.#track(durable, { newCount: report.witnessed.length, bytes: bytesOf(offered) });
     this.#options.onTaken?.(report.witnessed);

@@ -13,6 +13,7 @@
 import {
   equalBytes,
   LatticeError,
+  prefersWebCrypto,
   reasonOf,
   reason,
   type Clock,
@@ -26,7 +27,7 @@ import type { SharedStore } from "@lattice/kernel/internal";
 import { goneError, type SyncChannel } from "./channel.ts";
 import { Comparison } from "./comparison.ts";
 import type { PeerSoftware, SessionExtension, SessionPort } from "./extension.ts";
-import { decodeFrame, encodeFrame, type Frame } from "./frames.ts";
+import { decodeFrame, encodeFrame, fromBatchFrame, type Frame } from "./frames.ts";
 import { Intake } from "./intake.ts";
 import { Opening } from "./opening.ts";
 import { Outbox, type Outgoing } from "./outbox.ts";
@@ -340,10 +341,14 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
         return this.#opening.receiveHello(frame.hello);
       case "frontier":
         return this.#opening.receiveFrontier(frame.frontier);
-      case "batch":
+      case "batch": {
+        const offered = fromBatchFrame(frame.batch);
+        if (prefersWebCrypto()) await this.#outbox.feed.verifyAhead(offered);
+        if (this.isClosed) return;
         for (const extension of this.#active)
           if (extension.screen && (!(await extension.screen(frame.batch)) || this.isClosed)) return;
-        return this.#intake.receive(frame.batch);
+        return this.#intake.receive(offered);
+      }
       case "drained":
         return this.#opening.receiveDrained();
       case "fingerprint":

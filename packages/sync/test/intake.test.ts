@@ -1,10 +1,8 @@
 import { toBatches } from "@lattice/kernel";
 import { equalBytes, LatticeError } from "@lattice/model";
-import type { sync } from "@lattice/proto";
 import { setImmediate } from "node:timers/promises";
 import { expect, it, vi } from "vitest";
 import { put, Team } from "../../../test/harness/stores/team.ts";
-import { toBatchFrame } from "../src/frames.ts";
 import { Intake } from "../src/intake.ts";
 import { UNSAVED_BATCHES_MAX } from "../src/limits.ts";
 import { Outbox } from "../src/outbox.ts";
@@ -27,7 +25,7 @@ async function stalledReceiver() {
     const from = sender.log.head.wseq + 1;
     await Promise.all([put(sender, "a", "1"), put(sender, "b", "2")]);
     const [batch] = toBatches(sender.log, [from, from + 1]);
-    await intake.receive((toBatchFrame(batch!.items) as { batch: sync.Batch }).batch);
+    await intake.receive(batch!.items);
   };
   await receive();
   await intake.saved;

@@ -12,6 +12,7 @@
 import { bytesKey, sha256, type Hash } from "@lattice/model";
 import type { Tip } from "../base/tips.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
+import { verifyAhead } from "../ingest/verify-ahead.ts";
 import { missingAt, missingPositions, offeredBatches, type Batches, type Missing } from "./missing.ts";
 import type { HistoryPorts, Ingesting } from "./ports.ts";
 import type { Unsent } from "./unsent.ts";
@@ -109,6 +110,12 @@ export class Feed {
     if (batch === undefined) this.#backlog = undefined;
     else this.#backlogWseq = batch.lastWseq;
     return batch?.items ?? "drained";
+  }
+
+  /** Checks signatures with Web Crypto, so that `ingest` has less to do for the same objects. */
+  verifyAhead(offered: readonly Offered[]): Promise<unknown> {
+    const { replica, guard } = this.#ports;
+    return guard(() => verifyAhead(offered, (write) => replica.log.holds(write)));
   }
 
   /** Takes writes from this peer, which are then not sent back to it. */

@@ -29,6 +29,7 @@ import type { Floating } from "./floating.ts";
 import { Groups, type IdKeys, type InBatch } from "./groups.ts";
 import type { IngestContext, Offered } from "./ingest-context.ts";
 import { count, emptyReport, type IngestReport } from "./ingest-report.ts";
+import { foundAhead } from "./verify-ahead.ts";
 import { BAD_SIGNATURES_MAX } from "../base/limits.ts";
 import { citationsOf, prevOf } from "../log/citations.ts";
 import type { LogWriter } from "../log/log-writer.ts";
@@ -72,7 +73,8 @@ export function authenticate(
       return [];
     }
     // Known intentions need no proof. They can only vouch for others that are known too.
-    if (!isHeld && voucher === undefined && !verifyIntention(author, intention.hash, signature!)) {
+    const isProven = isHeld || voucher !== undefined || item.isVerified === true;
+    if (!isProven && !verifyIntention(author, intention.hash, signature!)) {
       count(report.rejectedByReason, "bad-signature");
       continue;
     }
@@ -107,8 +109,10 @@ function readBatch(
   report: IngestReport,
 ): InBatch[] {
   const batch: InBatch[] = [];
-  for (const { body, signature } of offered) {
-    const intention = decodeIntention(body);
+  for (const each of offered) {
+    const { body, signature } = each;
+    const found = foundAhead(each);
+    const intention = found?.intention ?? decodeIntention(body);
     const fault =
       typeof intention === "string"
         ? intention
@@ -133,6 +137,7 @@ function readBatch(
       key: bytesKey(id),
       prevKey: followsCovered ? COVERED_PREV : (prev?.key ?? bytesKey(storePrev)),
       isHeld,
+      isVerified: found?.isValid === true,
     });
   }
   return batch;

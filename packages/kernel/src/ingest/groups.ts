@@ -21,6 +21,8 @@ export interface InBatch extends IdKeys {
   readonly signature: Uint8Array | undefined;
   /** Whether the log has it already. */
   readonly isHeld: boolean;
+  /** Whether its signature is known to be valid. */
+  readonly isVerified?: boolean;
 }
 
 interface Size {

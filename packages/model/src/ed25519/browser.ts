@@ -17,6 +17,11 @@ export function verifyZip215(key: Uint8Array, message: Uint8Array, signature: Ui
   return ed25519.verify(signature, message, key, { zip215: true });
 }
 
+/** Insecure origins and native apps lack it. */
+export function prefersWebCrypto(): boolean {
+  return (globalThis as { crypto?: { subtle?: unknown } }).crypto?.subtle !== undefined;
+}
+
 export function isSmallOrder(key: Uint8Array): boolean {
   return ed25519.Point.fromBytes(key, false).isSmallOrder();
 }

@@ -32,6 +32,11 @@ export function verifyZip215(key: Uint8Array, message: Uint8Array, signature: Ui
   return nobleVerify(signature, message, key, { zip215: true });
 }
 
+/** `verifyZip215` is native already. */
+export function prefersWebCrypto(): boolean {
+  return false;
+}
+
 /** Throws unless the key is a point in canonical encoding. */
 export function isSmallOrder(key: Uint8Array): boolean {
   return Point.fromBytes(key, false).isSmallOrder();
