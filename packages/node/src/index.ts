@@ -27,6 +27,7 @@ export {
   type InviteCondition,
 } from "./features/membership/joining/invites.ts";
 export type { MadeInvite, NewInvite } from "./features/membership/joining/create-invite.ts";
+export { FetchProgress } from "./features/membership/joining/fetch-progress.ts";
 export type { JoinStep } from "./features/membership/joining/joining.ts";
 export type { KeeperChoice } from "./features/secrecy/keepers/ask-keeper.ts";
 export type { KeeperStatus } from "./features/secrecy/keepers/keeper-status.ts";

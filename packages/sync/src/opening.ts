@@ -32,6 +32,7 @@ interface CatchingUp {
   readonly kind: "catching-up";
   readonly isOwnDone: boolean;
   readonly isPeerDone: boolean;
+  readonly announcedCount: number;
 }
 
 export interface OpeningOptions {
@@ -77,6 +78,11 @@ export class Opening {
   /** Set if the peer's log begins at another checkpoint, or at none. */
   get apart(): { readonly checkpoint: Uint8Array | undefined } | undefined {
     return this.#phase.kind === "apart" ? this.#phase : undefined;
+  }
+
+  /** The writes that the peer's frontier shows, with the genesis, while both catch up; otherwise 0. A fork makes it too high. */
+  get announcedCount(): number {
+    return this.#phase.kind === "catching-up" ? this.#phase.announcedCount : 0;
   }
 
   start(): void {
@@ -168,7 +174,8 @@ export class Opening {
 
   async #catchUp(tips: readonly Tip[] | undefined): Promise<void> {
     if (this.#isClosed) return;
-    this.#enter({ kind: "catching-up", isOwnDone: false, isPeerDone: false });
+    const announcedCount = tips?.reduce((sum, { seq }) => sum + seq, 1) ?? 0;
+    this.#enter({ kind: "catching-up", isOwnDone: false, isPeerDone: false, announcedCount });
     const { outbox, features } = this.#options;
     // A peer that hears an appeal does not reconcile, and a recovery key forks whenever it is used in two places.
     await outbox.feed.catchUp(tips, {

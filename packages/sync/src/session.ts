@@ -196,6 +196,11 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     return this.#intake.newCount;
   }
 
+  /** See `Opening.announcedCount`. */
+  get announcedCount(): number {
+    return this.#opening.announcedCount;
+  }
+
   get sent(): number {
     return this.#outbox.sentCount;
   }

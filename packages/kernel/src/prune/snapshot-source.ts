@@ -16,6 +16,7 @@ export type SnapshotSource = (
 export function copiedSnapshot(
   ref: CheckpointRef,
   get: (index: number) => Uint8Array | Promise<Uint8Array>,
+  onPut?: (partCount: number) => void,
 ): SnapshotSource {
   const ask = (index: number, hash: Uint8Array): Promise<Uint8Array> => {
     const asked = (async () => {
@@ -42,6 +43,7 @@ export function copiedSnapshot(
       for (; next < Math.min(parts.length, done + AHEAD_COUNT); next++)
         asked.push(ask(next + 1, parts[next]!.hash));
       await put(done + 1, await asked.shift()!);
+      onPut?.(parts.length);
     }
     return ref;
   };

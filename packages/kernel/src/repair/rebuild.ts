@@ -38,6 +38,8 @@ export interface RebuildOptions extends UpkeepOptions {
   /** The members of the root, for a child store. */
   readonly roles?: RoleSource | undefined;
   readonly clock?: Clock;
+  /** Called after each step of the new state. Its first steps read one part of the snapshot each. */
+  readonly onStep?: (() => void) | undefined;
   /** Called before the new log replaces the old one, so that the caller can record the loss durably. */
   readonly beforeReplace?: (lost: readonly string[]) => Promise<void>;
 }
@@ -251,6 +253,7 @@ class Rebuild {
     this.#projection ??= this.#draft && new Projection({ storage: this.#draft.storage, log, type, roles });
     while (this.#projection?.isBehind === true) {
       this.#projection.step();
+      this.#options.onStep?.();
       await this.#draft!.storage.flush();
       await this.#pacer.pause();
     }

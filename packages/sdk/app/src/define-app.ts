@@ -18,6 +18,7 @@ import { invalid, TableSchema } from "./schema/table-schema.ts";
 import { isSchema } from "./schema/validate.ts";
 import { TABLES_CHILD } from "./tables-store.ts";
 import type { AppSchema, Team } from "./team.ts";
+import { withProgress } from "./with-progress.ts";
 
 export interface OpenOptions extends PlaceOptions {
   /** Replaces `folder` and `database`, for a device with options of its own. */
@@ -45,6 +46,7 @@ export interface JoinOptions extends OpenOptions {
   readonly phrase?: string | undefined;
   /** The name of this device in the list of members. */
   readonly name?: string | undefined;
+  /** Called a few times a second, until the tables are there. */
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
 }
 
@@ -103,10 +105,9 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
   const open = async (
     options: OpenOptions,
     storeOf: (device: Device) => Promise<StoreHandle<RowsClient>>,
-    join?: TeamOptions["join"],
   ) => {
     const given = await teamOptions(options);
-    return (await openTeam(await storeOf(given.device), { ...given, join })) as unknown as Team<Schema>;
+    return (await openTeam(await storeOf(given.device), given)) as unknown as Team<Schema>;
   };
   const { firstTeam, ...withAccount } = appAccount({ schema, teamOptions });
   const app: App<Schema> = {
@@ -135,15 +136,19 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
         return await app.resume({ ...options, store });
       }
     },
-    join(invite, options = {}) {
+    async join(invite, options = {}) {
+      checkOptions("join", options, { onProgress: "function?" });
       const { name, phrase, signal } = options;
-      const join = { isFirst: false };
-      const onProgress = (progress: JoinProgress): void => {
-        join.isFirst ||= progress.stage === "syncing";
-        options.onProgress?.(progress);
-      };
-      const joining = { type: rowsService, name, phrase, onProgress, signal, ...forAccount };
-      return open(options, (device) => device.join(invite, joining), join);
+      const given = { ...(await teamOptions(options)), join: { isFirst: false } };
+      const { device, join } = given;
+      return await withProgress({ device, invite, onProgress: options.onProgress }, async (report) => {
+        const onProgress = (progress: JoinProgress): void => {
+          join.isFirst ||= progress.stage === "syncing";
+          report?.(progress);
+        };
+        const joining = { type: rowsService, name, phrase, onProgress, signal, ...forAccount };
+        return (await openTeam(await device.join(invite, joining), given)) as unknown as Team<Schema>;
+      });
     },
     async create(first: string | NewTeamOptions, second: CreateOptions = {}) {
       const options = typeof first === "object" ? first : { ...second, name: first };

@@ -17,3 +17,5 @@ export const PREVIEW_ROW_COUNT_MAX = 500;
 export const PREVIEW_LENGTH_MAX = 500_000;
 /** The node starts this long after a preview, so that the page can draw that first. */
 export const PREVIEW_HEAD_START_MS = 50;
+/** How often a join or a recovery reports its progress. */
+export const PROGRESS_MS = 250;

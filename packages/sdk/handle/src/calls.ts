@@ -27,6 +27,8 @@ export interface Handlers {
   /** Joins unless the device is a member already. The last event has the store. */
   join(request: JoinRequest, signal: AbortSignal): AsyncIterable<JoinEvent>;
   joinWithPhrase: Handlers["join"];
+  /** Covers the store of the invite with its children, or else all stores. */
+  progress(invite: string | undefined): Promise<Omit<JoinProgress, "stage">>;
   newPhrase(): Promise<string>;
   /** With the id of a store, the answer need only be right for the stores of its team. */
   list(store: string | undefined): Promise<StoreInfo[]>;

@@ -23,6 +23,8 @@ export interface JoinProgress {
   readonly stage: "connecting" | "admitted" | "syncing" | "done";
   /** The number of writes that have arrived. */
   readonly writeCount: number;
+  /** What an app waits for, if its size is known: first a snapshot, then the later writes. `fraction` is an estimate from 0 to 1. */
+  readonly step?: { readonly kind: "snapshot" | "writes"; readonly fraction: number };
 }
 
 /** Covers the store and all stores below it. */

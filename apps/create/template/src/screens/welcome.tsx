@@ -7,7 +7,7 @@ import { FinishReturn } from "./finish-return.tsx";
 
 /** Shown in a browser that has no team. */
 export function Welcome() {
-  const { isJoining } = useJoin();
+  const { isJoining, progress } = useJoin();
   const { isPhraseSaved } = useSnapshot(account.status).value;
   return (
     <>
@@ -16,6 +16,7 @@ export function Welcome() {
           ? "One moment…"
           : "Create a team, or open an invite link. Only its members can read its data."}
       </p>
+      {progress && <progress aria-label="Joining" value={progress.step?.fraction} />}
       <FinishReturn />
       <NewTeam />
       {!isPhraseSaved && (

@@ -19,6 +19,7 @@ import { rowsService } from "../rows-service.ts";
 import { invalid, TableSchema } from "../schema/table-schema.ts";
 import { saveEdits } from "../team-parts.ts";
 import type { AppSchema, Team } from "../team.ts";
+import { withProgress } from "../with-progress.ts";
 import type { Account, WithAccount } from "./account.ts";
 import { shareOf, withCalls } from "./device-calls.ts";
 
@@ -118,15 +119,24 @@ export function accountCalls(place: AccountPlace): AccountCalls {
       );
     },
     async recover(options) {
-      checkOptions("recover", options, { ...MOVING, phrase: "string", keeper: "string?" });
+      checkOptions("recover", options, {
+        ...MOVING,
+        phrase: "string",
+        keeper: "string?",
+        onProgress: "function?",
+      });
       const { phrase, name, bringTeams, oldPhrase, force = false, signal } = options;
       const given = options.keeper ?? account().keeper;
       const keeper = typeof given === "function" ? await given() : given;
       const wanted = { phrase, keeper, name, force };
-      if (!bringTeams) return await request("recoverAccount", wanted, signal);
-      await saveEdits(options);
-      const moved = await operate("recoverAccount", { ...wanted, bringTeams, oldPhrase }, signal);
-      return moved.account!.warnings;
+      const recover = async () => {
+        if (!bringTeams) return await request("recoverAccount", wanted, signal);
+        await saveEdits(options);
+        const moved = await operate("recoverAccount", { ...wanted, bringTeams, oldPhrase }, signal);
+        return moved.account!.warnings;
+      };
+      const watched = { device: await device(), onProgress: options.onProgress };
+      return await withCalls(watched.device, () => withProgress(watched, recover));
     },
     async newPhrase(options = {}) {
       checkOptions("newPhrase", options, { force: "boolean?" });

@@ -2,6 +2,7 @@
 import type {
   AccountDevice,
   AccountStatus,
+  JoinProgress,
   PhraseOptions,
   Problem,
   SignalOptions,
@@ -111,6 +112,8 @@ export interface RecoverOptions extends DeviceName, Moving {
   readonly keeper?: string | undefined;
   /** Accepts a keeper that lacks changes which the account knows. */
   readonly force?: boolean | undefined;
+  /** As in `join`, for all teams together. */
+  readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
 }
 
 /** The members of an app that concern the account. Without the option `account`, their calls throw. */

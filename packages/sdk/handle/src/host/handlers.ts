@@ -7,7 +7,9 @@
 import { betweenSwitches, freeFiles, putChunk, putFile } from "@lattice/api/internal";
 import type { Store } from "@lattice/kernel";
 import { LatticeError } from "@lattice/model";
+import { FetchProgress } from "@lattice/node";
 import type { Handlers } from "../calls.ts";
+import { inviteIn } from "../invite-link.ts";
 import { SYNC_AGAIN_MS } from "../limits.ts";
 import { accountHandlers } from "./account-calls.ts";
 import { createTeam } from "./create-team.ts";
@@ -72,6 +74,10 @@ export function handlersOf(host: Host): Handlers {
     joinAccountTeam: (request, signal) => joinOnce(host, request, { signal, isForAccount: true }),
     join,
     joinWithPhrase: join,
+    async progress(invite) {
+      const top = invite ? node.storeOfInvite(inviteIn(invite) ?? invite) : undefined;
+      return invite && !top ? { writeCount: 0 } : node.service(FetchProgress).of(top);
+    },
     list: () => betweenSwitches(node, () => node.entries().map((entry) => infoOf(node, entry))),
     find: repeatable(async (request) => {
       const entry = findStore(host, request);

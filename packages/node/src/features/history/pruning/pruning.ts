@@ -29,7 +29,7 @@ import { KnownCheckpoints, shortName } from "./known-checkpoints.ts";
 import { membersApart, otherProblems, syncProblems, type FindingSources } from "./pruning-findings.ts";
 import { audit } from "./snapshot-audit.ts";
 import { extendWithSnapshots } from "./snapshot-extensions.ts";
-import { Switches, type SwitchesOptions } from "./switches.ts";
+import { Switches, type SnapshotProgress, type SwitchesOptions } from "./switches.ts";
 import { Turns } from "../../../turns.ts";
 
 type Own = "known" | "turns" | "switches" | "disputes";
@@ -211,6 +211,11 @@ export class Pruning implements NodeFeature {
   /** Like `checkpoint`, for a child that need not be on this node. */
   hasCheckpoint(root: Store, child: Hash, name: Uint8Array): boolean {
     return this.#parts.known.below(root, child)?.get(name) !== undefined;
+  }
+
+  /** See `Switches.progress`. */
+  progress(id: StoreId): SnapshotProgress | undefined {
+    return this.#parts.switches.progress(id);
   }
 
   /** See `Switches.isWanted`. */

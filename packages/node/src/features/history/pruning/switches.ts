@@ -16,6 +16,7 @@ import {
   type Clock,
   type PubKey,
   type Reason,
+  type StoreId,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import {
@@ -58,11 +59,19 @@ export interface FailedSwitch {
   readonly retryMs: number;
 }
 
+/** Each part counts twice: when it has arrived, and when the state has read it. */
+export interface SnapshotProgress {
+  done: number;
+  total: number;
+}
+
 export class Switches {
   readonly #options: SwitchesOptions;
   /** A switch makes a new `Store`, so the failures end with it. */
   readonly #failures = new WeakMap<Store, Map<string, FailedSwitch>>();
   readonly #following = new WeakSet<Store>();
+  /** By the `bytesKey` of the id, because the store closes near the end. */
+  readonly #progress = new Map<string, SnapshotProgress>();
 
   constructor(options: SwitchesOptions) {
     this.#options = options;
@@ -74,6 +83,11 @@ export class Switches {
     return all.filter(({ checkpoint }) =>
       this.isWanted(store, this.#options.known.of(store)?.get(checkpoint.name)),
     );
+  }
+
+  /** Undefined unless the store is fetching a snapshot. */
+  progress(id: StoreId): SnapshotProgress | undefined {
+    return this.#progress.get(bytesKey(id));
   }
 
   /** Whether the store should switch to this checkpoint if it can. */
@@ -103,7 +117,10 @@ export class Switches {
   async run(
     store: Store,
     source: (signal: AbortSignal) => SnapshotSource,
-    { signal, replaces }: { signal?: AbortSignal | undefined; replaces: readonly Uint8Array[] },
+    {
+      signal,
+      ...choices
+    }: { signal?: AbortSignal | undefined; replaces: readonly Uint8Array[]; onStep?: () => void },
   ): Promise<void> {
     const { self, rebuilds, upkeep } = this.#options;
     if (!this.#isReady(store))
@@ -113,7 +130,7 @@ export class Switches {
       );
     await upkeep.run({ kind: "rebuild", storeId: store.id, signal }, (watched) =>
       rebuilds.replace(store.id, watched, (place, random, options) =>
-        switchStore(place, random, { ...options, self, replaces, source: source(watched.signal!) }),
+        switchStore(place, random, { ...options, ...choices, self, source: source(watched.signal!) }),
       ),
     );
   }
@@ -151,8 +168,16 @@ export class Switches {
       if ((roomBytes -= part.length) >= 0) return part;
       throw new LatticeError("resource-exhausted", "the snapshot does not fit into the quota");
     };
+    const progress = { done: 0, total: 1 };
+    const onStep = (): void => void (progress.done = Math.min(progress.done + 1, progress.total));
+    const onPut = (partCount: number): void => {
+      progress.total = 2 * partCount;
+      onStep();
+    };
+    this.#progress.set(bytesKey(store.id), progress);
     try {
-      await this.run(store, (signal) => copiedSnapshot(checkpoint, (index) => take(index, signal)), {
+      await this.run(store, (signal) => copiedSnapshot(checkpoint, (index) => take(index, signal), onPut), {
+        onStep,
         replaces: replacedBy(checkpoint),
       });
     } catch (error) {
@@ -165,6 +190,8 @@ export class Switches {
       const failures = this.#failures.get(store) ?? new Map<string, FailedSwitch>();
       const failed = { checkpoint, problem: reasonOf(error), isRival: "rival" in details, peer, retryMs };
       this.#failures.set(store, failures.set(keyOf(checkpoint, peer), failed));
+    } finally {
+      this.#progress.delete(bytesKey(store.id));
     }
   }
 }
