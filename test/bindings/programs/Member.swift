@@ -67,7 +67,7 @@ func first<Value>(_ live: Live<Value>, _ test: (Value) -> Bool) async throws -> 
   var todos: Rows<Todo> { team.table("todos") }
   switch words[0] {
   case "create": team = try await app.create(name: words[1], token: words[2])
-  case "join": team = try await app.join(words[1], deviceName: words[2])
+  case "join": team = try await app.join(words[1], deviceName: words[2]) { precondition(!$0.stage.isEmpty) }
   case "open": team = try await app.resume(); return team?.name
   case "invite": return try await team.invite()
   case "plan":

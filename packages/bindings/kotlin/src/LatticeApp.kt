@@ -41,7 +41,8 @@ class LatticeApp private constructor(val remote: Remote) {
 
   /** Creates an encrypted team on the keeper that has issued the token. */
   suspend fun create(name: String, token: String) = Team(remote, remote["create"].call(options = mapOf("name" to name, "token" to token)))
-  suspend fun join(invite: String, deviceName: String? = null) = Team(remote, remote["join"].call(invite, options = mapOf("name" to deviceName)))
+  suspend fun join(invite: String, deviceName: String? = null, onProgress: ((JoinProgress) -> Unit)? = null) =
+    Team(remote, remote["join"].reporting(invite, options = mapOf("name" to deviceName), onProgress = onProgress))
   /** Opens a team that this device has, also offline. */
   suspend fun resume(team: String? = null) = remote["resume"].call(options = mapOf("store" to team))?.let { Team(remote, it) }
 
@@ -86,9 +87,10 @@ class Account internal constructor(private val app: Remote) {
 
   suspend fun recover(
     phrase: String, deviceName: String? = null, bringTeams: Boolean = false, oldPhrase: String? = null, force: Boolean = false,
+    onProgress: ((JoinProgress) -> Unit)? = null,
   ): List<Problem> {
     val options = mapOf("phrase" to phrase, "name" to deviceName, "bringTeams" to bringTeams, "oldPhrase" to oldPhrase, "force" to force)
-    return itemsOf(app["recover"].call(options = options), ::Problem)
+    return itemsOf(app["recover"].reporting(options = options, onProgress = onProgress), ::Problem)
   }
 
   suspend fun removeDevice(key: String, sinceMs: Long? = null, phrase: String? = null, force: Boolean = false) =

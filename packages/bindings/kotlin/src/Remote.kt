@@ -27,6 +27,13 @@ class Remote internal constructor(internal val host: Host, private val id: Int, 
     return host.call(jsonOf(mapOf("object" to id, "path" to path, "arguments" to all, "hasSignal" to (options != null))).toString(), bytes)
   }
 
+  internal suspend fun reporting(vararg arguments: Any?, options: Fields, onProgress: ((JoinProgress) -> Unit)?): Any? =
+    live(*arguments, options = options + ("onProgress" to onProgress?.let { true })).first { answer ->
+      val progress = (answer as? JSONObject)?.optJSONObject("progress")
+      if (progress != null) onProgress?.invoke(JoinProgress(progress))
+      progress == null
+    }
+
   internal fun lent(answer: Any?) = Remote(host, (answer as JSONObject).getInt("object"))
 }
 

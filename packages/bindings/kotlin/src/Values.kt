@@ -58,3 +58,13 @@ class AccountStatus(val json: JSONObject) {
   val devices = itemsOf(json.get("devices"), ::AccountDevice)
   val problems = itemsOf(json.get("problems"), ::Problem)
 }
+
+/** How far a join or a recovery has come. A slow reader skips reports. */
+class JoinProgress(json: JSONObject) {
+  /** `kind` is `snapshot` or `writes`, and `fraction` runs from 0 to 1 for each. */
+  class Step(val kind: String, val fraction: Double)
+
+  val stage: String = json.getString("stage")
+  val writeCount: Long = json.getLong("writeCount")
+  val step: Step? = json.optJSONObject("step")?.let { Step(it.getString("kind"), it.getDouble("fraction")) }
+}

@@ -2,7 +2,7 @@
  * Lets a host call the objects of `@lattice/app` and `@lattice/handle` by name, so it has no API of its own to follow.
  *
  * A call names an object and a path from it to a function or a live value. A promise gets one answer. A live value or a stream
- * gets one for each state or item, until it is cancelled.
+ * gets one for each state or item, until it is cancelled. With the option `onProgress: true`, answers `{ progress }` come first.
  */
 import { LatticeError, problemOf, type Live } from "@lattice/app";
 import { host, onMessages } from "./host.ts";
@@ -68,7 +68,10 @@ async function run(
     if (found === undefined) throw new LatticeError("not-found", `there is no ${call.path.join(".")}`);
   }
   const given = [...(bytes ? [bytes] : []), ...call.arguments.map(withoutNull)];
-  if (call.hasSignal === true) Object.assign(given.at(-1) as object, { signal });
+  if (call.hasSignal === true) {
+    const options = Object.assign(given.at(-1) as { onProgress?: unknown }, { signal });
+    if (options.onProgress === true) options.onProgress = (progress: unknown) => answer({ progress });
+  }
   if (call.path.join() === "close") objects.delete(call.object);
   const result: unknown = typeof found === "function" ? await Reflect.apply(found, owner, given) : found;
   if (typeof result !== "object" || result === null) return result;

@@ -40,8 +40,8 @@ public struct LatticeApp: Sendable {
     try Team(remote, await remote["create"].call(options: ["name": name, "token": token]))
   }
 
-  public func join(_ invite: String, deviceName: String? = nil) async throws -> Team {
-    try Team(remote, await remote["join"].call(invite, options: ["name": deviceName]))
+  public func join(_ invite: String, deviceName: String? = nil, onProgress: (@Sendable (JoinProgress) -> Void)? = nil) async throws -> Team {
+    try Team(remote, await remote["join"].reporting(invite, options: ["name": deviceName], to: onProgress))
   }
 
   /// Opens a team that this device has, also offline.
@@ -97,9 +97,11 @@ public struct Account: Sendable {
   }
 
   public func recover(
-    phrase: String, deviceName: String? = nil, bringTeams: Bool = false, oldPhrase: String? = nil, force: Bool = false
+    phrase: String, deviceName: String? = nil, bringTeams: Bool = false, oldPhrase: String? = nil, force: Bool = false,
+    onProgress: (@Sendable (JoinProgress) -> Void)? = nil
   ) async throws -> [Problem] {
-    try await app["recover"].call(options: ["phrase": phrase, "name": deviceName, "bringTeams": bringTeams, "oldPhrase": oldPhrase, "force": force])
+    let options: Fields = ["phrase": phrase, "name": deviceName, "bringTeams": bringTeams, "oldPhrase": oldPhrase, "force": force]
+    return try await app["recover"].reporting(options: options, to: onProgress)
   }
 
   public func removeDevice(_ key: String, since: Date? = nil, phrase: String? = nil, force: Bool = false) async throws -> [Problem] {

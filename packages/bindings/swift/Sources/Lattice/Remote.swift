@@ -14,7 +14,7 @@ public struct LatticeError: LocalizedError, Decodable {
 
 /// A JSON object: a patch, a filter or options. In a patch, nil removes the field.
 public struct Fields: Encodable, ExpressibleByDictionaryLiteral, Sendable {
-  private let values: [String: (any Encodable & Sendable)?]
+  fileprivate var values: [String: (any Encodable & Sendable)?]
 
   public init(dictionaryLiteral pairs: (String, (any Encodable & Sendable)?)...) {
     values = Dictionary(pairs) { $1 }
@@ -54,6 +54,16 @@ public struct Remote: Sendable {
     }
   }
 
+  func reporting<Value: Decodable>(_ arguments: any Encodable..., options: Fields, to onProgress: (@Sendable (JoinProgress) -> Void)?) async throws -> Value {
+    var options = options
+    if onProgress != nil { options.values["onProgress"] = true }
+    for try await answer in try send(arguments, options, nil) {
+      guard let report = try? answer.value() as Report else { return try answer.value() }
+      onProgress?(report.progress)
+    }
+    throw CancellationError()
+  }
+
   func ask(_ arguments: [any Encodable], _ options: Fields?, _ bytes: Data?) async throws -> Answer {
     for try await answer in try send(arguments, options, bytes) { return answer }
     throw CancellationError()
@@ -81,6 +91,8 @@ struct Answer {
     return try decoder.decode(Envelope<Value>.self, from: json).value
   }
 }
+
+private struct Report: Decodable { let progress: JoinProgress }
 
 private struct Boxed: Encodable {
   let value: (any Encodable)?

@@ -44,3 +44,11 @@ public struct AccountStatus: Decodable, Hashable, Sendable {
   public let state: String, name: String, isPhraseSaved: Bool, isSaved: Bool
   public let teams: [TeamInfo], devices: [AccountDevice], problems: [Problem]
 }
+
+/// How far a join or a recovery has come. A slow reader skips reports.
+public struct JoinProgress: Decodable, Hashable, Sendable {
+  public let stage: String, writeCount: Int, step: Step?
+
+  /// `kind` is `snapshot` or `writes`, and `fraction` runs from 0 to 1 for each.
+  public struct Step: Decodable, Hashable, Sendable { public let kind: String, fraction: Double }
+}
