@@ -58,6 +58,15 @@ export function misreadCases(): EdgeCase[] {
   ];
 }
 
+/** Valid identities with a tiny y or x, the latter with both signs. */
+export function shortKeyCases(): EdgeCase[] {
+  const shortX = number(fromHex("3126711e11ef574692935381d2cd2bbab5dd113c4010f91fd7c4dd7b12bf431a")!);
+  const honest = honestCases()[0]!;
+  return [littleEndian(3n), littleEndian(2n ** 128n), withSign(shortX, 0), withSign(shortX, 0x80)].map(
+    (key) => ({ ...honest, name: `the key ${toHex(key)}`, key }),
+  );
+}
+
 /** Keys that may or may not be valid identities. */
 export function edgeKeys(): { name: string; key: Uint8Array }[] {
   const written = Array.from({ length: 19 }, (_, at) => P + BigInt(at)).flatMap((y) =>

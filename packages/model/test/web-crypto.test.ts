@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { confirmSignature } from "../src/ed25519/web-crypto.ts";
 import { verifySignature, type PubKey } from "../src/index.ts";
-import { edgeCases, honestCases, misreadCases, type EdgeCase } from "./edge-signatures.ts";
+import { edgeCases, honestCases, misreadCases, shortKeyCases, type EdgeCase } from "./edge-signatures.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -18,9 +18,9 @@ it("confirms honest signatures, and none that is invalid", async () => {
     expect(verifySignature(key as PubKey, message, signature), name).toBe(true);
 });
 
-it("does not ask an engine about values that it could misread", async () => {
+it("does not ask an engine about values that it could misread, or crash on", async () => {
   vi.spyOn(crypto.subtle, "verify").mockResolvedValue(true);
-  expect(await confirmed(misreadCases())).toEqual([]);
+  expect(await confirmed([...misreadCases(), ...shortKeyCases()])).toEqual([]);
 });
 
 it("confirms nothing in a browser without Ed25519", async () => {

@@ -6,6 +6,7 @@ import {
   edgeCases,
   honestCases,
   misreadCases,
+  shortKeyCases,
   type EdgeCase,
 } from "../../../packages/model/test/edge-signatures.ts";
 import { describeInEngines } from "../engines/describe-in-engines.ts";
@@ -41,7 +42,7 @@ describeInEngines("signatures", ({ open }) => {
   }
 
   it("get the verdicts of a node", async () => {
-    const cases = [...edgeCases(), ...misreadCases()];
+    const cases = [...edgeCases(), ...misreadCases(), ...shortKeyCases()];
     const valid = cases.filter(({ key, message, signature }) =>
       verifySignature(key as PubKey, message, signature),
     );

@@ -22,6 +22,10 @@ export function prefersWebCrypto(): boolean {
   return (globalThis as { crypto?: { subtle?: unknown } }).crypto?.subtle !== undefined;
 }
 
+export function coordinatesOf(key: Uint8Array): { x: bigint; y: bigint } {
+  return ed25519.Point.fromBytes(key, false).toAffine();
+}
+
 export function isSmallOrder(key: Uint8Array): boolean {
   return ed25519.Point.fromBytes(key, false).isSmallOrder();
 }

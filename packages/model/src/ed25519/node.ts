@@ -37,6 +37,10 @@ export function prefersWebCrypto(): boolean {
   return false;
 }
 
+export function coordinatesOf(key: Uint8Array): { x: bigint; y: bigint } {
+  return Point.fromBytes(key, false).toAffine();
+}
+
 /** Throws unless the key is a point in canonical encoding. */
 export function isSmallOrder(key: Uint8Array): boolean {
   return Point.fromBytes(key, false).isSmallOrder();
