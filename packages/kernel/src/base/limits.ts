@@ -92,3 +92,10 @@ export const SPANS_MAX = 1_000;
 export const PART_BYTES = 128 << 10;
 /** The largest row of a storage fits. */
 export const EXPANDED_PART_BYTES_MAX = (2 << 20) + (16 << 10);
+/**
+ * A state reads this much of its snapshot in place, and copies the rest. It must fit into the cache, because expanding a part
+ * costs as much as reading a thousand rows.
+ */
+export const PLACED_BYTES_MAX = 48 << 20;
+/** For all stores of a process together. */
+export const PART_CACHE_BYTES_MAX = 2 * PLACED_BYTES_MAX;

@@ -90,16 +90,34 @@ export class Snapshot {
     return this.#systemOps.has(bytesKey(id));
   }
 
-  #decode<T extends object>(type: IMessageType<T>, index: number, open?: OpenPart): T {
-    const part = open === undefined ? this.part(index) : open(this.part(index));
+  /** Checks a part and decrypts it. */
+  opened(index: number, open?: OpenPart): Uint8Array {
+    return open === undefined ? this.part(index) : (open(this.part(index)) ?? malformed(index));
+  }
+
+  /** Returns the encoded message in a result of `opened`. */
+  expanded(index: number, opened: Uint8Array): Uint8Array {
     const isCompressed =
       index > 0 && this.manifest.isCompressed && isSecretPart(this.manifest.parts[index - 1]!.table);
     try {
-      return type.fromBinary(isCompressed ? expandPart(part!) : part!);
+      return isCompressed ? expandPart(opened) : opened;
     } catch {
-      throw corrupt("snapshot", u64be(index), "the part is malformed");
+      return malformed(index);
     }
   }
+
+  #decode<T extends object>(type: IMessageType<T>, index: number, open?: OpenPart): T {
+    const encoded = this.expanded(index, this.opened(index, open));
+    try {
+      return type.fromBinary(encoded);
+    } catch {
+      return malformed(index);
+    }
+  }
+}
+
+function malformed(index: number): never {
+  throw corrupt("snapshot", u64be(index), "the part is malformed");
 }
 
 /** Undefined for a log that begins at its genesis. */

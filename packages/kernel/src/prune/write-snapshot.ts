@@ -46,13 +46,13 @@ export async function writeSnapshot(store: Store, options: WriteSnapshotOptions)
   const draft = place?.openDraftState?.(stateTables(type));
   try {
     const state = draft?.storage ?? new MemoryStorage({ tables: stateTables(type) });
-    const versions = await project(store, { state, lastWseq, endWseq, pause });
+    const { tables, ...versions } = await project(store, { state, lastWseq, endWseq, pause });
     const isCompressed = versions.layout > (type.layout ?? 1);
     const parts = new Parts(put, { ...versions, ...(isCompressed && { isCompressed }) }, store);
     // Keepers free what the list lacks, so an incomplete state gives none.
     const isListed = cipherOf(store) !== undefined && nowMs !== undefined && store.state?.isComplete === true;
     const files = isListed ? [u64be(Math.floor(nowMs)), ...presentFiles(store)] : undefined;
-    for (const row of snapshotRows({ log, lastWseq, state, type, spansMax, files })) {
+    for (const row of snapshotRows({ log, lastWseq, state: tables, type, spansMax, files })) {
       if (row === undefined) await pause();
       else if (!parts.add(row)) await parts.beginWith(row);
     }
@@ -93,7 +93,7 @@ export function archivedPart(archive: Storage, index: number): Uint8Array | unde
 async function project(
   { log, type, outerRoles: roles }: Store,
   options: { state: Storage; lastWseq: number; endWseq: number; pause: () => Promise<void> },
-): Promise<{ schema: number; layout: number }> {
+): Promise<{ schema: number; layout: number; tables: Projection["tables"] }> {
   const { state: storage, lastWseq, endWseq, pause } = options;
   const whole = new Projection({ storage, log, type, roles, lastWseq: endWseq });
   whole.advance(1);
@@ -105,7 +105,11 @@ async function project(
   }
   if (covered.missingSchema !== undefined)
     throw new LatticeError("failed-precondition", `this node cannot write a checkpoint: ${covered.paused}`);
-  return { schema: Math.min(type.schema, covered.system.schemaNow()), layout: covered.layout };
+  return {
+    schema: Math.min(type.schema, covered.system.schemaNow()),
+    layout: covered.layout,
+    tables: covered.tables,
+  };
 }
 
 function presentFiles({ type, replica }: Store): Uint8Array[] {

@@ -21,10 +21,10 @@ interface Tally {
 }
 
 export class AuditedStorage implements Pick<Storage, "table" | "transaction"> {
-  readonly #storage: Storage;
+  readonly #storage: Pick<Storage, "table" | "transaction">;
   readonly #tallies = new Set<Tally>();
 
-  constructor(storage: Storage) {
+  constructor(storage: Pick<Storage, "table" | "transaction">) {
     this.#storage = storage;
   }
 
@@ -52,7 +52,7 @@ export class AuditedStorage implements Pick<Storage, "table" | "transaction"> {
     return { step: () => this.#step(tally), [Symbol.dispose]: () => void this.#tallies.delete(tally) };
   }
 
-  /** Must be called after the storage was rolled back. */
+  /** Must be called after the storage was rolled back, or rows came or went without a write. */
   restartAudits(): void {
     for (const tally of this.#tallies) {
       tally.sum = new SetSum();

@@ -1,11 +1,12 @@
 /**
  * How far the projection has come, and which code wrote its rows. It is a row of `meta`:
  *
- *   wseq u64 ‖ system wseq u64 ‖ chain hash [32] ‖ latest op [40] ‖ schema u64 ‖ (system layout u32 ‖ type layout u32)?
+ *   wseq u64 ‖ system wseq u64 ‖ chain hash [32] ‖ latest op [40] ‖ schema u64 ‖ (system layout u32 ‖ type layout u32 ‖ format u8?)?
  *
  * The row omits the layouts if both are 1 and the state is complete and not guarded, as in release 0.1. That release
  * treats a longer row as damaged and rebuilds the state, which is right, because it cannot continue from rows
- * with other layouts.
+ * with other layouts. Likewise, only a state that reads its snapshot in place has the format, which is 2. Releases up to 0.4
+ * would miss those rows.
  */
 import { ID_BYTES, newBytes, readSeqBe, writeU64be, type Hash, type IntentionId } from "@lattice/model";
 
@@ -20,6 +21,8 @@ export interface Cursor {
   readonly code: Code;
   /** Set if release 0.1 must not continue from this state, because it does not know revocations. */
   readonly isGuarded?: boolean;
+  /** Set if some rows are only in the snapshot; see `LayeredStorage`. */
+  readonly isLayered?: boolean;
 }
 
 /** Identifies the code that wrote the rows. Other code may write different rows for the same ops. */
@@ -32,12 +35,13 @@ export interface Code {
 
 const SHORT_BYTES = 8 + 8 + 32 + ID_BYTES + 8;
 const LONG_BYTES = SHORT_BYTES + 8;
+const LAYERED_FORMAT = 2;
 
 export function encodeCursor(cursor: Cursor): Uint8Array {
-  const { wseq, systemWseq, chainHash, latestOp, code, isGuarded = false } = cursor;
+  const { wseq, systemWseq, chainHash, latestOp, code, isGuarded = false, isLayered = false } = cursor;
   const isWhole = wseq > 0 || systemWseq === 0;
-  const isShort = code.systemLayout === 1 && code.typeLayout === 1 && isWhole && !isGuarded;
-  const row = newBytes(isShort ? SHORT_BYTES : LONG_BYTES);
+  const isShort = code.systemLayout === 1 && code.typeLayout === 1 && isWhole && !isGuarded && !isLayered;
+  const row = newBytes(isShort ? SHORT_BYTES : LONG_BYTES + Number(isLayered));
   writeU64be(row, wseq, 0);
   writeU64be(row, systemWseq, 8);
   row.set(chainHash, 16);
@@ -47,14 +51,16 @@ export function encodeCursor(cursor: Cursor): Uint8Array {
   const view = new DataView(row.buffer, row.byteOffset, row.byteLength);
   view.setUint32(SHORT_BYTES, code.systemLayout);
   view.setUint32(SHORT_BYTES + 4, code.typeLayout);
+  if (isLayered) row[LONG_BYTES] = LAYERED_FORMAT;
   return row;
 }
 
 /** Returns undefined if the row is not a valid cursor. */
 export function decodeCursor(row: Uint8Array): Cursor | undefined {
-  if (row.length !== SHORT_BYTES && row.length !== LONG_BYTES) return undefined;
+  const isLayered = row.length === LONG_BYTES + 1 && row[LONG_BYTES] === LAYERED_FORMAT;
+  if (row.length !== SHORT_BYTES && row.length !== LONG_BYTES && !isLayered) return undefined;
   const view = new DataView(row.buffer, row.byteOffset, row.byteLength);
-  const layoutAt = (at: number) => (row.length === LONG_BYTES ? view.getUint32(at) : 1);
+  const layoutAt = (at: number) => (row.length >= LONG_BYTES ? view.getUint32(at) : 1);
   return {
     wseq: readSeqBe(row),
     systemWseq: readSeqBe(row, 8),
@@ -66,5 +72,6 @@ export function decodeCursor(row: Uint8Array): Cursor | undefined {
       typeLayout: layoutAt(SHORT_BYTES + 4),
     },
     ...(row.length === LONG_BYTES && { isGuarded: true }),
+    ...(isLayered && { isLayered }),
   };
 }

@@ -43,6 +43,7 @@ import { AppliedStandings } from "./applied-standings.ts";
 import { AuditedStorage, type RowAudit } from "./audited-storage.ts";
 import { Corrections, forgetApp } from "./corrections.ts";
 import type { Cursor } from "./cursor.ts";
+import { LayeredStorage } from "./in-place/layered-storage.ts";
 import type { Sealable } from "../base/cipher.ts";
 import { PROJECT_COUNT_MAX, STEP_BYTES, STEP_ROW_BYTES } from "../base/limits.ts";
 import { layoutUnder } from "../base/layout.ts";
@@ -52,7 +53,7 @@ import { ProjectionStep } from "./projection-step.ts";
 import type { Witnessed } from "../log/records.ts";
 import type { Replaced } from "../log/replace-in-log.ts";
 import { RowRemover } from "../base/row-remover.ts";
-import { assertReadable, isLoading, loadNextPart } from "./snapshot-loader.ts";
+import { assertReadable, isLoading, loadNextPart, partOpener } from "./snapshot-loader.ts";
 import { StateLedger, type TableSum } from "./state-ledger.ts";
 import { StepBudget } from "../base/step-budget.ts";
 import {
@@ -99,6 +100,7 @@ export interface ProjectionOptions {
 
 export class Projection {
   readonly #storage: AuditedStorage;
+  readonly #layered: LayeredStorage | undefined;
   readonly #lastWseq: number;
   readonly #oldRows: RowRemover;
   readonly #log: WitnessLog;
@@ -116,7 +118,8 @@ export class Projection {
   #sharedWseq = Infinity;
 
   constructor(options: ProjectionOptions) {
-    this.#storage = new AuditedStorage(options.storage);
+    this.#layered = this.#layer(options);
+    this.#storage = new AuditedStorage(this.#layered ?? options.storage);
     this.#lastWseq = options.lastWseq ?? Infinity;
     this.#oldRows = new RowRemover([
       POISON_TABLE,
@@ -203,6 +206,11 @@ export class Projection {
     return Math.min(this.#log.head.wseq, this.#lastWseq);
   }
 
+  /** All tables of the state. Its storage alone lacks the rows that are read in place. */
+  get tables(): Pick<Storage, "table"> {
+    return this.#storage;
+  }
+
   /** The store type's own tables. */
   readonly app: StateReader = {
     table: (name) => {
@@ -247,6 +255,7 @@ export class Projection {
   adopt(): void {
     if (!this.belongsToLog() || !this.#foldSkippedOps()) return this.clear();
     this.#corrections.adoptCode();
+    this.#layered?.assertUnlocked();
   }
 
   /** Folds the ops that an older release has skipped. Returns false if it has kept one that this code cannot decode. */
@@ -356,20 +365,31 @@ export class Projection {
   /** Removes some of the store type's rows before a rebuild. Returns false if there are none left. */
   #removeOldRows(): boolean {
     if (this.cursor.wseq > 0 || this.cursor.systemWseq === 0) return false;
-    return this.#storage.transaction((table) => this.#oldRows.step(table));
+    this.#storage.restartAudits();
+    return this.#storage.transaction((table) => {
+      this.#layered?.removeParts();
+      return this.#oldRows.step(table);
+    });
   }
 
   /** Returns false if all of the snapshot is in the state. */
   #loadPart(): boolean {
     if (!this.#isLoading) return false;
     const sums = this.#ledger.pendingSums();
-    this.#transaction((table) => {
+    const cursor = this.#transaction((table) => {
       const storeId = storeIdOf(this.#log.at(1).intention.hash);
-      loadNextPart(this.#log.snapshot!, { table, sums, type: this.#type, storeId, layout: this.layout });
+      loadNextPart(this.#log.snapshot!, {
+        table,
+        sums,
+        type: this.#type,
+        storeId,
+        layout: this.layout,
+        layered: this.#layered,
+      });
       this.#ledger.indexes.markOutdated(table(META_TABLE));
-      sums.write(table(META_TABLE));
+      return this.#ledger.write(table, sums, this.cursor);
     });
-    this.#ledger.keep({ ...this.cursor }, sums);
+    this.#ledger.keep(cursor, sums);
     return true;
   }
 
@@ -377,6 +397,7 @@ export class Projection {
   clear(): void {
     this.#sharedWseq = 0;
     this.#storage.transaction((table) => {
+      this.#layered?.removeParts();
       for (const name of stateTables(this.#type)) clearTable(table(name));
     });
     this.reload();
@@ -493,10 +514,32 @@ export class Projection {
     };
   }
 
+  /** Only a compressed snapshot is read in place. Its copy would take several times its space. */
+  #layer({ storage, log, type }: ProjectionOptions): LayeredStorage | undefined {
+    const { snapshot } = log;
+    if (snapshot?.manifest.isCompressed !== true) return undefined;
+    const storeId = storeIdOf(log.at(1).intention.hash);
+    return new LayeredStorage({
+      storage,
+      snapshot,
+      storeId,
+      open: partOpener(type, storeId),
+      tables: type.tables.map(appTable),
+      countOf: (table) => this.#ledger.sumOf(table).count,
+    });
+  }
+
   #readLedger(): StateLedger {
     const isGuarded = (): boolean =>
       this.system.hasLevelOps() || this.#context.roles?.hasLevelOps?.() === true;
-    return new StateLedger({ storage: this.#storage, log: this.#log, type: this.#type, isGuarded });
+    const isLayered = (): boolean => this.#layered?.hasParts === true;
+    return new StateLedger({
+      storage: this.#storage,
+      log: this.#log,
+      type: this.#type,
+      isGuarded,
+      isLayered,
+    });
   }
 }
 

@@ -2,6 +2,7 @@
  * Fills an empty state with the rows of the log's snapshot, one part in each step (pruning.md §3). Core.
  *
  * This is the second half of projecting the genesis. So every rebuild of the store type's part starts from the snapshot.
+ * A part is read in place if that is possible, and copied otherwise. Its rows enter the digest either way.
  * `meta` has the number of the next part for as long as one is left.
  */
 import { LatticeError, readSeqBe, u64be, utf8 } from "@lattice/model";
@@ -12,7 +13,8 @@ import type { Sealable } from "../base/cipher.ts";
 import { newestLayout } from "../base/layout.ts";
 import type { OpenPart, Snapshot } from "../log/snapshot.ts";
 import { AppTx } from "./app-tx.ts";
-import { DigestTable } from "./digest-table.ts";
+import { DigestTable, rowHash } from "./digest-table.ts";
+import type { LayeredStorage } from "./in-place/layered-storage.ts";
 import { MissingType } from "./missing-type.ts";
 import type { PendingSums } from "./pending-sums.ts";
 
@@ -69,6 +71,7 @@ interface LoadOptions {
   readonly storeId: Uint8Array;
   /** Of the state. */
   readonly layout: number;
+  readonly layered: LayeredStorage | undefined;
 }
 
 export function loadNextPart(snapshot: Snapshot, options: LoadOptions): void {
@@ -92,6 +95,12 @@ export function loadNextPart(snapshot: Snapshot, options: LoadOptions): void {
   }
   if (!type.tables.includes(own))
     throw new LatticeError("corrupt", `the snapshot has a table "${own}", which ${type.type} does not know`);
-  const target = new DigestTable(table(name), sums.of(name));
+  const sum = sums.of(name);
+  const placed = options.layered?.place(index, name);
+  if (placed !== undefined) {
+    for (let at = 0; at < placed.count; at++) sum.add(rowHash(placed.key(at), placed.value(at)));
+    return;
+  }
+  const target = new DigestTable(table(name), sum);
   for (const [key, value] of snapshot.rowsAt(index, open)) target.put(key, value);
 }

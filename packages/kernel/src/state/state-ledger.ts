@@ -21,6 +21,7 @@ export interface StateLedgerOptions {
   readonly type: StoreType;
   /** See `Cursor.isGuarded`. */
   readonly isGuarded: () => boolean;
+  readonly isLayered: () => boolean;
 }
 
 type Position = Pick<Cursor, "wseq" | "systemWseq" | "latestOp">;
@@ -79,7 +80,7 @@ export class StateLedger {
   /** Stores the sums and a position. Pass the result to `keep` after the commit. */
   write(table: (name: string) => Table, sums: PendingSums, at: Position): Cursor {
     assert(at.wseq <= at.systemWseq, "the store type's part is never ahead of the system table");
-    const cursor = this.#cursorAt(at);
+    const cursor = { ...this.#cursorAt(at), ...(this.#options.isLayered() && { isLayered: true }) };
     const meta = table(META_TABLE);
     const row = encodeCursor(cursor);
     meta.put(CURSOR_KEY, row);

@@ -108,6 +108,12 @@ export class Copy {
     return this;
   }
 
+  async reopen(): Promise<this> {
+    await this.store.close();
+    this.store = await this.device.openChild(this.#type, this.#genesis);
+    return this;
+  }
+
   async prune(options: Partial<WriteSnapshotOptions> = {}): Promise<this> {
     return await this.switchTo(await this.snapshot(options));
   }
