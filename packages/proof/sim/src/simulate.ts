@@ -53,6 +53,8 @@ export async function simulate({
       world.queue.after(action.atMs, action.kind, () => perform(world, action));
     while (world.nowMs < plan.untilMs && world.violation === undefined && (await world.step()));
     if (world.violation === undefined) rounds = await finale(world);
+    for (const workload of world.violation === undefined ? workloads : [])
+      await workload.epilogue?.(world.random.fork("epilogue"), (what) => world.trace.count(what));
   } catch (error) {
     world.fail(
       error instanceof Violation ? error : new Violation("exception", String((error as Error)?.stack)),

@@ -1,6 +1,7 @@
 /** Decodes the operation of an intention without the code of the store. */
 import type { Intention } from "@lattice/model";
 import { decodeOps, type Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
 import { agreedAt, isLevel } from "@lattice/systemstore";
 
 /** Returns undefined if the intention has no valid operation for the store type. */
@@ -14,7 +15,7 @@ export function appPayload<Payload>(
   const { schema, payload } = ops.app;
   if (schema > agreedAt(store.system.raises(), schema, intention.id)) return undefined;
   try {
-    return type.fromBinary(payload);
+    return type.fromBinary(cipherOf(store)?.open(payload, intention) ?? payload);
   } catch {
     return undefined;
   }

@@ -35,6 +35,8 @@ export interface Workload {
     isHonest: (author: PubKey) => boolean,
   ): Promise<void>;
   mirror?(): Mirror;
+  /** Runs after the mesh has passed its checks, with stores and time of its own. */
+  epilogue?(random: Prng, count: (what: string) => void): Promise<void>;
 }
 
 /** Throws if the store has another type. */

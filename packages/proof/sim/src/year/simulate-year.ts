@@ -107,7 +107,10 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
   try {
     for (const keeper of town.keepers) keeper.start();
     for (const { kind, pick } of plan.actions) {
-      if (town.clubs.length === 0) await world.finish(create(turnOf(-1)));
+      if (town.clubs.length === 0) {
+        await world.finish(create(turnOf(-1)));
+        if (plan.isAged === true) await world.finish(age(town), STUCK_MS);
+      }
       world.tell(undefined, `--- ${kind}`);
       await world.finish(perform(kind, turnOf(pick)), STUCK_MS);
     }
@@ -126,6 +129,15 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
   await settled();
   for (const end of endings) end();
   return outcome;
+}
+
+async function age(town: Town): Promise<void> {
+  await everybodyDropsBy(town);
+  await town.skipDays(45);
+  for (const device of town.devices) await town.goOnline(device);
+  // A node looks once a minute for a checkpoint to write.
+  await town.world.pause(90_000);
+  await everybodyDropsBy(town);
 }
 
 /** Most devices are off at any time. */

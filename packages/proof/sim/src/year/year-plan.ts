@@ -41,6 +41,8 @@ export interface YearPlan {
   readonly seed: string;
   readonly actions: readonly YearAction[];
   readonly untilMs: number;
+  /** Whether the first team is older than its window when the actions begin, so that its tables have a snapshot. */
+  readonly isAged?: boolean;
 }
 
 const KINDS = Object.entries(WEIGHTS).flatMap(([kind, weight]) =>
@@ -54,5 +56,5 @@ export function makeYearPlan(seed: string): YearPlan {
     kind: random.pick(KINDS),
     pick: random.below(1_000_000),
   }));
-  return { seed, actions, untilMs: 0 };
+  return { seed, actions, untilMs: 0, ...(random.chance(1 / 3) && { isAged: true }) };
 }

@@ -45,6 +45,8 @@ export function naiveRows(
     const fields = of("field").filter(({ field }) => !sets.has(field));
     const words = texts
       .flatMap((row) => (`${row.table}/${row.id}` === name ? row.texts : []))
+      // A compaction only repeats earlier words.
+      .filter(({ snapshot }) => snapshot === undefined)
       .filter(({ generation }) => String(generation) === (birth?.value ?? "0"))
       .flatMap(
         ({ update }) =>

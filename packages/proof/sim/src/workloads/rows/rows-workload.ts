@@ -4,16 +4,23 @@ import type { Store } from "@lattice/kernel";
 import { rows } from "@lattice/rows";
 import { headLeft, unseenReplaced } from "../../checks/superseded.ts";
 import { Violation } from "../../violation.ts";
-import { methodsOf, type Workload } from "../workload.ts";
-import { cellsOf, naiveRows } from "./naive-rows.ts";
+import type { Workload } from "../workload.ts";
+import { checkRows } from "./check-rows.ts";
+import { cellsOf } from "./naive-rows.ts";
+import { prunedCopy } from "./pruned-copy.ts";
 import { RowsMirror } from "./rows-mirror.ts";
-import { checkedRows, rowText } from "./tables.ts";
 import { write } from "./write.ts";
 
 // Loading Yjs takes real time, which would change the order of events in the first simulation that needs it.
 await rows.beforeRecreate?.();
 
-export const rowsWorkload: Workload = { type: rows, write, check, mirror: () => new RowsMirror() };
+export const rowsWorkload: Workload = {
+  type: rows,
+  write,
+  check,
+  mirror: () => new RowsMirror(),
+  epilogue: prunedCopy,
+};
 
 async function check(
   store: Store,
@@ -35,18 +42,5 @@ async function check(
   };
   const fault = headLeft(log, isHonest, writesOf, maySpare) || unseenReplaced(log, isHonest, writesOf);
   if (fault !== "") throw new Violation("superseding", fault);
-
-  const found: string[] = [];
-  for (const [name, row] of await checkedRows(store)) {
-    const [table = "", id = ""] = name.split("/");
-    const plain = table === "issues" ? (await methodsOf(store, rows).get({ table, id })).row : undefined;
-    const { body = "" } = JSON.parse(plain?.fields ?? "{}") as { body?: string };
-    found.push(rowText(name, { ...row, words: body.match(/<\w+>/g) ?? [] }));
-  }
-  const wanted = [...naiveRows(store, log, counting)].map(([name, row]) => rowText(name, row));
-  const wrong = [
-    ...found.filter((line) => !wanted.includes(line)).map((line) => `+ ${line}`),
-    ...wanted.filter((line) => !found.includes(line)).map((line) => `- ${line}`),
-  ];
-  if (wrong.length > 0) throw new Violation("rows", `wrong rows:\n${wrong.join("\n")}`);
+  await checkRows(store, { log, counting });
 }
