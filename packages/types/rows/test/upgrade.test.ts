@@ -7,7 +7,7 @@ import { expect, test, vi } from "vitest";
 import { Device } from "../../../../test/harness/stores/device.ts";
 import { logOf } from "../../../../test/harness/stores/team.ts";
 import { rows, type RowsClient } from "../src/index.ts";
-import { changeOf, DELETE, fileNamed, INSERT, UPSERT } from "./replicas.ts";
+import { changeOf, DELETE, fileNamed, INSERT, UPSERT, type Draft } from "./replicas.ts";
 
 type Rows = Store<RowsClient>;
 
@@ -132,4 +132,29 @@ test("a search finds the right rows after a cut, a late key, a rollback and an e
   await forgetDeleted(ben);
   expect(await found(ben)).toBe("b");
   expect(await found(await switched(bensDevice, ben, await snapshotOf(ben)))).toBe("b");
+});
+
+test("a snapshot gives the indexes that the writes have kept, also for rows that look alike", async () => {
+  const device = await Device.found("ann");
+  const store = await device.createChild(rows, { windowMs: 60_000 });
+  const values = [1, -2, "a", "", true, false, null, [], {}, "long".repeat(600), ["long".repeat(600)]];
+  const drafts: Draft[] = [
+    ...values.flatMap((x) => [{ fields: { x } }, { fields: { x } }, { fields: { y: x } }]),
+    { fields: { x: 1 }, id: "😀" },
+    { fields: { x: 1 }, table: "u" },
+    { fields: { x: 1 }, sets: [{ field: "s", add: ["1"] }] },
+    ...[1, 2].map((byte) => ({ files: [fileNamed("a.png", byte)] })),
+  ];
+  await store.methods.write({
+    changes: drafts.map((draft, at) => changeOf({ kind: INSERT, id: `r${at}`, ...draft })),
+  });
+  await store.methods.write({
+    changes: [changeOf({ id: "r1", unset: ["x"] }), changeOf({ id: "r4", kind: DELETE })],
+  });
+  const texts = [{ id: "a" }, { id: "b", note: "text", $kinds: { note: "text" } }];
+  await store.methods.load({ table: "v", new: true, rows: texts.map((row) => JSON.stringify(row)) });
+  const indexesOf = ({ state }: Rows) =>
+    rows.indexes!.tables.map((name) => [...state!.tables.table(name).range()]);
+  const kept = indexesOf(store);
+  expect(indexesOf(await switched(device, store, await snapshotOf(store)))).toEqual(kept);
 });

@@ -4,12 +4,13 @@ import { utf8 } from "@lattice/model";
 import type { StateTx, StoreIndexes } from "@lattice/store";
 import { namesFrom } from "@lattice/yjs/internal";
 import { TURN_COST_MAX } from "../limits.ts";
+import { hasTextsIn } from "../text/document-name.ts";
 import { COUNTS } from "./catalog.ts";
 import { cellsIn } from "./cells.ts";
-import { entriesOf, FILES, IndexWriter } from "./indexes.ts";
+import { entriesOf, FILES, IndexWriter, type Entries } from "./indexes.ts";
 import { CELLS, ELEMENTS, isElementKey, isRecordKey, NOTHING, TEXTS } from "./keys.ts";
 import { hasLosers } from "./record.ts";
-import { scanBatch } from "./scan.ts";
+import { scanBatch, type ScannedRow } from "./scan.ts";
 
 const STEP_COUNT = TURN_COST_MAX / 4;
 
@@ -53,7 +54,27 @@ function fillTexts(tx: StateTx, from: Uint8Array = NOTHING): Uint8Array | undefi
 function fillRows(tx: StateTx, after: Uint8Array | undefined): Uint8Array | undefined {
   const writer = new IndexWriter(tx);
   const { rows, rest } = scanBatch(tx, after === undefined ? {} : { gt: after });
-  for (const { whole } of rows) writer.replace(entriesOf(tx, whole));
+  for (const [table, ofTable] of Map.groupBy(rows, (row) => row.table)) {
+    if (!hasTextsIn(tx, table)) addByShape(tx, writer, ofTable);
+    else for (const { whole } of ofTable) writer.replace(entriesOf(tx, whole));
+  }
   writer.finish();
   return rest?.gt;
+}
+
+/** Rows of one shape have the same entries, unless they have files. So only the first is decoded. */
+function addByShape(tx: StateTx, writer: IndexWriter, rows: readonly ScannedRow[]): void {
+  const shapes = new Map<string | undefined, { readonly entries: Entries; moreCount: number }>();
+  for (const row of rows) {
+    const { shape } = row;
+    const known = shapes.get(shape);
+    if (known !== undefined) {
+      known.moreCount += 1;
+      continue;
+    }
+    const entries = entriesOf(tx, row.whole);
+    writer.replace(entries);
+    if (shape !== undefined && entries.files.length === 0) shapes.set(shape, { entries, moreCount: 0 });
+  }
+  for (const { entries, moreCount } of shapes.values()) writer.repeat(entries, moreCount);
 }

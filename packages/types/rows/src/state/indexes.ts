@@ -71,6 +71,11 @@ export class IndexWriter {
     for (const key of after.counts) this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
   }
 
+  /** Counts more rows with these entries. */
+  repeat({ counts }: Entries, rowCount: number): void {
+    for (const key of counts) this.#counts.set(key, (this.#counts.get(key) ?? 0) + rowCount);
+  }
+
   finish(): void {
     const table = this.#tx.table(COUNTS);
     for (const [name, change] of this.#counts) {

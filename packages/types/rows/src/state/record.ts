@@ -20,6 +20,7 @@ import {
 import { damagedState } from "@lattice/store";
 import { RECORD_CELL_COUNT_MAX } from "../limits.ts";
 import { byteCount } from "../names.ts";
+import { kindOfContent } from "./content.ts";
 import { textOf } from "./keys.ts";
 
 export interface RecordCell {
@@ -151,6 +152,34 @@ export function hasLosers(record: Uint8Array): boolean {
     at = cellEnd(record, kindAt);
   }
   return false;
+}
+
+/** Far below `READ_WEIGHT_MAX`, so such a row is never cropped. */
+const SHAPED_BYTES_MAX = 128 << 10;
+/** For each first byte of a content, the lowest one of the same kind. */
+const KIND_BYTES = Array.from({ length: 256 }, (_, byte) => kindOfContent(String.fromCharCode(byte))).map(
+  (kind, _, kinds) => kinds.indexOf(kind),
+);
+
+/**
+ * Returns a text that is equal for records with the same names and kinds of values. Undefined if the record is invalid, or if
+ * its row may have more: sets, conflicts or loose cells.
+ */
+export function shapeOf(record: Uint8Array): string | undefined {
+  const { length } = record;
+  if (hasElements(record) || record[2]! >= RECORD_CELL_COUNT_MAX || length > SHAPED_BYTES_MAX)
+    return undefined;
+  const shape: number[] = [];
+  let size = 0;
+  let at = WRITES_AT + record[1]! * WRITE_BYTES;
+  for (let left = record[2]!; left > 0; left--) {
+    const kindAt = at + 1 + record[at]!;
+    if (record[kindAt]! > HAS_VALUE || record[kindAt + 1]! >= record[1]!) return undefined;
+    while (at <= kindAt) shape[size++] = record[at++]!;
+    at = valueEnd(record, kindAt);
+    shape[size++] = at === kindAt + VALUE_AT ? 0xff : KIND_BYTES[record[kindAt + VALUE_AT]!]!;
+  }
+  return at === length ? String.fromCharCode.apply(undefined, shape) : undefined;
 }
 
 /** Results of `findCell`. */

@@ -5,7 +5,7 @@ import type { Json } from "../query.ts";
 import { kindsOf } from "./catalog.ts";
 import { isValue, valueOf } from "./content.ts";
 import { BIRTH, CELLS, cellOf, EXISTENCE, isRecordKey, textOf, type RowName } from "./keys.ts";
-import { ABSENT, contentAt, findCell, hasElements, hasValueAt, UNKNOWN, writeAt } from "./record.ts";
+import { ABSENT, contentAt, findCell, hasElements, hasValueAt, shapeOf, UNKNOWN, writeAt } from "./record.ts";
 import { StoredRow, timeOf } from "./stored-row.ts";
 
 const BATCH_COST_MAX = 500;
@@ -96,6 +96,13 @@ export class ScannedRow implements RowName {
     this.#whole = new StoredRow(this.#batch.read, this, this.#record);
     this.#batch.cost += this.#whole.cost;
     return this.#whole;
+  }
+
+  /** See `shapeOf`. Also undefined if its name is not ASCII. */
+  get shape(): string | undefined {
+    const key = this.#key;
+    for (let at = key.length - 1; at >= 0; at--) if (key[at]! >= 0x80) return undefined;
+    return this.#record && shapeOf(this.#record);
   }
 
   get exists(): boolean {

@@ -38,6 +38,11 @@ export function hasTexts(read: StateReader): boolean {
   return read.table(UPDATES).count() > 0;
 }
 
+export function hasTextsIn(read: StateReader, table: string): boolean {
+  const [first] = read.table(TEXTS).range({ ...namesWithin(table), limit: 1 });
+  return first !== undefined;
+}
+
 export function textFieldsOf(read: StateReader, row: Generation): string[] {
   if (!hasTexts(read)) return [];
   const range = namesWithin(`${row.table}\t${row.id}\t${row.generation}`);
