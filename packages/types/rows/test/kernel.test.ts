@@ -2,21 +2,56 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { admit, openStore, revoke, syncStores, verifyStore } from "@lattice/kernel";
+import {
+  admit,
+  directoryPlace,
+  openStore,
+  openStoreAt,
+  revoke,
+  syncStores,
+  verifyStore,
+} from "@lattice/kernel";
 import { signerFromSeed } from "@lattice/model";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
+import { Role } from "../../../systemstore/src/index.ts";
 import { rows } from "../src/index.ts";
 import { changeOf, fileNamed, INSERT } from "./replicas.ts";
 
-test("a saved store of schema 1 opens whole, and its log gives the same state again", async () => {
+const signer = signerFromSeed(new Uint8Array(32).fill(1));
+
+function savedStore(fixture: string): string {
   const directory = temporaryDirectory();
   for (const [folder, name] of Object.entries({ intentions: "log.db", state: "state.db" })) {
     mkdirSync(join(directory, folder));
-    const saved = readFileSync(join(import.meta.dirname, `schema-1/${name}.gz`));
+    const saved = readFileSync(join(import.meta.dirname, `${fixture}/${name}.gz`));
     writeFileSync(join(directory, folder, name), gunzipSync(saved));
   }
-  const signer = signerFromSeed(new Uint8Array(32).fill(1));
+  return directory;
+}
+
+test("a saved state of format 2 reads its snapshot in place, without a rebuild", async () => {
+  const apply = vi.fn(rows.apply);
+  const roles = { roleNow: () => Role.OWNER, roleAt: () => Role.OWNER };
+  const type: typeof rows = { ...rows, apply };
+  await using store = await openStoreAt({
+    place: directoryPlace(savedStore("state-2")),
+    type,
+    signer,
+    roles,
+  });
+  const all = (await store.methods.list({ table: "issues", orderBy: ["id"] })).rows;
+  expect(all.map(({ fields }) => JSON.parse(fields))).toEqual([
+    { title: "one" },
+    { title: "changed" },
+    { title: "three" },
+  ]);
+  expect(apply).not.toHaveBeenCalled();
+  expect((await verifyStore(store)).problems).toEqual([]);
+});
+
+test("a saved store of schema 1 opens whole, and its log gives the same state again", async () => {
+  const directory = savedStore("schema-1");
   await using store = await openStore({ directory, type: rows, signer });
   expect((await verifyStore(store)).problems).toEqual([]);
   const all = (await store.methods.list({ table: "issues", orderBy: ["rank"] })).rows;
