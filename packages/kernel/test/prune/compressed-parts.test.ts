@@ -4,6 +4,8 @@ import { concatBytes } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { EXPANDED_PART_BYTES_MAX } from "../../src/base/limits.ts";
 import { expandPart } from "../../src/log/expand-part.ts";
+import * as inPages from "../../src/log/inflate/browser.ts";
+import * as inNode from "../../src/log/inflate/node.ts";
 import { compressPart } from "../../src/prune/compress-part.ts";
 
 function partOf(deflated: Uint8Array): Uint8Array {
@@ -19,6 +21,25 @@ describe("a compressed part", () => {
     expect(inflateRawSync(part.subarray(4)).equals(plain)).toBe(true);
     for (const each of [part, partOf(deflateRawSync(plain))])
       expect(plain.equals(expandPart(each))).toBe(true);
+  });
+
+  it("expands alike in Node and in pages, also with a wrong bit or more bytes", () => {
+    const text = (count: number) => Array.from({ length: count }, (_, at) => at * at).join();
+    const short = deflateRawSync(text(40));
+    const streams = [
+      ...[0, 6].map((level) => deflateRawSync(text(14_000), { level })),
+      ...[1, 20_000].map((bytes) => concatBytes(short, new Uint8Array(bytes))),
+      ...Array.from(short, (byte, at) => short.with(at, byte ^ (1 << (at % 8)))),
+    ];
+    const outcomes = ({ inflate }: typeof inNode) =>
+      streams.map((stream) => {
+        try {
+          return Buffer.from(inflate(stream)).toString("latin1");
+        } catch (error) {
+          return error;
+        }
+      });
+    expect(outcomes(inNode)).toEqual(outcomes(inPages));
   });
 
   it("shows a keeper only its rough size", () => {
