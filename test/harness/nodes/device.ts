@@ -7,6 +7,7 @@ import { NodeFiles } from "../../../packages/files/src/index.ts";
 import { kvstore } from "../../../packages/kvstore/src/index.ts";
 import { assert, formatStoreId, type PubKey, type Random } from "../../../packages/model/src/index.ts";
 import { INVENTORY_TABLES, placesIn, type Node, type NodeOptions } from "../../../packages/node/src/index.ts";
+import { stateBytes } from "../../../packages/proof/sim/src/checks/state-bytes.ts";
 import { SimBlobs } from "../../../packages/proof/sim/src/disk/sim-blobs.ts";
 import type { SimDisk } from "../../../packages/proof/sim/src/disk/sim-disk.ts";
 import { Machine, type MachineOptions } from "../../../packages/proof/sim/src/machine.ts";
@@ -106,10 +107,13 @@ export class Device {
   /** Stops the node, and returns all rows and files on its simulated disk as text. */
   async diskText(): Promise<string> {
     const ids = this.machine.node?.entries().map(({ row }) => row.id) ?? [];
+    const states = this.machine.node?.entries().map(({ store }) => stateBytes(store)) ?? [];
     await this.stop();
     const rows = [...this.disk.image().values()].flatMap((file) => file.rows);
     const blobs = ids.flatMap((id) => [...this.blobs.of(id).values()]);
-    return Buffer.concat([...rows.flatMap(([, key, value]) => [key, value]), ...blobs]).toString("latin1");
+    return Buffer.concat([...rows.flatMap(([, key, value]) => [key, value]), ...blobs, ...states]).toString(
+      "latin1",
+    );
   }
 }
 

@@ -1,6 +1,7 @@
 /** The commands for stores with a window. Rule 4: an erased value leaves the disk of each member, or its node warns. */
 import { PoisonReason } from "@lattice/kernel";
-import { formatStoreId, utf8 } from "@lattice/model";
+import { equalBytes, formatStoreId, utf8 } from "@lattice/model";
+import { stateBytes } from "../../checks/state-bytes.ts";
 import { Violation } from "../../violation.ts";
 import { cellText, deleteCell, versionsOf } from "../cells.ts";
 import { anyItem, giveUpRow } from "./data.ts";
@@ -76,6 +77,14 @@ export async function assertErased(team: Team): Promise<void> {
     const root = rootOn(team, person);
     const due = [...team.erasures].filter(([, { id }]) => root?.log.has(id) === true).map(([item]) => item);
     if (machine.node!.warnings().length > 0 || team.outsiders.has(person)) continue;
+    for (const item of due) {
+      const entry = machine.node!.entries().find(({ row }) => equalBytes(row.id, item.store.id));
+      if (stateBytes(entry?.store).includes(Buffer.from(item.content)))
+        throw new Violation(
+          "erasure",
+          `${name} still has ${labelOf(item)} in its state, and does not say so`,
+        );
+    }
     await person.stop();
     for (const item of due)
       for (const [file, { rows }] of machine.disk.image())
