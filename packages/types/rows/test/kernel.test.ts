@@ -14,7 +14,6 @@ import {
 import { signerFromSeed } from "@lattice/model";
 import { expect, test, vi } from "vitest";
 import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
-import { Role } from "../../../systemstore/src/index.ts";
 import { rows } from "../src/index.ts";
 import { changeOf, fileNamed, INSERT } from "./replicas.ts";
 
@@ -32,7 +31,9 @@ function savedStore(fixture: string): string {
 
 test("a saved state of format 2 reads its snapshot in place, without a rebuild", async () => {
   const apply = vi.fn(rows.apply);
-  const roles = { roleNow: () => Role.OWNER, roleAt: () => Role.OWNER };
+  await using root = await openStore({ directory: temporaryDirectory(), type: rows, signer });
+  const owner = root.roster.roleOf();
+  const roles = { roleNow: () => owner, roleAt: () => owner };
   const type: typeof rows = { ...rows, apply };
   await using store = await openStoreAt({
     place: directoryPlace(savedStore("state-2")),
