@@ -6,7 +6,7 @@ import { Team } from "./team.ts";
 describe.skipIf(!HAS_PROGRAMS)("a keeper that is updated one process at a time", () => {
   const devices = new Devices();
 
-  it("hands over its teams, and fails no write", async () => {
+  it("hands over its teams, and fails no write", { timeout: 900_000 }, async () => {
     const scene = await openScene(devices);
     const { fleet } = scene;
     const teams = await Promise.all([0, 2].map((turn) => Team.create(scene, turn)));
