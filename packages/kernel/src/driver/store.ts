@@ -342,6 +342,7 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
     for (const release of this.#beforeClose) await release();
     await this.#catchUp.idle();
     await this.#commits.idle();
+    this.replica.projection[Symbol.dispose]();
     try {
       await this.#options.state.close();
       this.#options.onStateClosed?.();

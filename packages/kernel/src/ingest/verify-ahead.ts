@@ -11,6 +11,7 @@ import {
   type Intention,
 } from "@lattice/model";
 import { authorKey } from "../base/author-key.ts";
+import { BAD_SIGNATURES_MAX } from "../base/limits.ts";
 import type { Offered } from "./ingest-context.ts";
 
 /** Kept apart from `Offered`, so that no caller can claim a valid signature. */
@@ -30,6 +31,8 @@ export function verifyAhead(
     const found = { intention, isValid: false };
     findings.set(offered, found);
     const next = nextByAuthor.get(authorKey(author));
+    // Each new key costs time in this thread, and a peer may have invented them all.
+    if (next === undefined && nextByAuthor.size >= BAD_SIGNATURES_MAX) continue;
     nextByAuthor.set(authorKey(author), intention);
     const isVouched = next !== undefined && vouchesForPrev(next) && equalBytes(next.storePrev, id);
     if (offered.signature === undefined || isVouched || isHeld(intention)) continue;

@@ -36,7 +36,7 @@ export async function withArchivedState<T>(
   const draft = place?.openDraftState?.(tables);
   try {
     const storage = draft?.storage ?? new MemoryStorage({ tables });
-    const projection = new Projection({ storage, log, type: upTo(type, until), roles });
+    using projection = new Projection({ storage, log, type: upTo(type, until), roles });
     for (const pacer = store.pacer(signal); projection.isBehind; await pacer.pause()) {
       projection.step();
       await storage.flush();

@@ -37,7 +37,7 @@ export async function auditSnapshot(
   try {
     const storage = draft?.storage ?? new MemoryStorage({ tables });
     const isCovered = (id: IntentionId): boolean => snapshot.coverage.covers(log.get(id)!.intention);
-    const projection = new Projection({ storage, log, type: restricted(type, isCovered), roles });
+    using projection = new Projection({ storage, log, type: restricted(type, isCovered), roles });
     for (; projection.isBehind; await pacer.pause()) {
       projection.step();
       await storage.flush();

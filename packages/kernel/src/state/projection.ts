@@ -206,6 +206,11 @@ export class Projection {
     return Math.min(this.#log.head.wseq, this.#lastWseq);
   }
 
+  /** Frees the parts of the snapshot that are in memory. */
+  [Symbol.dispose](): void {
+    this.#layered?.dropCache();
+  }
+
   /** All tables of the state. Its storage alone lacks the rows that are read in place. */
   get tables(): Pick<Storage, "table"> {
     return this.#storage;

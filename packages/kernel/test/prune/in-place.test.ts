@@ -57,6 +57,16 @@ describe("a layered table", () => {
   const kind = fc.constantFrom("put", "put", "put", "delete", "throw", "rollback");
   const steps = fc.array(fc.record({ kind, key: key.map(byte), range }), { maxLength: 15 });
 
+  it("keeps no expanded part after its reader has gone", () => {
+    const { snapshot, layered } = layeredOver([[200, 201]]);
+    const expanded = vi.spyOn(snapshot, "expanded");
+    layered.transaction(() => layered.place(1, TABLE));
+    const read = () => [layered.table(TABLE).get(byte(200)), expanded.mock.calls.length];
+    expect(read()).toEqual([byte(0), 1]);
+    layered.dropCache();
+    expect(read()).toEqual([byte(0), 2]);
+  });
+
   it("equals a copy, whatever the order of the snapshot, and whatever is rolled back", async () => {
     const property = fc.asyncProperty(lists, steps, async (keys, all) => {
       const { storage, snapshot, layered, open } = layeredOver(keys);
@@ -111,7 +121,7 @@ describe("a layered table", () => {
     const rows = Object.assign(PartRows.decode(Uint8Array.of(10, 1, 1, 18, 0))!, { bytes: PLACED_BYTES_MAX });
     const read = vi.fn(() => rows);
     expect(PART_CACHE_BYTES_MAX).toBe(2 * rows.bytes);
-    for (const slot of "abacab") cachedPart({ slot, hash: byte(0) }, read);
+    for (const slot of "abacab") cachedPart(slot, read);
     expect(read).toHaveBeenCalledTimes(4);
     using _ = vi.spyOn(PartRows, "decode").mockReturnValueOnce(rows);
     expect(layered.transaction(() => [1, 2].map((index) => layered.place(index, TABLE)))).toEqual([

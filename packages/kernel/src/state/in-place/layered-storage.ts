@@ -7,14 +7,14 @@
  *
  * Invariant: placing a part has the same effect on every read as copying its rows.
  */
-import { bytesKey, concatBytes, LatticeError, readSeqBe, u64be, utf8, versioned } from "@lattice/model";
+import { concatBytes, LatticeError, readSeqBe, u64be, utf8, versioned } from "@lattice/model";
 import type { Storage, Table, TableReader } from "@lattice/storage";
 import { damagedState } from "@lattice/store";
 import { PLACED_BYTES_MAX } from "../../base/limits.ts";
 import { META_TABLE } from "../../base/tables.ts";
 import type { OpenPart, Snapshot } from "../../log/snapshot.ts";
 import { LayeredTable, type PlacedPart } from "./layered-table.ts";
-import { cachedPart } from "./part-cache.ts";
+import { cachedPart, dropParts, slotOf } from "./part-cache.ts";
 import { PartRows } from "./part-rows.ts";
 
 const LISTED = { gte: utf8("part/"), lt: utf8("part0") };
@@ -105,6 +105,10 @@ export class LayeredStorage implements Pick<Storage, "table" | "transaction"> {
     for (const [key] of Array.from(this.#meta!.range(LISTED))) this.#remove(key);
   }
 
+  dropCache(): void {
+    dropParts(this.#options.storeId, this.#options.snapshot);
+  }
+
   #remove(key: Uint8Array): void {
     this.#meta!.delete(key);
     this.#changeCount += 1;
@@ -144,8 +148,8 @@ export class LayeredStorage implements Pick<Storage, "table" | "transaction"> {
     const { snapshot, open, storeId } = this.#options;
     try {
       const opened = this.#slots[index] === undefined ? snapshot.opened(index, open) : undefined;
-      const slot = (this.#slots[index] ??= bytesKey(storeId) + index);
-      return cachedPart({ slot, hash: snapshot.manifest.parts[index - 1]!.hash }, () =>
+      const slot = (this.#slots[index] ??= slotOf(storeId, snapshot.manifest.parts[index - 1]!));
+      return cachedPart(slot, () =>
         PartRows.decode(snapshot.expanded(index, opened ?? snapshot.opened(index, open))),
       );
     } catch (error) {
