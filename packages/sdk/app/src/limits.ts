@@ -19,3 +19,5 @@ export const PREVIEW_LENGTH_MAX = 500_000;
 export const PREVIEW_HEAD_START_MS = 50;
 /** How often a join or a recovery reports its progress. */
 export const PROGRESS_MS = 250;
+/** A query that begins within this time after the first answer still continues from its saved rows. */
+export const LATE_PREVIEW_MS = 5_000;

@@ -11,6 +11,7 @@ import { forbiddenText, mayWriteRow, rowsV1, type RowsClient } from "@lattice/ro
 import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
+import { LATE_PREVIEW_MS } from "./limits.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
 import { Watched } from "./people/watched.ts";
@@ -106,9 +107,12 @@ export class TeamParts {
       closed,
     });
     this.download = (file, options) => tablesStore.downloadFile(file, options);
-    let hasAnswered = false;
+    let answeredMs: number | undefined;
+    // The position moves only with the tables that are watched, so the others may have lost a row since.
     const previewOf = (slice: RowSlice): SavedSlice | undefined =>
-      preview && (!hasAnswered || preview.position === follower.position)
+      preview &&
+      (answeredMs === undefined ||
+        (preview.position === follower.position && performance.now() - answeredMs < LATE_PREVIEW_MS))
         ? savedSlice(preview, slice)
         : undefined;
     const follower = (this.follower = new Follower({
@@ -116,7 +120,7 @@ export class TeamParts {
       position: preview?.position,
       onRow: (table, id, row) => this.queries.get(table)!.noteRow(id, row),
       onStep: () => {
-        hasAnswered = true;
+        answeredMs ??= performance.now();
         onChange();
         this.steps.notify();
       },

@@ -14,8 +14,14 @@ export async function withProgress<T>(
   let last: JoinProgress = { stage: "connecting", writeCount: 0 };
   let [isAsking, isOver] = [false, false];
   // A store is not counted while it switches to a snapshot.
-  const report: Report = (next) =>
-    onProgress((last = { ...next, writeCount: Math.max(last.writeCount, next.writeCount) }));
+  const report: Report = (next) => {
+    try {
+      onProgress((last = { ...next, writeCount: Math.max(last.writeCount, next.writeCount) }));
+    } catch (error) {
+      // A fault of the app's display must not lose a team that has been joined.
+      console.error(error);
+    }
+  };
   // An older tab lacks the call, and `work` meets all other errors itself.
   const ask = () =>
     withCalls(device, (calls) => calls.request("progress", invite)).catch(() => ({ writeCount: 0 }));

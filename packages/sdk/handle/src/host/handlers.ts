@@ -85,7 +85,8 @@ export function handlersOf(host: Host): Handlers {
       const info = infoOf(node, entry);
       const store = opened(info.id);
       // The team may have arrived by itself a moment ago, and an app looks for the child with its tables next.
-      if (node.hasAccount) await node.adoptChildren(store);
+      // After a crash, the start adopts that child only when all teams are open.
+      if (node.hasAccount || node.isStarting) await node.adoptChildren(store);
       return info;
     }),
     async create(request) {
