@@ -34,6 +34,9 @@ export async function openTab(site: Site, folder: string): Promise<Tab> {
       const call = `fill(${JSON.stringify({ count, invite })})`;
       const cost = await costOf(async () => (ids = await page.evaluate<string[]>(call)), meter);
       assertList(ids, count);
+      // While a file of OPFS is open, the estimate includes room that Chromium has only reserved.
+      await page.goto(site.emptyUrl);
+      await untilIdle(meter);
       const { usage } = await page.evaluate<{ usage: number }>("navigator.storage.estimate()");
       return { ...cost, storageBytes: usage };
     },
