@@ -62,6 +62,8 @@ export async function benchTables(args: readonly string[]): Promise<void> {
   } catch (error) {
     fail(error);
   }
+  // A job that has failed may have left members running.
+  if (process.exitCode !== undefined) process.exit();
 }
 
 function fail(error: unknown): void {
