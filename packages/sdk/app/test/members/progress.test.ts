@@ -1,6 +1,5 @@
 /** What a join and a recovery report. The app asks at each turn here, so that a small team shows all steps. */
-import { expect, it, onTestFinished, vi } from "vitest";
-import { FetchProgress } from "../../../../node/src/index.ts";
+import { expect, it, vi } from "vitest";
 import type { JoinProgress } from "../../src/index.ts";
 import { PROGRESS_MS } from "../../src/limits.ts";
 import { scene } from "./account-scene.ts";
@@ -55,10 +54,9 @@ it("a join reports its stages if the node cannot say more, like that of an older
   await using world = scene();
   const team = await (await world.start("ann")).found("flat");
   const [invite, ben] = [await team.invite({ page: undefined }), await world.start("ben")];
-  const failing = vi.spyOn(FetchProgress.prototype, "of").mockImplementation(() => {
+  vi.spyOn(ben.node.pruning, "progress").mockImplementation(() => {
     throw new Error("no such call");
   });
-  onTestFinished(() => failing.mockRestore());
   const reports = await reportsOf((onProgress) => ben.join(invite, { onProgress }));
   expect([...new Set(reports.map(({ stage }) => stage))]).toEqual([
     "connecting",
