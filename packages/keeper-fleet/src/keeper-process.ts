@@ -99,7 +99,7 @@ export class KeeperProcess {
     await this.#repeat("check the engines", TICK_MS, () => this.#pulse());
     await this.#member.lease.keep();
     void this.#repeat("share the quotas", TICK_MS, () => this.#shareQuotas());
-    void this.#repeat("greet the other processes", TICK_MS, () => this.#greet());
+    void this.#repeat("greet the other processes", PULSE_MS, () => this.#greet());
     void this.#repeat("check the standby", PULSE_MS, () => this.#checkStandby());
     void this.#repeat("delete unused objects", COLLECTION_MS, () => this.collect());
   }

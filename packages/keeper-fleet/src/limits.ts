@@ -6,6 +6,8 @@ const DAY_MS = 24 * HOUR_MS;
 /** After this silence of a process, others may take its teams. */
 export const LEASE_MS = 10_000;
 export const RENEWAL_MS = 1_000;
+/** Between each two processes. */
+export const PING_MS = 2_500;
 /** A renewal that takes longer is repeated on another connection. */
 export const RENEWAL_WAIT_MS = 3_000;
 /** How long a channel or a call waits for an owner, and the first pause between its attempts. */
@@ -49,6 +51,8 @@ export const COLLECTION_MS: number = HOUR_MS;
 
 /** For each process, beside that of its lease. */
 export const CONNECTIONS_MAX = 4;
+/** A login costs as much as many commits. */
+export const IDLE_CONNECTION_MS = 120_000;
 export const QUERY_WAIT_MS = 30_000;
 export const BUCKET_WAIT_MS = 20_000;
 export const BUCKET_ATTEMPTS_MAX = 3;

@@ -1,7 +1,7 @@
 /** `Database` on PostgreSQL. */
 import { LatticeError, type ErrorCode } from "@lattice/model";
 import pg from "pg";
-import { CONNECTIONS_MAX, LEASE_MS, QUERY_WAIT_MS, RENEWAL_WAIT_MS } from "../limits.ts";
+import { CONNECTIONS_MAX, IDLE_CONNECTION_MS, LEASE_MS, QUERY_WAIT_MS, RENEWAL_WAIT_MS } from "../limits.ts";
 import type { Database } from "./engines.ts";
 
 /** By the start of the SQLSTATE. */
@@ -74,6 +74,7 @@ export class Postgres implements Database {
       connectionString,
       application_name: "lattice keeper",
       keepAlive: true,
+      idleTimeoutMillis: IDLE_CONNECTION_MS,
       Client: Connection,
       // A statement that waits for a lock would stay on the server after its connection has closed, and use up the connections.
       onConnect: (client) =>

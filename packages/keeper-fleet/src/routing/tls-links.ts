@@ -6,7 +6,7 @@ import type { AddressInfo, Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { LatticeError, signerFromSeed, systemErrorName } from "@lattice/model";
 import type { Channel } from "@lattice/net";
-import { LEASE_MS, RENEWAL_MS } from "../limits.ts";
+import { LEASE_MS, PING_MS } from "../limits.ts";
 import type { Links } from "./links.ts";
 import { StreamLink } from "./stream-link.ts";
 
@@ -89,9 +89,9 @@ function connectWith(psk: Buffer, { hostname, port }: URL): Socket {
 function watch<Session extends Http2Session>(session: Session): Session {
   let missedCount = 0;
   const timer = setInterval(() => {
-    if (++missedCount * RENEWAL_MS > LEASE_MS) session.destroy();
+    if (++missedCount * PING_MS >= LEASE_MS) session.destroy();
     if (!session.destroyed) session.ping((error) => error === null && (missedCount = 0));
-  }, RENEWAL_MS).unref();
+  }, PING_MS).unref();
   session.once("remoteSettings", () => session.destroyed || session.setLocalWindowSize(SESSION_WINDOW_BYTES));
   // Its streams end too, and their users report that.
   session.on("error", () => undefined).on("close", () => clearInterval(timer));
