@@ -12,9 +12,15 @@ import { KeeperForPages } from "../web/keeper-for-pages.ts";
 import { bundled } from "../web/page-files.ts";
 import { Profile } from "../web/profile.ts";
 import { Site } from "../web/site.ts";
-import { NativeMember } from "./native-member.ts";
+import { NativeMember } from "../harness/natives/native-member.ts";
 import { todos } from "./todos.ts";
-import { compileForArm, compileKotlin, compileSwift, unpack, type Programs } from "./toolchains.ts";
+import {
+  compileForArm,
+  compileKotlin,
+  compileSwift,
+  unpack,
+  type Programs,
+} from "../harness/natives/toolchains.ts";
 
 const LANGUAGES = ["Swift", "Kotlin"] as const;
 /** Three chunks. */

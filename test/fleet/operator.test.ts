@@ -21,7 +21,10 @@ const LOCAL = "--no-browsers --listen 127.0.0.1";
 
 function keeper(line: string, env: NodeJS.ProcessEnv = BUCKET_KEYS) {
   const command = new InProcessCommand(["keeper", ...line.split(" ")], { env });
-  const stop = async () => (command.terminate(), await command.answer);
+  const stop = () => {
+    command.terminate();
+    return command.answer;
+  };
   onTestFinished(async () => void (await stop()));
   return { answer: command.answer, first: Promise.race([command.firstOutput, command.answer]), stop };
 }

@@ -86,7 +86,10 @@ it("opens no link to a server that has a trusted certificate instead of the key"
     "stream",
     onStream,
   );
-  onTestFinished(() => void (server.close(), setDefaultCACertificates(trusted)));
+  onTestFinished(() => {
+    server.close();
+    setDefaultCACertificates(trusted);
+  });
   await once(server.listen(0, host), "listening");
   const link = await (await started()).open(`${host}:${(server.address() as AddressInfo).port}`);
   await until(() => link.closed || onStream.mock.calls.length > 0);

@@ -1,6 +1,6 @@
 /** Authors sign the hash of the body with a prefix that no other signature uses (weaver.md §1). */
 import { concatBytes, utf8 } from "./bytes.ts";
-import { confirmSignature } from "./ed25519/web-crypto.ts";
+import { confirmSignature } from "./platform/web-crypto.ts";
 import type { Hash } from "./hash.ts";
 import { verifySignature, type PubKey, type Signer } from "./keys.ts";
 

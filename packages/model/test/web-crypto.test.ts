@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { confirmSignature } from "../src/ed25519/web-crypto.ts";
+import { confirmSignature } from "../src/platform/web-crypto.ts";
 import { verifySignature, type PubKey } from "../src/index.ts";
 import { edgeCases, honestCases, misreadCases, shortKeyCases, type EdgeCase } from "./edge-signatures.ts";
 

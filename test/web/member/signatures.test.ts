@@ -18,7 +18,7 @@ describeInEngines("signatures", ({ open }) => {
   const site = new Site(() => {
     const source = join(import.meta.dirname, "../../../packages/model/src");
     return bundled({
-      entryPoints: { main: join(source, "index.ts"), web: join(source, "ed25519/web-crypto.ts") },
+      entryPoints: { main: join(source, "index.ts"), web: join(source, "platform/web-crypto.ts") },
     });
   });
 

@@ -77,6 +77,7 @@ export class Postgres implements Database {
       idleTimeoutMillis: IDLE_CONNECTION_MS,
       Client: Connection,
       // A statement that waits for a lock would stay on the server after its connection has closed, and use up the connections.
+      // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, although its types do not say so.
       onConnect: (client) =>
         client.query(
           `set synchronous_commit = on; set client_min_messages = warning; set lock_timeout = ${config.query_timeout}`,

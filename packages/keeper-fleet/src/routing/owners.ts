@@ -49,7 +49,7 @@ export class Owners {
     return this.run({
       by: "team",
       hash: request.id,
-      passes: "peer" in request ? [fromHex(request.peer as string)!] : undefined,
+      passes: "peer" in request ? [fromHex(request.peer)!] : undefined,
       creates: name === "add",
       here: (tenure) => this.callHere(name, request, tenure),
       there: (owner) => this.#options.peers.ask(owner, { kind: "call", name, request }),
@@ -73,7 +73,7 @@ export class Owners {
     if (outcome.status === "fulfilled") return { result: outcome.value };
     // Adding a team that is on trial drops it first, which ends its tenure.
     if (outcome.reason === tenure?.fence.signal.reason) return undefined;
-    throw outcome.reason;
+    throw LatticeError.from(outcome.reason);
   }
 
   /** While the owner is dead, this waits for the end of its lease. A client that was turned away would wait longer each time. */

@@ -119,7 +119,7 @@ describe("a layered table", () => {
   it("places no more parts than the cache holds, which drops the one that was used longest ago", () => {
     const { layered } = layeredOver([[1], [2]]);
     const rows = Object.assign(PartRows.decode(Uint8Array.of(10, 1, 1, 18, 0))!, { bytes: PLACED_BYTES_MAX });
-    const read = vi.fn(() => rows);
+    const read = vi.fn<() => typeof rows>(() => rows);
     expect(PART_CACHE_BYTES_MAX).toBe(2 * rows.bytes);
     for (const slot of "abacab") cachedPart(slot, read);
     expect(read).toHaveBeenCalledTimes(4);

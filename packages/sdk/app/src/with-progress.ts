@@ -19,6 +19,7 @@ export async function withProgress<T>(
       onProgress((last = { ...next, writeCount: Math.max(last.writeCount, next.writeCount) }));
     } catch (error) {
       // A fault of the app's display must not lose a team that has been joined.
+      // oxlint-disable-next-line no-console
       console.error(error);
     }
   };

@@ -105,7 +105,7 @@ describe("a live query", () => {
     const { ann, ben, settled } = await annAndBen();
     const { issues } = ann.tables;
     const isHeld = (id: string) => valueWhen(issues.row(id), (row) => row?.$heldBy.length);
-    const filter = vi.fn(() => true);
+    const filter = vi.fn<() => boolean>(() => true);
     const done = await watched(issues.query({ where: { status: "done" }, filter }));
     await isHeld(await issues.insert({ title: "a", status: "done" }));
     await settled();

@@ -81,7 +81,7 @@ describe("a page refuses what the API refuses", () => {
     const { page, api, store } = await withStore();
     const request = { parent: store, name, type };
     await expectRefused("invalid-argument", page.createChild(request), api.store.create(request));
-    expect(await page.list()).toHaveLength(1);
+    expect(await page.list(undefined)).toHaveLength(1);
   });
 
   it("a request that cannot be decoded", async () => {
@@ -181,7 +181,7 @@ describe("a page", () => {
     const { page, api, store } = await withStore();
     const { id } = await page.createChild({ parent: store, name: "old", type });
     await api.store.destroy({ store: id });
-    expect(await page.list()).toEqual([
+    expect(await page.list(undefined)).toEqual([
       { id: store, name: "notes", type, parent: undefined },
       { id, name: "old", type, parent: store, isDestroyed: true },
     ]);

@@ -30,7 +30,7 @@ function savedStore(fixture: string): string {
 }
 
 test("a saved state of format 2 reads its snapshot in place, without a rebuild", async () => {
-  const apply = vi.fn(rows.apply);
+  const apply = vi.fn<typeof rows.apply>((...given) => rows.apply(...given));
   await using root = await openStore({ directory: temporaryDirectory(), type: rows, signer });
   const owner = root.roster.roleOf();
   const roles = { roleNow: () => owner, roleAt: () => owner };

@@ -67,7 +67,7 @@ function opAt(time: number) {
         const cells = last.cells.map((each) => (each.value === "1" ? { ...each, value: "false" } : each));
         return [...all, { ...last, id: "d" }, { ...last, id: "e", cells }];
       })
-      .map((all) => rowsV1.RowsOp.create({ rows: all as rowsV1.RowWrite[] })),
+      .map((all) => rowsV1.RowsOp.create({ rows: all })),
   });
 }
 
@@ -77,7 +77,7 @@ test("any writes in any order give the same tables, indexes and events on both w
   onTestFinished(() => put.mockRestore());
   const outcomeOf = (ops: readonly { isCut: boolean }[]) => {
     const state = new MemoryState(allTables(rows));
-    const events = ops.map((op) => (op.isCut ? rows.applyCut! : rows.apply)(state, { ...usual, ...op }));
+    const events = ops.map((op) => rows[op.isCut ? "applyCut" : "apply"]!(state, { ...usual, ...op }));
     return [
       events,
       allTables(rows).map((name) => Array.from(state.table(name).range(), (row) => row.map(toHex))),

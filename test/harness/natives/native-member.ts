@@ -2,7 +2,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import type { Command } from "../docs/running-program.ts";
+import type { Command } from "../../docs/running-program.ts";
 
 /** A process of `programs/Member`, which starts with the first command. Its folder outlives it. */
 export class NativeMember {

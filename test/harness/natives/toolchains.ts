@@ -1,16 +1,16 @@
 /** Compiles the programs in Swift and Kotlin against the packed package, as its users would. */
 import { cpSync, mkdirSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Command } from "../docs/running-program.ts";
-import { packed } from "../platforms/packed.ts";
-import { outputOf } from "../platforms/run-to-end.ts";
+import type { Command } from "../../docs/running-program.ts";
+import { packed } from "../../platforms/packed.ts";
+import { outputOf } from "../../platforms/run-to-end.ts";
 
 /** `Member` is in `programs`, and `Todos` is the example. */
 export type Programs = Readonly<Record<"Member" | "Todos", Command>>;
 
 const SOURCES = {
-  Member: join(import.meta.dirname, "programs/Member"),
-  Todos: join(import.meta.dirname, "../../packages/bindings/examples/Todos"),
+  Member: join(import.meta.dirname, "../../bindings/programs/Member"),
+  Todos: join(import.meta.dirname, "../../../packages/bindings/examples/Todos"),
 };
 const JARS = ["okhttp", "okio", "json-android", "sqlite-jdbc"].map((name) => `/usr/share/java/${name}.jar`);
 
@@ -20,7 +20,7 @@ export async function unpack(cwd: string): Promise<void> {
 
 export async function compileSwift(folder: string): Promise<Programs> {
   const cwd = join(folder, "programs");
-  cpSync(join(import.meta.dirname, "programs/Package.swift"), join(cwd, "Package.swift"));
+  cpSync(join(import.meta.dirname, "../../bindings/programs/Package.swift"), join(cwd, "Package.swift"));
   for (const [name, source] of Object.entries(SOURCES))
     cpSync(`${source}.swift`, join(cwd, "Sources", name, "main.swift"));
   await outputOf(["with-swift", "swift-build", "-c", "release"], { cwd });

@@ -1,9 +1,11 @@
 import { LocalDevice } from "@lattice/handle/host";
 import type { Clock } from "@lattice/model";
 import { expect, it } from "vitest";
-import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { START_DELAY_MS } from "../../../node/src/limits.ts";
-import { appOn, MESH_OPTIONS, titlesOf } from "./mesh-app.ts";
+import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
+import { appOn, MESH_OPTIONS, titlesOf } from "../mesh-app.ts";
+
+/** After this, a node opens its other teams by itself. */
+const START_DELAY_MS = 400;
 
 it("reads one team before it opens the others, and then syncs all", async () => {
   await using mesh = new Mesh(MESH_OPTIONS);

@@ -2,12 +2,12 @@
 import { LocalDevice } from "@lattice/handle/host";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
-import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { defineApp, table, type Team } from "../src/index.ts";
-import { teamOver } from "../src/open-team.ts";
-import { parsePreview, type SavedPreview } from "../src/preview/saved-preview.ts";
-import { TableSchema } from "../src/schema/table-schema.ts";
-import { MESH_OPTIONS } from "./mesh-app.ts";
+import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
+import { defineApp, table, type Team } from "../../src/index.ts";
+import { teamOver } from "../../src/open-team.ts";
+import { parsePreview, type SavedPreview } from "../../src/preview/saved-preview.ts";
+import { TableSchema } from "../../src/schema/table-schema.ts";
+import { MESH_OPTIONS } from "../mesh-app.ts";
 
 const tablesWith = (rank: number) => ({
   tasks: table({ rank: z.number().default(rank) }),
@@ -35,7 +35,9 @@ async function scene({ isEncrypted = false } = {}) {
       erase: () => undefined,
     });
   for (const name of ["ann", "ben", "cara"]) await (await mesh.node(name)).setName(name);
-  await mesh.device("ann").node.createStore({ name: "team", type: "core:rows", isEncrypted });
+  await mesh
+    .device("ann")
+    .node.createStore({ name: "team", type: "core:rows", parent: undefined, isEncrypted });
   const ann = (await app.resume({ device: deviceOf("ann") }))!;
   await ann.store.upgrade();
   await ann.transaction(() => {
@@ -129,7 +131,7 @@ describe("a reload", () => {
 
   it.each<[string, (ann: Scene["ann"]) => Promise<unknown>]>([
     ["removal", (ann) => ann.remove("cara", { force: true })],
-    ["lower role", (ann) => ann.setRole("cara", "reader", { force: true })],
+    ["lower role", (ann) => ann.setRole("cara", "reader")],
   ])("drops a saved row that a %s has cut", async (_, cut) => {
     const { mesh, ann, cara, reload } = await scene();
     const devices = [mesh.device("ann"), mesh.device("ben"), mesh.device("cara")] as const;
