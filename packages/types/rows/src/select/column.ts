@@ -46,6 +46,8 @@ export class Column {
   unread: StateRange | undefined;
   /** The first slots, by key and id. It is replaced and never changed, so a search can keep it across a pause. */
   order: Int32Array = new Int32Array();
+  /** Whether each slot in the order has a higher id than the slot before it. */
+  #hasRisingIds = true;
 
   /** `fallback` counts for the rows that lack the field. */
   constructor(options: { field: string; fallback: Json; ids: readonly string[]; unread: StateRange }) {
@@ -73,14 +75,14 @@ export class Column {
     if (length === 0) return 0;
     // A slot that has ended before its row was read has no key.
     while (this.keys.length < this.#ids.length) this.keys.push(null);
-    const added = Array.from({ length }, (_, at) => old.length + at).sort((a, b) => this.#compare(a, b));
     const order = new Int32Array(old.length + length);
-    let from = 0;
-    for (const [count, slot] of added.entries()) {
-      const to = firstWhere(old, (other) => this.#compare(other, slot) > 0, from);
+    let [from, count] = [0, 0];
+    for (const run of this.#runsOf(old.length, length)) {
+      const to = this.#placeOf(run[0]!, from);
       if (to > from) order.set(old.subarray(from, to), from + count);
-      order[to + count] = slot;
+      order.set(run, to + count);
       from = to;
+      count += run.length;
     }
     order.set(old.subarray(from), from + length);
     this.order = order;
@@ -111,6 +113,24 @@ export class Column {
       compareValues(this.keys[slot]!, key) || (id === undefined ? 0 : compareValues(this.#ids[slot]!, id));
     const from = firstWhere(this.order, (slot) => orderOf(slot) >= 0, 0);
     return [from, firstWhere(this.order, (slot) => orderOf(slot) > 0, from)];
+  }
+
+  /**
+   * Sorts new slots into runs, within which no other slot belongs. A scan adds slots in the order of their ids, and most fields
+   * have few values. So usually only the distinct keys need sorting.
+   */
+  #runsOf(first: number, length: number): number[][] {
+    const slots = Array.from({ length }, (_, at) => first + at);
+    const ids = this.#ids;
+    this.#hasRisingIds &&= slots.every((slot) => slot === 0 || ids[slot - 1]! < ids[slot]!);
+    if (!this.#hasRisingIds) return slots.sort((a, b) => this.#compare(a, b)).map((slot) => [slot]);
+    // Arrays and objects all sort the same.
+    const runs = Map.groupBy(slots, (slot) => (Array.isArray(this.keys[slot]) ? LARGE : this.keys[slot]!));
+    return [...runs.keys()].sort(compareValues).map((key) => runs.get(key)!);
+  }
+
+  #placeOf(slot: number, from: number): number {
+    return firstWhere(this.order, (other) => this.#compare(other, slot) > 0, from);
   }
 
   #compare(a: number, b: number): number {

@@ -1,0 +1,25 @@
+/** The order of a column that takes several steps to sort. */
+import { expect, test } from "vitest";
+import { compareValues, type Json } from "../src/query.ts";
+import { Column, keyOf } from "../src/select/column.ts";
+
+const SLOTS = Array.from({ length: 5000 }, (_, slot) => slot);
+const VALUES: Json[] = [null, true, false, 0, -0, 10, 9, "", "10", "9", [2], [1], {}, "x".repeat(1000)];
+
+test.each<[string, (slot: number) => number]>([
+  ["rise", (slot) => slot],
+  ["fall", (slot) => SLOTS.length - slot],
+  ["repeat within a step", (slot) => slot % 3000],
+  ["repeat with each step", (slot) => slot % 2048],
+])("a column sorts by key and id if the ids %s", (_, numberOf) => {
+  const ids = SLOTS.map((slot) => String(numberOf(slot)).padStart(4, "0"));
+  const keys = SLOTS.map((slot) =>
+    keyOf(slot % 3 === 0 ? (slot * 37) % 1999 : VALUES[slot % VALUES.length]!),
+  );
+  const column = new Column({ field: "any", fallback: null, ids, unread: {} });
+  for (const slot of SLOTS) column.set(slot, keys[slot]!);
+  while (column.order.length < SLOTS.length) column.sortSome();
+  expect([...column.order]).toEqual(
+    SLOTS.toSorted((a, b) => compareValues(keys[a]!, keys[b]!) || compareValues(ids[a]!, ids[b]!)),
+  );
+});
