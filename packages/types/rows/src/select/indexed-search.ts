@@ -91,8 +91,8 @@ class IndexedSearch {
   constructor(options: IndexedSearchOptions) {
     const { index, columns, selection } = options;
     this.#options = options;
-    this.#slotCount = index.ids.length;
-    this.#endedCount = index.endedCount;
+    this.#slotCount = index.slots.ids.length;
+    this.#endedCount = index.slots.endedCount;
     for (const [field, condition] of indexedConditions(selection)) {
       const column = columns.get(field)!;
       this.#filters.push({ column, holds: testOf(condition) });
@@ -180,7 +180,7 @@ class IndexedSearch {
   }
 
   #passes(slot: number): boolean {
-    if (!this.#options.index.wasCurrent(slot, this.#endedCount)) return false;
+    if (!this.#options.index.slots.wasCurrent(slot, this.#endedCount)) return false;
     for (const filter of this.#filters) if (!filter.holds(this.#valueOf(filter.column, slot))) return false;
     return true;
   }
@@ -189,7 +189,7 @@ class IndexedSearch {
     const { index, columns } = this.#options;
     let whole: Map<string, Json> | undefined;
     return (name) => {
-      if (name === "id") return index.ids[slot];
+      if (name === "id") return index.slots.ids[slot];
       const column = columns.get(name)!;
       // Arrays and objects all sort the same.
       if (typeof column.keys[slot] !== "string" || isExact(column.keys[slot])) return column.keys[slot];
@@ -202,7 +202,7 @@ class IndexedSearch {
   #valueOf({ keys, field }: Column, slot: number): Json {
     if (isExact(keys[slot]!)) return keys[slot]!;
     const { context, selection, index, turn } = this.#options;
-    const row = new StoredRow(context.read, { table: selection.table, id: index.ids[slot]! });
+    const row = new StoredRow(context.read, { table: selection.table, id: index.slots.ids[slot]! });
     turn.spend(row.cost);
     const value = row.exists ? (readerOf(row, selection)(field) ?? null) : null;
     // A row that has changed during a pause must not leave its place.

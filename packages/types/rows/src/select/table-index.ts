@@ -15,6 +15,7 @@ import { below } from "../state/keys.ts";
 import { scanBatch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { Column } from "./column.ts";
+import { Slots } from "./slots.ts";
 
 export type IndexContext = Pick<QueryContext<RowsOp>, "read" | "cached">;
 
@@ -46,11 +47,7 @@ export function indexOf({ read, cached }: IndexContext, table: string): TableInd
 export class TableIndex {
   readonly #read: StateReader;
   readonly #table: string;
-  /** By slot. */
-  readonly ids: string[] = [];
-  /** By slot: `endedCount` when it ended, or 0. */
-  readonly #endedAt: number[] = [];
-  readonly #slots = new Map<string, number>();
+  readonly slots: Slots = new Slots();
   readonly #touched = new Set<string>();
   /** The one that was used last comes last. */
   readonly #columns = new Map<string, Column>();
@@ -60,17 +57,9 @@ export class TableIndex {
     this.#table = table;
   }
 
-  get endedCount(): number {
-    return this.ids.length - this.#slots.size;
-  }
-
   get isWasteful(): boolean {
-    return this.endedCount + this.#touched.size > this.#slots.size + ENDED_COUNT_MAX;
-  }
-
-  /** Whether a slot was that of its row when `endedCount` had this value. */
-  wasCurrent(slot: number, endedCount: number): boolean {
-    return this.#endedAt[slot] === 0 || this.#endedAt[slot]! > endedCount;
+    const { ids, endedCount } = this.slots;
+    return endedCount + this.#touched.size > ids.length - endedCount + ENDED_COUNT_MAX;
   }
 
   touch(id: string): void {
@@ -80,7 +69,8 @@ export class TableIndex {
   column(field: string, fallback: Json): Column {
     const name = `${field}\0${JSON.stringify(fallback)}`;
     const column =
-      this.#columns.get(name) ?? new Column({ field, fallback, ids: this.ids, unread: below(this.#table) });
+      this.#columns.get(name) ??
+      new Column({ field, fallback, ids: this.slots.ids, unread: below(this.#table) });
     this.#columns.delete(name);
     this.#columns.set(name, column);
     if (this.#columns.size > INDEX_COUNT_MAX) this.#columns.delete(this.#columns.keys().next().value!);
@@ -97,7 +87,7 @@ export class TableIndex {
     for (const row of batch.rows) {
       if (!row.exists) continue;
       const { id } = row;
-      const slot = this.#slots.get(id) ?? this.#newSlot(id);
+      const slot = this.slots.find(id) ?? this.slots.add(id);
       for (const column of filled) column.set(slot, column.keyIn(row));
     }
     for (const column of filled) column.unread = batch.rest;
@@ -110,21 +100,15 @@ export class TableIndex {
     for (const id of this.#touched.values().take(REREAD_STEP_COUNT).toArray()) {
       const row = new StoredRow(this.#read, { table: this.#table, id });
       const keys = row.exists ? columns.map((column) => column.keyIn(row)) : undefined;
-      const slot = this.#slots.get(id);
+      const slot = this.slots.find(id);
       this.#touched.delete(id);
       cost += row.cost;
       if (slot !== undefined && keys?.every((key, at) => key === columns[at]!.keys[slot]) === true) continue;
-      if (slot !== undefined && this.#slots.delete(id)) this.#endedAt[slot] = this.endedCount;
+      if (slot !== undefined) this.slots.end(slot);
       if (keys === undefined) continue;
-      const next = this.#newSlot(id);
+      const next = this.slots.add(id);
       for (const [at, column] of columns.entries()) column.set(next, keys[at]!);
     }
     return cost;
-  }
-
-  #newSlot(id: string): number {
-    this.#slots.set(id, this.ids.length);
-    this.#endedAt.push(0);
-    return this.ids.push(id) - 1;
   }
 }
