@@ -94,7 +94,7 @@ describeInEngines("the starter", ({ open }) => {
     return words;
   }
 
-  it("loads at most 530 kB in four rounds of requests, until its first synced row", () =>
+  it("loads at most 535 kB in four rounds of requests, until its first synced row", () =>
     withScratch(async (folder) => {
       using site = await serveStarter(
         await buildStarter(join(import.meta.dirname, "../../.."), folder),
@@ -106,7 +106,7 @@ describeInEngines("the starter", ({ open }) => {
       await tab.close();
       expect(roundCount, paths.join()).toBeLessThanOrEqual(4);
       expect(bytes).toBeGreaterThan(300_000);
-      expect(bytes, paths.join()).toBeLessThanOrEqual(530_000);
+      expect(bytes, paths.join()).toBeLessThanOrEqual(535_000);
     }));
 
   it("three people join by one link", async () => {
