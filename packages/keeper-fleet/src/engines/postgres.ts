@@ -83,8 +83,8 @@ export class Postgres implements Database {
           `set synchronous_commit = on; set client_min_messages = warning; set lock_timeout = ${config.query_timeout}`,
         ),
     });
-    pool.on("connect", (client) => this.#connections.add(client as unknown as pg.Client));
-    pool.on("remove", (client) => this.#connections.delete(client as unknown as pg.Client));
+    pool.on("connect", (client) => this.#connections.add(client));
+    pool.on("remove", (client) => this.#connections.delete(client));
     // An idle connection has ended, and the pool replaces it.
     return pool.on("error", () => undefined);
   }
