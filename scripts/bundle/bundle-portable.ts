@@ -28,8 +28,10 @@ const portable = (isBare: boolean): Plugin => ({
     change("net/src/libp2p/let-others-run.ts", (text) =>
       text.replace('"setImmediate" in globalThis', "false"),
     );
+    if (!isBare) return;
+    bundler.onResolve({ filter: /^#inflate$/ }, () => ({ path: join(SOURCES, "engine/inflate.ts") }));
     // Swift and Kotlin have no rich texts.
-    if (isBare) change("app/src/content/open-text.ts", () => "export const openText = undefined;");
+    change("app/src/content/open-text.ts", () => "export const openText = undefined;");
   },
 });
 

@@ -71,6 +71,7 @@ export class BareEngine {
   #serve([name, first, second, third]: Foreign[]): unknown {
     if (name === "sql") return this.#database.prepare(first, { returnArrays: true }).all(...second);
     if (name === "random") return randomBytes(first);
+    if (name === "inflate") return null;
     if (name === "now") return performance.now();
     if (name === "readKey") return keychain.get(first) ?? null;
     if (name === "wake") {

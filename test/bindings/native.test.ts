@@ -256,13 +256,16 @@ describe("a team of 10,000 rows", () => {
         for (let at = from; at < from + 100; at++)
           void team.tables.todos.insert({ title: `task ${at} of the large team`, done: false, rank: at });
       });
+    // Writes a checkpoint, so that the hosts have parts to inflate.
+    await team.tablesStore.erase();
     await team.confirmed();
+    await team.synced();
   });
   afterAll(() => team.close());
 
   it.each(LANGUAGES)("is joined by %s, which then opens it with a part of that work", async (language) => {
     const phone = member(language);
-    await phone.run("join", await team.invite(), "phone");
+    expect(await phone.run("join", await team.invite(), "phone")).toMatch(/^connecting,.*syncing/);
     await phone.run("synced");
     expect(await phone.run("show")).toBe("50");
     const joinSeconds = phone.processorSeconds;

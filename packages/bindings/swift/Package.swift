@@ -8,11 +8,12 @@ let package = Package(
   targets: [
     .target(
       name: "Lattice",
-      dependencies: ["CJavaScriptCore", "CSQLite"].map { .target(name: $0, condition: .when(platforms: [.linux])) },
+      dependencies: ["CJavaScriptCore", "CSQLite", "CZlib"].map { .target(name: $0, condition: .when(platforms: [.linux])) },
       resources: [.copy("lattice.js")]
     ),
-    // Apple's systems have both as modules.
+    // Apple's systems have these as modules.
     .systemLibrary(name: "CJavaScriptCore", pkgConfig: "javascriptcoregtk-4.1"),
     .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3"),
+    .systemLibrary(name: "CZlib", pkgConfig: "zlib"),
   ]
 )

@@ -17,7 +17,7 @@ val todos get() = team.table("todos")
 suspend fun run(words: List<String>): Any? {
   when (words[0]) {
     "create" -> team = app.create(words[1], words[2])
-    "join" -> team = app.join(words[1], words[2]) { check(it.stage != "") }
+    "join" -> return ArrayList<String>().also { stages -> team = app.join(words[1], words[2]) { stages.add(it.stage) } }.joinToString(",")
     "open" -> return app.resume()?.also { team = it }?.name
     "invite" -> return team.invite()
     "members" -> return team.members.first { it.size == words[1].toInt() }.map { it.name }.sorted().joinToString(",")

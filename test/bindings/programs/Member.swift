@@ -67,7 +67,11 @@ func first<Value>(_ live: Live<Value>, _ test: (Value) -> Bool) async throws -> 
   var todos: Rows<Todo> { team.table("todos") }
   switch words[0] {
   case "create": team = try await app.create(name: words[1], token: words[2])
-  case "join": team = try await app.join(words[1], deviceName: words[2]) { precondition(!$0.stage.isEmpty) }
+  case "join":
+    let (stages, report) = AsyncStream<String>.makeStream()
+    team = try await app.join(words[1], deviceName: words[2]) { report.yield($0.stage) }
+    report.finish()
+    return await stages.reduce([]) { $0 + [$1] }.joined(separator: ",")
   case "open": team = try await app.resume(); return team?.name
   case "invite": return try await team.invite()
   case "plan":

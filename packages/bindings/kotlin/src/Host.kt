@@ -3,6 +3,7 @@ package lattice
 import java.security.MessageDigest
 import java.security.SecureRandom
 import java.sql.Connection
+import java.sql.PreparedStatement
 import java.util.concurrent.Future
 import java.util.concurrent.ScheduledThreadPoolExecutor
 import java.util.concurrent.TimeUnit.MICROSECONDS
@@ -49,6 +50,7 @@ internal class Host(private val database: Connection, private val keyStore: KeyS
   private val sha256 = MessageDigest.getInstance("SHA-256")
   private val sockets = HashMap<Double, WebSocket>()
   private val calls = HashMap<Double, SendChannel<Any?>>()
+  private val queries = HashMap<String, PreparedStatement>()
   private var engine: Engine? = null
   private var timer: Future<*>? = null
   private var lastCall = 0.0
@@ -94,6 +96,7 @@ internal class Host(private val database: Connection, private val keyStore: KeyS
       "sha256" -> return sha256.digest(first as ByteArray)
       "seal" -> return chaCha(Cipher.ENCRYPT_MODE, message)
       "open" -> return chaCha(Cipher.DECRYPT_MODE, message)
+      "inflate" -> return inflated(first as ByteArray, (second as Double).toInt())
       "readKey" -> return keyStore!!.read(first as String)
       "writeKey" -> keyStore!!.write(first as String, second as String?)
       "wake" -> {
@@ -109,14 +112,23 @@ internal class Host(private val database: Connection, private val keyStore: KeyS
     return null
   }
 
-  private fun run(text: String, values: Array<*>): Array<Any?> = database.prepareStatement(text).use { statement ->
+  /** The script repeats a few queries thousands of times. */
+  private fun run(text: String, values: Array<*>): Array<Any?> {
+    if (!text.startsWith("SELECT")) return database.prepareStatement(text).use { rowsOf(it, values) }
+    // The driver closes a statement that has failed.
+    val statement = queries.remove(text) ?: database.prepareStatement(text)
+    return rowsOf(statement, values).also { queries[text] = statement }
+  }
+
+  private fun rowsOf(statement: PreparedStatement, values: Array<*>): Array<Any?> {
     values.forEachIndexed { at, value -> statement.setObject(at + 1, if (value is Double) value.toLong() else value) }
     if (!statement.execute()) return emptyArray()
     val result = statement.resultSet
     val rows = ArrayList<Any?>()
     while (result.next())
       rows.add(Array(result.metaData.columnCount) { at -> result.getObject(at + 1).let { if (it is Number) it.toDouble() else it } })
-    rows.toTypedArray()
+    result.close()
+    return rows.toTypedArray()
   }
 
   /** A cipher refuses the key and nonce that it had last, so each call takes a new one. */

@@ -7,6 +7,7 @@
  *     wake MS                     replaces the host's one timer
  *     connect SOCKET URL          opens a WebSocket; also send SOCKET BYTES, and close SOCKET
  *     answer CALL JSON BYTES      see calls.ts
+ *     inflate BYTES LIMIT         returns null unless that is exactly one valid stream of raw DEFLATE
  *     log TEXT
  *     readKey, writeKey           if the host has a `KeyStore`; writing null deletes
  *     sha256, seal, open          if it has `Cryptography`

@@ -3,7 +3,7 @@
  *
  *   length u32 ‖ that many bytes of raw DEFLATE (RFC 1951) ‖ zeros
  */
-import { inflate } from "#inflate";
+import { inflate } from "./inflate/inflate.ts";
 
 export const LENGTH_BYTES = 4;
 

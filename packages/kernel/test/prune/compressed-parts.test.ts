@@ -4,8 +4,7 @@ import { concatBytes } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { EXPANDED_PART_BYTES_MAX } from "../../src/base/limits.ts";
 import { expandPart } from "../../src/log/expand-part.ts";
-import * as inPages from "../../src/log/inflate/browser.ts";
-import * as inNode from "../../src/log/inflate/node.ts";
+import { inflate as inNode, inflateAnywhere as inPages } from "../../src/log/inflate/inflate.ts";
 import { compressPart } from "../../src/prune/compress-part.ts";
 
 function partOf(deflated: Uint8Array): Uint8Array {
@@ -31,7 +30,7 @@ describe("a compressed part", () => {
       ...[1, 20_000].map((bytes) => concatBytes(short, new Uint8Array(bytes))),
       ...Array.from(short, (byte, at) => short.with(at, byte ^ (1 << (at % 8)))),
     ];
-    const outcomes = ({ inflate }: typeof inNode) =>
+    const outcomes = (inflate: typeof inNode) =>
       streams.map((stream) => {
         try {
           return Buffer.from(inflate(stream)).toString("latin1");

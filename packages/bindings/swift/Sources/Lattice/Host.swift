@@ -81,6 +81,7 @@ final class Host: NSObject, URLSessionWebSocketDelegate, @unchecked Sendable {
     case "seal", "open":
       let parts = values.map { $0 as! Data }
       return try (name == "seal" ? cryptography!.seal : cryptography!.open)(parts[0], parts[1], parts[2], parts[3])
+    case "inflate": return inflated(first as! Data, bytesMax: Int(values[1] as! Double))
     case "readKey": return try keyStore!.read(first as! String)
     case "writeKey": try keyStore!.write(first as! String, values[1] as? String)
     case "wake":

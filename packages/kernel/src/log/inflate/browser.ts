@@ -1,19 +1,4 @@
-/** `#inflate` in browsers and native apps. */
-import { concatBytes } from "@lattice/model";
-import { Inflate } from "fflate";
-import { EXPANDED_PART_BYTES_MAX } from "../../base/limits.ts";
-
-/** DEFLATE expands a thousandfold at most, so this bounds how far a part can exceed the limit. */
-const STEP_BYTES = 8 << 10;
-
-export function inflate(deflated: Uint8Array): Uint8Array {
-  const pieces: Uint8Array[] = [];
-  let bytes = 0;
-  const stream = new Inflate((piece) => {
-    if ((bytes += piece.length) > EXPANDED_PART_BYTES_MAX) throw new RangeError("the part is too large");
-    pieces.push(piece);
-  });
-  for (let at = 0; at < deflated.length; at += STEP_BYTES)
-    stream.push(deflated.subarray(at, at + STEP_BYTES), at + STEP_BYTES >= deflated.length);
-  return concatBytes(...pieces);
+/** `#inflate` in browsers, whose own inflater is asynchronous. */
+export function inflateNatively(_deflated: Uint8Array, _bytesMax: number): Uint8Array | undefined {
+  return undefined;
 }

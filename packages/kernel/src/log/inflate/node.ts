@@ -1,25 +1,23 @@
-/** `#inflate` in Node, where zlib is several times as fast as the library. browser.ts has the same export. */
+/** `#inflate` in Node, where zlib is several times as fast as the library. */
 import { inflateRawSync } from "node:zlib";
-import { EXPANDED_PART_BYTES_MAX, PART_BYTES } from "../../base/limits.ts";
-import { inflate as inflateAnywhere } from "./browser.ts";
+import { PART_BYTES } from "../../base/limits.ts";
 
 interface Inflated {
   readonly buffer: Buffer;
   readonly engine: { readonly bytesWritten: number };
 }
 
-/** The library decides on all that is not exactly one valid stream, so that nodes and pages agree. */
-export function inflate(deflated: Uint8Array): Uint8Array {
+/** Undefined unless the bytes are exactly one valid stream, within the limit. */
+export function inflateNatively(deflated: Uint8Array, bytesMax: number): Uint8Array | undefined {
   try {
-    const options = { info: true, chunkSize: PART_BYTES, maxOutputLength: EXPANDED_PART_BYTES_MAX };
+    const options = { info: true, chunkSize: PART_BYTES, maxOutputLength: bytesMax };
     const { buffer, engine } = inflateRawSync(deflated, options) as unknown as Inflated;
+    if (engine.bytesWritten !== deflated.length) return undefined;
     // A short result must not keep its whole chunk in memory.
-    if (engine.bytesWritten === deflated.length)
-      return buffer.length < 0.9 * PART_BYTES
-        ? new Uint8Array(buffer)
-        : new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length);
+    return buffer.length < 0.9 * PART_BYTES
+      ? new Uint8Array(buffer)
+      : new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length);
   } catch {
-    // The library throws its own error.
+    return undefined;
   }
-  return inflateAnywhere(deflated);
 }
