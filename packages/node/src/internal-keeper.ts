@@ -1,6 +1,7 @@
 /** What a keeper needs of a node. This entry is not published and promises nothing. */
 export { errorLog, type Logged } from "./error-log.ts";
 export type { NodeFeature } from "./feature.ts";
+export { passkeyBoxes } from "./features/membership/passkeys/stored-boxes.ts";
 export { KEEP_PROTOCOL } from "./features/secrecy/keepers/ask-keeper.ts";
 export { KeeperList, keeperOp } from "./features/secrecy/keepers/keeper-list.ts";
 export { decodeKeeperToken, encodeKeeperToken } from "./features/secrecy/keepers/keeper-token.ts";

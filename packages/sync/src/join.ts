@@ -45,6 +45,8 @@ export interface JoinGrant {
   readonly inviterAheadMs?: number | undefined;
   /** If set, the newcomer is not admitted yet, and must sign an enrolment. */
   readonly enrol?: sync.Enrol | undefined;
+  /** If set, it has asked only for this, and is not admitted. */
+  readonly passkeyBox?: Uint8Array | undefined;
   /** Set if a keeper may lack writes that it has confirmed. */
   readonly fault?: sync.KeeperFault | undefined;
 }
@@ -57,7 +59,8 @@ export interface JoinRequestOptions {
   readonly proof?: sync.InviteProof | undefined;
   /** Sent instead of an invite. */
   readonly recoveryTag?: Uint8Array | undefined;
-  /** See `JoinRequest` for these two. */
+  /** See `JoinRequest` for these three. */
+  readonly passkeyClaim?: Uint8Array | undefined;
   readonly phraseTag?: Uint8Array | undefined;
   readonly heads?: readonly Uint8Array[] | undefined;
   /** Signs an enrolment, if the member asks for one. Undefined if the offer is forged. */
@@ -100,6 +103,7 @@ export async function requestJoin(channel: SyncChannel, options: JoinRequestOpti
       level: STORE_LEVEL,
       ...(recoveryTag && { recoveryTag }),
       ...(options.phraseTag && { phraseTag: options.phraseTag }),
+      ...(options.passkeyClaim && { passkeyClaim: options.passkeyClaim }),
       ...(options.heads?.length && { heads: concatBytes(...options.heads) }),
     };
     const talk = { channel, frames: channel.frames[Symbol.asyncIterator]() };
@@ -139,7 +143,7 @@ async function ask(
   const inviterAheadMs = timeMs === undefined ? undefined : clock.aheadMs(timeMs);
   if (reply.oneofKind === "refused") throw refusal(reply.refused, fault, channel.peer);
   if (reply.oneofKind !== "accepted") throw new LatticeError("unavailable", "the inviter did not answer");
-  const { genesisBody: body, genesisSignature: signature, wasMember, enrol } = reply.accepted;
+  const { genesisBody: body, genesisSignature: signature, wasMember, enrol, passkeyBox } = reply.accepted;
   verifyGenesis({ body, signature }, genesisHash);
   const peers = reply.accepted.peers.slice(0, ADDRESSES_COUNT_MAX).filter(isAddressBook);
   return {
@@ -148,6 +152,7 @@ async function ask(
     inviterAheadMs,
     wasMember,
     ...(enrol && { enrol }),
+    ...(passkeyBox && { passkeyBox }),
     ...(fault && { fault }),
   };
 }
@@ -237,13 +242,14 @@ async function answer(
   grant: (request: sync.JoinRequest) => Promise<JoinGrant>,
 ): Promise<sync.JoinReply> {
   try {
-    const { genesis, peers, wasMember, enrol, fault } = await grant(request);
+    const { genesis, peers, wasMember, enrol, passkeyBox, fault } = await grant(request);
     const accepted = {
       genesisBody: genesis.body,
       genesisSignature: genesis.signature ?? new Uint8Array(0),
       peers: readableAddresses(peers, request.level),
       ...(wasMember === true && { wasMember }),
       ...(enrol && { enrol }),
+      ...(passkeyBox && { passkeyBox }),
     };
     return { reply: { oneofKind: "accepted", accepted }, ...(fault && { fault }) };
   } catch (error) {

@@ -32,6 +32,7 @@ import { Deposits } from "./deposits.ts";
 import { countEnrolment } from "./enrolment-rate.ts";
 import { Healing, lacksWrites } from "./healing.ts";
 import { keptTypeOf } from "./kept-type.ts";
+import { passesOf } from "./passes.ts";
 import { Quota } from "./quota.ts";
 import { beginAgain } from "./repair-stores.ts";
 import { TeamTransport } from "./team-transport.ts";
@@ -439,16 +440,4 @@ export class Team {
   get #root(): Store | undefined {
     return this.#rootEntry?.store;
   }
-}
-
-/** Former members are among them, because they must learn of their removal, and may appeal. */
-function passesOf({ system }: Store): string[] {
-  const tags = Iterator.from(system.ops()).flatMap(({ op: { op } }) =>
-    op.oneofKind === "admit" && op.admit.box ? [op.admit.box.tag] : [],
-  );
-  return [
-    ...new Set(
-      [...system.allKeys(), ...system.invites().map(({ secretHash }) => secretHash), ...tags].map(passOf),
-    ),
-  ];
 }

@@ -28,6 +28,11 @@ export interface ProblemData {
   "device-still-in-team": { device: string; key: string; team: string };
   "link-for-account": Nothing;
   "link-not-for-account": Nothing;
+  "passkey-cancelled": Nothing;
+  "passkey-not-kept": Nothing;
+  "passkey-not-synced": Nothing;
+  "passkey-unknown": Nothing;
+  "passkey-unsupported": Nothing;
   "phrase-added-late": { teams: string };
   "phrase-invalid": Nothing;
   "phrase-needed": Nothing;

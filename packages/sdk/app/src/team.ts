@@ -47,6 +47,8 @@ export interface AppSchema {
 export interface AccountSchema {
   /** Where `recover` looks: the `wss://` address of the app's keeper, or a token of it. A function is called each time. */
   readonly keeper?: string | (() => Promise<string>) | undefined;
+  /** The domain that passkeys belong to: the page's, which is the default, or one above it. All sites below it can use them. */
+  readonly passkeyDomain?: string | undefined;
   /** Tables that only the person's own devices have. */
   readonly tables?: AppSchema["tables"] | undefined;
 }

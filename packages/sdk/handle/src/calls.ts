@@ -20,6 +20,11 @@ import type {
   StoreStatus,
 } from "./types.ts";
 
+export interface PasskeySecret {
+  readonly genesisHash: Uint8Array;
+  readonly secret: Uint8Array;
+}
+
 /** Each takes one argument that can be cloned, and returns a promise or a stream of such values. A `store` is an id. */
 export interface Handlers {
   /** Runs an entry of the table of operations. */
@@ -103,6 +108,13 @@ export interface Handlers {
   openAccount(type: string): Promise<[Opened, Opened] | undefined>;
   showPhrase(): Promise<string | undefined>;
   confirmPhrase(phrase: string): Promise<void>;
+  preparePasskey(phrase: string | undefined): Promise<{ genesisHash: Uint8Array; personName: string }>;
+  addPasskey(
+    request: PasskeySecret & { phrase: string | undefined; keeper: string; isSynced: boolean },
+    signal: AbortSignal,
+  ): Promise<void>;
+  openPasskeyHere(passkey: PasskeySecret): Promise<string | undefined>;
+  openPasskeyAtKeeper(request: PasskeySecret & { keeper: string }, signal: AbortSignal): Promise<string>;
   renameAccount(name: string): Promise<void>;
   saveAccount(
     request: PartingRequest & { token: string | undefined },

@@ -59,8 +59,10 @@ export interface AccountStatus {
   readonly state: "none" | "active" | "ended";
   /** That of the person; empty until one is set. */
   readonly name: string;
-  /** Whether the user has typed the phrase back, so that it is no longer on this device. */
+  /** Whether the user has typed the phrase back or given it to a passkey, so that it is no longer on this device. */
   readonly isPhraseSaved: boolean;
+  /** How many passkeys were given the phrase. The user may have deleted some. Missing while a tab of release 0.4 leads. */
+  readonly passkeyCount?: number;
   /** Whether the phrase and a keeper would bring back all teams and the private tables as they are now. */
   readonly isSaved: boolean;
   readonly teams: readonly TeamInfo[];

@@ -15,6 +15,7 @@ import {
 import { checkOptions, LatticeError } from "@lattice/model";
 import { pageAddress } from "../devices/page-address.ts";
 import { teamOver, type TeamOptions } from "../open-team.ts";
+import { passkeyCalls } from "../passkeys/passkey-calls.ts";
 import { rowsService } from "../rows-service.ts";
 import { invalid, TableSchema } from "../schema/table-schema.ts";
 import { saveEdits } from "../team-parts.ts";
@@ -74,6 +75,7 @@ export function accountCalls(place: AccountPlace): AccountCalls {
     previews?.write();
   };
   const self: AccountCalls = {
+    ...passkeyCalls(account, request),
     async *watch(signal, given) {
       // A sign-out ends the node, and the next one has no account.
       while (!signal.aborted) {

@@ -75,6 +75,17 @@ export interface Account<Schema extends AppSchema = AppSchema> {
   readonly showPhrase: () => Promise<string | undefined>;
   /** Checks what the user has typed back, and deletes the phrase from this device. */
   readonly confirmPhrase: (words: string) => Promise<void>;
+  /** False if this browser surely cannot. Only an attempt shows whether the user's password manager can, so always offer the words too. */
+  readonly canUsePasskeys: () => Promise<boolean>;
+  /**
+   * Creates a passkey that holds a copy of the phrase, and deletes the phrase from this device. If it has left already, pass `phrase`.
+   * `name` is what the password manager shows. With the problem `passkey-not-synced`, the phrase stays here. Call it from a click.
+   */
+  readonly addPasskey: (
+    options?: PhraseOptions & { readonly name?: string | undefined },
+  ) => Promise<Problem[]>;
+  /** Asks for a passkey, and resolves with its phrase, for `app.recover` or any other call. The device needs no account. Call it from a click. */
+  readonly phraseFromPasskey: (options?: SignalOptions) => Promise<string>;
   /** For a lost phrase: moves to a fresh account, like `bringTeams`. `showPhrase` then has the new words. */
   readonly newPhrase: (options?: Omit<Forced, "phrase">) => Promise<Problem[]>;
   /** Makes a link for `app.joinAccount` on another device. In a page, it leads to that page. It needs a confirmed phrase. */

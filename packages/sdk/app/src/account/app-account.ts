@@ -15,6 +15,7 @@ export function appAccount(place: AccountPlace): WithAccount & Pick<Calls, "firs
       state: "none",
       name: "",
       isPhraseSaved: false,
+      passkeyCount: 0,
       isSaved: false,
       teams: [],
       devices: [],

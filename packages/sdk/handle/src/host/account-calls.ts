@@ -8,6 +8,7 @@ import { createTeam } from "./create-team.ts";
 import { infoOf } from "./find-store.ts";
 import type { Host } from "./host.ts";
 import type { Operate } from "./operate.ts";
+import { passkeyHandlers } from "./passkey-calls.ts";
 import { watchAccount } from "./watch-account.ts";
 
 export function accountHandlers(host: Host, operate: Operate) {
@@ -20,6 +21,7 @@ export function accountHandlers(host: Host, operate: Operate) {
     return warnings;
   };
   return {
+    ...passkeyHandlers(host),
     createAccountTeam: (request, signal) => createTeam(host, request, signal, operate),
     watchAccount: (_, signal) => watchAccount(host, signal),
     openAccount: (type) => openAccount(host, type),

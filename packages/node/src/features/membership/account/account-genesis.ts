@@ -9,6 +9,7 @@ const NONCE_CONTEXT = utf8("lattice/account-nonce/1");
 
 /** Every node has this type. The root holds no values, because its ledger is in system ops. */
 export const ACCOUNT_TYPE = "core:kvstore";
+export const ACCOUNT_TIMESTAMP = hlcFromMs(1);
 
 /** That of the account's recovery key, which signs the genesis. */
 export function accountSeed(phrase: string): Uint8Array {
@@ -21,7 +22,7 @@ export function accountGenesis(phrase: string, type: StoreType): Offered & { has
     type,
     schema: 1,
     signer: signerFromSeed(accountSeed(phrase)),
-    hlc: { tick: () => hlcFromMs(1) },
+    hlc: { tick: () => ACCOUNT_TIMESTAMP },
     random: { bytes: (count) => nonceOf(keysOfPhrase(phrase).publicKey, count) },
     isByRecoveryKey: true,
   });

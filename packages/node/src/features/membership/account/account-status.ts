@@ -14,6 +14,7 @@ import {
 import { Role } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
 import { hasAllWrites } from "../../copies/custody/standing.ts";
+import { passkeyBoxes } from "../passkeys/stored-boxes.ts";
 import { freePlaces } from "../people/grants.ts";
 import { isCovered } from "../people/phrases.ts";
 import { accountFindings, copyOf, teamFindings, type AccountParts } from "./account-findings.ts";
@@ -50,6 +51,7 @@ export interface AccountStatus {
   readonly state: "none" | "active" | "ended";
   readonly name: string;
   readonly isPhraseSaved: boolean;
+  readonly passkeyCount: number;
   /** Whether the phrase and a keeper's address bring back all teams and the private tables as they are now. */
   readonly isSaved: boolean;
   readonly teams: readonly AccountTeam[];
@@ -82,6 +84,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
     state: root === undefined ? "none" : ending === undefined ? "active" : "ended",
     name: people.name,
     isPhraseSaved,
+    passkeyCount: root ? passkeyBoxes(root).length : 0,
     isSaved:
       isPhraseSaved &&
       !ending &&

@@ -8,6 +8,7 @@
  *   TeamEntry       brings the listed teams to this device
  *   Upkeep          runs the last three in the background
  *   Move            takes this device into another account
+ *   Passkeys        gives passkeys a copy of the phrase
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -33,6 +34,7 @@ import type { MadeInvite } from "../joining/create-invite.ts";
 import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.ts";
 import { addressOf, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
 import type { NewTeam } from "../../secrecy/keepers/team-founder.ts";
+import { Passkeys } from "../passkeys/passkeys.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { isCovered } from "../people/phrases.ts";
 import { accountFindings, PHRASE_UNSAVED, teamFindings, type AccountParts } from "./account-findings.ts";
@@ -74,6 +76,7 @@ export class Account {
   /** What a join has left to the background. Never rejects. */
   #settling: Promise<void> | undefined;
   readonly feature: NodeFeature;
+  readonly passkeys: Passkeys;
 
   constructor(ports: AccountPorts) {
     const own = new OwnAccount(ports);
@@ -87,6 +90,7 @@ export class Account {
           ? accountFindings(this.#parts)
           : teamFindings(own, store);
     this.#move = new Move(this.#upkeep);
+    this.passkeys = new Passkeys(this.#upkeep);
     const upkeep = this.#upkeep.feature();
     const onStarted: NodeFeature["onStarted"] = () =>
       own.isMoving ? this.#move.goBack().then(upkeep.onStarted) : upkeep.onStarted?.();

@@ -53,7 +53,7 @@ export async function recover(
   }
 }
 
-function blameKeeper(cause: unknown): never {
+export function blameKeeper(cause: unknown): never {
   if (codeIn(reasonOf(cause))?.code === "nobody-reachable")
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, reasonOf(cause)), { cause });
   if (codeIn(reasonOf(cause))?.code === "keeper-restored")

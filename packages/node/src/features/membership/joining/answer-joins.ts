@@ -43,7 +43,7 @@ export function answerJoins(ports: AnswerPorts, returners: Returners): (channel:
       });
     const granting = (store && keeping?.paceJoin?.(store, decide)) ?? decide();
     const grant = await (keeping?.explainJoin?.(request, granting) ?? granting);
-    if (grant.enrol !== undefined) return grant;
+    if ((grant.enrol ?? grant.passkeyBox) !== undefined) return grant;
     await features.emit("onAdmitted", store!, { peer, level: request.level });
     reach.book.learn(peer, addresses, sourceOf(channel));
     if (timeMs !== undefined) clocks.checkOf(store!)?.note(peer, timeMs - clock.now());

@@ -35,7 +35,7 @@ export interface AskOptions {
 
 export type Credentials = Pick<
   JoinRequestOptions,
-  "secret" | "proof" | "recoveryTag" | "phraseTag" | "heads" | "enrol"
+  "secret" | "proof" | "recoveryTag" | "phraseTag" | "passkeyClaim" | "heads" | "enrol"
 >;
 
 /** The members to ask. A relay lets a stranger through if it knows the invite. */

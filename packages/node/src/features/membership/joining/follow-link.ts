@@ -69,7 +69,7 @@ export async function followLink(
 }
 
 /** Throws `failed-precondition` if there is none. */
-export function otherMembers(link: StoreLink, self: PubKey): [Named, ...Named[]] {
+export function otherMembers(link: Pick<StoreLink, "members">, self: PubKey): [Named, ...Named[]] {
   const [first, ...others] = link.members
     .map((member, at): Named => (at === 0 ? { ...member, nameScope: "machine" } : member))
     .filter(({ peer }) => !equalBytes(peer, self));

@@ -26,6 +26,7 @@ import {
   type SystemState,
 } from "@lattice/systemstore";
 import { NODE_NAME_CHARS_MAX, WAIT_MS_MAX } from "../../../limits.ts";
+import { claimedBox } from "../passkeys/stored-boxes.ts";
 import { ownActor } from "../people/actor.ts";
 import { recoveryKeysWith, recoveryOf, type Recovery } from "../people/boxes.ts";
 import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
@@ -68,7 +69,9 @@ export async function grantJoin(
 ): Promise<JoinGrant> {
   const { peer, limiter } = ports;
   limiter.assertAllowed(peer);
-  const { recoveryTag } = request;
+  const { recoveryTag, passkeyClaim } = request;
+  const passkeyBox = store && passkeyClaim && claimedBox(store, passkeyClaim);
+  if (store && passkeyBox) return { genesis: genesisOf(store), peers: [], passkeyBox };
   const invite = store && !recoveryTag ? findInvite(store, request, peer) : undefined;
   const recovery =
     store && recoveryTag && recoveryKeysWith(store.system, recoveryTag)[request.recoverySkip ?? 0];
@@ -86,11 +89,14 @@ export async function grantJoin(
   const joining = { ...ports, store, request };
   const wasMember = store.system.admissionOf(peer) !== undefined;
   const enrol = await (invite ? byInvite(joining, invite) : byPhrase(joining, recovery!));
-  const { intention, signature } = store.history.genesis;
-  const genesis = { body: intention.body, signature };
+  const genesis = genesisOf(store);
   if (enrol !== undefined) return { genesis, peers: [], enrol };
   if (store.system.isMember(peer)) return { genesis, peers: ports.peers(), wasMember };
   throw refusal(store.roster.can(peer, "read") ? "devices" : "demoted");
+}
+
+function genesisOf({ history: { genesis } }: Store): JoinGrant["genesis"] {
+  return { body: genesis.intention.body, signature: genesis.signature };
 }
 
 function findInvite(

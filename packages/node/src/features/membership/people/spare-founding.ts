@@ -45,7 +45,8 @@ function kindOf(op: weaver.SystemOp): string {
   try {
     if (keepers.KeeperOp.fromBinary(bytes).setKeeper !== undefined) return "keeper";
     if (keys.KeyOp.fromBinary(bytes).key !== undefined) return "key";
-    return account.AccountOp.fromBinary(bytes).sealedNote.length > 0 ? "note" : "unknown";
+    const { sealedNote, passkeyBox } = account.AccountOp.fromBinary(bytes);
+    return sealedNote.length > 0 || passkeyBox ? "note" : "unknown";
   } catch {
     return "malformed";
   }

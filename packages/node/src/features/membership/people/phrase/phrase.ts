@@ -26,15 +26,23 @@ const KEY_CONTEXT = utf8("lattice/phrase/1");
 const BOX_CONTEXT = utf8("lattice/box/1");
 
 export function newPhrase(random: Random): string {
-  return entropyToMnemonic(random.bytes(ENTROPY_BYTES), wordlist);
+  return phraseOf(random.bytes(ENTROPY_BYTES));
+}
+
+export function phraseOf(entropy: Uint8Array): string {
+  return entropyToMnemonic(entropy, wordlist);
 }
 
 export function keysOfPhrase(text: string): KeyPair {
   return deriveKeyPair(secretOfPhrase(text));
 }
 
-/** Ignores case, numbering and punctuation. The first four letters of a word are enough. Throws `invalid-argument`. */
 export function secretOfPhrase(text: string): Uint8Array {
+  return sha256Parts(KEY_CONTEXT, entropyOfPhrase(text));
+}
+
+/** Ignores case, numbering and punctuation. The first four letters of a word are enough. Throws `invalid-argument`. */
+export function entropyOfPhrase(text: string): Uint8Array {
   const typed =
     text
       .normalize("NFKC")
@@ -53,7 +61,7 @@ export function secretOfPhrase(text: string): Uint8Array {
   }
   if (!validateMnemonic(words.join(" "), wordlist))
     throw invalid("the phrase is invalid: check each word, and their order");
-  return sha256Parts(KEY_CONTEXT, mnemonicToEntropy(words.join(" "), wordlist));
+  return mnemonicToEntropy(words.join(" "), wordlist);
 }
 
 /** Makes a recovery key, and a function that seals its seed once the store has a genesis. */

@@ -965,6 +965,12 @@ export interface JoinRequest {
      * @generated from protobuf field: optional bytes phrase_tag = 15
      */
     phraseTag?: Uint8Array;
+    /**
+     * Asks only for the box of a passkey. `recovery_tag` then repeats the genesis hash.
+     *
+     * @generated from protobuf field: optional bytes passkey_claim = 16
+     */
+    passkeyClaim?: Uint8Array;
 }
 /**
  * The intentions with which the key of an invite, or a recovery key, admits a device.
@@ -1159,6 +1165,12 @@ export interface JoinAccepted {
      * @generated from protobuf field: lattice.sync.v1.Enrol enrol = 5
      */
     enrol?: Enrol;
+    /**
+     * Answers a `passkey_claim`. The sender is not admitted.
+     *
+     * @generated from protobuf field: optional bytes passkey_box = 6
+     */
+    passkeyBox?: Uint8Array;
 }
 /**
  * The content of an invite: `lattice1…`, or `lattice2…` for an encrypted store.
@@ -3669,7 +3681,8 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
             { no: 12, name: "enrolment", kind: "message", T: () => Enrolment },
             { no: 13, name: "recovery_skip", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
             { no: 14, name: "heads", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
-            { no: 15, name: "phrase_tag", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+            { no: 15, name: "phrase_tag", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 16, name: "passkey_claim", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<JoinRequest>): JoinRequest {
@@ -3731,6 +3744,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
                 case /* optional bytes phrase_tag */ 15:
                     message.phraseTag = reader.bytes();
                     break;
+                case /* optional bytes passkey_claim */ 16:
+                    message.passkeyClaim = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3785,6 +3801,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
         /* optional bytes phrase_tag = 15; */
         if (message.phraseTag !== undefined)
             writer.tag(15, WireType.LengthDelimited).bytes(message.phraseTag);
+        /* optional bytes passkey_claim = 16; */
+        if (message.passkeyClaim !== undefined)
+            writer.tag(16, WireType.LengthDelimited).bytes(message.passkeyClaim);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -4257,7 +4276,8 @@ class JoinAccepted$Type extends MessageType<JoinAccepted> {
             { no: 2, name: "genesis_signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerAddresses },
             { no: 4, name: "was_member", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 5, name: "enrol", kind: "message", T: () => Enrol }
+            { no: 5, name: "enrol", kind: "message", T: () => Enrol },
+            { no: 6, name: "passkey_box", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<JoinAccepted>): JoinAccepted {
@@ -4289,6 +4309,9 @@ class JoinAccepted$Type extends MessageType<JoinAccepted> {
                 case /* lattice.sync.v1.Enrol enrol */ 5:
                     message.enrol = Enrol.internalBinaryRead(reader, reader.uint32(), options, message.enrol);
                     break;
+                case /* optional bytes passkey_box */ 6:
+                    message.passkeyBox = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -4316,6 +4339,9 @@ class JoinAccepted$Type extends MessageType<JoinAccepted> {
         /* lattice.sync.v1.Enrol enrol = 5; */
         if (message.enrol)
             Enrol.internalBinaryWrite(message.enrol, writer.tag(5, WireType.LengthDelimited).fork(), options).join();
+        /* optional bytes passkey_box = 6; */
+        if (message.passkeyBox !== undefined)
+            writer.tag(6, WireType.LengthDelimited).bytes(message.passkeyBox);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

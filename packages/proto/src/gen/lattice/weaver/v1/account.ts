@@ -23,6 +23,29 @@ export interface AccountOp {
      * @generated from protobuf field: bytes sealed_note = 17
      */
     sealedNote: Uint8Array;
+    /**
+     * Instead of a note. A keeper must be able to find it.
+     *
+     * @generated from protobuf field: lattice.weaver.v1.PasskeyBox passkey_box = 18
+     */
+    passkeyBox?: PasskeyBox;
+}
+/**
+ * A copy of the phrase, which one passkey opens.
+ *
+ * @generated from protobuf message lattice.weaver.v1.PasskeyBox
+ */
+export interface PasskeyBox {
+    /**
+     * @generated from protobuf field: bytes sealed = 1
+     */
+    sealed: Uint8Array;
+    /**
+     * A hash of `sealed` and the passkey's claim.
+     *
+     * @generated from protobuf field: bytes mark = 2
+     */
+    mark: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.weaver.v1.AccountNote
@@ -140,7 +163,8 @@ export interface Listing {
 class AccountOp$Type extends MessageType<AccountOp> {
     constructor() {
         super("lattice.weaver.v1.AccountOp", [
-            { no: 17, name: "sealed_note", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 17, name: "sealed_note", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 18, name: "passkey_box", kind: "message", T: () => PasskeyBox }
         ]);
     }
     create(value?: PartialMessage<AccountOp>): AccountOp {
@@ -158,6 +182,9 @@ class AccountOp$Type extends MessageType<AccountOp> {
                 case /* bytes sealed_note */ 17:
                     message.sealedNote = reader.bytes();
                     break;
+                case /* lattice.weaver.v1.PasskeyBox passkey_box */ 18:
+                    message.passkeyBox = PasskeyBox.internalBinaryRead(reader, reader.uint32(), options, message.passkeyBox);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -173,6 +200,9 @@ class AccountOp$Type extends MessageType<AccountOp> {
         /* bytes sealed_note = 17; */
         if (message.sealedNote.length)
             writer.tag(17, WireType.LengthDelimited).bytes(message.sealedNote);
+        /* lattice.weaver.v1.PasskeyBox passkey_box = 18; */
+        if (message.passkeyBox)
+            PasskeyBox.internalBinaryWrite(message.passkeyBox, writer.tag(18, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -183,6 +213,61 @@ class AccountOp$Type extends MessageType<AccountOp> {
  * @generated MessageType for protobuf message lattice.weaver.v1.AccountOp
  */
 export const AccountOp = /* @__PURE__ */ new AccountOp$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class PasskeyBox$Type extends MessageType<PasskeyBox> {
+    constructor() {
+        super("lattice.weaver.v1.PasskeyBox", [
+            { no: 1, name: "sealed", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "mark", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<PasskeyBox>): PasskeyBox {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.sealed = new Uint8Array(0);
+        message.mark = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<PasskeyBox>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: PasskeyBox): PasskeyBox {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes sealed */ 1:
+                    message.sealed = reader.bytes();
+                    break;
+                case /* bytes mark */ 2:
+                    message.mark = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: PasskeyBox, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes sealed = 1; */
+        if (message.sealed.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.sealed);
+        /* bytes mark = 2; */
+        if (message.mark.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.mark);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.weaver.v1.PasskeyBox
+ */
+export const PasskeyBox = /* @__PURE__ */ new PasskeyBox$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class AccountNote$Type extends MessageType<AccountNote> {
     constructor() {

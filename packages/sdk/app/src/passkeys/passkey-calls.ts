@@ -1,0 +1,82 @@
+/** Implements the calls of an account that use a passkey. The page talks to the authenticator, and the node does the rest. */
+import type { Argument, CallName, Problem, Reply } from "@lattice/handle";
+import { checkOptions, equalBytes } from "@lattice/model";
+import type { Account } from "../account/account.ts";
+import { invalid } from "../schema/table-schema.ts";
+import type { AccountSchema } from "../team.ts";
+import type { Passkey } from "./authenticator.ts";
+
+type Request = <Name extends CallName>(
+  name: Name,
+  argument: Argument<Name>,
+  signal?: AbortSignal,
+) => Promise<Reply<Name>>;
+
+const NOT_SYNCED: Problem = {
+  code: "passkey-not-synced",
+  text: "this passkey exists on one device only, and is lost with it: keep the phrase too",
+  data: {},
+  advice: [{ kind: "confirm-phrase", text: "keep the phrase too" }],
+};
+
+export function passkeyCalls(
+  account: () => AccountSchema,
+  request: Request,
+): Pick<Account, "canUsePasskeys" | "addPasskey" | "phraseFromPasskey"> {
+  /** One that the keeper has not confirmed. The next attempt goes on with it, so that the user does not collect passkeys. */
+  let unconfirmed: Passkey | undefined;
+  async function findKeeper(): Promise<string> {
+    const { keeper } = account();
+    if (keeper === undefined)
+      throw invalid("passkeys need a keeper: give defineApp the option account.keeper");
+    return typeof keeper === "function" ? await keeper() : keeper;
+  }
+  return {
+    canUsePasskeys,
+    async addPasskey(options = {}) {
+      checkOptions("addPasskey", options, { phrase: "string?", name: "string?" });
+      const { phrase, name, signal } = options;
+      const [{ createPasskey }, { genesisHash, personName }, keeper] = await Promise.all([
+        loadAuthenticator(),
+        request("preparePasskey", phrase, signal),
+        findKeeper(),
+      ]);
+      // After a new phrase, the date tells two passkeys of a person apart.
+      const label =
+        name ||
+        `${personName || "Account"} (${new Date().toLocaleString([], { dateStyle: "medium", timeStyle: "short" })})`;
+      if (unconfirmed === undefined || !equalBytes(unconfirmed.genesisHash, genesisHash))
+        unconfirmed = await createPasskey(genesisHash, label, { domain: account().passkeyDomain, signal });
+      const passkey = unconfirmed;
+      await request("addPasskey", { ...passkey, phrase, keeper }, signal);
+      unconfirmed = undefined;
+      return passkey.isSynced ? [] : [NOT_SYNCED];
+    },
+    async phraseFromPasskey({ signal } = {}) {
+      const { choosePasskey } = await loadAuthenticator();
+      const passkey = await choosePasskey({ domain: account().passkeyDomain, signal });
+      return (
+        (await request("openPasskeyHere", passkey, signal)) ??
+        (await request("openPasskeyAtKeeper", { ...passkey, keeper: await findKeeper() }, signal))
+      );
+    },
+  };
+}
+
+async function loadAuthenticator(): Promise<typeof import("./authenticator.ts")> {
+  const loaded = await import("./authenticator.ts");
+  if (!hasWebAuthn()) throw loaded.unsupported();
+  return loaded;
+}
+
+async function canUsePasskeys(): Promise<boolean> {
+  if (!hasWebAuthn()) return false;
+  // A browser that does not answer may still have it.
+  const capabilities = await PublicKeyCredential.getClientCapabilities?.().catch(() => undefined);
+  return capabilities?.["extension:prf"] !== false;
+}
+
+/** A passkey belongs to a domain, so a page at an IP address has none. */
+function hasWebAuthn(): boolean {
+  return "PublicKeyCredential" in globalThis && !/^\[|^[\d.]+$/.test(location.hostname);
+}

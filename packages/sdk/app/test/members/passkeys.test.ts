@@ -1,0 +1,92 @@
+import { createHmac } from "node:crypto";
+import { expect, it } from "vitest";
+import { passkeyBoxes, writeBox } from "../../../../node/src/features/membership/passkeys/stored-boxes.ts";
+import { entropyOfPhrase } from "../../../../node/src/features/membership/people/phrase/phrase.ts";
+import { codesOf, refusalOf, scene } from "./account-scene.ts";
+import { passwordManager } from "./password-manager.ts";
+
+it("brings back all teams in an empty browser, from a keeper that has restarted and knows no secret", async () => {
+  await using world = scene();
+  const [laptop, next] = [await world.start("laptop"), await world.start("next")];
+  expect(await laptop.account.canUsePasskeys()).toBe(false);
+  expect(await refusalOf(next.account.phraseFromPasskey())).toBe("passkey-unsupported: ");
+  await Promise.all([laptop.found("flat"), laptop.found("club")]);
+  const [manager, phrase] = [passwordManager(), (await laptop.account.showPhrase())!];
+  expect(await laptop.account.addPasskey()).toEqual([]);
+  expect(await laptop.account.showPhrase()).toBeUndefined();
+  expect(await laptop.account.status.ready()).toMatchObject({ isSaved: true, passkeyCount: 1 });
+  const secret = createHmac("sha256", manager.passkeys[0]!.key).update("lattice/passkey/1").digest();
+  expect(await world.keeper.leaked([phrase, entropyOfPhrase(phrase), secret])).toEqual([]);
+  await world.keeper.stop();
+  expect(await laptop.account.phraseFromPasskey()).toBe(phrase);
+  await world.mesh.device("laptop").stop();
+  expect(await refusalOf(next.account.phraseFromPasskey())).toMatch(/^keeper-unreachable: retry/);
+  world.keeper.start();
+  expect(await next.recover({ phrase: await next.account.phraseFromPasskey() })).toEqual([]);
+  expect(await next.teamNames()).toEqual(["club: member", "flat: member"]);
+});
+
+it("keeps the phrase on the device until a sign-in would work", async () => {
+  await using world = scene();
+  const { account, found } = await world.start("laptop");
+  await found("flat");
+  const [manager, phrase] = [passwordManager(), await account.showPhrase()];
+  for (manager.prf of ["never", "unstable"] as const)
+    expect(await refusalOf(account.addPasskey())).toBe("passkey-unsupported: ");
+  Object.assign(manager, { prf: "at sign-in", refusesToRead: true });
+  expect(await refusalOf(account.addPasskey())).toBe("passkey-cancelled: retry");
+  expect(manager.passkeys).toEqual([]);
+  Object.assign(manager, { refusesToRead: false, isSynced: false });
+  expect(codesOf(await account.addPasskey())).toEqual(["passkey-not-synced"]);
+  manager.isSynced = true;
+  await world.keeper.stop();
+  expect(await refusalOf(account.addPasskey())).toMatch(/^keeper-unreachable: retry/);
+  expect(await account.showPhrase()).toBe(phrase);
+  world.keeper.start();
+  expect(await account.addPasskey()).toEqual([]);
+  expect([await account.showPhrase(), manager.passkeys.length]).toEqual([undefined, 2]);
+  expect(await refusalOf(account.addPasskey())).toBe("phrase-needed: give-phrase");
+  expect(await account.addPasskey({ phrase: await account.phraseFromPasskey() })).toEqual([]);
+  expect((await account.status.ready()).passkeyCount).toBe(3);
+});
+
+it("works after a stolen older device has cut the box and written a false one", async () => {
+  await using world = scene();
+  const [stolen, phone, next] = [
+    await world.start("stolen"),
+    await world.start("phone"),
+    await world.start("next"),
+  ];
+  await stolen.found("flat");
+  const phrase = await stolen.savePhrase();
+  await phone.joinAccount(await stolen.account.link());
+  passwordManager();
+  await phone.account.addPasskey({ phrase });
+  await world.mesh.pass(5_000);
+  const root = (await stolen.node.account()).open();
+  await writeBox(root, { ...passkeyBoxes(root)[0]!, sealed: new Uint8Array(64) });
+  await stolen.account.removeDevice("phone", { since: 1, force: true });
+  expect(await next.account.phraseFromPasskey()).toBe(phrase);
+});
+
+it("knows no passkey of another account, and counts none after a new phrase", async () => {
+  await using world = scene();
+  const [laptop, next] = [await world.start("laptop"), await world.start("next")];
+  await laptop.found("flat");
+  const manager = passwordManager();
+  expect(await refusalOf(next.account.phraseFromPasskey())).toBe("passkey-cancelled: retry");
+  await laptop.account.addPasskey();
+  for (const change of [
+    { key: Buffer.alloc(32) },
+    { handle: new Uint8Array(48) },
+    { handle: new Uint8Array(8) },
+  ]) {
+    manager.passkeys.push({ ...manager.passkeys[0]!, ...change });
+    expect(await refusalOf(next.account.phraseFromPasskey())).toBe("passkey-unknown: give-phrase");
+  }
+  await laptop.account.newPhrase();
+  expect(await laptop.account.status.ready()).toMatchObject({ isSaved: false, passkeyCount: 0 });
+  await laptop.account.addPasskey();
+  await next.recover({ phrase: await next.account.phraseFromPasskey() });
+  expect(await next.teamNames()).toEqual(["flat: member"]);
+});
