@@ -21,3 +21,5 @@ export const PREVIEW_HEAD_START_MS = 50;
 export const PROGRESS_MS = 250;
 /** A query that begins within this time after the first answer still continues from its saved rows. */
 export const LATE_PREVIEW_MS = 5_000;
+/** Between two attempts to watch the account of a node that is closed. */
+export const REOPEN_PAUSE_MS = 100;

@@ -14,6 +14,7 @@ import {
 } from "@lattice/handle";
 import { checkOptions, LatticeError } from "@lattice/model";
 import { pageAddress } from "../devices/page-address.ts";
+import { REOPEN_PAUSE_MS } from "../limits.ts";
 import { teamOver, type TeamOptions } from "../open-team.ts";
 import { passkeyCalls } from "../passkeys/passkey-calls.ts";
 import { rowsService } from "../rows-service.ts";
@@ -78,11 +79,16 @@ export function accountCalls(place: AccountPlace): AccountCalls {
     ...passkeyCalls(account, request),
     async *watch(signal, given) {
       // A sign-out ends the node, and the next one has no account.
-      while (!signal.aborted) {
+      for (let idleCount = 0; !signal.aborted; idleCount++) {
+        // A node that stays closed answers at once, and this loop would leave no turn to anything else.
+        if (idleCount > 1) await new Promise((resolve) => setTimeout(resolve, REOPEN_PAUSE_MS));
         const share = shareOf(given ?? (await device()));
         try {
           if (keeperToken && !given) void supplyTokens(share.calls, keeperToken, share.until(signal));
-          yield* share.calls.stream("watchAccount", undefined, { signal });
+          for await (const status of share.calls.stream("watchAccount", undefined, { signal })) {
+            idleCount = 0;
+            yield status;
+          }
         } catch (error) {
           if (LatticeError.from(error).code !== "closed") throw error;
         } finally {
