@@ -3,7 +3,8 @@
  *
  * A batch cannot be interrupted. So while others are at work, a team pauses after each batch. After a slow one, it pauses much longer,
  * so that such waits stay rare. But it has some credit, because a large team has a slow batch whenever its members change.
- * Only time on the thread counts, never the wait for a commit.
+ * Only time on the thread counts, never the wait for a commit. Only processor time makes a batch slow, because on an overloaded
+ * machine every batch takes long.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -26,8 +27,13 @@ export interface Pacer {
   readonly assertMayEnrol: (root: Store, key: PubKey) => void;
 }
 
-/** Charges the time since `startMs`. */
-type Bill = (debt: Debt, startMs: number) => void;
+/** Charges the time since `start`. */
+type Bill = (debt: Debt, start: Moment) => void;
+
+interface Moment {
+  readonly ms: number;
+  readonly processorMs: number;
+}
 
 interface Debt {
   resumeMs: number;
@@ -46,11 +52,12 @@ export class Pacing {
 
   pacerOf(team: string, onSlow: (tookMs: number) => void): Pacer {
     const ofOthers = newDebt();
-    const bill: Bill = (debt, startMs) => {
-      const nowMs = steadyNow(this.#clock);
+    const bill: Bill = (debt, start) => {
+      const { ms: nowMs, processorMs } = this.#now();
+      const tookMs = nowMs - start.ms;
       this.#last = { team, atMs: nowMs, otherMs: this.#lastOfOthersMs(team) };
-      charge(debt, { nowMs, tookMs: nowMs - startMs });
-      if (nowMs - startMs > SLOW_BATCH_MS) onSlow(nowMs - startMs);
+      charge(debt, { nowMs, tookMs, usedMs: Math.min(tookMs, processorMs - start.processorMs) });
+      if (tookMs > SLOW_BATCH_MS) onSlow(tookMs);
     };
     return { extend: this.#sessionsOf(team, ofOthers, bill), ...this.#joinsOf(team, ofOthers, bill) };
   }
@@ -61,11 +68,11 @@ export class Pacing {
     return ({ store, peer }) => {
       const clock = this.#clock;
       const debtNow = (): Debt => (store.roster.can(peer, "admin") ? ofAdmins : ofOthers);
-      let [startMs, debt] = [0, ofOthers];
+      let [start, debt] = [this.#now(), ofOthers];
       let end: (() => void) | undefined;
       const screen = (): true | Promise<boolean> => {
-        [startMs, debt] = [steadyNow(clock), debtNow()];
-        const waitMs = Math.min(debt.resumeMs, this.#lastOfOthersMs(team) + AT_WORK_MS) - startMs;
+        [start, debt] = [this.#now(), debtNow()];
+        const waitMs = Math.min(debt.resumeMs, this.#lastOfOthersMs(team) + AT_WORK_MS) - start.ms;
         if (waitMs <= 0) return true;
         return new Promise<boolean>((resolve) => {
           const cancel = clock.after(waitMs, () => resolve(screen()));
@@ -77,7 +84,7 @@ export class Pacing {
       };
       const onTaken = (): void => {
         readMembers(store);
-        bill(debt, startMs);
+        bill(debt, start);
       };
       return { receive: {}, screen, onTaken, close: () => end?.() };
     };
@@ -90,22 +97,22 @@ export class Pacing {
   #joinsOf(team: string, ofOthers: Debt, bill: Bill): Omit<Pacer, "extend"> {
     const debts = new Map<string, Debt>();
     let payer: Debt | undefined;
-    const finish = async (root: Store, startMs: number): Promise<void> => {
+    const finish = async (root: Store, start: Moment): Promise<void> => {
       const debt = payer;
       payer = undefined;
       readMembers(root);
-      if (debt !== undefined) bill(debt, startMs);
-      else if (steadyNow(this.#clock) - startMs > SHORT_BATCH_MS) {
+      if (debt !== undefined) bill(debt, start);
+      else if (steadyNow(this.#clock) - start.ms > SHORT_BATCH_MS) {
         const { paidMs, resumeMs } = ofOthers;
-        bill(ofOthers, startMs);
+        bill(ofOthers, start);
         // This round has not waited, so it must not shorten a pause.
         if (ofOthers.resumeMs < resumeMs) Object.assign(ofOthers, { paidMs, resumeMs });
       }
     };
     return {
       join: async (root, answer) => {
-        const startMs = steadyNow(this.#clock);
-        const [grant] = await Promise.all([answer(), finish(root, startMs)]);
+        const start = this.#now();
+        const [grant] = await Promise.all([answer(), finish(root, start)]);
         return grant;
       },
       assertMayEnrol: ({ system }, key) => {
@@ -124,6 +131,11 @@ export class Pacing {
     };
   }
 
+  #now(): Moment {
+    const ms = steadyNow(this.#clock);
+    return { ms, processorMs: this.#clock.processorMs?.() ?? ms };
+  }
+
   #lastOfOthersMs(team: string): number {
     return this.#last.team === team ? this.#last.otherMs : this.#last.atMs;
   }
@@ -138,9 +150,9 @@ function newDebt(): Debt {
   return { resumeMs: -Infinity, paidMs: -Infinity };
 }
 
-function charge(debt: Debt, { nowMs, tookMs }: { nowMs: number; tookMs: number }): void {
+function charge(debt: Debt, { nowMs, tookMs, usedMs }: Record<"nowMs" | "tookMs" | "usedMs", number>): void {
   const factor =
-    tookMs > SHORT_BATCH_MS ? Math.min(PAUSE_FACTOR_MAX, ((2 * tookMs) / SHORT_BATCH_MS) ** 2) : 0;
-  debt.paidMs = Math.min(nowMs, Math.max(debt.paidMs, nowMs - PAUSE_CREDIT_MS)) + factor * tookMs;
+    usedMs > SHORT_BATCH_MS ? Math.min(PAUSE_FACTOR_MAX, ((2 * usedMs) / SHORT_BATCH_MS) ** 2) : 0;
+  debt.paidMs = Math.min(nowMs, Math.max(debt.paidMs, nowMs - PAUSE_CREDIT_MS)) + factor * usedMs;
   debt.resumeMs = Math.max(debt.paidMs, nowMs + 2 * tookMs);
 }

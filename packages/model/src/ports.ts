@@ -7,6 +7,8 @@ export interface Clock {
    * If it is missing, only peers can tell.
    */
   steadyMs?(): number;
+  /** The processor time that this process has used, if the platform knows it. */
+  processorMs?(): number;
   /**
    * Calls `callback` once after `ms`; after 0, as soon as all other ready work has run. Returns a function
    * that cancels the call. Correctness must never depend on the delay.

@@ -67,6 +67,14 @@ it.each([
   },
 );
 
+it("refuses no device because the machine is overloaded", async () => {
+  const { clock, join, quiet } = twoTeams();
+  Object.assign(clock, { processorMs: () => clock.steadyMs() / 50 });
+  await join(2_000, "first");
+  quiet();
+  await expect(join(2_000, "first")).resolves.toBeUndefined();
+});
+
 it("slow batches use up the credit, and the pause ends when no other team is at work", async () => {
   const { clock, work, busy, quiet } = twoTeams();
   for (let count = 0; count < 4; count++) work(500);

@@ -100,7 +100,7 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
     const transport = await listen(seed, { ...options, load }, warnings);
     opened.add(() => transport.close());
     const address = { identity: transport.self, addresses: transport.addresses() };
-    const ports = { transport, log, clock: systemClock, random: systemRandom };
+    const ports = { transport, log, clock: { ...systemClock, processorMs }, random: systemRandom };
     const identities = {
       signer: signerFromSeed(seed),
       tokenKey: signerFromSeed(tokenSeed).publicKey,
@@ -241,4 +241,9 @@ function checkKeeperOptions(options: OpenKeeperOptions): PubKey[] {
   )
     throw new LatticeError("invalid-argument", "the backup needs another directory than the data");
   return (options.allow ?? []).map((key) => idBytes("an allowed key", key, PUBKEY_BYTES) as PubKey);
+}
+
+function processorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
 }
