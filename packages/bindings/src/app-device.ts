@@ -10,4 +10,14 @@ export function defaultDevice(): never {
 
 const nothing = (): undefined => undefined;
 
-export { nothing as previewPlace, nothing as takeAccountLink, nothing as takeInvite };
+export {
+  nothing as peekAccountLink,
+  nothing as peekInvite,
+  nothing as previewPlace,
+  nothing as takeAccountLink,
+  nothing as takeInvite,
+};
+
+export function usingLink<T>(_link: string, use: () => Promise<T>): Promise<T> {
+  return use();
+}

@@ -1,5 +1,5 @@
 /** An app is a schema, and the ways to a team that uses it. The calls are the same in a page and in Node. */
-import { defaultDevice, previewPlace, takeInvite } from "#device";
+import { defaultDevice, peekInvite, previewPlace, usingLink } from "#device";
 import {
   windowMsOf,
   type Device,
@@ -11,6 +11,7 @@ import { checkOptions, LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import type { WithAccount } from "./account/account.ts";
 import { appAccount } from "./account/app-account.ts";
+import { withCalls } from "./account/device-calls.ts";
 import type { PlaceOptions } from "./devices/place-options.ts";
 import { openTeam, previewTeam, type TeamOptions } from "./open-team.ts";
 import { rowsService } from "./rows-service.ts";
@@ -19,6 +20,7 @@ import { isSchema } from "./schema/validate.ts";
 import { TABLES_CHILD } from "./tables-store.ts";
 import type { AppSchema, Team } from "./team.ts";
 import { withProgress } from "./with-progress.ts";
+import { withRetries, type RetryOptions } from "./with-retries.ts";
 
 export interface OpenOptions extends PlaceOptions {
   /** Replaces `folder` and `database`, for a device with options of its own. */
@@ -41,7 +43,7 @@ export interface NewTeamOptions extends CreateOptions, KeeperOptions {
   readonly name: string;
 }
 
-export interface JoinOptions extends OpenOptions {
+export interface JoinOptions extends OpenOptions, RetryOptions {
   /** With an invite, this is as in `create`. With the result of `team.link()`, it makes this device one of the person who has the phrase. */
   readonly phrase?: string | undefined;
   /** The name of this device in the list of members. */
@@ -54,10 +56,12 @@ export interface App<Schema extends AppSchema = AppSchema> extends WithAccount<S
   readonly schema: Schema;
   /** Returns the same app on one device. In Node, `account` and `teams` need that, because they take no options. */
   readonly on: (place: Omit<OpenOptions, "signal">) => App<Schema>;
-  /** Joins with the invite in the address of the page, if there is one, and otherwise resumes. */
+  /** Joins with the invite in the address of the page, if there is one, and otherwise resumes. See `peekInvite`. */
   readonly start: (options?: JoinOptions & ResumeOptions) => Promise<Team<Schema> | undefined>;
-  /** Opens the team that this device has, also offline. Undefined if it has none. */
-  readonly resume: (options?: ResumeOptions) => Promise<Team<Schema> | undefined>;
+  /** Opens the team that this device has, also offline. Undefined if it has none. With `invite`, only the team of that invite counts. */
+  readonly resume: (
+    options?: ResumeOptions & { readonly invite?: string | undefined },
+  ) => Promise<Team<Schema> | undefined>;
   /** Becomes a member and fetches the store. Opens the copy if this device is a member already. */
   readonly join: (invite: string, options?: JoinOptions) => Promise<Team<Schema>>;
   readonly create: {
@@ -109,6 +113,29 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
     const given = await teamOptions(options);
     return (await openTeam(await storeOf(given.device), given)) as unknown as Team<Schema>;
   };
+  const joinOnce = async (invite: string, options: JoinOptions): Promise<Team<Schema>> => {
+    const { name, phrase, signal } = options;
+    const given = { ...(await teamOptions(options)), join: { isFirst: false } };
+    const { device, join } = given;
+    return await withProgress({ device, invite, onProgress: options.onProgress }, async (report) => {
+      const onProgress = (progress: JoinProgress): void => {
+        join.isFirst ||= progress.stage === "syncing";
+        report?.(progress);
+      };
+      const joining = { type: rowsService, name, phrase, onProgress, signal, ...forAccount };
+      return (await openTeam(await device.join(invite, joining), given)) as unknown as Team<Schema>;
+    });
+  };
+  const resumeInvited = async (invite: string, options: OpenOptions): Promise<Team<Schema> | undefined> =>
+    await withCalls((await teamOptions(options)).device, async (calls) => {
+      const store = await calls
+        .request("findInvited", invite, { signal: options.signal })
+        .catch((error: unknown) => {
+          // The tab that runs the node has an older release. A join then opens the team.
+          if (LatticeError.from(error).code !== "unimplemented") throw error;
+        });
+      return store ? await app.resume({ ...options, store }) : undefined;
+    });
   const { firstTeam, ...withAccount } = appAccount({ schema, teamOptions });
   const app: App<Schema> = {
     // Only the types know the tables of this schema.
@@ -116,10 +143,13 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
     schema,
     on: (other) => appOn(schema, other),
     start(options) {
-      const invite = takeInvite();
+      const invite = peekInvite();
       return invite === undefined ? app.resume(options) : app.join(invite, options);
     },
-    async resume(options = {}) {
+    async resume(choices = {}) {
+      checkOptions("an app", choices, { invite: "string?" });
+      const { invite, ...options } = choices;
+      if (invite !== undefined) return await usingLink(invite, () => resumeInvited(invite, options));
       const given = await teamOptions(options);
       const saved = await given.previews?.read(options.store);
       options.signal?.throwIfAborted();
@@ -137,18 +167,8 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
       }
     },
     async join(invite, options = {}) {
-      checkOptions("join", options, { onProgress: "function?" });
-      const { name, phrase, signal } = options;
-      const given = { ...(await teamOptions(options)), join: { isFirst: false } };
-      const { device, join } = given;
-      return await withProgress({ device, invite, onProgress: options.onProgress }, async (report) => {
-        const onProgress = (progress: JoinProgress): void => {
-          join.isFirst ||= progress.stage === "syncing";
-          report?.(progress);
-        };
-        const joining = { type: rowsService, name, phrase, onProgress, signal, ...forAccount };
-        return (await openTeam(await device.join(invite, joining), given)) as unknown as Team<Schema>;
-      });
+      checkOptions("join", options, { onProgress: "function?", onRetry: "function?" });
+      return await usingLink(invite, () => withRetries(options, () => joinOnce(invite, options)));
     },
     async create(first: string | NewTeamOptions, second: CreateOptions = {}) {
       const options = typeof first === "object" ? first : { ...second, name: first };

@@ -1,8 +1,9 @@
-export { takeAccountLink, takeInvite } from "#device";
+export { peekAccountLink, peekInvite, takeAccountLink, takeInvite } from "#device";
 export { problemOf } from "@lattice/handle";
 export type {
   AccountDevice,
   AccountStatus,
+  InviteInfo,
   InviteOptions,
   JoinProgress,
   KeeperInfo,

@@ -9,6 +9,8 @@ export const LINGER_MS = 5_000;
 export const SPARE_ROW_COUNT = 10;
 /** The pause before a broken stream is started again. */
 export const RETRY_MS = 1_000;
+/** The pause between the attempts of a join doubles up to this. */
+export const JOIN_RETRY_MS_MAX = 15_000;
 
 /** A page saves its rows this long after a change. */
 export const PREVIEW_SAVE_MS = 1_000;

@@ -1,4 +1,4 @@
 /** The entry for a page whose first script has no node. */
-export { takeAccountLink, takeInvite } from "./invite-link.ts";
+export { peekAccountLink, peekInvite, takeAccountLink, takeInvite, usingLink } from "./invite-link.ts";
 export { pageDevice, type PageDeviceOptions } from "./page-device.ts";
 export { previewKey } from "./preview-key.ts";

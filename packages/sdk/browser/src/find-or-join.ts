@@ -1,14 +1,13 @@
 /** The steps that `create`, `join` and `open` share with the device of a page. */
 import {
   createOver,
-  inviteIn,
   joinOver,
   type Creation,
   type JoinOptions,
   type Opened,
   type TypeOptions,
 } from "@lattice/handle";
-import { takeInvite } from "./invite-link.ts";
+import { usingLink } from "./invite-link.ts";
 import type { TabShare } from "./tab-share.ts";
 
 export async function createIn(share: TabShare, creation: Creation<unknown>): Promise<Opened> {
@@ -22,8 +21,7 @@ export async function joinIn(
   invite: string,
   options: JoinOptions<unknown>,
 ): Promise<Opened> {
-  if ("history" in globalThis && inviteIn(location.href) === (inviteIn(invite) ?? invite)) takeInvite();
-  const opened = await joinOver(share, invite, options);
+  const opened = await usingLink(invite, () => joinOver(share, invite, options));
   askForPersistence();
   return opened;
 }

@@ -8,7 +8,7 @@ export {
   type IdentityOptions,
   type SignOutOptions,
 } from "./identity.ts";
-export { takeInvite } from "./invite-link.ts";
+export { peekInvite, takeInvite } from "./invite-link.ts";
 export {
   create,
   join,

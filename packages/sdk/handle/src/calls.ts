@@ -32,6 +32,8 @@ export interface Handlers {
   /** Joins unless the device is a member already. The last event has the store. */
   join(request: JoinRequest, signal: AbortSignal): AsyncIterable<JoinEvent>;
   joinWithPhrase: Handlers["join"];
+  /** The id of the invite's store, if this device is a member of it. It does not use the invite. */
+  findInvited(invite: string, signal: AbortSignal): Promise<string | undefined>;
   /** Covers the store of the invite with its children, or else all stores. */
   progress(invite: string | undefined): Promise<Omit<JoinProgress, "stage">>;
   newPhrase(): Promise<string>;

@@ -19,6 +19,7 @@ import {
   OPENING,
   TeamSession,
   type NewTeam,
+  type PersonOptions,
   type SessionState,
   type StartOptions,
 } from "./team-session.ts";
@@ -31,6 +32,8 @@ export type TeamProviderProps<Schema extends AppSchema = AppSchema> = {
   readonly noTeam?: ReactNode;
   /** Hears of writes that were rolled back, failed joins, and texts and files that cannot be opened. */
   readonly onError?: ((error: LatticeError) => void) | undefined;
+  /** Does not join with the invite in the address by itself, so that the app can ask first. See `invite` of `useJoin`. */
+  readonly asksToJoin?: boolean | undefined;
   readonly children?: ReactNode;
 } & (
   | { readonly app: App<Schema>; readonly options?: StartOptions | undefined; readonly team?: undefined }
@@ -39,21 +42,27 @@ export type TeamProviderProps<Schema extends AppSchema = AppSchema> = {
 );
 
 export interface Joining {
-  /** Takes an invite or a link with one, and a phrase as `app.join` does. Resolves when the attempt has ended; a failure is in `error`. */
-  readonly join: (invite: string, options?: { readonly phrase?: string | undefined }) => Promise<void>;
+  /** The invite in the address. It goes when the person is in its team, if it can never work, and with `decline`. */
+  readonly invite: string | undefined;
+  /** Removes the invite from the address, and stops joining. */
+  readonly decline: () => void;
+  /** Takes an invite or a link with one, and a phrase as `app.join` does. Resolves when the first attempt has ended; a failure is in `error`. */
+  readonly join: (invite: string, options?: PersonOptions) => Promise<void>;
   /** Creates a team on a keeper, as `app.create` does. It ends like `join`. */
   readonly create: (team: NewTeam) => Promise<void>;
   /** Shows another team of this device, by an id from `app.teams`. It ends like `join`. */
   readonly open: (id: string) => Promise<void>;
   /** Also true during `create` and `open`. */
   readonly isJoining: boolean;
+  /** Whether a join has lacked a connection, and repeats by itself. `decline`, `join`, `create` and `open` end that. */
+  readonly isRetrying: boolean;
   readonly progress: JoinProgress | undefined;
   /** Why the last attempt to open, join or create has failed. */
   readonly error: LatticeError | undefined;
 }
 
 export function TeamProvider<Schema extends AppSchema>(props: TeamProviderProps<Schema>): ReactElement {
-  const { options = {}, fallback, noTeam = createElement(AskForInvite), children } = props;
+  const { options = {}, fallback, noTeam = createElement(AskForInvite), asksToJoin, children } = props;
   const [app, given] = [props.app as App | undefined, props.team as Team | undefined];
   if ((app === undefined) === (given === undefined))
     throw new LatticeError("invalid-argument", "<TeamProvider> needs either app={app} or team={team}");
@@ -71,9 +80,9 @@ export function TeamProvider<Schema extends AppSchema>(props: TeamProviderProps<
   const onError = useLatest(props.onError);
   const { device, database, folder, store, name } = options;
   useEffect(() => {
-    const target = app && { app, options: { device, database, folder, store, name } };
+    const target = app && { app, asksToJoin, options: { device, database, folder, store, name } };
     return target && session.want(target, (error) => onError.current?.call(undefined, error));
-  }, [session, onError, app, device, database, folder, store, name]);
+  }, [session, onError, app, asksToJoin, device, database, folder, store, name]);
   const isListening = props.onError !== undefined;
   useEffect(
     () => (isListening ? team?.onError((error) => onError.current?.call(undefined, error)) : undefined),
@@ -108,12 +117,13 @@ export function useTeam<Schema extends AppSchema>(app: App<Schema>): Team<Schema
 /** Works anywhere in a provider, also in its `fallback` and `noTeam`. */
 export function useJoin(): Joining {
   const { session } = useProvided("useJoin");
-  const { isJoining, progress, error } = useSyncExternalStore(
+  const { invite, isJoining, isRetrying, progress, error } = useSyncExternalStore(
     session.subscribe,
     session.getSnapshot,
     () => OPENING,
   );
-  return { join: session.join, create: session.create, open: session.open, isJoining, progress, error };
+  const { join, decline, create, open } = session;
+  return { invite, join, decline, create, open, isJoining, isRetrying, progress, error };
 }
 
 function useProvided(hook: string): Provided {
@@ -123,12 +133,14 @@ function useProvided(hook: string): Provided {
 }
 
 function AskForInvite(): ReactElement {
-  const { isJoining, error } = useJoin();
+  const { invite, join, isJoining, error } = useJoin();
   if (!("document" in globalThis))
     throw new LatticeError(
       "invalid-argument",
       "outside a page, <TeamProvider> needs noTeam: pass your screen for joining",
     );
+  if (invite !== undefined && !isJoining && error === undefined)
+    return createElement("button", { onClick: () => void join(invite) }, "Join the team");
   const text = isJoining ? "Joining…" : (error?.message ?? "Open an invite link to join a team.");
   return createElement("p", { role: error === undefined ? "status" : "alert" }, text);
 }

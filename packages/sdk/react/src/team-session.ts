@@ -4,23 +4,31 @@
  * React may run an effect twice, and an invite works once. So effects only say what they want, and the steps that follow run
  * later, one at a time, and do what is still wanted then.
  */
-import { LatticeError, takeInvite } from "@lattice/app";
+import { LatticeError, peekInvite, takeInvite } from "@lattice/app";
 import type { App, JoinOptions, JoinProgress, NewTeamOptions, ResumeOptions, Team } from "@lattice/app";
 
-export type StartOptions = Omit<JoinOptions & ResumeOptions, "signal" | "onProgress" | "phrase">;
+export type StartOptions = Omit<JoinOptions & ResumeOptions, "signal" | "onProgress" | "onRetry" | "phrase">;
 
-export type NewTeam = Pick<NewTeamOptions, "name" | "token" | "keeper" | "phrase">;
+export interface PersonOptions extends Pick<JoinOptions, "phrase"> {
+  /** The name that other members see. It holds in all teams of the person. */
+  readonly personName?: string | undefined;
+}
+
+export type NewTeam = Pick<NewTeamOptions, "name" | "token" | "keeper"> & PersonOptions;
 
 export interface Target {
   readonly app: App;
   readonly options: StartOptions;
+  readonly asksToJoin?: boolean | undefined;
 }
 
 export interface SessionState {
   /** Undefined until `app.start()` has ended. */
   readonly target: Target | undefined;
   readonly team: Team | undefined;
+  readonly invite: string | undefined;
   readonly isJoining: boolean;
+  readonly isRetrying: boolean;
   readonly progress: JoinProgress | undefined;
   readonly error: LatticeError | undefined;
 }
@@ -28,7 +36,9 @@ export interface SessionState {
 export const OPENING: SessionState = {
   target: undefined,
   team: undefined,
+  invite: undefined,
   isJoining: false,
+  isRetrying: false,
   progress: undefined,
   error: undefined,
 };
@@ -41,6 +51,9 @@ export class TeamSession {
   #state = OPENING;
   #wanted: Target | undefined;
   #stopWatching: (() => void) | undefined;
+  #stopAsking: (() => void) | undefined;
+  /** Of the join that runs, or that waits for a connection. */
+  #joining: AbortController | undefined;
   #onError: (error: LatticeError) => void = () => undefined;
 
   readonly getSnapshot = (): SessionState => this.#state;
@@ -53,8 +66,10 @@ export class TeamSession {
   /** Keeps a team open until the returned function is called. */
   want(target: Target, onError: (error: LatticeError) => void): () => void {
     const onHashChange = (): void => {
-      const invite = takeInvite();
-      if (invite !== undefined) void this.join(invite);
+      const invite = peekInvite();
+      if (invite === undefined) this.#set({ invite });
+      else if (target.asksToJoin) void this.#enter("joining", () => this.#resumeInvited(target));
+      else void this.join(invite);
     };
     // React Native has a `window` too, but without events.
     const page = "document" in globalThis ? window : undefined;
@@ -68,20 +83,30 @@ export class TeamSession {
     };
   }
 
-  readonly join = (invite: string, { phrase }: Pick<JoinOptions, "phrase"> = {}): Promise<void> =>
+  readonly join = (invite: string, { phrase, personName }: PersonOptions = {}): Promise<void> =>
     this.#enter("joining", (target) =>
-      target.app.join(invite.trim(), { ...this.#optionsOf(target), phrase }),
+      this.#keepTrying(
+        target,
+        async (options) =>
+          await this.#named(await target.app.join(invite.trim(), { ...options, phrase }), personName),
+      ),
     );
+
+  readonly decline = (): void => {
+    takeInvite();
+    this.#stopJoining();
+    this.#set({ invite: undefined, error: undefined });
+  };
 
   readonly open = (store: string): Promise<void> =>
     this.#enter("opening a team", ({ app, options }) => app.resume({ ...options, store }));
 
-  readonly create = (team: NewTeam): Promise<void> =>
+  readonly create = ({ personName, ...team }: NewTeam): Promise<void> =>
     this.#enter("creating a team", async ({ app, options: { name, ...place } }) => {
       const created = await app.create({ ...place, ...team });
       // The team exists, so a name that is refused must not hide it.
       if (name !== undefined) await this.#attempt(() => created.store.rename(name).then(() => undefined));
-      return created;
+      return await this.#named(created, personName);
     });
 
   /** A team that is open stays until the new one is. */
@@ -91,6 +116,7 @@ export class TeamSession {
       throw new LatticeError("failed-precondition", `${action} needs a mounted <TeamProvider app={app}>`);
     this.#set({ isJoining: true, error: undefined });
     await this.#enqueue(target, async () => {
+      this.#stopJoining();
       this.#set({ isJoining: true, error: undefined });
       const team = await this.#attempt(() => open(target));
       await this.#show(target, team ?? this.#state.team);
@@ -99,30 +125,78 @@ export class TeamSession {
 
   async #adjust(): Promise<void> {
     if (isSameTarget(this.#state.target, this.#wanted)) return;
+    this.#stopJoining();
     await this.#show(undefined, undefined);
     const target = this.#wanted;
     if (target === undefined) return;
     this.#set({ error: undefined });
-    let team = await this.#attempt(() => target.app.start(this.#optionsOf(target)));
-    // A bad invite must not hide the team that this device has. If that fails too, the first error is the one to show.
-    if (this.#state.error !== undefined)
-      team = await target.app.resume(target.options).catch(() => undefined);
+    const { app, options, asksToJoin } = target;
+    const isInvited = peekInvite() !== undefined;
+    let team = await (asksToJoin && isInvited
+      ? this.#resumeInvited(target)
+      : this.#attempt(() => this.#keepTrying(target, (more) => app.start(more))));
+    // An invite must not hide the team that this device has. If that fails too, the first error is the one to show.
+    if (this.#state.error !== undefined) team ??= await app.resume(options).catch(() => undefined);
+    else if (isInvited) team ??= await this.#attempt(() => app.resume(options));
     await this.#show(target, team);
   }
 
-  #optionsOf({ options }: Target): JoinOptions & ResumeOptions {
-    return { ...options, onProgress: (progress) => this.#set({ isJoining: true, progress }) };
+  /** Ends with the first attempt. Later ones run beside the steps, so that the page works meanwhile. */
+  #keepTrying(
+    target: Target,
+    join: (options: JoinOptions) => Promise<Team | undefined>,
+  ): Promise<Team | undefined> {
+    const { signal } = (this.#joining = new AbortController());
+    let isLate = false;
+    this.#set({ invite: peekInvite() });
+    return new Promise((resolve, reject) => {
+      const onRetry = (error: LatticeError): void => {
+        if (!isLate) this.#report(error);
+        isLate = true;
+        this.#set({ error, isRetrying: true, isJoining: false, progress: undefined });
+        resolve(undefined);
+      };
+      const onProgress = (progress: JoinProgress): void => {
+        // A screen that waits for a connection should not flicker with each attempt.
+        if (signal.aborted || (isLate && progress.stage === "connecting")) return;
+        this.#set({ isJoining: true, progress, error: undefined });
+      };
+      const joined = join({ ...target.options, signal, onRetry, onProgress }).catch((error: unknown) =>
+        signal.aborted ? undefined : Promise.reject(error),
+      );
+      const finish = async (): Promise<void> => {
+        const team = await this.#attempt(() => joined);
+        if (signal.aborted) return void (await this.#attempt(async () => void (await team?.close())));
+        this.#set({ isRetrying: false });
+        await this.#show(target, team ?? this.#state.team);
+      };
+      void joined.then(resolve, reject).then(() => (isLate ? this.#enqueue(target, finish) : undefined));
+    });
+  }
+
+  #stopJoining(): void {
+    this.#joining?.abort();
+    if (this.#state.isRetrying) this.#set({ isRetrying: false, isJoining: false, progress: undefined });
+  }
+
+  async #named(team: Team, name: string | undefined): Promise<Team> {
+    if (name && !team.store.isInviteUnused)
+      await this.#attempt(() => team.rename(name).then(() => undefined));
+    return team;
   }
 
   async #attempt(open: () => Promise<Team | undefined>): Promise<Team | undefined> {
     try {
       return await open();
     } catch (caught) {
-      const error = LatticeError.from(caught);
-      this.#set({ error });
-      queueMicrotask(() => this.#onError(error));
+      this.#report(LatticeError.from(caught));
       return undefined;
     }
+  }
+
+  #report(error: LatticeError): void {
+    this.#set({ error });
+    queueMicrotask(() => this.#onError(error));
   }
 
   /** Closes the team that was shown before. */
@@ -138,7 +212,11 @@ export class TeamSession {
     dropIfClosed();
     if (target?.app.schema.account !== undefined && team === undefined)
       this.#stopWatching = this.#awaitTeam(target, before?.id);
-    this.#set({ target, team, isJoining: false, progress: undefined });
+    const invite = target && peekInvite();
+    this.#stopAsking?.();
+    this.#stopAsking =
+      invite && target.asksToJoin && target.app.schema.account ? this.#awaitSignIn(target) : undefined;
+    this.#set({ target, team, invite, isJoining: false, progress: undefined });
     if (before !== team) await this.#attempt(async () => before?.close().then(() => undefined));
   }
 
@@ -146,21 +224,39 @@ export class TeamSession {
   #awaitTeam(target: Target, closed: string | undefined): () => void {
     const { app, options } = target;
     const tried = new Set<string>();
-    const { device, database, folder } = options;
-    const { teams } = (device ?? database ?? folder) ? app.on({ device, database, folder }) : app;
+    const teams = teamsOf(target);
     const openOne = (value: ReturnType<typeof teams.getSnapshot>["value"]): void => {
       const store = value.find(({ id, state }) => state === "member" && !tried.has(id))?.id;
       if (store === undefined || options.store !== undefined) return;
       tried.add(store);
       void this.#enqueue(target, async () => {
         if (this.#state.team !== undefined || !isSameTarget(target, this.#wanted)) return;
-        const team = await this.#attempt(() => app.resume({ ...options, store }));
+        const team =
+          (await this.#resumeInvited(target)) ??
+          (await this.#attempt(() => app.resume({ ...options, store })));
         if (team !== undefined) await this.#show(target, team);
       });
     };
     // The list may have lost the team before that has closed, or may still have it.
     if (closed !== undefined) openOne(teams.getSnapshot().value.filter(({ id }) => id !== closed));
     return teams.subscribe(({ value }) => openOne(value));
+  }
+
+  /** Somebody who signs in may be in the team of the invite already. */
+  #awaitSignIn(target: Target): () => void {
+    const look = async (): Promise<void> => {
+      const team = isSameTarget(target, this.#wanted) && (await this.#resumeInvited(target));
+      if (team) await this.#show(target, team);
+    };
+    return teamsOf(target).subscribe(() => void this.#enqueue(target, look));
+  }
+
+  async #resumeInvited({ app, options, asksToJoin }: Target): Promise<Team | undefined> {
+    const invite = peekInvite();
+    if (invite === undefined || !asksToJoin || this.#state.isRetrying) return undefined;
+    const team = await this.#attempt(() => app.resume({ ...options, invite }));
+    if (team !== undefined) this.#set({ error: undefined });
+    return team;
   }
 
   async #drop(team: Team, error: LatticeError): Promise<void> {
@@ -183,6 +279,10 @@ export class TeamSession {
     this.#state = { ...this.#state, ...change };
     for (const listener of this.#listeners) listener();
   }
+}
+
+function teamsOf({ app, options: { device, database, folder } }: Target): App["teams"] {
+  return ((device ?? database ?? folder) ? app.on({ device, database, folder }) : app).teams;
 }
 
 export function isSameTarget(a: Target | undefined, b: Target | undefined): boolean {

@@ -41,6 +41,7 @@ export function usePage(): void {
     vi.spyOn(console, "error").mockImplementation(note);
   });
   afterEach(() => {
+    window.history.replaceState(null, "", "/");
     vi.useRealTimers();
     vi.restoreAllMocks();
     expect(warnings.splice(0)).toEqual([]);

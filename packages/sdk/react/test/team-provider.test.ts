@@ -131,6 +131,7 @@ describe("TeamProvider", () => {
     failing.reject(new Error("offline"));
     await page.shows("no team failed");
     expect(seen.errors).toEqual([expect.stringContaining("offline")]);
+    expect(window.location.hash).toMatch(/^#lattice/);
   });
 
   it("takes an invite that arrives in the address later, and ignores other fragments", async () => {

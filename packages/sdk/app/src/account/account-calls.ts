@@ -1,4 +1,5 @@
 /** Implements the calls of `WithAccount`, over the device of an app. */
+import { usingLink } from "#device";
 import {
   checkText,
   Handle,
@@ -22,6 +23,7 @@ import { invalid, TableSchema } from "../schema/table-schema.ts";
 import { saveEdits } from "../team-parts.ts";
 import type { AppSchema, Team } from "../team.ts";
 import { withProgress } from "../with-progress.ts";
+import { withRetries } from "../with-retries.ts";
 import type { Account, WithAccount } from "./account.ts";
 import { shareOf, withCalls } from "./device-calls.ts";
 
@@ -113,18 +115,15 @@ export function accountCalls(place: AccountPlace): AccountCalls {
     },
     linked: async (link, { signal } = {}) => await request("awaitLink", text("the link", link), signal),
     async joinAccount(link, options = {}) {
-      checkOptions("joinAccount", options, MOVING);
-      if (options.bringTeams) {
-        const { signal, ...choices } = options;
+      checkOptions("joinAccount", options, { ...MOVING, onRetry: "function?" });
+      const { signal, onRetry, ...choices } = options;
+      const join = async (): ReturnType<WithAccount["joinAccount"]> => {
+        if (!choices.bringTeams) return await request("joinAccount", { link, name: choices.name }, signal);
         await saveEdits(options);
         const moved = await operate("joinAccount", { ...choices, link }, signal);
         return { isDone: moved.done, problems: moved.account!.warnings };
-      }
-      return await request(
-        "joinAccount",
-        { link: text("the link", link), name: options.name },
-        options.signal,
-      );
+      };
+      return await usingLink(text("the link", link), () => withRetries({ signal, onRetry }, join));
     },
     async recover(options) {
       checkOptions("recover", options, {

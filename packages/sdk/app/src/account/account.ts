@@ -10,6 +10,7 @@ import type {
 } from "@lattice/handle";
 import type { Live } from "@lattice/store/live";
 import type { AppSchema, Team } from "../team.ts";
+import type { RetryOptions } from "../with-retries.ts";
 
 type PrivateSchema<Schema extends AppSchema> = Schema extends {
   readonly account: { readonly tables: infer Tables extends AppSchema["tables"] };
@@ -135,7 +136,7 @@ export interface WithAccount<Schema extends AppSchema = AppSchema> {
   /** Makes this a device of the account that has made the link. `isDone` says whether it has all teams. Ask the user first. `bringTeams` needs the `phrase` of that account, and adds `problems`. */
   readonly joinAccount: (
     link: string,
-    options?: DeviceName & Moving & Forced,
+    options?: DeviceName & Moving & Forced & RetryOptions,
   ) => Promise<{ readonly isDone: boolean; readonly problems?: readonly Problem[] }>;
   /** Returns to the account and all its teams. Resolves with a problem for each team that is not back (repeating it finishes), and with `device-retired`. */
   readonly recover: (options: RecoverOptions) => Promise<Problem[]>;

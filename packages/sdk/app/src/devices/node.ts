@@ -28,4 +28,4 @@ export function previewPlace(_options: PlaceOptions): PreviewPlace | undefined {
 }
 
 /** Finds nothing on a server. A test with a simulated DOM has an address, as a page does. */
-export { takeAccountLink, takeInvite } from "@lattice/browser/device";
+export { peekAccountLink, peekInvite, takeAccountLink, takeInvite, usingLink } from "@lattice/browser/device";

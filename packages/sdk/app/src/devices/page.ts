@@ -5,7 +5,7 @@ import { parsePreview, type PreviewPlace } from "../preview/saved-preview.ts";
 import { withLastTeam } from "./last-team.ts";
 import type { PlaceOptions } from "./place-options.ts";
 
-export { takeAccountLink, takeInvite } from "@lattice/browser/device";
+export { peekAccountLink, peekInvite, takeAccountLink, takeInvite, usingLink } from "@lattice/browser/device";
 
 export function defaultDevice({ database }: PlaceOptions): Promise<Device> {
   const device = pageDevice({

@@ -17,7 +17,7 @@ import { assertType, ensureChild, findChild, findStore, infoOf, openedStore, res
 import { forget } from "./forget.ts";
 import { fileHolders, watchHoldings } from "./holdings.ts";
 import type { Host } from "./host.ts";
-import { joinOnce } from "./join-once.ts";
+import { findInvited, joinOnce } from "./join-once.ts";
 import { assertMayRename, assertMember, membersOf } from "./members.ts";
 import { memberHandlers } from "./member-calls.ts";
 import { operateOn } from "./operate.ts";
@@ -74,6 +74,7 @@ export function handlersOf(host: Host): Handlers {
     joinAccountTeam: (request, signal) => joinOnce(host, request, { signal, isForAccount: true }),
     join,
     joinWithPhrase: join,
+    findInvited: repeatable((invite, signal) => findInvited(host, inviteIn(invite) ?? invite, signal)),
     async progress(invite) {
       const top = invite ? node.storeOfInvite(inviteIn(invite) ?? invite) : undefined;
       return invite && !top ? { writeCount: 0 } : node.service(FetchProgress).of(top);

@@ -16,11 +16,7 @@ export async function* joinOnce(
 ): AsyncIterable<JoinEvent> {
   const { node } = host;
   const known = node.storeOfInvite(invite);
-  const copy = known?.store;
-  // Somebody with a new invite may have been removed, which a device learns only from a member.
-  if (copy !== undefined && host.isOffline?.() !== true && whyInviteAdmitsNobody(copy, invite))
-    await waitUntil(() => node.custody.isInSync(copy) || node.departures.isOutside(copy), signal);
-  const isJoining = known === undefined || !isMember(node, known);
+  const isJoining = !(await isMemberAlready(host, invite, signal));
   let warnings: readonly Reason[] = [];
   try {
     if (isJoining) {
@@ -31,9 +27,6 @@ export async function* joinOnce(
       for await (const step of steps)
         if (step.stage === "done") warnings = step.warnings ?? [];
         else yield { stage: step.stage, writeCount: step.intentionCount };
-    } else if (copy !== undefined && node.livePeers(copy).length === 0) {
-      // The members may have moved. A device that is offline must not wait for them.
-      void node.findByLink(invite);
     }
   } catch (error) {
     throw withRemoval(node, known, LatticeError.from(error));
@@ -63,6 +56,31 @@ export async function* joinOnce(
     writeCount: opened.history.local.summary().count,
     store: { ...store, warning, isInviteUnused: unused !== undefined, advice, problems },
   };
+}
+
+export async function findInvited(
+  host: Host,
+  invite: string,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { node } = host;
+  if (!(await isMemberAlready(host, invite, signal))) return undefined;
+  const { id } = infoOf(node, node.storeOfInvite(invite)!);
+  if (node.hasAccount) await (await node.account()).relist(openedStore(host, id));
+  return id;
+}
+
+async function isMemberAlready(host: Host, invite: string, signal: AbortSignal): Promise<boolean> {
+  const { node } = host;
+  const known = node.storeOfInvite(invite);
+  const copy = known?.store;
+  // Somebody with a new invite may have been removed, which a device learns only from a member.
+  if (copy !== undefined && host.isOffline?.() !== true && whyInviteAdmitsNobody(copy, invite))
+    await waitUntil(() => node.custody.isInSync(copy) || node.departures.isOutside(copy), signal);
+  if (known === undefined || !isMember(node, known)) return false;
+  // The members may have moved. A device that is offline must not wait for them.
+  if (copy !== undefined && node.livePeers(copy).length === 0) void node.findByLink(invite);
+  return true;
 }
 
 /** An earlier attempt may have been interrupted, and a device that was removed can be invited again. */
