@@ -2,7 +2,7 @@
 import type { Words } from "@lattice/handle/host";
 import type { Wording } from "@lattice/model";
 
-export const PAGE_WORDING: Wording = {
+const PAGE_WORDING: Wording = {
   "add-keeper": "call addKeeper with a new token",
   "admit-pages": "start the node with --browsers",
   "give-phrase": "pass the recovery phrase in the option phrase",
@@ -12,6 +12,7 @@ export const PAGE_WORDING: Wording = {
 export const PAGE_WORDS: Words = {
   self: "this page",
   here: "in this browser",
+  forDevelopers: PAGE_WORDING,
   unknownType: (type) =>
     `another tab of this site runs the stores and does not know the type ${type}: close it, or give all pages the same option types`,
   unknownMethod: (type, method) =>

@@ -3,7 +3,8 @@ import type { Problem } from "./types.ts";
 
 /** Says what has gone wrong as a code with data and advice. If no closer code fits, it is that of the error. */
 export function problemOf(error: unknown): Problem {
-  return problemIn(reasonOf(error), LatticeError.from(error).code);
+  const { code, details } = LatticeError.from(error);
+  return { ...problemIn(reasonOf(error), code), ...(details["detail"] && { detail: details["detail"] }) };
 }
 
 export function problemIn(said: Reason, code = "other"): Problem {

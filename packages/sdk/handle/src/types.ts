@@ -49,7 +49,12 @@ export interface StoreStatus {
 }
 
 /** A warning or an error as data, so that an app can word it for its users and act on it. `text` is the English line. */
-export type Problem = { readonly text: string; readonly advice: readonly Advice[] } & (
+export type Problem = {
+  readonly text: string;
+  readonly advice: readonly Advice[];
+  /** The line for developers, if `text` leaves out addresses or advice for operators. */
+  readonly detail?: string;
+} & (
   | { readonly [Code in ProblemCode]: { readonly code: Code; readonly data: ProblemData[Code] } }[ProblemCode]
   | { readonly code: Exclude<ErrorCode, ProblemCode> | "other"; readonly data: Record<never, never> }
 );

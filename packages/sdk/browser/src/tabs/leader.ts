@@ -1,12 +1,11 @@
 /** Runs the member for one term, and answers the calls of all tabs, its own included. Service. */
-import { LatticeError, sha256, toHex, worded } from "@lattice/model";
+import { LatticeError, sha256, toHex } from "@lattice/model";
 import { isStoreType } from "@lattice/store";
 import { STREAM_WINDOW_COUNT, TAB_SILENCE_MS_MAX } from "../limits.ts";
 import type { Member } from "../member/member.ts";
 import type { Lease } from "../storage/lease.ts";
 import type { Address, Call, FromTab, ToCaller } from "./message.ts";
 import type { NamedType, Term } from "./term.ts";
-import { PAGE_WORDING } from "../wording.ts";
 
 export interface LeaderOptions {
   readonly lease: Lease;
@@ -123,7 +122,7 @@ export class Leader implements Term {
       const value = await this.#run(running);
       if (!stopped.signal.aborted) this.#send({ ...addressOf(call), kind: "done", value });
     } catch (error) {
-      const { code, message, details } = LatticeError.from(worded(error, PAGE_WORDING));
+      const { code, message, details } = LatticeError.from(error);
       if (!stopped.signal.aborted && !this.#lease.isUnavailable)
         this.#send({ ...addressOf(call), kind: "failed", code, message, details });
     } finally {

@@ -24,12 +24,17 @@ import { operateOn } from "./operate.ts";
 import { readChunk } from "./read-chunk.ts";
 import { callMethod, streamMethod } from "./store-calls.ts";
 import { statusOf, watchStatus } from "./store-status.ts";
+import { forUsers } from "./users/for-users.ts";
 import { untilConfirmed } from "./waits/until-confirmed.ts";
 import { waitUntil } from "./waits/wait-until.ts";
 import { watch } from "./watch.ts";
 import { createRoot } from "./with-phrase.ts";
 
 export function handlersOf(host: Host): Handlers {
+  return host.isPage === true ? forUsers(plainHandlers(host), host.words.forDevelopers) : plainHandlers(host);
+}
+
+function plainHandlers(host: Host): Handlers {
   const { node } = host;
   const opened = (store: string): Store => openedStore(host, store);
   const writable = <Request extends { store: string }>(request: Request): Request => {

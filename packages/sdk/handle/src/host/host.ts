@@ -1,10 +1,11 @@
+import type { Wording } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 
 /** A running node, and what differs between the places where one runs. */
 export interface Host {
   readonly node: NodeCore;
   readonly words: Words;
-  /** Nobody can connect to a page. */
+  /** Nobody can connect to a page, and its messages are for users. */
   readonly isPage?: boolean;
   /** Whether an address is one that pages can dial. Default: those of the carriers for browsers. */
   readonly isForPages?: (address: string) => boolean;
@@ -22,6 +23,8 @@ export interface Words {
   readonly self: string;
   /** Such as "in this browser". */
   readonly here: string;
+  /** For the `detail` of an error. */
+  readonly forDevelopers?: Wording;
   /** What is wrong and what to do if the node lacks a type or a method that the caller has. */
   unknownType(type: string): string;
   unknownMethod(type: string, method: string): string;

@@ -41,7 +41,7 @@ export type Credentials = Pick<
 /** The members to ask. A relay lets a stranger through if it knows the invite. */
 export type Contacts = Pick<
   InviteToken,
-  "genesisHash" | "inviter" | "addresses" | "helpers" | "membersAdmit"
+  "genesisHash" | "inviter" | "addresses" | "helpers" | "membersAdmit" | "isEncrypted"
 > & {
   readonly inviteId?: Hash;
 };
@@ -149,9 +149,11 @@ function whyNobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeE
     const said = [...failures.values()].map(reasonOf).find((each) => codeIn(each)?.code === code);
     if (said !== undefined) return said;
   }
+  // An invite does not say which of those who admit are keepers. Only an encrypted store can have one.
+  const admitter = token.isEncrypted === true ? "keeper or admin" : "admin";
   const reasons = [...failures].map(([admin, failure]) => {
     const why = failure instanceof UnreachableError ? attemptsText(failure.attempts) : reasonOf(failure);
-    const role = admin === token.inviter ? "inviter " : isAdmin(token, admin) ? "admin " : "member ";
+    const role = admin === token.inviter ? "inviter " : isAdmin(token, admin) ? `${admitter} ` : "member ";
     return reason`${token.inviteId === undefined ? "" : role}${toHex(admin).slice(0, 8)}: ${why}`;
   });
   const attempts = [...failures.values()].flatMap((each) =>
@@ -168,7 +170,7 @@ function whyNobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeE
     token.inviteId === undefined
       ? ""
       : reason`; if it is gone for good, ${advice("ask-invite", "ask for a new invite", "for a new invite")}`;
-  const text = reason`cannot join, because no ${token.inviteId === undefined ? "member or keeper in the link" : "admin"} is available: ${remedy}${ifGone}. Tried ${joinReasons(reasons, "; ")}`;
+  const text = reason`cannot join, because no ${token.inviteId === undefined ? "member or keeper in the link" : admitter} is available: ${remedy}${ifGone}. Tried ${joinReasons(reasons, "; ")}`;
   // A refusal says more than silence, except from a member that may not have received the invite yet.
   const answer = reasons.map(codeIn).find((each) => each && each.data["cause"] !== "unknown-invite");
   return coded(answer?.code ?? "nobody-reachable", answer?.data ?? {}, text);
