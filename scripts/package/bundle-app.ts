@@ -16,7 +16,7 @@ const withoutNetwork: Plugin = {
   name: "without-network",
   setup(bundler) {
     bundler.onResolve({ filter: /^#device$/ }, () => ({ path: join(SOURCES, "devices/node.ts") }));
-    // The device of Node takes only `takeInvite` from there, for tests in a simulated page.
+    // The device of Node takes only the links from there, for tests in a simulated page.
     bundler.onResolve({ filter: /^@lattice\/browser\/device$/ }, () => ({
       path: join(root, "packages/sdk/browser/src/invite-link.ts"),
     }));

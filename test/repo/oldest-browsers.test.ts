@@ -13,6 +13,21 @@ const OLDEST = [...OLDEST_BROWSERS.toLowerCase().matchAll(/(\w+) ([\d.]+)/g)].ma
   ([, name, version]) => [name as "chrome" | "firefox" | "safari", version!] as const,
 );
 
+/** What polyfills.ts adds. */
+const ADDED = [
+  ...[
+    "Iterator.from",
+    ".take(",
+    ".drop(",
+    ".toArray(",
+    "Map.groupBy",
+    "Object.groupBy",
+    ".groupBy(",
+    ".difference(",
+  ],
+  ...["Promise.withResolvers", ".withResolvers(", "AbortSignal.any", "URL.canParse"],
+];
+
 /** `harmless` is what the code checks for before it uses it, and what it has its own of under the same name. */
 const BUNDLES = [
   {
@@ -22,12 +37,13 @@ const BUNDLES = [
       ...["new WebSocketStream", "new Directory", ".adopt(", ".captureStackTrace("],
     ],
   },
+  // A node's own page has no polyfills, so it needs the browsers that have those features.
   // Its client has a method under that symbol, which the page does not call.
   {
     files: "apps/web/dist/assets/*.js",
     harmless: [".use(", ".handler(", "Symbol.asyncDispose", "Uint8Array.fromHex", ".toHex(", ".fromHex("],
   },
-  { files: "packages/{logstore,types/*,wire/http-client}/src/**/*.ts", harmless: [] },
+  { files: "packages/{logstore,types/*,sdk/react,wire/http-client}/src/**/*.ts", harmless: [] },
 ];
 
 function isEverywhere({ __compat }: Identifier): boolean {
@@ -35,8 +51,8 @@ function isEverywhere({ __compat }: Identifier): boolean {
     [__compat?.support[name] ?? []]
       .flat()
       .some(
-        ({ version_added: added, flags, prefix }) =>
-          !flags && !prefix && parseFloat(String(added).replace("≤", "")) <= +oldest,
+        ({ version_added: added, flags, prefix, alternative_name: otherName }) =>
+          !flags && !prefix && !otherName && parseFloat(String(added).replace("≤", "")) <= +oldest,
       ),
   );
 }
@@ -90,7 +106,7 @@ it.each(BUNDLES)("$files runs in the oldest browsers", ({ files, harmless }) => 
   const found = paths.flatMap((path) =>
     tooNewIn(readFileSync(path, "utf8"), path.endsWith(".ts") ? "ts" : "js"),
   );
-  expect(new Set(found).difference(new Set(harmless))).toEqual(new Set());
+  expect(new Set(found).difference(new Set([...harmless, ...ADDED]))).toEqual(new Set());
 });
 
 it("the documentation names them", () => {

@@ -11,6 +11,7 @@ export function defaultDevice(): never {
 const nothing = (): undefined => undefined;
 
 export {
+  nothing as addPolyfills,
   nothing as peekAccountLink,
   nothing as peekInvite,
   nothing as previewPlace,

@@ -39,8 +39,8 @@ describeInBrowser("a page", () => {
 
   it("in a browser that is too old names those that work", async () => {
     const page = await browser.open(site.url());
-    await run(page, "delete globalThis.Iterator");
-    expect(await failure(page, "lattice.open()")).toMatch(/^failed-precondition: .*too old: .*Safari 18.4$/);
+    await run(page, "delete String.prototype.isWellFormed");
+    expect(await failure(page, "lattice.open()")).toMatch(/^failed-precondition: .*too old: .*Safari 16.4$/);
   });
 
   it("from the internet asks for the permission for the local network, and not for a port", async () => {

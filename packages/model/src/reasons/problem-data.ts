@@ -91,7 +91,10 @@ export interface ProblemData {
   "keeper-outdated": { keeper: string };
   "members-not-moved": { members: string };
   "quota-full": { keeper: string; usedBytes: number; quotaBytes: number };
+  /** `file` is its name, or its key in a map; empty if unknown. `row` is an id. */
+  "file-too-large": { file: string; sizeBytes: number; table?: string; row?: string };
   // This device.
+  "browser-too-old": Nothing;
   "clock-wrong": { aheadMs: number };
   "writes-delayed": { waitMs: number };
   "cannot-sync": Nothing;

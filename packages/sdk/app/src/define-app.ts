@@ -1,5 +1,5 @@
 /** An app is a schema, and the ways to a team that uses it. The calls are the same in a page and in Node. */
-import { defaultDevice, peekInvite, previewPlace, usingLink } from "#device";
+import { addPolyfills, defaultDevice, peekInvite, previewPlace, usingLink } from "#device";
 import {
   windowMsOf,
   type Device,
@@ -79,6 +79,7 @@ export interface App<Schema extends AppSchema = AppSchema> extends WithAccount<S
 
 /** Throws `invalid-argument` if the schema is wrong. */
 export function defineApp<const Schema extends AppSchema>(schema: Schema): App<Schema> {
+  addPolyfills();
   return appOn(schema, {});
 }
 

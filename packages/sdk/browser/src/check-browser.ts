@@ -1,5 +1,6 @@
-import { LatticeError } from "@lattice/model";
+import { coded, LatticeError } from "@lattice/model";
 import { OLDEST_BROWSERS } from "./limits.ts";
+import { addPolyfills } from "./polyfills.ts";
 import { warn } from "./warn.ts";
 import { INSECURE } from "./wording.ts";
 
@@ -12,8 +13,12 @@ export function checkBrowser(caller: string): void {
       "failed-precondition",
       `${caller} needs a browser with IndexedDB: in Node, use openMap of @lattice/runtime`,
     );
-  if (!("Iterator" in globalThis))
-    throw new LatticeError("failed-precondition", `this browser is too old: use at least ${OLDEST_BROWSERS}`);
+  // It came with exactly these versions.
+  if (!Reflect.has(String.prototype, "isWellFormed")) {
+    const text = `this browser is too old: use at least ${OLDEST_BROWSERS}`;
+    throw new LatticeError("failed-precondition", coded("browser-too-old", {}, text));
+  }
+  addPolyfills();
   if (hasWarned || globalThis.isSecureContext) return;
   hasWarned = true;
   warn(INSECURE);

@@ -1,4 +1,5 @@
 /** The entry for a page whose first script has no node. */
 export { peekAccountLink, peekInvite, takeAccountLink, takeInvite, usingLink } from "./invite-link.ts";
 export { pageDevice, type PageDeviceOptions } from "./page-device.ts";
+export { addPolyfills } from "./polyfills.ts";
 export { previewKey } from "./preview-key.ts";

@@ -1,7 +1,7 @@
 /** Limits and tuning of pages. */
 
 /** The first versions with iterator helpers, which are the latest feature that pages need. */
-export const OLDEST_BROWSERS = "Chrome 122, Firefox 131 or Safari 18.4";
+export const OLDEST_BROWSERS = "Chrome 111, Firefox 119 or Safari 16.4";
 
 /** Rows are stored in blocks of about this size, because IndexedDB is slow for many small records. */
 export const BLOCK_BYTES = 1 << 20;

@@ -2,6 +2,7 @@ import { checkOptions } from "@lattice/model";
 import type { RuntimeOptions } from "@lattice/runtime";
 import type { OpenKeeperOptions } from "@lattice/runtime/keeper";
 import type { Plugin } from "vite";
+import { browsersPlugin } from "./browsers-plugin.ts";
 import { keeperPlugin } from "./keeper-plugin.ts";
 import { nodePlugin } from "./node-plugin.ts";
 import { offlinePlugin } from "./offline-plugin.ts";
@@ -41,6 +42,7 @@ export function lattice(options: LatticeOptions = {}): Plugin[] {
   });
   return [
     workerPlugin(),
+    browsersPlugin(),
     ...(node === false ? [] : [nodePlugin({ folder, team, node })]),
     ...(keeper === false ? [] : [keeperPlugin({ folder, keeper: given.keeper ?? {} })]),
     ...(offline ? [offlinePlugin()] : []),

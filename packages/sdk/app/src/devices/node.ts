@@ -27,5 +27,8 @@ export function previewPlace(_options: PlaceOptions): PreviewPlace | undefined {
   return undefined;
 }
 
+/** Node lacks nothing. */
+export function addPolyfills(): void {}
+
 /** Finds nothing on a server. A test with a simulated DOM has an address, as a page does. */
 export { peekAccountLink, peekInvite, takeAccountLink, takeInvite, usingLink } from "@lattice/browser/device";

@@ -5,7 +5,14 @@ import { parsePreview, type PreviewPlace } from "../preview/saved-preview.ts";
 import { withLastTeam } from "./last-team.ts";
 import type { PlaceOptions } from "./place-options.ts";
 
-export { peekAccountLink, peekInvite, takeAccountLink, takeInvite, usingLink } from "@lattice/browser/device";
+export {
+  addPolyfills,
+  peekAccountLink,
+  peekInvite,
+  takeAccountLink,
+  takeInvite,
+  usingLink,
+} from "@lattice/browser/device";
 
 export function defaultDevice({ database }: PlaceOptions): Promise<Device> {
   const device = pageDevice({

@@ -56,7 +56,8 @@ export class SavedBlobs implements BlobStorage {
 
   /** A page fetches files in the background only if a member asks, and then leaves half of its quota alone. */
   async roomBytes(): Promise<number> {
-    const { quota, usage = 0 } = (await (navigator.storage as StorageManager | undefined)?.estimate()) ?? {};
+    const { quota, usage = 0 } =
+      (await (navigator.storage as Partial<StorageManager> | undefined)?.estimate?.()) ?? {};
     return quota === undefined ? Infinity : quota / 2 - usage;
   }
 

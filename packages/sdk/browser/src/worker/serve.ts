@@ -2,6 +2,7 @@
 import { checkType } from "@lattice/handle";
 import { checkOptions, LatticeError } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
+import { addPolyfills } from "../polyfills.ts";
 import { leadHere } from "../tabs/lead-here.ts";
 import type { Term } from "../tabs/term.ts";
 import type { FromWorker, Start, ToWorker } from "./worker-message.ts";
@@ -13,6 +14,7 @@ export interface ServeOptions {
 
 /** Call it once in the file that the option `worker` starts. */
 export function serve(options: ServeOptions = {}): void {
+  addPolyfills();
   checkOptions("serve", options, { types: "array?" });
   if (!("DedicatedWorkerGlobalScope" in globalThis))
     throw new LatticeError(

@@ -1,0 +1,119 @@
+/** The built tracker in a Chromium whose pages and workers lack all that Safari 16.4 lacks, by MDN's data. */
+import { createRequire } from "node:module";
+import type { CompatData, Identifier } from "@mdn/browser-compat-data";
+import { afterAll, expect, it } from "vitest";
+import { Line } from "../../harness/line.ts";
+import { until } from "../../harness/until.ts";
+import { describeInBrowser } from "../browser.ts";
+import { run } from "../in-tab.ts";
+import { KeeperForPages } from "../keeper-for-pages.ts";
+import { builtExample, memberPage, type PageFiles } from "../page-files.ts";
+import { Profile } from "../profile.ts";
+import { Site } from "../site.ts";
+import { Person } from "./person.ts";
+
+const { javascript, api } = createRequire(import.meta.url)("@mdn/browser-compat-data") as CompatData;
+
+const isLacked = ({ __compat }: Identifier): boolean =>
+  __compat !== undefined &&
+  ![__compat.support.safari ?? []]
+    .flat()
+    .some(
+      (each) =>
+        !each.flags &&
+        !each.alternative_name &&
+        parseFloat(String(each.version_added).replace("≤", "")) <= 16.4,
+    );
+
+const LACKED = Object.entries({ ...javascript["builtins"], ...api } as Record<string, Identifier>).flatMap(
+  ([owner, all]) =>
+    isLacked(all)
+      ? [["globalThis", owner]]
+      : Object.entries(all as Record<string, Identifier>)
+          .filter(([, feature]) => isLacked(feature))
+          .map(([name]) => [owner, name.replace(/_static$/, "")]),
+);
+
+/** Whichever script runs first does this. */
+const AGE = `if (!globalThis.isAged) { globalThis.isAged = true;
+  for (const [owner, name] of ${JSON.stringify([...LACKED, ["globalThis", "Iterator"]])})
+    for (const each of [globalThis[owner], globalThis[owner]?.prototype]) Reflect.deleteProperty(Object(each), name);
+  for (const name of ["importKey", "generateKey"]) {
+    const real = SubtleCrypto.prototype[name];
+    SubtleCrypto.prototype[name] = async function (...all) {
+      if (all.some((each) => /^(Ed|X)25519$/.test(each?.name ?? each))) throw new DOMException("", "NotSupportedError");
+      return real.apply(this, all);
+    };
+  }
+}`;
+
+function startingWith(code: string, files: PageFiles): PageFiles {
+  const changed = (name: string, content: Uint8Array | string) =>
+    name.endsWith(".js") ? `${code};\n${Buffer.from(content).toString()}` : content;
+  return new Map([...files].map(([name, content]) => [name, changed(name, content)]));
+}
+
+describeInBrowser("the oldest browser", () => {
+  const aged = (): PageFiles => startingWith(AGE, builtExample("tracker"));
+  const [annSite, benSite] = [new Site(aged), new Site(aged)];
+  const plainSite = new Site(async () => startingWith(AGE, await memberPage()));
+  const olderSite = new Site(() =>
+    startingWith("delete String.prototype.isWellFormed", builtExample("tracker")),
+  );
+  const browser = new Profile();
+  let line: Line;
+  const keeper = new KeeperForPages(async (port) => {
+    const address = await (line = new Line(port)).listen();
+    benSite.policy = `connect-src 'self' ${address}`;
+    return { announce: [address] };
+  });
+
+  afterAll(() => line.close());
+
+  it("creates a team, and joins by itself after a failure and a reload", async () => {
+    const annTab = await browser.open(annSite.url());
+    const ann = new Person(annTab);
+    await ann.fill("Keeper token", keeper.token());
+    await ann.submit("Team name", "Acme");
+    await ann.submit("Your name", "Ann");
+    await ann.submit("New issue", "Login fails");
+    await ann.write("end", "on phones");
+    await ann.click("Invite");
+    await until(async () => expect(await ann.property("dialog [readonly]", "value")).toContain("#"));
+    const link = String(await ann.property("dialog [readonly]", "value")).replace(
+      annSite.url(),
+      benSite.url(),
+    );
+    expect(
+      await annTab.workers()[0]!.evaluate("`${[].keys().map}${Map.groupBy}${AbortSignal.any}`"),
+    ).not.toContain("native");
+
+    line.setCut(true);
+    const tab = await browser.open(link);
+    const ben = new Person(tab);
+    const waits = () =>
+      until(async () => expect(await ben.text()).toContain("as soon as there is a connection"));
+    await waits();
+    await tab.reload();
+    await waits();
+    expect(await ben.text()).toContain("check the connection, and try again");
+    line.setCut(false);
+    await ben.submit("Your name", "Ben");
+    await ben.click("Login fails");
+    await until(async () => expect(await ben.text(".tiptap")).toContain("on phones"));
+    expect(tab.url()).toBe(benSite.url());
+  });
+
+  it("keeps a file without an app and without a worker", async () => {
+    const code = `const team = await lattice.create({ name: "plain", token: "${keeper.token()}" });
+      await team.putFile("a", new Blob([new Uint8Array(600_000)])); await team.confirmed();
+      return (await team.getFile("a")).size`;
+    expect(await run(await browser.open(plainSite.url()), code)).toBe(600_000);
+  });
+
+  it("an older one shows a line, although the app does not run", async () => {
+    olderSite.blocked = /assets\/.*js$/;
+    const tab = await browser.open(olderSite.url());
+    expect(await new Person(tab).text()).toMatch(/^This browser is too old .* Safari 16.4/);
+  });
+});
