@@ -91,6 +91,8 @@ export interface AccountDevice {
   readonly key: string;
   readonly name: string;
   readonly isThisDevice: boolean;
+  /** When it came into the account. This tells devices of the same name apart. */
+  readonly addedMs?: number;
   /** Set for another device that has confirmed all teams and the private tables, with their files. */
   readonly hasEverything?: boolean;
 }

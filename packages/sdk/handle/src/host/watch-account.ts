@@ -47,10 +47,11 @@ async function statusOf(account: Account): Promise<AccountStatus> {
       ...team,
       role: ROLES[role],
     })),
-    devices: devices.map(({ key, name, isSelf, hasEverything }) => ({
+    devices: devices.map(({ key, name, isSelf, addedMs, hasEverything }) => ({
       key: toHex(key),
       name,
       isThisDevice: isSelf,
+      ...(addedMs && { addedMs }),
       ...(hasEverything && { hasEverything }),
     })),
     problems: warnings.map((said) => problemIn(said)),

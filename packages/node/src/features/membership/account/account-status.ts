@@ -6,6 +6,8 @@ import {
   coded,
   counted,
   equalBytes,
+  hlcToMs,
+  idTimestamp,
   reason,
   type Hash,
   type PubKey,
@@ -42,6 +44,8 @@ export interface AccountDevice {
   readonly key: PubKey;
   readonly name: string;
   readonly isSelf: boolean;
+  /** When it came into the account, by the clock of the device that wrote that. */
+  readonly addedMs: number | undefined;
   /** Whether it is another device, and has confirmed all teams and the private tables, with their files. */
   readonly hasEverything: boolean;
 }
@@ -98,6 +102,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
       key,
       name: own.nameOf(key),
       isSelf: equalBytes(key, self),
+      addedMs: root && addedMsOf(root, key),
       hasEverything: copies.every((holders) => holders.some((each) => equalBytes(each, key))),
     })),
     keepers: root ? own.encryption.keepers.listOf(root).present.map(writtenAddress) : [],
@@ -212,4 +217,9 @@ function disputesIn({ ports }: OwnAccount, root: Store): Reason[] {
     .below(root)
     .flatMap((child) => ports.pruning.findings(child))
     .filter((each) => adviceIn(each).some(({ kind }) => kind === "prune"));
+}
+
+function addedMsOf({ system }: Store, device: PubKey): number | undefined {
+  const id = system.admissionOf(device);
+  return id && hlcToMs(idTimestamp(id));
 }
