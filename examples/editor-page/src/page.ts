@@ -2,7 +2,7 @@
 import { defaultKeymap } from "@codemirror/commands";
 import { EditorState } from "@codemirror/state";
 import { EditorView, keymap } from "@codemirror/view";
-import { join, open, takeInvite, type PageStore } from "@lattice/browser";
+import { join, open, peekInvite, type PageStore } from "@lattice/browser";
 import { documents, LatticeProvider, type DocumentsClient } from "@lattice/yjs";
 import { yCollab, yUndoManagerKeymap } from "y-codemirror.next";
 import * as Y from "yjs";
@@ -12,7 +12,7 @@ const status = document.querySelector("#status")!;
 const problem = document.querySelector("#problem")!;
 
 async function start(): Promise<void> {
-  const invite = takeInvite();
+  const invite = peekInvite();
   const options = { type: documents };
   const store = await (invite === undefined ? open(undefined, options) : join(invite, options));
   const provider = new LatticeProvider(store.client, "notes", new Y.Doc());

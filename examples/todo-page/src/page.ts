@@ -4,7 +4,7 @@ import {
   LatticeError,
   open,
   signOut,
-  takeInvite,
+  peekInvite,
   type PageMap,
   type StoreStatus,
 } from "@lattice/browser";
@@ -28,7 +28,7 @@ joinForm.onsubmit = (event) => {
   void start(inviteInput.value);
 };
 signOutButton.onclick = () => report(signOut().then(() => location.reload()));
-void start(takeInvite());
+void start(peekInvite());
 
 async function start(invite: string | undefined): Promise<void> {
   joinForm.hidden = true;

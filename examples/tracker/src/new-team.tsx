@@ -6,7 +6,7 @@ const OWN_TOKEN: string | undefined = import.meta.env.VITE_KEEPER_TOKEN;
 
 /** Shown in a browser that has no team yet. */
 export function NewTeam() {
-  const { create, isJoining } = useJoin();
+  const { create, invite, decline, isJoining, isRetrying, error } = useJoin();
   const [name, setName] = useState("");
   const [token, setToken] = useState(OWN_TOKEN ?? "");
 
@@ -15,6 +15,16 @@ export function NewTeam() {
     void create({ name, token: token.trim() });
   }
 
+  if (invite !== undefined)
+    return (
+      <main className="new-team">
+        <h1>Tracker</h1>
+        <p role="status">
+          {isRetrying ? "You join as soon as there is a connection." : (error?.message ?? "Joining…")}
+        </p>
+        <button onClick={decline}>Cancel</button>
+      </main>
+    );
   return (
     <main className="new-team">
       <h1>Tracker</h1>

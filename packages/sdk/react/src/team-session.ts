@@ -67,13 +67,16 @@ export class TeamSession {
   want(target: Target, onError: (error: LatticeError) => void): () => void {
     const onHashChange = (): void => {
       const invite = peekInvite();
-      if (invite === undefined) this.#set({ invite });
-      else if (target.asksToJoin) void this.#enter("joining", () => this.#resumeInvited(target));
+      if (invite === this.#state.invite) return;
+      this.#set({ invite });
+      if (invite === undefined) return;
+      if (target.asksToJoin) void this.#enter("joining", () => this.#resumeInvited(target));
       else void this.join(invite);
     };
     // React Native has a `window` too, but without events.
     const page = "document" in globalThis ? window : undefined;
     [this.#wanted, this.#onError] = [target, onError];
+    this.#set({ invite: peekInvite() });
     page?.addEventListener("hashchange", onHashChange);
     void this.#enqueue(target, () => this.#adjust());
     return () => {
@@ -148,7 +151,6 @@ export class TeamSession {
   ): Promise<Team | undefined> {
     const { signal } = (this.#joining = new AbortController());
     let isLate = false;
-    this.#set({ invite: peekInvite() });
     return new Promise((resolve, reject) => {
       const onRetry = (error: LatticeError): void => {
         if (!isLate) this.#report(error);
@@ -212,10 +214,10 @@ export class TeamSession {
     dropIfClosed();
     if (target?.app.schema.account !== undefined && team === undefined)
       this.#stopWatching = this.#awaitTeam(target, before?.id);
-    const invite = target && peekInvite();
+    const invite = peekInvite();
     this.#stopAsking?.();
     this.#stopAsking =
-      invite && target.asksToJoin && target.app.schema.account ? this.#awaitSignIn(target) : undefined;
+      invite && target?.asksToJoin && target.app.schema.account ? this.#awaitSignIn(target) : undefined;
     this.#set({ target, team, invite, isJoining: false, progress: undefined });
     if (before !== team) await this.#attempt(async () => before?.close().then(() => undefined));
   }

@@ -1,0 +1,116 @@
+/** An invite in the address, from the question to the team. */
+import { defineApp, peekAccountLink, peekInvite } from "@lattice/app";
+import { memoryDevices } from "@lattice/handle/memory";
+import { TeamProvider, useJoin, useTeam, type Joining } from "@lattice/react";
+import { rows } from "@lattice/rows";
+import { act, createElement as h } from "react";
+import { expect, it, onTestFinished } from "vitest";
+import { kvstore } from "../../../kvstore/src/index.ts";
+import { until } from "../../../../test/harness/until.ts";
+import { render, usePage, window } from "./page.ts";
+
+usePage();
+
+const defined = defineApp({ tables: {}, account: {} });
+const visit = (address: string): void => window.history.replaceState(null, "", address);
+
+/** Ann has a team. The page runs on another device, and has her invite in its address. */
+async function invited() {
+  const network = memoryDevices(["ann", "phone"], { types: [rows, kvstore] });
+  const [ann, app] = [defined.on({ device: network.devices[0] }), defined.on({ device: network.devices[1] })];
+  const team = await ann.create("flat");
+  onTestFinished(() => team.close().then(() => network.close()));
+  const link = await team.invite();
+  visit(link);
+  const seen = { errors: [] as unknown[] } as { errors: unknown[]; joining: Joining };
+  const State = ({ name }: { name: string }) => {
+    const { invite, isRetrying, error } = (seen.joining = useJoin());
+    return [name, invite && " invited", isRetrying && " retrying", error && ` ${error.code}`];
+  };
+  const Inside = () => h(State, { name: useTeam(app).name });
+  const props = {
+    app,
+    noTeam: h(State, { name: "none" }),
+    onError: (error: Error) => seen.errors.push(error),
+  };
+  return {
+    ...{ network, ann, app, team, link, seen },
+    open: (asksToJoin: boolean) =>
+      render(h(TeamProvider<typeof app.schema>, { ...props, asksToJoin }, h(Inside))),
+    names: async () => (await team.store.people()).map(({ name }) => name),
+    reconnect() {
+      network.join();
+      window.dispatchEvent(new window.Event("online"));
+    },
+  };
+}
+
+it("asks first, and joins with the person's name once there is a connection", async () => {
+  const { open, seen, names, network, reconnect } = await invited();
+  const page = await open(true);
+  await page.shows("none invited");
+  expect(await names()).toHaveLength(1);
+  network.part("ann");
+  await act(() => seen.joining.join(seen.joining.invite!, { personName: "Ben" }));
+  expect(page.text()).toBe("none invited retrying unavailable");
+  reconnect();
+  await page.shows("flat");
+  await until(async () => expect(await names()).toContain("Ben"));
+  expect([peekInvite(), seen.errors.length]).toEqual([undefined, 1]);
+});
+
+it("opens the team for a member who signs in, and leaves the invite unused", async () => {
+  const { open, ann, app, team, names } = await invited();
+  const page = await open(true);
+  await page.shows("none invited");
+  await ann.account.confirmPhrase((await ann.account.showPhrase())!);
+  await app.joinAccount(await ann.account.link());
+  await page.shows("flat");
+  expect([peekInvite(), (await names()).length]).toEqual([undefined, 1]);
+  expect(await team.invites()).toContainEqual(expect.objectContaining({ state: "open", isForDevice: false }));
+});
+
+it.each(["retries", "is declined"])(
+  "shows the device's own team while a join without a question %s",
+  async (end) => {
+    const { open, app, network, reconnect, seen } = await invited();
+    await (await app.create("own")).close();
+    network.part("ann");
+    const page = await open(false);
+    await page.shows("own invited retrying unavailable");
+    if (end === "is declined") act(seen.joining.decline);
+    reconnect();
+    await page.shows(end === "retries" ? "flat" : "own");
+    expect([peekInvite(), seen.errors.length]).toEqual([undefined, 1]);
+  },
+);
+
+it("drops an invite that can never work, also during the retries", async () => {
+  const { open, team, network, reconnect } = await invited();
+  await team.uninvite((await team.invites())[0]!);
+  network.part("ann");
+  const page = await open(false);
+  await page.shows("none invited retrying unavailable");
+  reconnect();
+  await page.shows("none invite-invalid");
+  page.show(null);
+  visit("#lattice1broken");
+  await (await open(true)).shows("none invite-invalid");
+});
+
+it("start and joinAccount keep their link until it has worked", async () => {
+  const { ann, app, network, link, reconnect } = await invited();
+  await ann.account.confirmPhrase((await ann.account.showPhrase())!);
+  const accountLink = await ann.account.link();
+  network.part("ann");
+  await expect(app.start()).rejects.toMatchObject({ code: "unavailable" });
+  expect(window.location.href).toBe(link);
+  visit(accountLink);
+  const addresses: string[] = [];
+  const onRetry = (): void => {
+    addresses.push(window.location.href);
+    queueMicrotask(reconnect);
+  };
+  await app.joinAccount(peekAccountLink()!, { onRetry });
+  expect([addresses, window.location.hash]).toEqual([[accountLink], ""]);
+});
