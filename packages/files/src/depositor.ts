@@ -1,6 +1,7 @@
 /** Asks each connected keeper to keep the files that the state refers to, which it cannot see itself. */
 import { equalBytes, type FileRef, type PubKey } from "@lattice/model";
 import type { Copies } from "./copies.ts";
+import { keyOf } from "./disk/chunk-list.ts";
 import { POLL_MS, RETRY_MS_MAX } from "./limits.ts";
 import type { Prefetcher } from "./prefetcher.ts";
 import type { StoreHost } from "./store-host.ts";
@@ -54,7 +55,10 @@ export class Depositor {
       const only = [keeper];
       const lacked = files.filter((file) => copies.holdersOf(file, only).length === 0);
       const answers = lacked.length === 0 ? undefined : await copies.ask(keeper, lacked, { keep: true });
-      host.onUnfit?.(keeper, answers?.unfit.length ?? 0);
+      host.onUnfit?.(
+        keeper,
+        (answers?.unfit ?? []).flatMap((file) => host.references().get(keyOf(file)) ?? []),
+      );
       if (answers === undefined || answers.held.length === lacked.length) return true;
       const unfit = new Set(answers.unfit);
       await this.#carry(

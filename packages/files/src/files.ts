@@ -20,7 +20,7 @@ import { FILES_PROTOCOL } from "./wire/protocol.ts";
 import { referencesOf } from "./references.ts";
 import { serveChannel, type Served } from "./wire/serve-channel.ts";
 import { StoreFiles } from "./store-files.ts";
-import type { FetchMode, StoreHost } from "./store-host.ts";
+import type { Reference, FetchMode, StoreHost } from "./store-host.ts";
 
 /** The parts of a node that its files use. */
 export interface FilesHost {
@@ -48,7 +48,9 @@ export interface FilesHost {
     isKeeper?(store: Store, peer: PubKey): boolean;
   };
   readonly encryption?: {
-    readonly keepers: { quotas: { noteUnfitFiles(store: Store, keeper: PubKey, count: number): void } };
+    readonly keepers: {
+      quotas: { noteUnfitFiles(store: Store, keeper: PubKey, files: readonly Reference[]): void };
+    };
   };
   readonly connector: {
     sessions(store: Store): readonly { readonly peer: PubKey }[];
@@ -195,7 +197,7 @@ export class NodeFiles {
               .flatMap(({ peer }) => (membership.isKeeper?.(store, peer) ? [peer] : []))
           : [],
       isCarrier: () => store.isOpen && store.roster.can(store.author, "admin"),
-      onUnfit: (keeper, count) => encryption?.keepers.quotas.noteUnfitFiles(store, keeper, count),
+      onUnfit: (keeper, files) => encryption?.keepers.quotas.noteUnfitFiles(store, keeper, files),
       ...this.#adapt?.(store),
     };
   }

@@ -45,8 +45,8 @@ export interface StoreHost {
   keepers?(): readonly PubKey[];
   /** Whether this node fetches the files that one keeper has and another lacks. */
   isCarrier?(): boolean;
-  /** Called with the number of files that a keeper has no room for. */
-  onUnfit?(keeper: PubKey, count: number): void;
+  /** Called with the files that a keeper has refused. */
+  onUnfit?(keeper: PubKey, files: readonly Reference[]): void;
   /** Called when a blob turns out to be damaged or gone. */
   onDamage?(): void;
   /** Set on a keeper, which cannot read what the state refers to. Adds a file to the references, or refuses. */

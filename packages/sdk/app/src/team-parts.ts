@@ -11,6 +11,7 @@ import { forbiddenText, mayWriteRow, rowsV1, type RowsClient } from "@lattice/ro
 import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
+import { withFileNames } from "./content/with-file-names.ts";
 import { LATE_PREVIEW_MS } from "./limits.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
@@ -103,7 +104,7 @@ export class TeamParts {
     );
     this.status = new Watched({
       empty: UNKNOWN_STATUS,
-      stream: (signal) => store.watchStatus({ signal }),
+      stream: (signal) => withFileNames(store.watchStatus({ signal }), client, schemas),
       closed,
     });
     this.download = (file, options) => tablesStore.downloadFile(file, options);

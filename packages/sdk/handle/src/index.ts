@@ -13,6 +13,7 @@ export { createOver, creationOf, type Creation } from "./create-over.ts";
 export { Handle } from "./handle.ts";
 export { inviteIn, linkStart } from "./invite-link.ts";
 export { checkJoin, joinOver } from "./join-over.ts";
+export { fileTooLarge } from "./file-too-large.ts";
 export { problemIn, problemOf } from "./problem-of.ts";
 export { peopleOf } from "./people-of.ts";
 export { closedError, keeping, Share } from "./share.ts";

@@ -24,3 +24,5 @@ export const DOWNLOAD_WINDOW_COUNT = 4;
 export const NODE_FETCH_MS = 10_000;
 /** The status of an account reads all its teams, so it follows their writes at most this often. */
 export const ACCOUNT_PAUSE_MS = 200;
+/** A status names this many of the files that a keeper has no room for. */
+export const UNFIT_FILE_COUNT_MAX = 5;

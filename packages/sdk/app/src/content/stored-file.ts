@@ -1,5 +1,6 @@
 /** The value of a field of the kind `file()`. */
-import { fromHex, isFileRef, toHex, type FileRef } from "@lattice/model";
+import { fileTooLarge, problemOf } from "@lattice/handle";
+import { fromHex, isFileRef, LatticeError, toHex, type FileRef } from "@lattice/model";
 import type { rowsV1 } from "@lattice/rows/client";
 
 export interface StoredFile {
@@ -29,10 +30,17 @@ const PASSIVE_TYPE =
 export function storedFileOf(
   { name, type, size, hash }: Omit<rowsV1.FileField, "field">,
   download: Download,
+  place?: { readonly table: string; readonly row: string },
 ): StoredFile {
   const blobType = PASSIVE_TYPE.test(type) ? type : "application/octet-stream";
+  const named = (error: unknown): never => {
+    const { code, data } = problemOf(error);
+    throw code === "file-too-large"
+      ? new LatticeError("unavailable", fileTooLarge({ ...data, ...place, file: name }))
+      : error;
+  };
   const blob: StoredFile["blob"] = async (options) =>
-    new Blob([await download({ size, hash }, options)], { type: blobType });
+    new Blob([await download({ size, hash }, options).catch(named)], { type: blobType });
   const file = { name, type, size: Number(size), hash: toHex(hash) };
   return Object.freeze(Object.defineProperty(file, "blob", { value: blob })) as StoredFile;
 }

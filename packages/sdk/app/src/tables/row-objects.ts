@@ -94,7 +94,7 @@ export class RowObjects {
     );
     for (const file of stored.message.files)
       if (this.#schema.fields.get(file.field)?.kind === "file")
-        row[file.field] = storedFileOf(file, download);
+        row[file.field] = storedFileOf(file, download, { table: this.#schema.name, row: stored.id });
     const versions = { namesVersion: people.version, holdersVersion: holders.version };
     const made: Made = {
       row: Object.freeze(row) as unknown as Row,
@@ -185,7 +185,11 @@ export class RowObjects {
       field?.kind === "value" && version.file === undefined
         ? validate(field.schema, json)
         : field?.kind === "file" && json === undefined
-          ? { value: version.file && storedFileOf(version.file, download) }
+          ? {
+              value:
+                version.file &&
+                storedFileOf(version.file, download, { table: this.#schema.name, row: stored.id }),
+            }
           : { problem: "another kind" };
     if (verdict.problem !== undefined) return [];
     const keep = (): Promise<void> => writer.write(this.#updateOf(stored, { [name]: verdict.value }));

@@ -22,10 +22,10 @@ export function scene() {
   const keeper = mesh.keeper();
   keeper.start();
   const defined = defineApp({ tables: { costs }, account: { keeper: keeper.address(), tables: { notes } } });
-  async function start(name: string) {
+  async function start(name: string, { isPage = false } = {}) {
     const node = await mesh.node(name);
     await node.setName(name);
-    const running = { node, close: async () => undefined };
+    const running = { node, isPage, close: async () => undefined };
     const app = defined.on({
       device: new LocalDevice({ start: async () => running, erase: () => undefined }),
     });

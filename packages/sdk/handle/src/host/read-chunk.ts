@@ -1,6 +1,7 @@
 import { filesOf, readFile } from "@lattice/api/internal";
 import { advice, CHUNK_BYTES, LatticeError, reason, type PubKey } from "@lattice/model";
 import type { ChunkRequest } from "../calls.ts";
+import { fileTooLarge } from "../file-too-large.ts";
 import { NODE_FETCH_MS } from "../limits.ts";
 import type { Host } from "./host.ts";
 
@@ -21,10 +22,18 @@ export async function readChunk(
     if (!isUnavailable(error)) throw error;
     if (node.livePeers(node.open(store)).length === 0) throw notHere(words, error);
   }
-  const { replicator } = await filesOf(node, node.open(store));
-  await replicator.replicate([file], { shortfall: lacksOne, timeoutMs: NODE_FETCH_MS, signal });
+  const opened = node.open(store);
+  const [{ replicator, copies }, { quotas }] = [await filesOf(node, opened), await node.keepers()];
+  const peers = node.livePeers(opened);
+  let fullCount = 0;
+  for (const keeper of peers.filter((peer) => quotas.isForSize(opened, peer, file)))
+    fullCount += (await copies.ask(keeper, [file], { keep: true })).unfit.length;
+  if (fullCount === 0 || fullCount < peers.length)
+    await replicator.replicate([file], { shortfall: lacksOne, timeoutMs: NODE_FETCH_MS, signal });
   return await read().catch((error: unknown) => {
-    throw isUnavailable(error) ? notHere(words, error) : error;
+    if (!isUnavailable(error)) throw error;
+    if (fullCount === 0) throw notHere(words, error);
+    throw new LatticeError("unavailable", fileTooLarge({ file: "", sizeBytes: Number(file.size) }));
   });
 }
 

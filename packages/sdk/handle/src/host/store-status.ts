@@ -1,8 +1,9 @@
 /** Tells a device how its copy of a store relates to those of the other members. */
 import type { Store } from "@lattice/kernel";
-import { coded, counted, reason, say, type Reason } from "@lattice/model";
+import { coded, codeIn, counted, reason, say, type Reason } from "@lattice/model";
 import type { CustodyReport, NodeCore, PartReport } from "@lattice/node";
-import { STATUS_BUSY_MS } from "../limits.ts";
+import { fileTooLarge } from "../file-too-large.ts";
+import { STATUS_BUSY_MS, UNFIT_FILE_COUNT_MAX } from "../limits.ts";
 import { problemIn, reasonIn } from "../problem-of.ts";
 import type { StoreStatus } from "../types.ts";
 import type { Host } from "./host.ts";
@@ -13,9 +14,18 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
   const { node } = host;
   await node.noticeClock();
   const isPersistent = (await host.isPersistent?.()) ?? true;
+  const { quotas } = await node.keepers();
   const { parts, closed, unconfirmedCount, onlyHereFileCount } = await node.custody.report(store);
   const own = node.storeWarnings(store);
   const isOwn = (said: Reason): boolean => own.some((each) => say(each) === say(said));
+  // The node's own warning only counts them, because it also goes into logs.
+  const unfit = parts
+    .flatMap((part) => quotas.unfitFiles(part.store))
+    .sort((a, b) => Number(b.file.size - a.file.size))
+    .slice(0, UNFIT_FILE_COUNT_MAX)
+    .map(({ file, names: [name] }) =>
+      fileTooLarge({ file: name ? new TextDecoder().decode(name) : "", sizeBytes: Number(file.size) }),
+    );
   const all = [
     ...own,
     ...node.service(Notices).of(node, node.rootOf(store)).map(reasonIn),
@@ -31,7 +41,7 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
         : `${part.path} does not sync, and may have unconfirmed writes: pass its store type in the option types`,
     ),
     ...(host.warnings ?? []),
-  ];
+  ].flatMap((said) => (codeIn(said)?.code === "file-too-large" ? unfit : [said]));
   const warnings = [...new Map(all.map((said) => [say(said), said])).values()].filter((said) => said !== "");
   const problems = warnings.filter((said) => typeof said !== "string").map((said) => problemIn(said));
   return {

@@ -9,6 +9,7 @@ import {
   equalBytes,
   reason,
   sizeText,
+  type FileRef,
   type IntentionId,
   type PubKey,
   type Reason,
@@ -28,10 +29,15 @@ export interface QuotasOptions {
   readonly files?: Files | undefined;
 }
 
+interface NamedFile {
+  readonly file: FileRef;
+  readonly names: readonly Uint8Array[];
+}
+
 interface Heard {
   quota?: sync.Quota;
   /** The files of the session's store that the keeper has refused. */
-  unfitCount: number;
+  refused: readonly NamedFile[];
 }
 
 export class Quotas implements NodeFeature {
@@ -58,15 +64,29 @@ export class Quotas implements NodeFeature {
     return this.of(stores, keeper).map(outageIn).find(Boolean);
   }
 
-  noteUnfitFiles(store: Store, keeper: PubKey, count: number): void {
+  noteUnfitFiles(store: Store, keeper: PubKey, files: readonly NamedFile[]): void {
     const heard = this.#heardOf(store, keeper);
-    if (heard !== undefined) heard.unfitCount = count;
+    if (heard !== undefined) heard.refused = files;
+  }
+
+  /** The files that are too large for the space that is left on a keeper. */
+  unfitFiles(store: Store): NamedFile[] {
+    return [...this.#heard].flatMap(([session, { refused }]) =>
+      session.store === store ? refused.filter(({ file }) => this.isForSize(store, session.peer, file)) : [],
+    );
+  }
+
+  /** Whether a keeper that refuses a file does so for its size. From a reader, it refuses every new file. */
+  isForSize(store: Store, keeper: PubKey, { size }: FileRef): boolean {
+    const quota = this.#heardOf(store, keeper)?.quota;
+    if (quota === undefined || outageIn(quota) !== undefined) return false;
+    return store.roster.can(store.author, "write") || Number(size) > roomIn(quota);
   }
 
   /** A newcomer begins this session before it knows that the peer is a keeper. */
   extend(session: SessionPort): SessionExtension[] {
     if (cipherOf(session.store) === undefined || session.store.roster.can(session.peer, "read")) return [];
-    const heard: Heard = { unfitCount: 0 };
+    const heard: Heard = { refused: [] };
     return [
       {
         flag: "quota",
@@ -76,7 +96,8 @@ export class Quotas implements NodeFeature {
           quota: (quota) => {
             const hasMoreRoom = roomIn(quota) > roomIn(heard.quota ?? quota);
             heard.quota = quota;
-            if (hasMoreRoom && heard.unfitCount > 0) this.#options.files?.wake(session.store, session.peer);
+            if (hasMoreRoom && heard.refused.length > 0)
+              this.#options.files?.wake(session.store, session.peer);
             this.#announceRemoval(session);
           },
         },
@@ -93,8 +114,8 @@ export class Quotas implements NodeFeature {
   }
 
   warnings(store: Store): Reason[] {
-    return [...this.#heard].flatMap(([session, { quota, unfitCount }]) => {
-      if (session.store !== store || quota === undefined || (!quota.isRefusing && unfitCount === 0))
+    return [...this.#heard].flatMap(([session, { quota, refused }]) => {
+      if (session.store !== store || quota === undefined || (!quota.isRefusing && refused.length === 0))
         return [];
       const name = this.#options.membership.labelOf(store, session.peer);
       const outage = outageIn(quota);
@@ -106,13 +127,17 @@ export class Quotas implements NodeFeature {
             `${name} takes no more writes, because ${outage}: tell its operator`,
           ),
         ];
+      const unfit = refused.filter(({ file }) => this.isForSize(store, session.peer, file));
+      if (!quota.isRefusing && unfit.length === 0) return [];
       const what = quota.isRefusing
         ? "takes no more writes, because its quota is full"
-        : `has no room for ${counted(unfitCount, "file")}`;
+        : `has no room for ${counted(unfit.length, "file")}`;
       const mayErase = store.history.windowMs !== undefined && store.roster.can(store.author, "admin");
       const orErase = mayErase ? reason`, or ${advice("erase", "erase the past")} to free space` : "";
       const { usedBytes, quotaBytes } = quota;
       const text = reason`${name} ${what} (${sizeText(usedBytes)} of ${sizeText(quotaBytes)}): ask its operator for a larger token${orErase}`;
+      if (!quota.isRefusing)
+        return [coded("file-too-large", { file: "", sizeBytes: Number(unfit[0]!.file.size) }, text)];
       return [coded("quota-full", { keeper: name, usedBytes, quotaBytes }, text)];
     });
   }

@@ -27,7 +27,7 @@ const FOR_OPERATORS: readonly AdviceKind[] = [
 
 /** Addresses have no kind, and neither has the advice of another node, which arrives as text. */
 const WITHOUT_KIND =
-  /\/(ip[46]|dns[46]?|memory)\/|wss?:\/\/|^\. Tried |that it runs there|data directory|(ask|tell) (its|the|the keeper's) operator|its operator must/;
+  /\/(ip[46]|dns[46]?|memory)\/|wss?:\/\/|^\. Tried |the peer is unreachable|that it runs there|data directory|(ask|tell) (its|the|the keeper's) operator|its operator must/;
 
 const RECONNECT = "check the connection, and try again";
 const SUPPORT = "contact the app's support";
