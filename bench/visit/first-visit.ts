@@ -27,9 +27,13 @@ const SETTINGS = [
   { what: "the first, without a delay to the keeper", keeperTripMs: 0, hasServiceWorker: false },
 ];
 
+/** Answers the question before the join at once, so that the time is only that of the app. */
 const WATCH = `window.firstRow = new Promise((resolve) =>
-  new MutationObserver(() => document.querySelector('${ROW}') && resolve(performance.now()))
-    .observe(document, { childList: true, subtree: true }))`;
+  new MutationObserver(() => {
+    const name = document.querySelector('[name="personName"]');
+    if (name?.value === "") Object.assign(name, { value: "Ann" }).form.requestSubmit();
+    if (document.querySelector('${ROW}')) resolve(performance.now());
+  }).observe(document, { childList: true, subtree: true }))`;
 
 type Visit = Load & { readonly ms: number };
 

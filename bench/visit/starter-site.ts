@@ -10,7 +10,11 @@ import { gzipSync } from "node:zlib";
 
 export const ROUND_TRIP_MS = 150;
 
-const TYPES: Readonly<Record<string, string>> = { ".js": "text/javascript", ".css": "text/css" };
+const TYPES: Readonly<Record<string, string>> = {
+  ".js": "text/javascript",
+  ".css": "text/css",
+  ".svg": "image/svg+xml",
+};
 
 export interface Load {
   /** A request belongs to the round after the latest one that had an answer when it arrived. */

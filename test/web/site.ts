@@ -12,7 +12,11 @@ export const INSECURE_HOST = "insecure.test";
 /** The page at this path has no origin, so that it cannot store data. */
 export const SANDBOXED_PATH = "sandboxed";
 
-const TYPES: Readonly<Record<string, string>> = { ".js": "text/javascript", ".css": "text/css" };
+const TYPES: Readonly<Record<string, string>> = {
+  ".js": "text/javascript",
+  ".css": "text/css",
+  ".svg": "image/svg+xml",
+};
 
 /** Serves a page for all tests of the `describe` that creates it. */
 export class Site {

@@ -21,7 +21,7 @@ type Manifest = Record<"dependencies" | "devDependencies", Record<string, string
 
 /** The template has this in place of the app's name. */
 const PLACEHOLDER = "my-app";
-const FILES_WITH_NAME = ["README.md", "index.html", "src/main.tsx"];
+const FILES_WITH_NAME = ["README.md", "index.html", "public/manifest.json"];
 
 /** Checks everything before it writes anything. */
 export function createApp(folder: string, { template, tarballs }: CreateOptions): void {

@@ -13,7 +13,7 @@ import { KeeperForPages } from "../keeper-for-pages.ts";
 import { filesIn } from "../page-files.ts";
 import { Site } from "../site.ts";
 import { Line } from "../../harness/line.ts";
-import { Person } from "./person.ts";
+import { StarterUser } from "./starter-user.ts";
 
 const build = async () => filesIn(await builtStarter());
 
@@ -36,14 +36,14 @@ describeInEngines("the starter", ({ open }) => {
     address = await (proxy = new Line(port)).listen();
     return { announce: [address] };
   });
-  let [ann, ben, cara, phone] = [] as Person[] as [Person, Person, Person, Person];
-  let [eve, desk] = [] as Person[] as [Person, Person];
+  let [ann, ben, cara, phone] = [] as StarterUser[] as [StarterUser, StarterUser, StarterUser, StarterUser];
+  let [eve, desk] = [] as StarterUser[] as [StarterUser, StarterUser];
   let phrase = "";
 
   beforeAll(() => {
     const answer = signUp({ keeperDirectory: keeper.dataDirectory });
     for (const site of Object.values(sites)) {
-      site.policy = `connect-src 'self' ${address}`;
+      site.policy = `default-src 'self'; connect-src 'self' ${address}`;
       // A recovery gets only the proxy's address, without the keeper's identity.
       site.serve = (request, response, next) =>
         request.url === "/api/keeper"
@@ -53,45 +53,8 @@ describeInEngines("the starter", ({ open }) => {
   });
   afterAll(() => proxy.close());
 
-  const shows = (person: Person, selector: string, text: string) =>
-    until(async () => expect(await person.property(selector, "textContent")).toContain(text));
-  const hides = (person: Person, text: string) =>
-    until(async () => expect(await person.property("main", "textContent")).not.toContain(text));
-  const tick = (person: Person, label: string) => person.with("label", "found.click()", label);
-  const tasksOf = ({ tab }: Person) =>
-    run(
-      tab,
-      `return [...document.querySelectorAll('[aria-label="Title"]')].map((each) => each.value).join()`,
-    );
-  const teamsOf = ({ tab }: Person) =>
-    run(
-      tab,
-      `return [...document.querySelectorAll('[aria-label="Team"] option')].map((each) => each.text).join()`,
-    );
-
-  async function visit(site: Site, link = ""): Promise<Person> {
-    return new Person(await open(site.url() + link.replace(/^[^#]*/, "")));
-  }
-
-  async function linkIn(person: Person, label: string): Promise<string> {
-    await person.with(
-      `img[alt="${label} as a QR code"]`,
-      "if (!found.naturalWidth && !found.complete) return false",
-    );
-    return (await person.property(`[aria-label="${label}"]`, "value")) as string;
-  }
-
-  async function savePhrase(person: Person): Promise<string> {
-    await person.click("Show my recovery phrase");
-    await person.with(".words", "");
-    const words = await run<string>(
-      person.tab,
-      `return [...document.querySelectorAll(".words li")].map((each) => each.textContent).join(" ")`,
-    );
-    await person.click("I have written them down");
-    await person.submit("Recovery phrase", words);
-    await shows(person, "main", "Your phrase brings everything back");
-    return words;
+  async function visit(site: Site, link = ""): Promise<StarterUser> {
+    return new StarterUser(await open(site.url() + link.replace(/^[^#]*/, "")));
   }
 
   it("loads at most 535 kB in four rounds of requests, until its first synced row", () =>
@@ -101,7 +64,9 @@ describeInEngines("the starter", ({ open }) => {
         address,
       );
       const tab = await open(`${site.url}#${await inviteToTasks(join(folder, "owner"), keeper.token())}`);
-      await new Person(tab).with(ROW, "");
+      const user = new StarterUser(tab);
+      await user.join("Ann");
+      await until(async () => (await user.all(ROW)).length > 0);
       const { roundCount, bytes, paths } = site.load();
       await tab.close();
       expect(roundCount, paths.join()).toBeLessThanOrEqual(4);
@@ -111,170 +76,160 @@ describeInEngines("the starter", ({ open }) => {
 
   it("three people join by one link", async () => {
     ann = await visit(sites.ann);
-    await ann.submit("Team name", "Flat");
-    await ann.submit("Your name", "Ann");
-    await ann.submit("New task", "Buy milk");
-    await ann.click("Invite people");
-    const link = await linkIn(ann, "Invite link");
+    await ann.createTeam("Flat", "Ann");
+    await ann.addTask("Buy milk");
+    const link = await ann.invite();
     [ben, cara] = [await visit(sites.ben, link), await visit(sites.cara, link)];
     for (const [name, person] of Object.entries({ Ben: ben, Cara: cara })) {
-      await person.submit("Your name", name);
-      await until(async () => expect(await tasksOf(person)).toBe("Buy milk"));
-      await shows(ann, '[aria-label="Members"]', name);
+      await person.join(name);
+      await person.hasTasks("Buy milk");
     }
+    await ann.hasMembers("Ann", "Ben", "Cara");
   });
 
   it("Cara, a writer, copies the team, and deletes the copy as its owner", async () => {
+    await cara.open("Teams", "Copy the team");
     await cara.submit("Name of the copy", "Next");
-    await shows(cara, "main", "Members (1)");
-    await until(async () =>
-      expect([await teamsOf(cara), await tasksOf(cara)]).toEqual(["Flat,Next", "Buy milk"]),
-    );
-    await cara.with('[aria-label="It ends for all members."]', "found.click()");
-    await cara.click("Delete the team");
-    await until(async () => expect(await teamsOf(cara)).toBe("Flat"));
+    await cara.isIn("Next");
+    await cara.hasMembers("Cara");
+    await cara.hasTeams("Flat", "Next");
+    await cara.hasTasks("Buy milk");
+    await cara.open("Teams", "Delete the team", "Delete for everybody");
+    await cara.isIn("Flat");
+    await cara.hasTeams("Flat");
   });
 
   it("Ben creates a second team, saves his phrase and adds a phone", async () => {
+    await ben.open("Teams", "New team");
     await ben.submit("Team name", "Band");
-    await until(async () => expect([await teamsOf(ben), await tasksOf(ben)]).toEqual(["Band,Flat", ""]));
-    await ben.submit("New task", "Tune");
-    phrase = await savePhrase(ben);
-    await ben.click("Add a device");
-    phone = await visit(sites.phone, await linkIn(ben, "Device link"));
+    await ben.isIn("Band");
+    await ben.hasTeams("Band", "Flat");
+    await ben.hasTasks();
+    await ben.addTask("Tune");
+    phrase = await ben.saveWords();
+    phone = await visit(sites.phone, await ben.deviceLink());
     await phone.click("Add this device");
-    await shows(ben, "main", "Done: ");
-    await until(async () => expect(await teamsOf(phone)).toBe("Band,Flat"));
+    await ben.sees("Done: ");
+    await phone.seesNo("Add this device");
+    await phone.hasTeams("Band", "Flat");
   });
 
   it("Ben loses both devices, and returns to both teams with the phrase alone", async () => {
     for (const lost of [ben, phone]) await lost.tab.goto("about:blank");
     ben = await visit(sites.spare);
-    await ben.submit("Recovery phrase", phrase);
-    await until(async () => expect(await teamsOf(ben)).toBe("Band,Flat"));
-    for (const [at, task] of ["Tune", "Buy milk"].entries()) {
-      await ben.fill("Team", (await ben.property('[aria-label="Team"]', `options[${at}].value`)) as string);
-      await until(async () => expect(await tasksOf(ben)).toBe(task));
+    await ben.signIn(phrase);
+    await ben.hasTeams("Band", "Flat");
+    for (const [team, task] of Object.entries({ Band: "Tune", Flat: "Buy milk" })) {
+      await ben.open("Teams", team);
+      await ben.hasTasks(task);
     }
-    await ben.submit("New task", "Back");
-    await until(async () => expect(await tasksOf(ann)).toBe("Back,Buy milk"));
+    await ben.addTask("Back");
+    await ann.hasTasks("Back", "Buy milk");
   });
 
   it("Ben removes a lost device, which is older, with the phrase", async () => {
-    const deviceCount = () => ben.property('[aria-label="Your devices"]', "children.length");
-    await until(async () => expect(await deviceCount()).toBe(3));
-    await ben.click("Remove device");
+    await ben.hasDevices(3);
+    await ben.open("Account", " on ", "Remove device");
     await ben.submit("Recovery phrase", phrase);
-    await until(async () => expect(await deviceCount()).toBe(2));
-    await until(async () => expect(await ben.property("main", "textContent")).not.toContain("is still in"));
+    await ben.seesNo("Remove device");
+    await ben.hasDevices(2);
+    await ben.seesNo("is still in");
   });
 
   it("somebody who has created a team by mistake signs out with force", async () => {
     const dan = await visit(sites.mistaken);
-    await dan.submit("Team name", "Mistake");
-    await shows(dan, "main", "Members (1)");
-    await dan.click("Sign out");
-    await dan.with('[name="force"]', "found.click()");
-    expect(await dan.property("form [role=alert]", "textContent")).toContain(
-      "Write down your recovery phrase",
-    );
-    await dan.click("Sign out");
-    await shows(dan, "main", "Create a team, or open an invite link");
+    await dan.createTeam("Mistake", "Dan");
+    await dan.open("Account", "Sign out", "Sign out");
+    await dan.sees("Save your account first");
+    await dan.click("even if data is lost", "Sign out");
+    await dan.sees("Create a team, or open an invite link");
+    await dan.tab.close();
   });
 
   it("Cara deletes her account", async () => {
-    const words = await savePhrase(cara);
-    await cara.with('[aria-label="Confirm the deletion"]', "found.click()");
-    await cara.click("Delete my account");
+    const words = await cara.saveWords();
+    await cara.open("Account", "Delete my account", "Delete my account");
     await cara.submit("Recovery phrase", words);
-    await shows(cara, "main", "Create a team, or open an invite link");
-    await shows(ann, "main", "Members (2)");
-    await until(async () =>
-      expect(await cara.property("main", "textContent")).not.toContain("Delete my account"),
-    );
+    await cara.sees("Create a team, or open an invite link");
+    await ann.hasMembers("Ann", "Ben");
+    await cara.seesNo("Account");
+    await cara.tab.close();
     cara = await visit(sites.later);
-    await cara.submit("Recovery phrase", words);
-    await shows(cara, "main", "Your account was deleted");
-    expect(await tasksOf(cara)).toBe("");
+    await cara.signIn(words);
+    await cara.sees("Your account was deleted");
+    await cara.hasTasks();
+    await cara.tab.close();
   });
 
   it("Eve has begun in two browsers, and a link moves the second one with its team", async () => {
     await ann.tab.goto(sites.ann.url());
-    await ann.click("Invite people");
-    eve = await visit(sites.laptop, await linkIn(ann, "Invite link"));
-    await eve.submit("Your name", "Eve");
+    eve = await visit(sites.laptop, await ann.invite());
+    await eve.join("Eve");
     desk = await visit(sites.desk);
-    await desk.submit("Team name", "Choir");
-    await shows(desk, "main", "Members (1)");
-    const [words, oldWords] = [await savePhrase(eve), await savePhrase(desk)];
-    await eve.click("Add a device");
-    await run(desk.tab, `location.hash = "${new URL(await linkIn(eve, "Device link")).hash}"`);
-    await desk.click("Add this device");
-    await tick(desk, "Both accounts are mine");
-    await desk.click("Add this device");
+    await desk.createTeam("Choir", "Eve");
+    const [words, oldWords] = [await eve.saveWords(), await desk.saveWords()];
+    await run(desk.tab, `location.hash = "${new URL(await eve.deviceLink()).hash}"`);
+    await desk.click("Add this device", "Both accounts are mine", "Add this device");
     await desk.submit("Phrase of the account that you join", words);
     await desk.submit("Old phrase of this browser", oldWords);
-    await hides(desk, "Add this device");
-    for (const each of [eve, desk]) await until(async () => expect(await teamsOf(each)).toBe("Choir,Flat"));
+    await desk.seesNo("Add this device");
+    for (const each of [eve, desk]) await each.hasTeams("Choir", "Flat");
   });
 
   it("Eve replaces a lost phrase, and her other browser follows", async () => {
-    await eve.click("Make a new phrase");
-    await shows(eve, "#error", "Still in the old account");
-    const words = await savePhrase(eve);
-    await shows(desk, "main", "has a newer phrase");
+    await eve.open("Account", "I have lost", "Make a new phrase");
+    await eve.sees("Still in the old account");
+    const words = await eve.saveWords();
+    await desk.sees("has a newer phrase");
+    await desk.open("Account", "I have another account");
     await desk.submit("Phrase of your other account", words);
-    await tick(desk, "Both accounts are mine");
-    await desk.click("Move there");
-    await hides(desk, "Both accounts are mine");
-    await hides(desk, "has a newer phrase");
-    await until(async () =>
-      expect(await eve.property('[aria-label="Your devices"]', "children.length")).toBe(2),
-    );
+    await desk.click("Both accounts are mine", "Move there");
+    await desk.seesNo("Both accounts are mine");
+    await desk.seesNo("has a newer phrase");
+    await eve.hasDevices(2);
     await desk.tab.goto("about:blank");
   });
 
   it("Ann removes Eve while she is away, and lets her back in", async () => {
     await eve.tab.goto("about:blank");
-    await ann.submit("Role of Eve", "");
-    await ann.with('[aria-label="Eve returns as"]', "found.form.requestSubmit()");
-    await shows(ann, "#error", "Eve is back");
+    await ann.open("Members", "Eve", "Remove from the team", "Remove Eve");
+    await ann.click("Eve Let back in", "Let back in");
+    await ann.sees("Eve is back");
     await eve.tab.goto(sites.laptop.url());
-    await until(async () => expect(await tasksOf(eve)).toContain("Buy milk"));
-    await eve.submit("New task", "Again");
-    await until(async () => expect(await tasksOf(ann)).toContain("Again"));
+    await eve.hasTasks("Back", "Buy milk");
+    await eve.addTask("Again");
+    await ann.hasTasks("Again", "Back", "Buy milk");
   });
 
   it("Eve leaves without her phrase, and Ann removes what remains", async () => {
-    await tick(eve, "All my devices leave it.");
-    await eve.click("Leave the team");
-    await shows(eve, "#error", "Ask an admin to remove you");
-    await ann.click("Remove Eve");
-    await until(async () =>
-      expect(await ann.property("main", "textContent")).not.toContain("Eve has no device here"),
-    );
+    await eve.open("Teams", "Leave the team", "Leave the team");
+    await eve.sees("Ask an admin to remove you");
+    await ann.open("Remove Eve");
+    await ann.seesNo("Eve has no device here");
   });
 
   it("Eve deletes her account without the phrase", async () => {
-    await tick(eve, "I leave all teams");
-    await eve.click("Delete my account");
-    await tick(eve, "I have lost it");
-    await eve.click("Delete my account");
-    await until(async () =>
-      expect(await eve.property("main", "textContent")).not.toContain("Delete my account"),
+    await eve.isIn("Choir");
+    await eve.open(
+      "Account",
+      "Delete my account",
+      "Delete my account",
+      "I have lost it",
+      "Delete my account",
     );
+    await eve.sees("Create a team, or open an invite link");
+    await eve.seesNo("Account");
   });
 
   it("Ben gives up his copy of a deleted team only after he has confirmed that", async () => {
-    await ann.with("label", "found.click()", "It ends for all members");
-    await ann.click("Delete the team");
-    await shows(ann, "main", "Create a team, or open an invite link");
-    const box = '[aria-label="Confirm leaving Flat"]';
-    await ben.click("I am no longer in Flat");
-    expect(await ben.property(box, "form.checkValidity()")).toBe(false);
-    await ben.with(box, "found.click()");
-    await ben.click("I am no longer in Flat");
-    await until(async () => expect(await ben.property("main", "textContent")).not.toContain("Flat"));
+    await ann.open("Teams", "Delete the team", "Delete for everybody");
+    await ann.sees("Create a team, or open an invite link");
+    await ben.open("Account", "I am no longer in Flat");
+    await ben.sees("It may be your last");
+    await ben.click("Leave and delete my copy");
+    await ben.isIn("Band");
+    await ben.hasTeams("Band");
+    await ben.seesNo("Flat");
   });
 
   it("offers a new version to an open tab", async () => {
@@ -284,6 +239,6 @@ describeInEngines("the starter", ({ open }) => {
       ann.tab,
       `Object.defineProperty(document, "hidden", { value: false }); document.dispatchEvent(new Event("visibilitychange"))`,
     );
-    await shows(ann, "main", "A new version is available");
+    await ann.sees("A new version is available");
   });
 });

@@ -1,12 +1,24 @@
 /** Your words for what can go wrong. `docs/reference/problems.md` of Lattice lists all codes. */
 import type { Problem } from "@lattice/app";
 
+export function wordsForAll(problems: readonly Problem[]): string {
+  return [...new Set(problems.map(wordsFor))].join(" ");
+}
+
 export function wordsFor({ code, data, text, advice }: Problem): string {
   switch (code) {
     case "phrase-unsaved":
-      return "Write down your recovery phrase. Until then, your account exists only in this browser.";
+      return "Save your account first. Until then, it exists only in this browser.";
+    case "passkey-unsupported":
+      return "This browser or password manager cannot keep an account in a passkey. Use the twelve words instead.";
+    case "passkey-cancelled":
+      return "No passkey was used. Try again, or use the twelve words.";
+    case "passkey-unknown":
+      return "No account has this passkey. Choose another one, or use the twelve words.";
+    case "passkey-not-synced":
+      return "This passkey has no backup, so it would be lost with its device. Keep the twelve words too.";
     case "phrase-needed":
-      return "This needs your recovery phrase.";
+      return "Confirm that it is you.";
     case "phrase-wrong":
     case "phrase-invalid":
       return "That is not your recovery phrase. Check each word, and their order.";
@@ -15,11 +27,11 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "account-exists":
       return "This browser has another account. If both are yours, you can bring its teams along.";
     case "old-phrase-needed":
-      return "Enter the old phrase of this browser too. If you have lost it, choose “even if data is lost”.";
+      return "Enter the old phrase of this browser too. If you have lost it, choose “Continue even if data is lost”.";
     case "move-unfinished":
-      return "The move to your other account was interrupted. Choose “Save my account” under your name.";
+      return "The move to your other account was interrupted. Choose “Finish saving” in your account.";
     case "team-not-in-account":
-      return `Your phrase would not bring back ${data.team}. Choose “Save my account” under your name.`;
+      return `Your phrase would not bring back ${data.team}. Choose “Finish saving” in your account.`;
     case "devices-not-moved":
       return `Still in the old account: ${data.devices}. Choose “I have another account” there, and enter the phrase that you use now.`;
     case "newer-phrase":
@@ -51,7 +63,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "account-without-team":
       return "Your account is deleted 30 days after you have left your last team.";
     case "team-missing":
-      return `${data.team} is not on this device yet. Open the app on your other device, or enter your phrase.`;
+      return `${data.team} is not on this device yet. Open the app on your other device, or choose “Sign in again” in your account.`;
     case "team-ended":
       return `This device is out of ${data.team}, and its copy may be your last. If another device is still in, leave there.`;
     case "team-not-kept":
@@ -61,7 +73,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "device-still-in-team":
       return `${data.device} is still in ${data.team}. Remove it again.`;
     case "only-admin":
-      return `If you lose this device, nobody can manage ${data.team}. Save your phrase, or make somebody else an admin.`;
+      return `If you lose this device, nobody can manage ${data.team}. Save your account, or make somebody else an admin.`;
     case "admins-absent":
       return `No admin of ${data.team} was seen for ${data.days} days. If none is left, copy the team.`;
     case "copy-incomplete":
@@ -75,7 +87,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
         ? "This link cannot bring you back. Ask an admin to let you back in. If that does not help, open a new link in another browser."
         : "You are no longer in this team. An admin can let you back in.";
     case "awaiting-admin":
-      return "You were in this team before. Ask an admin to let you back in under Members, and then open the link again.";
+      return "You were in this team before. Ask an admin to let you back in under Members, and then try again.";
     case "member-asks-back":
       return `${data.member} asks to come back. You can allow that under Members.`;
     case "phrase-works-again":

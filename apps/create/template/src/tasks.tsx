@@ -2,6 +2,7 @@ import type { RowOf } from "@lattice/app";
 import { useField, useLive, useRows, useTeam } from "@lattice/react";
 import { useState, type SubmitEvent } from "react";
 import { app } from "./app.ts";
+import { Icon } from "./shell/ui/icon.tsx";
 
 export function Tasks() {
   const team = useTeam(app);
@@ -16,22 +17,35 @@ export function Tasks() {
   }
 
   return (
-    <fieldset disabled={!canWrite}>
+    <fieldset className="tasks" disabled={!canWrite}>
+      <hgroup>
+        <h1>Tasks</h1>
+        <p>{canWrite ? `${tasks.filter(({ isDone }) => !isDone).length} open` : "Read only"}</p>
+      </hgroup>
       <form onSubmit={add}>
+        <Icon name="plus" />
         <input
           aria-label="New task"
           placeholder="New task"
+          autoComplete="off"
           required
           value={title}
           onChange={(event) => setTitle(event.target.value)}
         />
-        <button>Add</button>
+        <button className="primary">Add</button>
       </form>
       <ul>
         {tasks.map((task) => (
           <Task key={task.id} task={task} />
         ))}
       </ul>
+      {tasks.length === 0 && (
+        <div className="empty">
+          <Icon name="check" />
+          <h2>No tasks yet</h2>
+          <p>Your team sees each new task at once.</p>
+        </div>
+      )}
     </fieldset>
   );
 }
@@ -47,8 +61,12 @@ function Task({ task }: { task: RowOf<typeof app, "tasks"> }) {
         onChange={() => void task.$set({ isDone: !task.isDone })}
       />
       <input aria-label="Title" title={title.error} {...title} />
-      <button aria-label={`Delete ${task.title}`} onClick={() => void task.$delete()}>
-        ✕
+      <button
+        className="quiet square"
+        aria-label={`Delete ${task.title}`}
+        onClick={() => void task.$delete()}
+      >
+        <Icon name="trash" />
       </button>
     </li>
   );

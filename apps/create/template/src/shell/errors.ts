@@ -1,13 +1,10 @@
 /** Shows each error that nothing has caught, such as a write that was refused. */
 import { problemOf, type Problem } from "@lattice/app";
-import { wordsFor } from "./problems.ts";
-
-const box = document.getElementById("error")!;
+import { wordsForAll } from "../problems.ts";
+import { toast } from "./ui/toast.ts";
 
 export function showProblems(problems: readonly Problem[]): void {
-  if (problems.length === 0) return;
-  box.textContent = [...new Set(problems.map(wordsFor))].join(" ");
-  box.showPopover();
+  if (problems.length > 0) toast(wordsForAll(problems), { stays: true });
 }
 
 const show = (error: unknown) => showProblems([problemOf(error)]);

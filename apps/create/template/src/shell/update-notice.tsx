@@ -30,7 +30,7 @@ export function UpdateNotice() {
   }, []);
   if (!isShown) return null;
   return (
-    <section className="bar" aria-label="Update">
+    <section className="update" aria-label="Update">
       <p>A new version is available.</p>
       <button onClick={() => location.reload()}>Reload</button>
     </section>

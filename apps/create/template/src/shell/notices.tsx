@@ -1,0 +1,64 @@
+import type { Problem } from "@lattice/app";
+import { useLive, useSnapshot, useTeam } from "@lattice/react";
+import type { ReactNode } from "react";
+import { account, app } from "../app.ts";
+import { wordsFor } from "../problems.ts";
+import { ActionForm } from "./action-form.tsx";
+import { Icon } from "./ui/icon.tsx";
+
+/** The status in the header says these. */
+const IN_STATUS = new Set(["phrase-unsaved", "only-admin", "team-not-kept", "account-not-kept"]);
+
+export function TeamNotices() {
+  const team = useTeam(app);
+  const { isAdmin } = useLive(team.me);
+  const { problems } = useLive(team.status);
+
+  /** An admin decides, because a removed member can backdate changes, and one without a device may only have signed out. */
+  function decision({ code, data, advice }: Problem) {
+    const key = advice[0]?.subject;
+    if (!isAdmin || !key) return null;
+    if (code === "writes-missed")
+      return (
+        <ActionForm
+          button={`Keep the changes by ${data.member}`}
+          look="secondary"
+          action={() => team.keepWrites(key)}
+        />
+      );
+    if (code !== "member-without-device") return null;
+    return (
+      <ActionForm
+        button={`Remove ${data.member || "that member"}`}
+        look="danger"
+        action={({ phrase }) => team.remove(key, { phrase })}
+        dryRun={({ phrase }) => team.remove(key, { phrase, dryRun: true })}
+      />
+    );
+  }
+
+  return <Notices more={problems} actionFor={decision} />;
+}
+
+/** Shows the warnings of the account, and `more`. */
+export function Notices({
+  more = [],
+  actionFor,
+}: {
+  more?: readonly Problem[];
+  actionFor?: (problem: Problem) => ReactNode;
+}) {
+  const { problems } = useSnapshot(account.status).value;
+  const shown = [...problems, ...more].filter(({ code }) => !IN_STATUS.has(code));
+  return (
+    <div className="notices" aria-live="polite">
+      {[...new Map(shown.map((problem) => [wordsFor(problem), problem]))].map(([words, problem]) => (
+        <div key={words} className="notice">
+          <Icon name="warning" />
+          <p>{words}</p>
+          {actionFor?.(problem)}
+        </div>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,251 @@
+/**
+ * Visits each screen of the starter in both themes, with passkeys. Each test continues from the previous one.
+ * `LATTICE_WEB_PICTURES=FOLDER` saves them all, and `starter.png` for the docs.
+ */
+import { readFileSync } from "node:fs";
+import type { CDPSession } from "playwright-core";
+import { beforeAll, expect, it } from "vitest";
+import { signUp } from "../../../apps/create/template/server/sign-up.ts";
+import { builtStarter } from "../../../apps/create/test/built-starter.ts";
+import { until } from "../../harness/until.ts";
+import { expectAccessible } from "../accessibility.ts";
+import { Browser, describeInBrowser, pictures, type WatchedPage } from "../browser.ts";
+import { KeeperForPages } from "../keeper-for-pages.ts";
+import { filesIn } from "../page-files.ts";
+import { Site } from "../site.ts";
+import { StarterUser } from "./starter-user.ts";
+
+const PHONE = { width: 390, height: 844 };
+const DESKTOP = { width: 1200, height: 760 };
+const IPHONE = "Mozilla/5.0 (iPhone; CPU iPhone OS 18_4 like Mac OS X) Version/18.4 Mobile Safari/604.1";
+const TASKS = [
+  "Book the van for Saturday",
+  "Order twenty boxes",
+  "Paint the kitchen",
+  "Hand back the old keys",
+];
+
+type User = StarterUser & { readonly watched: WatchedPage; readonly session: CDPSession };
+
+const build = async () => filesIn(await builtStarter());
+
+describeInBrowser("the screens of the starter", () => {
+  // Each origin is a device of its own, and a passkey works on all ports of its host.
+  const sites = {
+    ann: new Site(build),
+    ben: new Site(build),
+    empty: new Site(build),
+    linked: new Site(build),
+  };
+  const keeper = new KeeperForPages();
+  const browser = new Browser({ reducedMotion: "reduce", isLean: false });
+  let [ann, ben] = [] as User[] as [User, User];
+  let [invite, words] = ["", ""];
+
+  beforeAll(() => {
+    for (const site of Object.values(sites)) {
+      site.policy = `default-src 'self'; connect-src 'self' ws://127.0.0.1:${keeper.port}`;
+      site.serve = signUp({ keeperDirectory: keeper.dataDirectory });
+    }
+  });
+
+  /** Only the phone's passkeys can hold an account. */
+  async function visit(url: string, size: typeof PHONE): Promise<User> {
+    const watched = await browser.open();
+    const { page } = watched;
+    const session = await page.context().newCDPSession(page);
+    if (size === PHONE) await session.send("Emulation.setUserAgentOverride", { userAgent: IPHONE });
+    await session.send("WebAuthn.enable");
+    await session.send("WebAuthn.addVirtualAuthenticator", {
+      options: {
+        protocol: "ctap2",
+        transport: "internal",
+        hasResidentKey: true,
+        hasUserVerification: true,
+        isUserVerified: true,
+        hasPrf: size === PHONE,
+        defaultBackupEligibility: true,
+        defaultBackupState: true,
+      },
+    });
+    await page.setViewportSize(size);
+    await page.goto(url);
+    return Object.assign(new StarterUser(page), { watched, session });
+  }
+
+  /** Waits for the text, and checks the screen that has it. */
+  async function check(user: User, text: string): Promise<void> {
+    const { watched } = user;
+    await user.sees(text);
+    for (const colorScheme of ["dark", "light"] as const) {
+      await watched.page.emulateMedia({ colorScheme });
+      await watched.picture(
+        `${watched.page.viewportSize()!.width}-${colorScheme}-${text.replaceAll(/\W+/g, "-")}`,
+      );
+      await expectAccessible(watched);
+    }
+    expect(await user.all("html, dialog", "scrollWidth > each.clientWidth"), text).not.toContain(true);
+    if (user.clickCount > 0) expect(await user.all(":focus", "tagName"), text).toHaveLength(1);
+    expect(watched.complaints.filter((line) => /(style|script|img|default)-src/.test(line))).toEqual([]);
+  }
+
+  /** Opens each line of a dialog, and expects the focus back there after Escape. */
+  async function checkEach(user: User, textsByLine: Record<string, string>): Promise<void> {
+    for (const [line, text] of Object.entries(textsByLine)) {
+      await user.click(line);
+      await check(user, text);
+      await user.watched.page.keyboard.press("Escape");
+      await user.seesNo(text);
+      expect((await user.all("button:focus")).join()).toContain(line);
+    }
+  }
+
+  it("Ann creates a team, in an app that can be installed", async () => {
+    ann = await visit(sites.ann.url(), DESKTOP);
+    await check(ann, "Welcome to my-app");
+    expect(await ann.session.send("Page.getInstallabilityErrors")).toEqual({ installabilityErrors: [] });
+    await ann.createTeam("Moving day", "Ann");
+    await check(ann, "No tasks yet");
+    for (const task of [...TASKS, "Mistake"]) await ann.addTask(task);
+    await ann.click("Delete Mistake");
+    await until(async () => expect(await ann.all(":focus", "ariaLabel")).toEqual([`Done: ${TASKS[3]}`]));
+    await ann.watched.page.getByLabel(`Done: ${TASKS[0]}`).click();
+    await ann.open("Members", "Invite people");
+    await check(ann, "Open links");
+    invite = new URL(await ann.valueOf("Invite link")).hash;
+  });
+
+  it("her passkey cannot hold an account, so she downloads and prints the words", async () => {
+    const { page } = ann.watched;
+    await ann.open("Save with a passkey");
+    await check(ann, "Use the twelve words instead");
+    await ann.click("Use words");
+    await check(ann, "These words sign you in");
+    words = await ann.words();
+    const [file] = await Promise.all([page.waitForEvent("download"), ann.click("Download")]);
+    expect(readFileSync(await file.path(), "utf8")).toContain(words);
+    await page.emulateMedia({ media: "print" });
+    expect(await ann.all("main, .words", "checkVisibility()")).toEqual([false, true]);
+    await page.emulateMedia({ media: "screen" });
+    await ann.click("I have saved them");
+    await ann.submit("Recovery phrase", "some other words");
+    await check(ann, "That is not your recovery phrase");
+    await ann.submit("Recovery phrase", words.replaceAll(" ", "\n"));
+    await ann.hasStatus("Saved");
+  });
+
+  it("Ben gets from a link to a saved account with a name and two clicks, although the keeper is away at first", async () => {
+    await keeper.stop();
+    ben = await visit(sites.ben.url() + invite, PHONE);
+    await check(ben, "You are invited");
+    await ben.fill("Your name", "Ben");
+    await ben.click("Join the team");
+    await check(ben, "This page keeps trying");
+    await keeper.start();
+    await ben.hasTasks(...TASKS.toReversed());
+    await check(ben, "Safari deletes it");
+    const [firstTaskTop] = await ben.all<number>(".tasks li", "getBoundingClientRect().top");
+    expect(firstTaskTop).toBeLessThanOrEqual(160);
+    await ben.savePasskey();
+    expect(ben.clickCount).toBe(2);
+    await check(ben, "Saved");
+  });
+
+  it.runIf(pictures)("the picture for the docs", async () => {
+    await ann.hasStatus("Saved");
+    await ann.hasMembers("Ann", "Ben");
+    await ann.seesNo("now sign you in");
+    await ann.watched.page.setViewportSize({ width: 800, height: 440 });
+    await ann.watched.page.click("h1");
+    await ann.watched.picture("starter");
+    await ann.watched.page.setViewportSize(DESKTOP);
+  });
+
+  it("one click brings all his teams to an empty browser", async () => {
+    await ben.open("Teams", "New team");
+    await check(ben, "Team name");
+    await ben.submit("Team name", "The band that practises on Thursdays");
+    await ben.isIn("The band");
+    await ben.hasStatus("Saved");
+    await ben.tab.goto(sites.empty.url());
+    await checkEach(ben, { "Sign in with words": "Enter your recovery phrase" });
+    ben.clickCount = 0;
+    await ben.signIn();
+    await ben.hasStatus("Saved");
+    expect(ben.clickCount).toBe(1);
+    await ben.hasTeams("Moving day", "The band that practises on Thursdays");
+  });
+
+  it("his passkey shows the words, removes an older device, and adds another passkey", async () => {
+    await ben.open("Account");
+    await check(ben, "This device");
+    await ben.click("Show my words");
+    await check(ben, "Your passkey holds");
+    await ben.click("Use a passkey");
+    expect((await ben.words()).split(" ")).toHaveLength(12);
+    await check(ben, "These words sign you in");
+    await ben.open("Account", "Safari on iPhone Added", "It was stolen", "Remove device");
+    await check(ben, "Confirm that it is you");
+    await ben.click("Use a passkey");
+    await ben.seesNo("Remove device");
+    await ben.hasDevices(1);
+    await ben.open("Account", "Add a passkey");
+    await check(ben, "fingerprint");
+    await ben.click("Use a passkey");
+    await ben.sees("You have added 2");
+  });
+
+  it("the other dialogs say what they do, and give the focus back", async () => {
+    await ben.closeDialogs();
+    await checkEach(ben, { Saved: "Add to Home Screen", Members: "Ben (you)", Teams: "Copy the team" });
+    await ben.open("Account");
+    await checkEach(ben, {
+      "Change your name": "Save name",
+      "I have lost": "You keep your teams",
+      "I have another account": "Move this browser",
+      "Add a device": "Create a link",
+      "Download my data": "ZIP file",
+      "Sign out": "This deletes your data",
+      "Delete my account": "Your name and your entries stay",
+    });
+    await ann.open("Teams");
+    await checkEach(ann, {
+      "Copy the team": "You own the copy",
+      "Leave the team": "All your devices leave",
+      "Delete the team": "ends for all its members",
+    });
+  });
+
+  it("Ann withdraws a link, which then admits nobody", async () => {
+    const { hash } = new URL(await ann.invite());
+    await ann.open("Members", "Used by 0 of 20");
+    await check(ann, "People who have joined stay");
+    await ann.click("Withdraw the link");
+    await ann.seesNo("Used by 0 of 20");
+    const late = await visit(sites.linked.url() + hash, PHONE);
+    await late.submit("Your name", "Dan");
+    await check(late, "This link no longer works");
+    await late.tab.goto(sites.linked.url() + new URL(await ann.deviceLink()).hash);
+    await check(ann, "within ten minutes");
+    await check(late, "Add this device");
+    await late.click("Cancel");
+    await until(() => late.watched.page.url() === sites.linked.url());
+    await late.tab.close();
+  });
+
+  it("Ann makes Ben a reader, and then removes him", async () => {
+    await ben.open("Teams", "Moving day");
+    await ann.open("Members", "Ben", "Reader");
+    await check(ann, "Change role");
+    await ann.click("Change role");
+    await check(ben, "Read only");
+    await ann.click("Ben Reader", "Remove from the team");
+    await check(ann, "They get no new changes");
+    await ann.click("Remove Ben");
+    await check(ann, "No longer in the team");
+    await checkEach(ann, { "Let back in": "Let Ben back in" });
+    await check(ben, "You are no longer in this team");
+    await ben.open("Account");
+    await checkEach(ben, { "I am no longer in": "Leave and delete my copy" });
+  });
+});
