@@ -25,8 +25,8 @@ export async function expectAccessible({ page }: Pick<WatchedPage, "page">, rule
 
 /** Chromium keeps the compiled code of a script for the next page. `page.evaluate` would compile it each time. */
 async function loadAxe(page: Page): Promise<void> {
+  // The session stays, because the end of any session removes a virtual authenticator.
   const session = await page.context().newCDPSession(page);
   const { exceptionDetails } = await session.send("Runtime.evaluate", { expression: AXE });
-  await session.detach();
   expect(exceptionDetails).toBeUndefined();
 }

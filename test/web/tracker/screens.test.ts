@@ -107,12 +107,13 @@ describeInBrowser("the screens of the starter", () => {
     await ann.createTeam("Moving day", "Ann");
     await check(ann, "No tasks yet");
     for (const task of [...TASKS, "Mistake"]) await ann.addTask(task);
-    await ann.click("Delete Mistake");
-    await until(async () => expect(await ann.all(":focus", "ariaLabel")).toEqual([`Done: ${TASKS[3]}`]));
-    await ann.watched.page.getByLabel(`Done: ${TASKS[0]}`).click();
     await ann.open("Members", "Invite people");
     await check(ann, "Open links");
     invite = new URL(await ann.valueOf("Invite link")).hash;
+    await ann.hasTasks("Mistake", ...TASKS.toReversed());
+    await ann.open("Delete Mistake");
+    await until(async () => expect(await ann.all(":focus", "ariaLabel")).toEqual([`Done: ${TASKS[3]}`]));
+    await ann.watched.page.getByLabel(`Done: ${TASKS[0]}`).click();
   });
 
   it("her passkey cannot hold an account, so she downloads and prints the words", async () => {
@@ -153,7 +154,8 @@ describeInBrowser("the screens of the starter", () => {
 
   it.runIf(pictures)("the picture for the docs", async () => {
     await ann.hasStatus("Saved");
-    await ann.hasMembers("Ann", "Ben");
+    await ben.addTask("Borrow a ladder");
+    await ann.sees("4 open");
     await ann.seesNo("now sign you in");
     await ann.watched.page.setViewportSize({ width: 800, height: 440 });
     await ann.watched.page.click("h1");
@@ -184,7 +186,7 @@ describeInBrowser("the screens of the starter", () => {
     await ben.click("Use a passkey");
     expect((await ben.words()).split(" ")).toHaveLength(12);
     await check(ben, "These words sign you in");
-    await ben.open("Account", "Safari on iPhone Added", "It was stolen", "Remove device");
+    await ben.open("Account", "Remove", "It was stolen", "Remove device");
     await check(ben, "Confirm that it is you");
     await ben.click("Use a passkey");
     await ben.seesNo("Remove device");

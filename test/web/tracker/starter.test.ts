@@ -129,7 +129,7 @@ describeInEngines("the starter", ({ open }) => {
 
   it("Ben removes a lost device, which is older, with the phrase", async () => {
     await ben.hasDevices(3);
-    await ben.open("Account", " on ", "Remove device");
+    await ben.open("Account", "Remove", "Remove device");
     await ben.submit("Recovery phrase", phrase);
     await ben.seesNo("Remove device");
     await ben.hasDevices(2);

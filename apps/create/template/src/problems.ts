@@ -15,6 +15,8 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return "No passkey was used. Try again, or use the twelve words.";
     case "passkey-unknown":
       return "No account has this passkey. Choose another one, or use the twelve words.";
+    case "passkey-not-kept":
+      return "The server has not confirmed your passkey yet. Try again when you are online.";
     case "passkey-not-synced":
       return "This passkey has no backup, so it would be lost with its device. Keep the twelve words too.";
     case "phrase-needed":

@@ -2,6 +2,7 @@ import type { RowOf } from "@lattice/app";
 import { useField, useLive, useRows, useTeam } from "@lattice/react";
 import { useState, type SubmitEvent } from "react";
 import { app } from "./app.ts";
+import { Avatar } from "./shell/ui/avatar.tsx";
 import { Icon } from "./shell/ui/icon.tsx";
 
 export function Tasks() {
@@ -68,6 +69,9 @@ function Task({ task }: { task: RowOf<typeof app, "tasks"> }) {
       >
         <Icon name="trash" />
       </button>
+      <span role="img" title={`Added by ${task.$author.name}`}>
+        <Avatar name={task.$author.name} />
+      </span>
     </li>
   );
 }

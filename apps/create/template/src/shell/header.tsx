@@ -57,7 +57,7 @@ function MembersButton() {
   const face = (
     <>
       <Icon name="people" />
-      <span className="wide-only">Members</span> <small>{members.length}</small>
+      <span className="wide-only">Members</span> {members.length}
     </>
   );
   return (

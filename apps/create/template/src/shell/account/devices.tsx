@@ -67,7 +67,7 @@ function OtherDevice({ device, all }: { device: AccountDevice; all: readonly Acc
       dryRun,
     });
   return (
-    <DialogRow {...describe(device)} title={`Remove ${device.name}?`}>
+    <DialogRow {...describe(device)} verb="Remove" title={`Remove ${device.name}?`}>
       <p>It loses access to your account and all your teams. The data that it has stays on it.</p>
       <ActionForm
         button="Remove device"

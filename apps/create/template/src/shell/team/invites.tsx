@@ -48,6 +48,7 @@ export function Invites() {
               icon="link"
               label={`Used by ${usedCount} of ${uses}`}
               detail={`Ends ${formatTime(expiresMs)}`}
+              verb="Withdraw"
               title="Withdraw this link?"
             >
               <p>Nobody else can join with it. People who have joined stay.</p>

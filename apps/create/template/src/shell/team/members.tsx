@@ -96,7 +96,7 @@ function FormerMembers() {
           key={person.id}
           icon={<Avatar name={person.name} />}
           label={person.name}
-          detail="Let back in"
+          verb="Let back in"
           title={`Let ${person.name} back in?`}
         >
           <ActionForm

@@ -22,10 +22,11 @@ interface Props {
 /** A line of a menu that opens a dialog. */
 export function DialogRow({
   title,
+  verb,
   isDanger,
   children,
   ...row
-}: RowProps & Partial<Props> & { isDanger?: boolean }) {
+}: RowProps & Partial<Props> & { verb?: string; isDanger?: boolean }) {
   return (
     <DialogButton
       title={title ?? row.label}
@@ -33,7 +34,7 @@ export function DialogRow({
       face={
         <>
           <Row {...row} />
-          <Icon name="right" />
+          {verb ? <small className="verb">{verb}</small> : <Icon name="right" />}
         </>
       }
     >

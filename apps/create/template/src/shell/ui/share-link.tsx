@@ -11,9 +11,10 @@ export function ShareLink({ link, label, hint }: { link: string; label: string; 
   return (
     <div className="stack">
       <div className="share">
-        <TextField label={label} readOnly value={link} autoFocus onFocus={(event) => event.target.select()} />
+        <TextField label={label} readOnly value={link} onFocus={(event) => event.target.select()} />
         <button
           className="primary"
+          autoFocus
           onClick={() => void navigator.clipboard.writeText(link).then(() => setCopied(link))}
         >
           <Icon name={copied === link ? "check" : "copy"} /> {copied === link ? "Copied" : "Copy"}
