@@ -157,7 +157,7 @@ describeInBrowser("the screens of the starter", () => {
     await ben.addTask("Borrow a ladder");
     await ann.sees("4 open");
     await ann.seesNo("now sign you in");
-    await ann.watched.page.setViewportSize({ width: 800, height: 440 });
+    await ann.watched.page.setViewportSize({ width: 800, height: 470 });
     await ann.watched.page.click("h1");
     await ann.watched.picture("starter");
     await ann.watched.page.setViewportSize(DESKTOP);
@@ -191,6 +191,7 @@ describeInBrowser("the screens of the starter", () => {
     await ben.click("Use a passkey");
     await ben.seesNo("Remove device");
     await ben.hasDevices(1);
+    await ben.hasStatus("Saved");
     await ben.open("Account", "Add a passkey");
     await check(ben, "fingerprint");
     await ben.click("Use a passkey");

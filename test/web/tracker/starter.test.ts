@@ -133,6 +133,7 @@ describeInEngines("the starter", ({ open }) => {
     await ben.submit("Recovery phrase", phrase);
     await ben.seesNo("Remove device");
     await ben.hasDevices(2);
+    await ben.hasStatus("Saved");
     await ben.seesNo("is still in");
   });
 

@@ -22,6 +22,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "phrase-needed":
       return "Confirm that it is you.";
     case "phrase-wrong":
+      return "These words, or this passkey, belong to another account or to an older phrase.";
     case "phrase-invalid":
       return "That is not your recovery phrase. Check each word, and their order.";
     case "account-not-found":

@@ -4,6 +4,7 @@ import { account } from "../app.ts";
 import { wordsFor, wordsForAll } from "../problems.ts";
 import { PhraseField } from "./account/phrase-field.tsx";
 import { showProblems } from "./errors.ts";
+import { track } from "./running-actions.ts";
 import { closeDialog } from "./ui/dialog.tsx";
 import { Checkbox } from "./ui/fields.tsx";
 import { Icon, type IconName } from "./ui/icon.tsx";
@@ -54,7 +55,7 @@ export function ActionForm({
       const found = dryRun ? wordsForAll(await dryRun(values)) : "";
       setLosses(found);
       if (found !== "" && found !== losses) return;
-      const warnings = await action(values);
+      const warnings = await track(action(values));
       if (Array.isArray(warnings)) showProblems(warnings as Problem[]);
       if (closes) form.closest("dialog")?.close();
       setLosses("");

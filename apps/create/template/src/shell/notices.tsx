@@ -4,10 +4,26 @@ import type { ReactNode } from "react";
 import { account, app } from "../app.ts";
 import { wordsFor } from "../problems.ts";
 import { ActionForm } from "./action-form.tsx";
+import { useIsActionRunning } from "./running-actions.ts";
 import { Icon } from "./ui/icon.tsx";
 
-/** The status in the header says these. */
-const IN_STATUS = new Set(["phrase-unsaved", "only-admin", "team-not-kept", "account-not-kept"]);
+/** The status in the header says these, or the list of links does. */
+const SHOWN_ELSEWHERE = new Set([
+  "phrase-unsaved",
+  "only-admin",
+  "team-not-kept",
+  "account-not-kept",
+  "group-link-ended",
+]);
+/** These also come and go during a sign-in, a move or a removal. */
+const HALF_DONE = new Set([
+  "team-missing",
+  "team-not-in-account",
+  "move-unfinished",
+  "device-still-in-team",
+  "device-still-in-account",
+  "account-without-team",
+]);
 
 export function TeamNotices() {
   const team = useTeam(app);
@@ -49,7 +65,10 @@ export function Notices({
   actionFor?: (problem: Problem) => ReactNode;
 }) {
   const { problems } = useSnapshot(account.status).value;
-  const shown = [...problems, ...more].filter(({ code }) => !IN_STATUS.has(code));
+  const isRunning = useIsActionRunning();
+  const shown = [...problems, ...more].filter(
+    ({ code }) => !SHOWN_ELSEWHERE.has(code) && !(isRunning && HALF_DONE.has(code)),
+  );
   return (
     <div className="notices" aria-live="polite">
       {[...new Map(shown.map((problem) => [wordsFor(problem), problem]))].map(([words, problem]) => (

@@ -1,5 +1,6 @@
 import { useLive, useSnapshot, useTeam } from "@lattice/react";
 import { account, app } from "../app.ts";
+import { useIsActionRunning } from "./running-actions.ts";
 
 const status = (tone: "good" | "idle" | "warning", label: string, text: string) => ({ tone, label, text });
 
@@ -7,6 +8,7 @@ const status = (tone: "good" | "idle" | "warning", label: string, text: string) 
 export function useStatus() {
   const team = useLive(useTeam(app).status);
   const { value: own, isReady } = useSnapshot(account.status);
+  const isRunning = useIsActionRunning();
   if (!isReady) return status("idle", "Opening…", "The copy on this device is opening.");
   if (team.membership !== "member" || own.state === "ended")
     return status("warning", "Not syncing", "This device is no longer in the team. You see its last copy.");
@@ -22,11 +24,12 @@ export function useStatus() {
     return status(
       "warning",
       "Account not saved",
-      "Your changes reach the team, but only this browser lets you in.",
+      "If this browser loses its data, you lose access to your teams.",
     );
   if (team.isSaved && own.isSaved)
     return status("good", "Saved", "You can sign in on any device, and get everything back.");
-  return team.problems.length + own.problems.length > 0
+  return !isRunning &&
+    (own.problems.length > 0 || team.problems.some(({ code }) => /^(quota|keeper|file)/.test(code)))
     ? status("warning", "Not all saved", "Signing in on another device would not bring everything back yet.")
     : status("idle", "Saving…", "Your latest changes are on their way.");
 }

@@ -1,7 +1,8 @@
-import type { AccountDevice } from "@lattice/app";
+import { problemOf, type AccountDevice } from "@lattice/app";
 import { useSnapshot } from "@lattice/react";
 import { useState } from "react";
 import { account } from "../../app.ts";
+import { wordsFor } from "../../problems.ts";
 import { ActionForm, type Values } from "../action-form.tsx";
 import { DialogRow } from "../ui/dialog.tsx";
 import { Checkbox, TextField } from "../ui/fields.tsx";
@@ -67,7 +68,7 @@ function OtherDevice({ device, all }: { device: AccountDevice; all: readonly Acc
       dryRun,
     });
   return (
-    <DialogRow {...describe(device)} verb="Remove" title={`Remove ${device.name}?`}>
+    <DialogRow {...describe(device)} isDanger verb="Remove" title={`Remove ${device.name}?`}>
       <p>It loses access to your account and all your teams. The data that it has stays on it.</p>
       <ActionForm
         button="Remove device"
@@ -96,7 +97,11 @@ function AddDevice() {
   async function add() {
     const made = await account.link();
     setLink(made);
-    const { name, isDone } = await account.linked(made).finally(() => setLink(undefined));
+    awaitDevice(made).catch((error: unknown) => setOutcome(wordsFor(problemOf(error))));
+  }
+
+  async function awaitDevice(made: string) {
+    const { name, isDone } = await account.linked(made);
     setOutcome(
       isDone
         ? `Done: ${name} has all your teams.`

@@ -29,6 +29,7 @@ export function PhraseField({
         <>
           <button
             type="button"
+            className="passkey"
             aria-busy={isBusy}
             onClick={(event) => void askPasskey(event.currentTarget.form!)}
           >

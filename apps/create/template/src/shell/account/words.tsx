@@ -43,9 +43,17 @@ export function SaveWords() {
 /** The device has deleted a saved phrase, so only a passkey can show it. */
 export function ShowWords() {
   const [phrase, setPhrase] = useState<string>();
+
+  async function show() {
+    const found = await account.phraseFromPasskey();
+    // The user may have chosen the passkey of another account, or of an older phrase.
+    await account.confirmPhrase(found);
+    setPhrase(found);
+  }
+
   if (phrase !== undefined) return <Words phrase={phrase} />;
   return (
-    <ActionForm button="Use a passkey" icon="key" action={() => account.phraseFromPasskey().then(setPhrase)}>
+    <ActionForm button="Use a passkey" icon="key" action={show}>
       <p>
         Your passkey holds twelve words, which also sign you in without it. Make sure that nobody sees your
         screen.

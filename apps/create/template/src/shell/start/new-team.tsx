@@ -4,11 +4,12 @@ import { account } from "../../app.ts";
 import { ActionForm } from "../action-form.tsx";
 import { TextField } from "../ui/fields.tsx";
 
-export function NewTeam() {
+export function NewTeam({ closes = false }) {
   const { create } = useJoin();
   return (
     <ActionForm
       button="Create team"
+      closes={closes}
       action={async ({ name, personName }) => create({ name, personName, token: await newToken() })}
     >
       <NameField />

@@ -1,18 +1,4 @@
-import { problemOf, type JoinProgress } from "@lattice/app";
-import { useJoin } from "@lattice/react";
-import { wordsFor } from "../../problems.ts";
-
-/** Shows how far the joining, creating or opening of a team is, or why it has failed. */
-export function JoinState() {
-  const { progress, error, isRetrying } = useJoin();
-  if (isRetrying && !progress) return <Retrying />;
-  if (error === undefined) return <Progress progress={progress} />;
-  return (
-    <p role="alert" className="error">
-      {wordsFor(problemOf(error))}
-    </p>
-  );
-}
+import type { JoinProgress } from "@lattice/app";
 
 export function Retrying() {
   return (

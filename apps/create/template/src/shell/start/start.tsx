@@ -1,20 +1,22 @@
 import { problemOf } from "@lattice/app";
 import { useJoin, useSnapshot } from "@lattice/react";
 import { account } from "../../app.ts";
+import { wordsFor } from "../../problems.ts";
 import { ActionForm } from "../action-form.tsx";
 import { AccountButton } from "../header.tsx";
 import { Notices } from "../notices.tsx";
 import { Icon } from "../ui/icon.tsx";
 import { NameField, NewTeam } from "./new-team.tsx";
-import { JoinState } from "./progress.tsx";
+import { Progress, Retrying } from "./progress.tsx";
 import { SignIn } from "./sign-in.tsx";
 
 /** Shown in a browser that has no team, or has opened an invite. */
 export function Start() {
-  const { invite, join, decline, error } = useJoin();
+  const { invite, join, decline, error, progress, isRetrying } = useJoin();
   const { state, name, isPhraseSaved, teams } = useSnapshot(account.status).value;
+  const problem = error && !isRetrying ? problemOf(error) : undefined;
   // Somebody who was let back in must sign in again in a browser that the team has never known.
-  const needsPhrase = error !== undefined && problemOf(error).code === "phrase-needed";
+  const needsPhrase = problem?.code === "phrase-needed";
   return (
     <>
       {(isPhraseSaved || teams.length > 0 || state === "ended") && (
@@ -35,6 +37,11 @@ export function Start() {
           </p>
         </hgroup>
         <Notices />
+        {problem && (
+          <p role="alert" className="error">
+            {wordsFor(problem)}
+          </p>
+        )}
         {invite ? (
           <ActionForm
             button={name ? `Join as ${name}` : "Join the team"}
@@ -45,7 +52,7 @@ export function Start() {
         ) : (
           <NewTeam />
         )}
-        <JoinState />
+        {isRetrying && !progress ? <Retrying /> : <Progress progress={progress} />}
         <SignIn isOffered={!isPhraseSaved || needsPhrase} />
         {invite && (
           <button className="quiet" onClick={decline}>

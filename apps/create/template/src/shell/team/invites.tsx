@@ -2,6 +2,7 @@ import type { Team } from "@lattice/app";
 import { useLive, useTeam } from "@lattice/react";
 import { useEffect, useState } from "react";
 import { app } from "../../app.ts";
+import { wordsForAll } from "../../problems.ts";
 import { ActionForm } from "../action-form.tsx";
 import { DialogRow } from "../ui/dialog.tsx";
 import { formatTime } from "../ui/format-time.ts";
@@ -13,10 +14,11 @@ const GROUP_SIZE = 20;
 export function Invites() {
   const team = useTeam(app);
   const members = useLive(team.members);
+  const ended = wordsForAll(useLive(team.status).problems.filter(({ code }) => code === "group-link-ended"));
   const [link, setLink] = useState<string>();
   const [invites, setInvites] = useState<Awaited<ReturnType<Team["invites"]>>>([]);
   // A join uses a link, and a removal ends it.
-  useEffect(() => void team.invites().then(setInvites), [team, members]);
+  useEffect(() => void team.invites().then(setInvites), [team, members, ended]);
   const open = invites.filter(({ state, isForDevice }) => state === "open" && !isForDevice);
 
   async function show(made?: string) {
@@ -26,6 +28,7 @@ export function Invites() {
 
   return (
     <>
+      {ended && <p>{ended}</p>}
       {link && open.length > 0 ? (
         <ShareLink
           link={link}
@@ -48,6 +51,7 @@ export function Invites() {
               icon="link"
               label={`Used by ${usedCount} of ${uses}`}
               detail={`Ends ${formatTime(expiresMs)}`}
+              isDanger
               verb="Withdraw"
               title="Withdraw this link?"
             >

@@ -32,7 +32,7 @@ export function Teams() {
           ))}
         </ul>
         <DialogRow icon="plus" label="New team">
-          <NewTeam />
+          <NewTeam closes />
         </DialogRow>
         {isJoining && <progress aria-label="Opening" />}
       </section>

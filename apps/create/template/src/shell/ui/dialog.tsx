@@ -79,7 +79,7 @@ export function Dialog({ title, onClose, children }: Props & { onClose: () => vo
   useLayoutEffect(() => {
     const dialog = ref.current!;
     dialog.showModal();
-    (dialog.querySelector<HTMLElement>(".field :required") ?? dialog).focus();
+    (dialog.querySelector<HTMLElement>(".passkey, .field :required") ?? dialog).focus();
     raiseToast();
     return () => {
       dialog.close();
