@@ -8,6 +8,7 @@ import { randomUUID } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { keeperAddress, keeperToken } from "@lattice/runtime/keeper";
 import { RateLimit } from "./rate-limit.ts";
+import { visitorOf } from "./visitor.ts";
 
 const HOUR_MS = 3_600_000;
 const TEAM = { quotaBytes: 100 * 2 ** 20, teamCountMax: 1, expiresInMs: 10 * 60_000 };
@@ -50,16 +51,4 @@ export function signUp({ keeperDirectory, perVisitor = 10, inAll = 500 }: SignUp
     }
     response.writeHead(status, { "content-type": "text/plain", "cache-control": "no-store" }).end(text);
   };
-}
-
-/** Your proxy adds the last address, and a visitor can forge all before it. One visitor has a whole /64 of IPv6. */
-function visitorOf({ headers, socket }: IncomingMessage): string {
-  const address = String(headers["x-forwarded-for"] ?? socket.remoteAddress)
-    .split(",")
-    .at(-1)!
-    .trim();
-  if (!address.includes(":") || address.includes(".")) return address;
-  const [head = [], tail = []] = address.split("::").map((part) => part.split(":").filter(Boolean));
-  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => "0");
-  return [...head, ...zeros, ...tail].slice(0, 4).join(":");
 }
