@@ -1,10 +1,12 @@
 /** Limits the new connections of each host. A trusted proxy has no limit, and the clients that it names have their own. */
 import { LatticeError, steadyNow, systemClock, type Clock } from "@lattice/model";
-import { ipVersion, subnets } from "./ip.ts";
+import { ipVersion, numberOf, subnets } from "./ip.ts";
 import { CONNECTIONS_PER_HOST_AND_SECOND_COUNT_MAX, UNUPGRADED_PER_HOST_MAX } from "./limits.ts";
 import type { ConnectionRefusal, Libp2pTransportOptions } from "./transport-options.ts";
 
 type HostLimitsOptions = Pick<Libp2pTransportOptions, "trustProxy" | "onRefusal">;
+
+const isPublicIpv6 = subnets("2000::/3");
 
 export class HostLimits {
   readonly #clock: Clock;
@@ -24,12 +26,16 @@ export class HostLimits {
   clientOf(host: string, forwardedFor: readonly string[] = []): string {
     let client = host;
     for (const entry of forwardedFor.join().split(",").reverse()) {
-      // Some proxies add the port.
-      const named = entry.trim().replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, "$1$2");
+      const named = withoutPort(entry.trim());
       if (!this.#isProxy(client) || ipVersion(named) === 0) break;
       client = named;
     }
     return client;
+  }
+
+  /** Addresses with the same key count as one host. One customer of a provider can have a whole /48 of public IPv6. */
+  keyOf(host: string): string {
+    return isPublicIpv6(host) && !this.#isProxy(host) ? `${numberOf(host)! >> 80n}/48` : host;
   }
 
   /** Counts the connection. */
@@ -39,8 +45,9 @@ export class HostLimits {
       if (endMs > nowMs) break;
       this.#seconds.delete(each);
     }
-    const second = this.#seconds.get(host) ?? { endMs: nowMs + 1_000, count: 0 };
-    this.#seconds.set(host, second);
+    const key = this.keyOf(host);
+    const second = this.#seconds.get(key) ?? { endMs: nowMs + 1_000, count: 0 };
+    this.#seconds.set(key, second);
     return ++second.count <= CONNECTIONS_PER_HOST_AND_SECOND_COUNT_MAX || this.#mayExceed(host);
   }
 
@@ -54,6 +61,11 @@ export class HostLimits {
     this.noteRefusal({ limit: "host", host });
     return false;
   }
+}
+
+/** Some proxies add the port, and not all of them put an IPv6 address in brackets. */
+function withoutPort(entry: string): string {
+  return ipVersion(entry) === 0 ? entry.replace(/^\[|\]?(?::\d+)?$/g, "") : entry;
 }
 
 function subnetOf(proxy: unknown): string {

@@ -13,6 +13,7 @@ test.each([
   ["10.0.0.1", [CLIENT], CLIENT],
   ["::ffff:10.0.0.1", [`${CLIENT}:4711`], CLIENT],
   ["::1", ["[2001:db8::1]:4711"], "2001:db8::1"],
+  ["::1", ["2001:db8::1:54711"], "2001:db8::1"],
   ["::1", ["2001:db8::1"], "2001:db8::1"],
   ["10.0.0.1", [`192.0.2.1, ${CLIENT}`, "10.0.0.2"], CLIENT],
   ["10.0.0.1", [`${CLIENT}, unknown`], "10.0.0.1"],
@@ -38,6 +39,14 @@ test("each host except a proxy gets 64 connections a second", () => {
   expect(takenOf(CLIENT)).toBe(0);
   nowMs = 1_000;
   expect(takenOf(CLIENT)).toBe(64);
+});
+
+test("a public /48 of IPv6 is one host, without the proxy in it", () => {
+  const limits = new HostLimits({ trustProxy: ["2001:db8::1"] }, { ...systemClock, steadyMs: () => 0 });
+  const takenOf = (hosts: string) =>
+    Array.from({ length: 100 }).filter((_, at) => limits.mayConnect(hosts.replace("*", `${at}`))).length;
+  expect(["2001:db8::1", "2001:db8:0:*00::2", "2001:db8:1::*"].map(takenOf)).toEqual([100, 64, 64]);
+  expect(["::ffff:192.0.2.*", "fd00::*"].map(takenOf)).toEqual([100, 100]);
 });
 
 /** All connections fall into one second. */
@@ -68,7 +77,7 @@ test("the clients of a trusted proxy have a limit each, and one together", async
   const { port, refusals, forward } = await listening(["127.0.0.1"]);
   const spare = Array.from({ length: 40 }, () => connect(port, "127.0.0.1").on("error", () => {}));
   await Promise.all(spare.map((socket) => once(socket.resume(), "connect")));
-  await Promise.all(Array.from({ length: 128 }, (_, at) => forward(`2001:db8::${at}`)));
+  await Promise.all(Array.from({ length: 128 }, (_, at) => forward(`2001:db8:${at}::1`)));
   await Promise.all(Array.from({ length: 65 }, () => forward(CLIENT)));
   await forward("192.0.2.1");
   expect(refusals).toEqual([

@@ -46,11 +46,12 @@ function serverFor(
   const waiting = new Map<Duplex, string>();
   server.on("connection", (socket) => {
     const host = socket.remoteAddress ?? "";
-    if (!limits.mayWait(host, [...waiting.values()].filter((each) => each === host).length)) socket.destroy();
+    const key = limits.keyOf(host);
+    if (!limits.mayWait(host, [...waiting.values()].filter((each) => each === key).length)) socket.destroy();
     else
       waiting.set(
         socket.once("close", () => waiting.delete(socket)),
-        host,
+        key,
       );
   });
   return server.on("upgrade", (request, socket, head) => {
