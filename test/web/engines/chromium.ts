@@ -6,8 +6,9 @@ import type { Engine } from "./engine.ts";
 export const chromium: Engine = {
   name: "Chromium",
   isInstalled: existsSync(CHROMIUM),
-  async start(home) {
-    const context = await launchChromium(join(home, "profile"));
+  async start(home, { acceptInsecureCerts = false } = {}) {
+    const flags = acceptInsecureCerts ? ["--ignore-certificate-errors"] : [];
+    const context = await launchChromium(join(home, "profile"), { flags });
     context.on("page", (page) =>
       page.on("download", (download) => void download.saveAs(join(home, download.suggestedFilename()))),
     );

@@ -9,7 +9,12 @@ export interface Engine {
   readonly name: string;
   readonly isInstalled: boolean;
   /** The browser keeps all its files in `home`, and saves downloads there. */
-  start(home: string): Promise<RunningBrowser>;
+  start(home: string, options?: StartOptions): Promise<RunningBrowser>;
+}
+
+interface StartOptions {
+  /** For a server that signs its own certificate. */
+  readonly acceptInsecureCerts?: boolean;
 }
 
 export interface RunningBrowser {
