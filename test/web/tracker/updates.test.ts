@@ -63,6 +63,15 @@ describeInBrowser("a built app", () => {
     expect(await run(old, "return later()")).toBe("one");
   });
 
+  it("copies the build again if the browser has deleted the copy", async () => {
+    const page = await profile.open(site.url());
+    await run(page, "for (const name of await caches.keys()) await caches.delete(name)");
+    await page.reload();
+    await until(async () =>
+      expect(await run(page, `return (await caches.match("/index.html"))?.text()`)).toContain("<title>two"),
+    );
+  });
+
   it("waits for another path of the host for as long as that takes", async () => {
     const held = Promise.withResolvers<() => void>();
     site.serve = ({ url }, response, next) => {

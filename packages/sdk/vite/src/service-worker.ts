@@ -42,8 +42,10 @@ export function serviceWorker(self: WorkerScope, { version, paths }: Build): voi
     if (request.method !== "GET" || !request.url.startsWith(scope) || request.headers.has("range")) return;
     // A script's own request, such as to an API, has no destination.
     const isOfBuild = request.destination !== "" || paths.includes(request.url.slice(scope.length));
-    if (request.mode === "navigate") event.respondWith(page(request));
-    else if (isOfBuild) event.respondWith(file(request));
+    if (request.mode === "navigate") {
+      event.respondWith(page(request));
+      event.waitUntil(restore());
+    } else if (isOfBuild) event.respondWith(file(request));
   });
 
   /** If a file is missing, the previous build stays, and the browser tries again at the next visit. */
@@ -52,6 +54,12 @@ export function serviceWorker(self: WorkerScope, { version, paths }: Build): voi
     const cache = await caches.open(cacheName);
     await Promise.all(paths.map((path, at) => cache.put(scope + path, responses[at]!)));
     await self.skipWaiting();
+  }
+
+  /** WebKit can clear a site's data and keep its worker, which then never installs again. */
+  async function restore(): Promise<void> {
+    // After a failure, the next visit tries again.
+    if (!(await caches.keys()).includes(cacheName)) await install().catch(() => undefined);
   }
 
   async function download(path: string): Promise<Response> {
