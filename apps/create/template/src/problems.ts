@@ -18,7 +18,9 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "passkey-not-kept":
       return "The server has not confirmed your passkey yet. Try again when you are online.";
     case "passkey-not-synced":
-      return "This passkey has no backup, so it would be lost with its device. Keep the twelve words too.";
+      return "This passkey may not work on your other devices. Keep the twelve words too.";
+    case "passkeys-not-moved":
+      return "Your earlier passkeys lead to the old account. Delete them once all your devices have moved.";
     case "phrase-needed":
       return "Confirm that it is you.";
     case "phrase-wrong":

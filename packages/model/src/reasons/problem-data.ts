@@ -33,6 +33,7 @@ export interface ProblemData {
   "passkey-not-synced": Nothing;
   "passkey-unknown": Nothing;
   "passkey-unsupported": Nothing;
+  "passkeys-not-moved": Nothing;
   "phrase-added-late": { teams: string };
   "phrase-invalid": Nothing;
   "phrase-needed": Nothing;

@@ -86,7 +86,7 @@ export interface Account<Schema extends AppSchema = AppSchema> {
     options?: PhraseOptions & { readonly name?: string | undefined },
   ) => Promise<Problem[]>;
   /** Asks for a passkey, and resolves with its phrase, for `app.recover` or any other call. The device needs no account. Call it from a click. */
-  readonly phraseFromPasskey: (options?: SignalOptions) => Promise<string>;
+  readonly phraseFromPasskey: (options?: Pick<RecoverOptions, "keeper" | "signal">) => Promise<string>;
   /** For a lost phrase: moves to a fresh account, like `bringTeams`. `showPhrase` then has the new words. */
   readonly newPhrase: (options?: Omit<Forced, "phrase">) => Promise<Problem[]>;
   /** Makes a link for `app.joinAccount` on another device. In a page, it leads to that page. It needs a confirmed phrase. */

@@ -21,6 +21,12 @@ export interface Passkey {
   readonly isSynced: boolean;
 }
 
+/** Names a passkey, and has no secret. */
+export interface PasskeyName {
+  readonly genesisHash: Uint8Array;
+  readonly descriptor: PublicKeyCredentialDescriptor;
+}
+
 interface Prompt {
   /** Default: the page's. */
   readonly domain: string | undefined;
@@ -36,7 +42,11 @@ const ALGORITHMS = [-8, -7, -257];
 const extensions = { prf: { eval: { first: new Uint8Array(utf8("lattice/passkey/1")) } } };
 
 /** Reads the new passkey back, because only that shows what a sign-in will get. */
-export async function createPasskey(genesisHash: Uint8Array, name: string, prompt: Prompt): Promise<Passkey> {
+export async function createPasskey(
+  genesisHash: Uint8Array,
+  name: string,
+  prompt: Prompt,
+): Promise<Passkey & PasskeyName> {
   const { domain = location.hostname, signal } = prompt;
   const publicKey: PublicKeyCredentialCreationOptions = {
     rp: { id: domain, name: domain },
@@ -56,9 +66,12 @@ export async function createPasskey(genesisHash: Uint8Array, name: string, promp
     const transports = (
       made.response as AuthenticatorAttestationResponse
     ).getTransports?.() as AuthenticatorTransport[];
-    const read = await getAssertion([{ type: "public-key", id: made.rawId, transports }], prompt);
+    const read = await readPasskey(
+      { genesisHash, descriptor: { type: "public-key", id: made.rawId, transports } },
+      prompt,
+    );
     if (!equalBytes(read.secret, secretOf(made) ?? read.secret)) throw unsupported();
-    return { ...read, genesisHash };
+    return read;
   } catch (error) {
     // It opens nothing, so its manager should stop offering it. Not every browser can tell it that.
     void PublicKeyCredential.signalUnknownCredential?.({ rpId: domain, credentialId: made.id }).catch(
@@ -66,6 +79,10 @@ export async function createPasskey(genesisHash: Uint8Array, name: string, promp
     );
     throw error;
   }
+}
+
+export async function readPasskey(name: PasskeyName, prompt: Prompt): Promise<Passkey & PasskeyName> {
+  return { ...(await getAssertion([name.descriptor], prompt)), ...name };
 }
 
 /** The user chooses among their passkeys for this domain. */
@@ -99,7 +116,9 @@ async function getAssertion(
   const [flags = 0, secret] = [new Uint8Array(authenticatorData)[FLAGS_AT], secretOf(found)];
   if (secret?.length !== SECRET_BYTES || (flags & USER_VERIFIED) === 0) throw unsupported();
   const genesisHash = new Uint8Array(userHandle ?? []).slice(0, -RANDOM_BYTES);
-  return { genesisHash, secret, isSynced: (flags & BACKED_UP) !== 0 };
+  // Before iOS 18.4, a phone that has scanned a QR code computes another secret than it does for its own browser.
+  const isLocal = found.authenticatorAttachment !== "cross-platform";
+  return { genesisHash, secret, isSynced: isLocal && (flags & BACKED_UP) !== 0 };
 }
 
 async function ask(

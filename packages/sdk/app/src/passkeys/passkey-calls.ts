@@ -4,7 +4,7 @@ import { checkOptions, equalBytes } from "@lattice/model";
 import type { Account } from "../account/account.ts";
 import { invalid } from "../schema/table-schema.ts";
 import type { AccountSchema } from "../team.ts";
-import type { Passkey } from "./authenticator.ts";
+import type { PasskeyName } from "./authenticator.ts";
 
 type Request = <Name extends CallName>(
   name: Name,
@@ -14,7 +14,7 @@ type Request = <Name extends CallName>(
 
 const NOT_SYNCED: Problem = {
   code: "passkey-not-synced",
-  text: "this passkey exists on one device only, and is lost with it: keep the phrase too",
+  text: "this passkey may not work on your other devices: keep the phrase too",
   data: {},
   advice: [{ kind: "confirm-phrase", text: "keep the phrase too" }],
 };
@@ -24,7 +24,7 @@ export function passkeyCalls(
   request: Request,
 ): Pick<Account, "canUsePasskeys" | "addPasskey" | "phraseFromPasskey"> {
   /** One that the keeper has not confirmed. The next attempt goes on with it, so that the user does not collect passkeys. */
-  let unconfirmed: Passkey | undefined;
+  let unconfirmed: PasskeyName | undefined;
   async function findKeeper(): Promise<string> {
     const { keeper } = account();
     if (keeper === undefined)
@@ -36,7 +36,7 @@ export function passkeyCalls(
     async addPasskey(options = {}) {
       checkOptions("addPasskey", options, { phrase: "string?", name: "string?" });
       const { phrase, name, signal } = options;
-      const [{ createPasskey }, { genesisHash, personName }, keeper] = await Promise.all([
+      const [{ createPasskey, readPasskey }, { genesisHash, personName }, keeper] = await Promise.all([
         loadAuthenticator(),
         request("preparePasskey", phrase, signal),
         findKeeper(),
@@ -45,19 +45,23 @@ export function passkeyCalls(
       const label =
         name ||
         `${personName || "Account"} (${new Date().toLocaleString([], { dateStyle: "medium", timeStyle: "short" })})`;
-      if (unconfirmed === undefined || !equalBytes(unconfirmed.genesisHash, genesisHash))
-        unconfirmed = await createPasskey(genesisHash, label, { domain: account().passkeyDomain, signal });
-      const passkey = unconfirmed;
+      const [earlier, prompt] = [unconfirmed, { domain: account().passkeyDomain, signal }];
+      // The user may have deleted that one, so it gets one chance.
+      unconfirmed = undefined;
+      const { descriptor, ...passkey } = await (earlier && equalBytes(earlier.genesisHash, genesisHash)
+        ? readPasskey(earlier, prompt)
+        : createPasskey(genesisHash, label, prompt));
+      unconfirmed = { genesisHash, descriptor };
       await request("addPasskey", { ...passkey, phrase, keeper }, signal);
       unconfirmed = undefined;
       return passkey.isSynced ? [] : [NOT_SYNCED];
     },
-    async phraseFromPasskey({ signal } = {}) {
+    async phraseFromPasskey({ keeper, signal } = {}) {
       const { choosePasskey } = await loadAuthenticator();
       const passkey = await choosePasskey({ domain: account().passkeyDomain, signal });
       return (
         (await request("openPasskeyHere", passkey, signal)) ??
-        (await request("openPasskeyAtKeeper", { ...passkey, keeper: await findKeeper() }, signal))
+        (await request("openPasskeyAtKeeper", { ...passkey, keeper: keeper ?? (await findKeeper()) }, signal))
       );
     },
   };

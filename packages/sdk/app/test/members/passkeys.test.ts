@@ -50,6 +50,19 @@ it("keeps the phrase on the device until a sign-in would work", async () => {
   expect((await account.status.ready()).passkeyCount).toBe(3);
 });
 
+it("relies on no passkey that was deleted between two attempts, and on no keeper that will drop the account", async () => {
+  await using world = scene();
+  const { account, found } = await world.start("laptop");
+  const [team, manager] = [await found("flat"), passwordManager()];
+  await team.destroy();
+  expect(await refusalOf(account.addPasskey())).toBe("passkey-not-kept: retry,confirm-phrase");
+  await found("club");
+  manager.passkeys = [];
+  expect(await refusalOf(account.addPasskey())).toBe("passkey-cancelled: retry");
+  expect(await account.showPhrase()).toBeDefined();
+  expect(await account.addPasskey()).toEqual([]);
+});
+
 it("works after a stolen older device has cut the box and written a false one", async () => {
   await using world = scene();
   const [stolen, phone, next] = [
@@ -84,7 +97,7 @@ it("knows no passkey of another account, and counts none after a new phrase", as
     manager.passkeys.push({ ...manager.passkeys[0]!, ...change });
     expect(await refusalOf(next.account.phraseFromPasskey())).toBe("passkey-unknown: give-phrase");
   }
-  await laptop.account.newPhrase();
+  expect(codesOf(await laptop.account.newPhrase())).toContain("passkeys-not-moved");
   expect(await laptop.account.status.ready()).toMatchObject({ isSaved: false, passkeyCount: 0 });
   await laptop.account.addPasskey();
   await next.recover({ phrase: await next.account.phraseFromPasskey() });

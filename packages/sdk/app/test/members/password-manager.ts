@@ -1,10 +1,14 @@
 /** Stands in for a browser's passkeys. The stories behind Caddy use Chromium's own. */
 import { createHmac, randomBytes } from "node:crypto";
-import { onTestFinished, vi } from "vitest";
+import { expect, onTestFinished, vi } from "vitest";
+
+interface Request {
+  publicKey: { user: { id: Uint8Array }; extensions: { prf: { eval: { first: Uint8Array } } } };
+}
 
 export function passwordManager() {
   const manager = {
-    passkeys: [] as { id: string; key: Buffer; handle: BufferSource }[],
+    passkeys: [] as { id: string; key: Buffer; handle: Uint8Array }[],
     prf: "always" as "always" | "never" | "at sign-in" | "unstable",
     isSynced: true,
     refusesToRead: false,
@@ -37,15 +41,17 @@ export function passwordManager() {
   });
   vi.stubGlobal("navigator", {
     credentials: {
-      async create({ publicKey }: CredentialCreationOptions) {
-        manager.passkeys.push({ id: crypto.randomUUID(), key: randomBytes(32), handle: publicKey!.user.id });
-        const input = manager.prf === "at sign-in" ? undefined : publicKey!.extensions!.prf!.eval!.first;
+      async create({ publicKey }: Request) {
+        manager.passkeys.push({ id: crypto.randomUUID(), key: randomBytes(32), handle: publicKey.user.id });
+        const input = manager.prf === "at sign-in" ? undefined : publicKey.extensions.prf.eval.first;
         return credential(manager.passkeys.at(-1)!, input);
       },
-      async get({ publicKey }: CredentialRequestOptions) {
+      async get({ publicKey }: Request) {
         const last = manager.passkeys.at(-1);
         if (last === undefined || manager.refusesToRead) throw new DOMException("", "NotAllowedError");
-        return credential(last, publicKey!.extensions!.prf!.eval!.first);
+        // Another input would lock out all passkeys that exist.
+        expect(Buffer.from(publicKey.extensions.prf.eval.first).toString()).toBe("lattice/passkey/1");
+        return credential(last, publicKey.extensions.prf.eval.first);
       },
     },
   });

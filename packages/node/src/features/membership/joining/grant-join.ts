@@ -26,7 +26,7 @@ import {
   type SystemState,
 } from "@lattice/systemstore";
 import { NODE_NAME_CHARS_MAX, WAIT_MS_MAX } from "../../../limits.ts";
-import { claimedBox } from "../passkeys/stored-boxes.ts";
+import { claimedBoxes } from "../passkeys/stored-boxes.ts";
 import { ownActor } from "../people/actor.ts";
 import { recoveryKeysWith, recoveryOf, type Recovery } from "../people/boxes.ts";
 import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
@@ -70,7 +70,7 @@ export async function grantJoin(
   const { peer, limiter } = ports;
   limiter.assertAllowed(peer);
   const { recoveryTag, passkeyClaim } = request;
-  const passkeyBox = store && passkeyClaim && claimedBox(store, passkeyClaim);
+  const passkeyBox = store && passkeyClaim && claimedBoxes(store, passkeyClaim)[0];
   if (store && passkeyBox) return { genesis: genesisOf(store), peers: [], passkeyBox };
   const invite = store && !recoveryTag ? findInvite(store, request, peer) : undefined;
   const recovery =

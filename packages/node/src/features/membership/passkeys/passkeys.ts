@@ -1,6 +1,6 @@
 /** Gives a passkey a copy of the account's phrase, and gets that back (accounts.md). Service. */
 import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf, type Hash } from "@lattice/model";
-import { isAccountKept } from "../account/account-status.ts";
+import type { Named } from "../../../reach/dialler.ts";
 import { needsPhrase } from "../account/own-account.ts";
 import { blameKeeper } from "../account/recovery.ts";
 import { sourcesOfAccount } from "../account/sources/whom-to-ask.ts";
@@ -8,7 +8,7 @@ import type { Upkeep } from "../account/upkeep.ts";
 import { askAdmins } from "../joining/ask-admins.ts";
 import { otherMembers } from "../joining/follow-link.ts";
 import { claimOf, openWithPasskey, sealForPasskey, type Passkey } from "./passkey-box.ts";
-import { claimedBox, writeBox } from "./stored-boxes.ts";
+import { claimedBoxes, writeBox } from "./stored-boxes.ts";
 
 interface Asking {
   /** The one that a device without the account would ask. */
@@ -39,7 +39,7 @@ export class Passkeys {
 
   /** Resolves once the keeper has given the phrase back, as at a sign-in. It can be repeated. */
   async add(passkey: Passkey, adding: Adding): Promise<void> {
-    const { own } = this.#upkeep.parts;
+    const { own, keepers } = this.#upkeep.parts;
     const [root, phrase] = [own.active(), this.#phrase(adding.phrase)];
     if (!equalBytes(root.genesisHash, passkey.genesisHash)) {
       const text = reason`the device has changed its account meanwhile: ${advice("retry", "try again")}`;
@@ -48,12 +48,14 @@ export class Passkeys {
     if (this.openHere(passkey) === undefined)
       await writeBox(root, sealForPasskey(phrase, passkey, own.ports.random));
     await this.#upkeep.settle(...own.teams());
-    const isTold = await own.encryption.keepers.tell(root);
-    if (
-      (await this.#fetch(passkey, adding)) === undefined ||
-      !(isTold || (await isAccountKept(this.#upkeep.parts)))
-    ) {
-      const text = reason`the keeper does not have the passkey yet: ${advice("retry", "try again")}, or ${advice("confirm-phrase", "write the phrase down")}`;
+    const keeper = await this.#find(adding);
+    const untold = await own.encryption.keepers.untold(root);
+    const isKept =
+      own.ports.membership.isKeeper(root, keeper.peer) &&
+      keepers.isWanted(keeper.peer) &&
+      !untold.some((each) => equalBytes(each, keeper.peer));
+    if ((await this.#fetch(passkey, keeper, adding.signal)) === undefined || !isKept) {
+      const text = reason`the keeper has not saved the passkey: ${advice("retry", "try again")} when you are in a team that it holds, or ${advice("confirm-phrase", "write the phrase down")}`;
       throw new LatticeError("unavailable", coded("passkey-not-kept", {}, text));
     }
     if (adding.isSynced) await own.confirmPhrase(phrase);
@@ -63,23 +65,35 @@ export class Passkeys {
   /** Undefined unless this device has the box. */
   openHere(passkey: Passkey): string | undefined {
     const copy = this.#upkeep.parts.own.ports.catalog.byGenesis(passkey.genesisHash)?.store;
-    return this.#open(copy && claimedBox(copy, claimOf(passkey)), passkey);
+    return (
+      copy &&
+      claimedBoxes(copy, claimOf(passkey))
+        .map((sealed) => this.#open(sealed, passkey))
+        .find(Boolean)
+    );
   }
 
   async openAtKeeper(passkey: Passkey, asking: Asking): Promise<string> {
-    const phrase = await this.#fetch(passkey, asking);
+    const phrase = await this.#fetch(passkey, await this.#find(asking), asking.signal);
     if (phrase !== undefined) return phrase;
     const text = reason`the keeper has no account for this passkey: choose another passkey, or ${advice("give-phrase", "give the phrase")}`;
     throw new LatticeError("not-found", coded("passkey-unknown", {}, text));
   }
 
-  async #fetch(passkey: Passkey, asking: Asking): Promise<string | undefined> {
+  async #find(asking: Asking): Promise<Named> {
+    const { own } = this.#upkeep.parts;
+    return otherMembers({ members: await sourcesOfAccount(own, undefined, asking) }, own.ports.self)[0];
+  }
+
+  async #fetch(
+    passkey: Passkey,
+    { peer: inviter, addresses }: Named,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
     const [{ own }, { genesisHash }] = [this.#upkeep.parts, passkey];
     const { self, clock, reach } = own.ports;
-    const members = await sourcesOfAccount(own, undefined, asking);
-    const [{ peer: inviter, addresses }] = otherMembers({ members }, self);
     const shown = { secret: new Uint8Array(0), recoveryTag: genesisHash, passkeyClaim: claimOf(passkey) };
-    const asker = { self, clock, dialler: reach.dialler, nodeName: "", addresses: [], signal: asking.signal };
+    const asker = { self, clock, dialler: reach.dialler, nodeName: "", addresses: [], signal };
     try {
       const { grant } = await askAdmins(
         { genesisHash, inviter, addresses },

@@ -17,9 +17,11 @@ export async function writeBox(root: Store, passkeyBox: account.PasskeyBox): Pro
   await root.submitNote({ ...weaver.SystemOp.fromBinary(bytes), schema: 1 });
 }
 
-export function claimedBox(root: Store, claim: Uint8Array): Uint8Array | undefined {
-  if (claim.length !== HASH_BYTES) return undefined;
-  return passkeyBoxes(root).find((box) => isClaimed(box, claim))?.sealed;
+export function claimedBoxes(root: Store, claim: Uint8Array): Uint8Array[] {
+  if (claim.length !== HASH_BYTES) return [];
+  return passkeyBoxes(root)
+    .filter((box) => isClaimed(box, claim))
+    .map(({ sealed }) => sealed);
 }
 
 export function passkeyBoxes({ system, history }: Store): readonly account.PasskeyBox[] {

@@ -3,6 +3,7 @@ import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
 import { CUT_WARNING_MS } from "../../../../limits.ts";
 import { teamName } from "../../../../stores/store-name.ts";
+import { passkeyBoxes } from "../../passkeys/stored-boxes.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { keysAtHand, lostPhrases, newerPhraseIn } from "./former-phrases.ts";
 
@@ -26,7 +27,10 @@ export function moveWarnings(own: OwnAccount, former: Store): Reason[] {
   const late = `in ${teams}, the old phrase still works, and the new one can remove only the devices that you add from now on`;
   const lacksToken = own.notesOf(former).ownKeepers.size > 0 && own.notes.ownKeepers.size === 0;
   const token = reason`the keeper's token stays with the old account: ${advice("keep-account", "give this one a token of its own")}`;
+  const passkeys =
+    "the passkeys of the old account do not open this one: once all your devices have moved, delete them";
   return [
+    ...(passkeyBoxes(former).length > 0 ? [coded("passkeys-not-moved", {}, passkeys)] : []),
     ...(lacksToken ? [coded("account-not-kept", {}, token)] : []),
     ...(devices ? [coded("devices-not-moved", { devices }, left)] : []),
     ...(teams ? [coded("phrase-added-late", { teams }, late)] : []),
