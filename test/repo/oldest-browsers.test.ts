@@ -41,9 +41,20 @@ const BUNDLES = [
   // Its client has a method under that symbol, which the page does not call.
   {
     files: "apps/web/dist/assets/*.js",
-    harmless: [".use(", ".handler(", "Symbol.asyncDispose", "Uint8Array.fromHex", ".toHex(", ".fromHex("],
+    harmless: [
+      "Intl.Segmenter",
+      ".use(",
+      ".handler(",
+      "Symbol.asyncDispose",
+      "Uint8Array.fromHex",
+      ".toHex(",
+      ".fromHex(",
+    ],
   },
-  { files: "packages/{logstore,types/*,sdk/react,wire/http-client}/src/**/*.ts", harmless: [] },
+  {
+    files: "packages/{logstore,types/*,sdk/react,wire/http-client}/src/**/*.ts",
+    harmless: ["new TextEvent"],
+  },
 ];
 
 function isEverywhere({ __compat }: Identifier): boolean {
