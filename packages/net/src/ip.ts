@@ -25,7 +25,7 @@ export function subnets(...cidrs: string[]): (host: string) => boolean {
 export function numberOf(host: string): bigint | undefined {
   const url = urlOf(IPV4.test(host) ? `::ffff:${host}` : host);
   if (url === undefined) return undefined;
-  const [head = [], tail = []] = new URL(url).hostname
+  const [head = [], tail = []] = url.hostname
     .slice(1, -1)
     .split("::")
     .map((part) => part.match(/\w+/g) ?? []);
@@ -34,7 +34,12 @@ export function numberOf(host: string): bigint | undefined {
 }
 
 /** The parser of URLs knows all notations of IPv6. */
-function urlOf(ipv6: string): string | undefined {
-  const url = `http://[${IPV6_CHARS.exec(ipv6)?.[1] ?? ""}]`;
-  return URL.canParse(url) ? url : undefined;
+function urlOf(ipv6: string): URL | undefined {
+  const address = IPV6_CHARS.exec(ipv6)?.[1];
+  try {
+    return address === undefined ? undefined : new URL(`http://[${address}]`);
+  } catch {
+    // It is not an address. This runs while modules load, when an old browser still lacks `URL.canParse`.
+    return undefined;
+  }
 }
