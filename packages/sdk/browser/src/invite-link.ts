@@ -1,5 +1,6 @@
 /** Invites in links: `https://example.org/notes#lattice1…`. Browsers do not send what follows `#` to any server. */
 import { inviteIn, problemOf, type Problem } from "@lattice/handle";
+import { LatticeError } from "@lattice/model";
 import { tokenInLink } from "@lattice/model/internal/pasted";
 
 /** After these, neither time nor the user can make the link work in this browser. */
@@ -53,7 +54,8 @@ export async function usingLink<T>(link: string, use: () => Promise<T>): Promise
     isOver = result !== undefined;
     return result;
   } catch (error) {
-    isOver = FINAL.includes(problemOf(error).code);
+    const isOfOtherType = "storeType" in LatticeError.from(error).details;
+    isOver = isOfOtherType || FINAL.includes(problemOf(error).code);
     throw error;
   } finally {
     inUse.delete(link);

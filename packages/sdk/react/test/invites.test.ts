@@ -114,3 +114,11 @@ it("start and joinAccount keep their link until it has worked", async () => {
   await app.joinAccount(peekAccountLink()!, { onRetry });
   expect([addresses, window.location.hash]).toEqual([[accountLink], ""]);
 });
+
+it("start drops an invite to a store of another type", async () => {
+  const { app, network } = await invited();
+  await using map = await network.devices[0]!.create("map", { type: kvstore });
+  visit(`#${await map.invite()}`);
+  await expect(app.start()).rejects.toThrow("the store is a");
+  expect(peekInvite()).toBeUndefined();
+});

@@ -100,6 +100,7 @@ export function assertType({ row }: Entry, type: string): void {
   throw new LatticeError(
     "failed-precondition",
     `the store is a ${row.type}, not a ${type}: pass its store type as the option type`,
+    { details: { storeType: row.type } },
   );
 }
 
