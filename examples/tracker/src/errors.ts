@@ -3,8 +3,11 @@ const box = document.getElementById("error")!;
 
 function show(error: unknown): void {
   box.textContent = error instanceof Error ? error.message : String(error);
-  box.showPopover();
+  // Safari 16 has no popovers.
+  if (Reflect.has(box, "showPopover")) box.showPopover();
+  else Object.assign(box.style, { display: "block", position: "fixed" });
 }
 
+box.addEventListener("click", () => box.replaceChildren());
 addEventListener("error", ({ error }) => error && show(error));
 addEventListener("unhandledrejection", ({ reason }) => show(reason));
