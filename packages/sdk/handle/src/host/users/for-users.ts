@@ -49,6 +49,8 @@ function wordedReply(value: unknown): unknown {
 }
 
 function wordedProblem(problem: Problem, wording?: Wording): Problem {
-  const [text, detail] = [lineForUsers(problem), say(reasonIn(problem), wording)];
-  return text === detail ? problem : { ...problem, text, detail };
+  const detail = say(reasonIn(problem), wording);
+  // Only the app's developer can correct a call.
+  const text = problem.code === "invalid-argument" ? detail : lineForUsers(problem);
+  return text === problem.text && detail === text ? problem : { ...problem, text, detail };
 }

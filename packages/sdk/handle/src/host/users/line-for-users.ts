@@ -17,6 +17,7 @@ const FOR_OPERATORS: readonly AdviceKind[] = [
   "import",
   "import-identity",
   "list-files",
+  "load-type",
   "raise-relay-quota",
   "rebuild",
   "restore-account",
@@ -50,8 +51,6 @@ const REMEDIES: { readonly [Code in Problem["code"]]?: string } = {
 };
 
 export function lineForUsers({ code, text, advice }: Problem): string {
-  // Only the app's developer can correct a call.
-  if (code === "invalid-argument") return text;
   const clauses = text.split(/(?=[:;.] )/);
   const gives = (clause: string, kinds: readonly AdviceKind[]): boolean =>
     advice.some((each) => kinds.includes(each.kind) && clause.includes(each.text));
