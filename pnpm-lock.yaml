@@ -1626,6 +1626,9 @@ importers:
       '@lattice/handle':
         specifier: workspace:*
         version: link:../handle
+      '@lattice/kvstore':
+        specifier: workspace:*
+        version: link:../../kvstore
       '@lattice/rows':
         specifier: workspace:*
         version: link:../../types/rows

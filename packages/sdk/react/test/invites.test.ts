@@ -1,11 +1,11 @@
 /** An invite in the address, from the question to the team. */
 import { defineApp, peekAccountLink, peekInvite } from "@lattice/app";
 import { memoryDevices } from "@lattice/handle/memory";
+import { kvstore } from "@lattice/kvstore";
 import { TeamProvider, useJoin, useTeam, type Joining } from "@lattice/react";
 import { rows } from "@lattice/rows";
 import { act, createElement as h } from "react";
 import { expect, it, onTestFinished } from "vitest";
-import { kvstore } from "../../../kvstore/src/index.ts";
 import { until } from "../../../../test/harness/until.ts";
 import { render, usePage, window } from "./page.ts";
 
