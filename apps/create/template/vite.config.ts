@@ -14,4 +14,8 @@ export default defineConfig({
     lattice({ keeper: true }),
     { name: "sign-up", configureServer: serveSignUp, configurePreviewServer: serveSignUp },
   ],
+  // The page starts from one file. Otherwise each dialog that loads later splits off what it shares with the page.
+  build: {
+    rolldownOptions: { output: { codeSplitting: { groups: [{ name: "app", tags: ["$initial"] }] } } },
+  },
 });

@@ -8,7 +8,8 @@ export const chromium: Engine = {
   isInstalled: existsSync(CHROMIUM),
   async start(home, { acceptInsecureCerts = false } = {}) {
     const flags = acceptInsecureCerts ? ["--ignore-certificate-errors"] : [];
-    const context = await launchChromium(join(home, "profile"), { flags });
+    // Without a graphics card, each spinner takes much of a core.
+    const context = await launchChromium(join(home, "profile"), { reducedMotion: "reduce", flags });
     context.on("page", (page) =>
       page.on("download", (download) => void download.saveAs(join(home, download.suggestedFilename()))),
     );

@@ -9,6 +9,7 @@ import { signUp } from "../../../apps/create/template/server/sign-up.ts";
 import { builtStarter } from "../../../apps/create/test/built-starter.ts";
 import { until } from "../../harness/until.ts";
 import { expectAccessible } from "../accessibility.ts";
+import { addAuthenticator } from "../authenticator.ts";
 import { Browser, describeInBrowser, pictures, type WatchedPage } from "../browser.ts";
 import { KeeperForPages } from "../keeper-for-pages.ts";
 import { filesIn } from "../page-files.ts";
@@ -55,19 +56,7 @@ describeInBrowser("the screens of the starter", () => {
     const { page } = watched;
     const session = await page.context().newCDPSession(page);
     if (size === PHONE) await session.send("Emulation.setUserAgentOverride", { userAgent: IPHONE });
-    await session.send("WebAuthn.enable");
-    await session.send("WebAuthn.addVirtualAuthenticator", {
-      options: {
-        protocol: "ctap2",
-        transport: "internal",
-        hasResidentKey: true,
-        hasUserVerification: true,
-        isUserVerified: true,
-        hasPrf: size === PHONE,
-        defaultBackupEligibility: true,
-        defaultBackupState: true,
-      },
-    });
+    await addAuthenticator(session, { hasPrf: size === PHONE });
     await page.setViewportSize(size);
     await page.goto(url);
     return Object.assign(new StarterUser(page), { watched, session });
@@ -180,7 +169,7 @@ describeInBrowser("the screens of the starter", () => {
 
   it("his passkey shows the words, removes an older device, and adds another passkey", async () => {
     await ben.open("Account");
-    await check(ben, "This device");
+    await check(ben, "This device · Added");
     await ben.click("Show my words");
     await check(ben, "Your passkey holds");
     await ben.click("Use a passkey");

@@ -99,6 +99,8 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return `${data.member} is back, and their recovery phrase works again.`;
     case "members-not-moved":
       return `${data.members} must open the app before the old server can go.`;
+    case "file-too-large":
+      return `${data.file || "An attachment"} is too large for the team's space, so it stays on the device that added it.`;
     case "quota-full":
       return "The team's space is full, so new changes stay on this device.";
     case "keeper-out-of-service":
