@@ -1,12 +1,12 @@
 import { defineApp, table } from "@lattice/app";
-import { z } from "zod";
+import * as z from "zod/mini";
 import { keeperAddress, newToken } from "./api.ts";
 
 export const app = defineApp({
   tables: {
     tasks: table({
-      title: z.string().min(1, "A task needs a title."),
-      isDone: z.boolean().default(false),
+      title: z.string().check(z.minLength(1, "A task needs a title.")),
+      isDone: z._default(z.boolean(), false),
     }),
   },
   // A snapshot replaces older writes, so that the copies stay small. A team keeps the window that it began with.
