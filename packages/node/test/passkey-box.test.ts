@@ -1,7 +1,7 @@
 import { fromHex, type Hash } from "@lattice/model";
 import { account } from "@lattice/proto";
 import { expect, it } from "vitest";
-import { claimOf, isClaimed, openWithPasskey } from "../../src/features/membership/passkeys/passkey-box.ts";
+import { claimOf, isClaimed, openWithPasskey } from "../src/features/membership/passkeys/passkey-box.ts";
 
 /** Never change it: such a box may be a person's only copy of their phrase. */
 const BOX_1 =
