@@ -56,8 +56,13 @@ export async function serveStarter(
     if (url === "/service-worker.js" && !hasServiceWorker) return void response.writeHead(404).end();
     const body = headers["if-none-match"] ? undefined : (files.get(url) ?? files.get("/index.html"));
     if (url === "/") [load, answeredRound] = [{ roundCount: 0, paths: [], bytes: 0 }, 0];
-    const round = answeredRound + 1;
-    load = { roundCount: round, paths: [...load.paths, url], bytes: load.bytes + (body?.length ?? 0) };
+    // The browser fetches these when it is idle, and the page does not wait for them.
+    const round = /^\/(icon|manifest)\./.test(url) ? 0 : answeredRound + 1;
+    load = {
+      roundCount: Math.max(load.roundCount, round),
+      paths: [...load.paths, url],
+      bytes: load.bytes + (body?.length ?? 0),
+    };
     setTimeout(() => {
       answeredRound = Math.max(answeredRound, round);
       response
