@@ -1,7 +1,6 @@
 import { createHmac } from "node:crypto";
 import { expect, it } from "vitest";
-import { passkeyBoxes, writeBox } from "../../../../node/src/features/membership/passkeys/stored-boxes.ts";
-import { entropyOfPhrase } from "../../../../node/src/features/membership/people/phrase/phrase.ts";
+import { entropyOfPhrase, passkeyBoxes, writeBox } from "../../../../../test/harness/nodes/passkey-parts.ts";
 import { codesOf, refusalOf, scene } from "./account-scene.ts";
 import { passwordManager } from "./password-manager.ts";
 
