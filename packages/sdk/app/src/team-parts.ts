@@ -18,6 +18,7 @@ import { People } from "./people/people.ts";
 import { Watched } from "./people/watched.ts";
 import { savedSlice, type SavedPreview } from "./preview/saved-preview.ts";
 import { Follower } from "./reading/follower.ts";
+import { LiveReads } from "./reading/live-reads.ts";
 import type { RowSlice, SavedSlice } from "./reading/row-slice.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
 import { LiveQueries } from "./tables/live-queries.ts";
@@ -58,6 +59,7 @@ export class TeamParts {
   readonly holdings: Watched<Holding[]>;
   readonly status: Watched<StoreStatus>;
   readonly follower: Follower;
+  readonly reads: LiveReads;
   readonly writer: Writer;
   readonly texts: Texts;
   readonly download: Download;
@@ -91,9 +93,12 @@ export class TeamParts {
       });
       return watched;
     };
+    this.reads = new LiveReads(client, closed);
     this.members = feed(
       (signal) => store.watchMembers({ signal }),
-      (infos) => people.update(infos),
+      (infos) => {
+        if (people.update(infos)) this.reads.restart();
+      },
     );
     this.holdings = feed(
       (signal) => tablesStore.watchHoldings({ signal }),

@@ -94,11 +94,14 @@ export class People {
     this.#byKey.set(key, Object.freeze({ id: key, name, isMe: false, key, device: name, isKeeper: true }));
   }
 
-  update(infos: readonly MemberInfo[]): void {
+  /** Returns whether a device is new, or has another name or person. */
+  update(infos: readonly MemberInfo[]): boolean {
+    let hasChanged = false;
     for (const info of infos) {
       const [known, person] = [this.#byKey.get(info.key), personOf(info.key, info.device, info.person)];
       if (JSON.stringify(known) === JSON.stringify(person)) continue;
       this.#byKey.set(info.key, person);
+      hasChanged = true;
       if (known !== undefined) this.#version += 1;
     }
     this.#own = infos.find(({ isMe }) => isMe);
@@ -113,6 +116,7 @@ export class People {
       hasPhrase,
       devices: devices.map((device) => this.#deviceOf(device)),
     }));
+    return hasChanged;
   }
 
   #deviceOf({ key, isMe, isRemovable }: MemberInfo): MemberDevice {
