@@ -97,7 +97,7 @@ describeInBrowser("the screens of the starter", () => {
     await check(ann, "No tasks yet");
     for (const task of [...TASKS, "Mistake"]) await ann.addTask(task);
     await ann.open("Members", "Invite people");
-    await check(ann, "Open links");
+    await check(ann, "It admits 20 people");
     invite = new URL(await ann.valueOf("Invite link")).hash;
     await ann.hasTasks("Mistake", ...TASKS.toReversed());
     await ann.open("Delete Mistake");
@@ -239,5 +239,15 @@ describeInBrowser("the screens of the starter", () => {
     await check(ben, "You are no longer in this team");
     await ben.open("Account");
     await checkEach(ben, { "I am no longer in": "Leave and delete my copy" });
+  });
+
+  it("Ann is offered a new version", async () => {
+    await ann.closeDialogs();
+    sites.ann.files = new Map([
+      ...sites.ann.files,
+      ["index.html", '<script type="module" src="/newer.js"></script>'],
+    ]);
+    await ann.watched.page.evaluate('document.dispatchEvent(new Event("visibilitychange"))');
+    await check(ann, "A new version is available");
   });
 });
