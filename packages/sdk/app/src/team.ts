@@ -1,16 +1,17 @@
 /** What an app has after it has joined: the tables of one store, and the people who share them. */
-import type {
-  DryRun,
-  InviteInfo,
-  InviteOptions,
-  KeeperOptions,
-  PhraseOptions,
-  Problem,
-  RemoveDeviceOptions,
-  Role,
-  StoreHandle,
-  StoreStatus,
-  SyncedOptions,
+import {
+  type DryRun,
+  type InviteInfo,
+  type InviteOptions,
+  type KeeperOptions,
+  type PhraseOptions,
+  type Problem,
+  type RemoveDeviceOptions,
+  type Role,
+  type StoreHandle,
+  type StoreStatus,
+  type SyncedOptions,
+  type TransferOptions,
 } from "@lattice/handle";
 import type { LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
@@ -93,7 +94,7 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** Stores content for a field of the kind `file()`. Content that no row gets is freed later. */
   readonly upload: (
     content: Blob,
-    options?: SignalOptions & { readonly name?: string },
+    options?: TransferOptions & { readonly name?: string },
   ) => Promise<StoredFile>;
   /**
    * Hears of each write that has failed and was rolled back, until the returned function is called. Without a listener, such a

@@ -1,6 +1,7 @@
 /** A device and the handles on its stores, which are the same in Node, in a page and in memory. */
 import type { FileRef } from "@lattice/model/file-ref";
 import type { Methods } from "@lattice/store";
+import type { TransferOptions } from "./transfer.ts";
 import type {
   DryRun,
   Holding,
@@ -151,9 +152,9 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   fileHolders(files: readonly FileRef[], options?: SignalOptions): Promise<string[][]>;
 
   /** Resolves when the content is on this device's disk. Write the result to the store, or the device frees the content later. */
-  uploadFile(content: Blob, options?: SignalOptions): Promise<FileRef>;
+  uploadFile(content: Blob, options?: TransferOptions): Promise<FileRef>;
   /** Fetches what is not here, and keeps it. Throws `unavailable` if no member that is online has it. */
-  downloadFile(file: FileRef, options?: SignalOptions): Promise<Blob>;
+  downloadFile(file: FileRef, options?: TransferOptions): Promise<Blob>;
   /** Frees the content that the store no longer refers to, without the usual delay. Returns the number of bytes. */
   freeFiles(options?: SignalOptions): Promise<number>;
 

@@ -15,7 +15,7 @@ import { peopleOf, withPerson } from "./people-of.ts";
 import { keeping, type Share } from "./share.ts";
 import { pastClient, storeClient } from "./store-client.ts";
 import { supplyTokens } from "./supply-tokens.ts";
-import { checkedFile, download, upload } from "./transfer.ts";
+import { checkedFile, download, upload, type TransferOptions } from "./transfer.ts";
 import type {
   DryRun,
   Holding,
@@ -128,20 +128,22 @@ export class Handle<Client> implements StoreHandle<Client> {
     return await this.#read("fileHolders", { store: this.id, files: files.map(checkedFile) }, signal);
   }
 
-  async uploadFile(content: Blob, { signal }: SignalOptions = {}): Promise<FileRef> {
+  async uploadFile(content: Blob, { signal, onProgress }: TransferOptions = {}): Promise<FileRef> {
     checkBlob(content);
     return await upload(content, {
       calls: this.#share.calls,
       store: this.id,
       signal: this.#share.until(signal),
+      onProgress,
     });
   }
 
-  async downloadFile(file: FileRef, { signal }: SignalOptions = {}): Promise<Blob> {
+  async downloadFile(file: FileRef, { signal, onProgress }: TransferOptions = {}): Promise<Blob> {
     return await download(file, {
       calls: this.#share.calls,
       store: this.id,
       signal: this.#share.until(signal),
+      onProgress,
     });
   }
 

@@ -19,3 +19,4 @@ export { peopleOf } from "./people-of.ts";
 export { closedError, keeping, Share } from "./share.ts";
 export { supplyTokens } from "./supply-tokens.ts";
 export { windowMsOf } from "./window.ts";
+export type { TransferOptions } from "./transfer.ts";

@@ -2,8 +2,9 @@
 
 export { TeamProvider, useJoin, useTeam, type Joining, type TeamProviderProps } from "./team-provider.ts";
 export { useField, type FieldProps } from "./use-field.ts";
-export { useFileUrl } from "./use-file-url.ts";
+export { useFile, useFileUrl, type FileState } from "./use-file.ts";
 export { useLive, useSnapshot } from "./use-live.ts";
 export { usePresence } from "./use-presence.ts";
+export { usePrivate } from "./use-private.ts";
 export { useRow, useRows } from "./use-rows.ts";
 export { useText } from "./use-text.ts";

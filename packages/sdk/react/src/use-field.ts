@@ -1,6 +1,7 @@
 /** Binds an input, a textarea or a select to one field of a row. */
-import { LatticeError } from "@lattice/app";
+import { LatticeError, type Fields, type Row, type Table } from "@lattice/app";
 import { useLayoutEffect, useRef, useState } from "react";
+import { useRow } from "./use-rows.ts";
 
 interface FieldEvent {
   readonly currentTarget: Element & { readonly value: string; readonly type?: string };
@@ -45,9 +46,28 @@ interface Draft {
   readonly isComposing: boolean;
 }
 
-export function useField<Own extends Editable>(given: Own | undefined, name: TextName<Own>): FieldProps {
-  const row = given as Editable<object> | undefined;
-  const value = given?.[name] as string | number | null | undefined;
+/** Returns the props of an input that shows and writes one field of a row. */
+export function useField<Own extends Editable>(given: Own | undefined, name: TextName<Own>): FieldProps;
+/** The same for a row that may not exist yet. The first keystroke inserts it, so its other fields need defaults. */
+export function useField<Own extends Fields>(
+  table: Table<Own> | undefined,
+  id: string,
+  name: TextName<Row<Own>>,
+): FieldProps;
+export function useField(first: unknown, second: string, third?: string): FieldProps {
+  const table = third === undefined ? undefined : (first as Table | undefined);
+  const found = useRow(table!, table && second);
+  const row = table === undefined ? first : (found ?? absentRow(table, second));
+  return useFieldOf(row as Editable<object> | undefined, third ?? second);
+}
+
+/** `upsert` does the checking. */
+function absentRow(table: Table, id: string): Editable<object> {
+  return { id, $set: (patch) => table.upsert({ ...patch, id } as never), $check: () => undefined };
+}
+
+function useFieldOf(row: Editable<object> | undefined, name: string): FieldProps {
+  const value = row && (Reflect.get(row, name) as string | number | null | undefined);
   const [place, stored] = [JSON.stringify([row?.id, name]), String(value ?? "")];
   const [last, setDraft] = useState<Draft>();
   const draft = last && stillValid(last, { place, stored });
@@ -113,9 +133,16 @@ function meaningsOf(text: string, isNumber: boolean): unknown[] {
 
 /** Writes the first value that the schema accepts. Returns the problem if nothing was written. */
 function save(row: Editable<object>, name: string, values: readonly unknown[]): string | undefined {
-  const patches = values.map((value) => ({ [name]: value }));
-  const patch = patches.find((each) => row.$check(each) === undefined);
-  if (patch === undefined) return row.$check(patches[0]!);
+  let firstProblem: string | undefined;
+  for (const value of values) {
+    const problem = row.$check({ [name]: value }) ?? write(row, { [name]: value });
+    if (problem === undefined) return undefined;
+    firstProblem ??= problem;
+  }
+  return firstProblem;
+}
+
+function write(row: Editable<object>, patch: object): string | undefined {
   try {
     // A later failure rolls the row back, and the team reports it.
     void row.$set(patch);

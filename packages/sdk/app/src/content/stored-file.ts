@@ -1,5 +1,5 @@
 /** The value of a field of the kind `file()`. */
-import { fileTooLarge, problemOf } from "@lattice/handle";
+import { fileTooLarge, problemOf, type TransferOptions } from "@lattice/handle";
 import { fromHex, isFileRef, LatticeError, toHex, type FileRef } from "@lattice/model";
 import type { rowsV1 } from "@lattice/rows/client";
 
@@ -15,13 +15,10 @@ export interface StoredFile {
    * Fetches the content if it is not on this device. Throws `unavailable` if no member that is online has it. The blob has the
    * type only if browsers run no script in it, so its URL is safe to open.
    */
-  readonly blob: (options?: { readonly signal?: AbortSignal | undefined }) => Promise<Blob>;
+  readonly blob: (options?: TransferOptions) => Promise<Blob>;
 }
 
-export type Download = (
-  file: FileRef,
-  options?: { readonly signal?: AbortSignal | undefined },
-) => Promise<Blob>;
+export type Download = (file: FileRef, options?: TransferOptions) => Promise<Blob>;
 
 /** A page that opens the URL of an HTML or SVG blob runs its scripts, with access to the identity of this site. */
 const PASSIVE_TYPE =
