@@ -44,7 +44,8 @@ export async function bundle(options: BundleOptions): Promise<Bundled> {
     sourcemap: true,
     ...(options.overrides ?? (isForBrowsers ? FOR_BROWSERS : FOR_NODE)),
     ...(options.isCompact === true && { minifyWhitespace: true, lineLimit: 200 }),
-    define: { PACKAGE_NAME: JSON.stringify(options.name) },
+    // Only an app's own bundler knows whether it builds for development.
+    define: { PACKAGE_NAME: JSON.stringify(options.name), "process.env.NODE_ENV": "process.env.NODE_ENV" },
     conditions: ["@lattice/source", ...(options.overrides?.conditions ?? [])],
     chunkNames: "[name]-[hash]",
     sourcesContent: withSources,

@@ -90,10 +90,21 @@ export async function teamOver(stores: Stores, options: TeamOptions, preview?: S
       closed: parts.closed,
     });
     if (options.previews !== undefined) followWithPreview(parts, options.previews);
+    checkInDevelopment(parts, options.schemas);
     return teamOf(parts, options);
   } catch (error) {
     await parts.close();
     throw error;
+  }
+}
+
+function checkInDevelopment(parts: TeamParts, schemas: readonly TableSchema[]): void {
+  try {
+    // Bundlers replace this expression, and leave the check out of a build.
+    if (process.env.NODE_ENV === "development")
+      void import("./schema/mismatches.ts").then(({ warnOfMismatches }) => warnOfMismatches(parts, schemas));
+  } catch {
+    // A page without a bundler has no `process`.
   }
 }
 
@@ -153,9 +164,9 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     undo: () => writer.move("undo"),
     redo: () => writer.move("redo"),
     history: live([members, own], () => writer.history.state),
-    async upload(content, { name = (content as Partial<File> | undefined)?.name ?? "", signal } = {}) {
+    async upload(content, { name = (content as Partial<File> | undefined)?.name ?? "", ...options } = {}) {
       return storedFileOf(
-        { ...(await tablesStore.uploadFile(content, { signal })), name, type: content.type },
+        { ...(await tablesStore.uploadFile(content, options)), name, type: content.type },
         parts.download,
       );
     },

@@ -25,6 +25,7 @@ export {
   authorsId,
   forbiddenText,
   mayWriteRow,
+  shownName,
   storedName,
   WRITE_RULES,
   type WriteRule,

@@ -50,13 +50,17 @@ export function selectionOf(schema: TableSchema, query: Query<Fields>): Selectio
   for (const name of order) checkComparable(schema, name.replace(/^-/, ""), ["value"]);
   const conditions = givenIn(where).map(([name, condition]) => {
     checkComparable(schema, name, ["value", "set"]);
-    return [name, conditionOf(schema, name, condition)] as const;
+    return [schema.storedField(name), conditionOf(schema, name, condition)] as const;
   });
   if (order.length > ORDER_COUNT_MAX || conditions.length > CONDITION_COUNT_MAX)
     throw invalid(
       `${what} may sort by ${ORDER_COUNT_MAX} fields, and have conditions for ${CONDITION_COUNT_MAX}`,
     );
-  return { where: Object.fromEntries(conditions), orderBy: order, limit };
+  return {
+    where: Object.fromEntries(conditions),
+    orderBy: order.map((each) => each.replace(/[^-].*/s, (name) => schema.storedField(name))),
+    limit,
+  };
 }
 
 /** The fields of a request that say which rows count. */

@@ -3,6 +3,8 @@ import { didYouMean, LatticeError } from "@lattice/model";
 import { checkFieldName, checkTableName, storedName, type Json, type WriteRule } from "@lattice/rows/client";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { RefField, SetField, TableDefinition } from "./fields.ts";
+import { MISSING_RANK } from "./order.ts";
+import { nameInData } from "./stored-as.ts";
 import { isPlainObject, isSchema, validate, validateToStore, type Verdict } from "./validate.ts";
 
 type Tables = Readonly<Record<string, TableDefinition>>;
@@ -15,7 +17,7 @@ export interface Validated {
 }
 
 export type FieldSchema =
-  | ({ readonly kind: "value" } & Validated)
+  | ({ readonly kind: "value"; readonly isOrder?: true } & Validated)
   | ({ readonly kind: "set" } & Validated)
   | { readonly kind: "text" }
   | { readonly kind: "file" };
@@ -26,19 +28,25 @@ export class TableSchema {
   /** What nodes call it. */
   readonly storedName: string;
   readonly fields = new Map<string, FieldSchema>();
-  /** What counts for a field that a row lacks, in rows and in queries alike. */
+  /** What counts for a field that a row lacks, in rows and in queries alike. By its stored name. */
   readonly defaults = new Map<string, Json>();
   /** The defaults that no row has needed yet. */
   readonly #unchecked = new Set<string>();
+  readonly #storedFields = new Map<string, string>();
+  readonly #fieldNames = new Map<string, string>();
 
   constructor(name: string, tables: Tables) {
     const definition = tables[name]!;
     this.name = name;
-    checkTableName(name);
+    checkTableName(nameInData(name, definition));
     if (!isPlainObject((definition as Partial<TableDefinition> | undefined)?.fields))
       throw invalid(`${name} must be a table({ … })`);
     this.rule = definition.write;
-    this.storedName = storedName(name, this.rule);
+    this.storedName = storedTable(name, tables);
+    const twin = Object.keys(tables).find(
+      (other) => other !== name && storedTable(other, tables) === this.storedName,
+    );
+    if (twin !== undefined) throw twins(name, twin);
     for (const [fieldName, each] of Object.entries(definition.fields)) {
       checkFieldName(fieldName);
       if (fieldName in Object.prototype)
@@ -48,25 +56,43 @@ export class TableSchema {
         throw invalid(
           `${name}.${fieldName}: a table with a write rule cannot have a rich text; use a plain text`,
         );
+      const stored = nameInData(fieldName, each);
+      checkFieldName(stored);
+      if (this.#fieldNames.has(stored)) throw twins(`${name}.${fieldName}`, this.fieldCalled(stored)!);
       this.fields.set(fieldName, field);
+      this.#storedFields.set(fieldName, stored);
+      this.#fieldNames.set(stored, fieldName);
       if (field.kind !== "value") continue;
       const verdict = validateToStore(field.schema, undefined);
       if (verdict.problem !== undefined || verdict.value === undefined) continue;
-      this.defaults.set(fieldName, verdict.value as Json);
-      this.#unchecked.add(fieldName);
+      this.defaults.set(stored, field.isOrder ? MISSING_RANK : (verdict.value as Json));
+      this.#unchecked.add(stored);
     }
   }
 
+  /** What nodes call a field. Other names, such as `id`, stay as they are. */
+  storedField(name: string): string {
+    return this.#storedFields.get(name) ?? name;
+  }
+
+  /** What the app calls a stored field; undefined if it has none. */
+  fieldCalled(stored: string): string | undefined {
+    return this.#fieldNames.get(stored);
+  }
+
   /** Returns what counts for a field that a row lacks. Warns once if other devices would show something else. */
-  defaultOf(name: string): Json | undefined {
-    const value = this.defaults.get(name);
-    if (!this.#unchecked.delete(name)) return value;
+  defaultOf(stored: string): Json | undefined {
+    const value = this.defaults.get(stored);
+    if (!this.#unchecked.delete(stored)) return value;
+    const name = this.fieldCalled(stored)!;
+    const trouble =
+      value === MISSING_RANK
+        ? `so nothing fits between them: update each with { ${name}: undefined }`
+        : "and its default differs on each device: update those rows, or make the field optional";
     const again = validateToStore((this.fields.get(name) as Validated).schema, undefined);
     if (JSON.stringify(again) !== JSON.stringify({ value }))
       // oxlint-disable-next-line no-console
-      console.warn(
-        `Lattice: older rows lack ${this.name}.${name}, and its default differs on each device: update those rows, or make the field optional`,
-      );
+      console.warn(`Lattice: older rows lack ${this.name}.${name}, ${trouble}`);
     return value;
   }
 
@@ -83,8 +109,8 @@ export class TableSchema {
     const values: Record<string, unknown> = {};
     for (const [name, field] of this.fields) {
       if (field.kind !== "value" && field.kind !== "set") continue;
-      const verdict =
-        field.kind === "set" ? readSet(field.schema, stored(name)) : validate(field.schema, stored(name));
+      const value = stored(this.storedField(name));
+      const verdict = field.kind === "set" ? readSet(field.schema, value) : validate(field.schema, value);
       if (verdict.problem !== undefined) return `${name}: ${verdict.problem}`;
       if (verdict.value !== undefined) values[name] = frozen(verdict.value);
     }
@@ -126,8 +152,19 @@ function fieldSchemaOf(path: string, field: unknown, tables: Tables): FieldSchem
   return {
     kind: kind === "set" ? "set" : "value",
     schema,
-    refersTo: refersTo && storedName(refersTo, tables[refersTo]?.write),
+    refersTo: refersTo && storedTable(refersTo, tables),
+    ...(kind === "order" && { isOrder: true }),
   };
+}
+
+function storedTable(name: string, tables: Tables): string {
+  return storedName(nameInData(name, tables[name]), tables[name]?.write);
+}
+
+function twins(one: string, other: string): LatticeError {
+  return invalid(
+    `${one} and ${other} are stored under the same name: give the newer one an unused name with storedAs`,
+  );
 }
 
 export function invalid(message: string): LatticeError {

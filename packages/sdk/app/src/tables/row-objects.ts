@@ -72,7 +72,9 @@ export class RowObjects {
     );
     for (const [field, { kind }] of schema.fields)
       if (kind === "text")
-        this.#define(field, ({ stored }) => texts.at({ table: schema.name, id: stored.id, field }));
+        this.#define(field, ({ stored }) =>
+          texts.at({ table: schema.storedName, id: stored.id, field: schema.storedField(field) }),
+        );
   }
 
   /** The row must pass its schema. */
@@ -92,9 +94,11 @@ export class RowObjects {
       { id: stored.id },
       stored.values,
     );
-    for (const file of stored.message.files)
-      if (this.#schema.fields.get(file.field)?.kind === "file")
-        row[file.field] = storedFileOf(file, download, { table: this.#schema.name, row: stored.id });
+    for (const file of stored.message.files) {
+      const name = this.#nameOf(file.field);
+      if (this.#schema.fields.get(name)?.kind === "file")
+        row[name] = storedFileOf(file, download, { table: this.#schema.name, row: stored.id });
+    }
     const versions = { namesVersion: people.version, holdersVersion: holders.version };
     const made: Made = {
       row: Object.freeze(row) as unknown as Row,
@@ -125,7 +129,8 @@ export class RowObjects {
   #updateOf(stored: StoredRow, patch: unknown): rowsV1.Change {
     const { id, writes, conflicts } = stored.message;
     // Own typing can cover one field of a write whose other fields show.
-    const isPatched = (field: string): boolean => isPlainObject(patch) && Object.hasOwn(patch, field);
+    const isPatched = (field: string): boolean =>
+      isPlainObject(patch) && Object.hasOwn(patch, this.#nameOf(field));
     const versions = [
       ...writes.filter(({ fields }) => fields.some(isPatched)),
       ...conflicts.flatMap((conflict) => (isPatched(conflict.field) ? conflict.versions : [])),
@@ -163,26 +168,29 @@ export class RowObjects {
   #authorsOf({ message }: StoredRow): Record<string, Signature> {
     const signed = message.writes.flatMap((write) =>
       write.fields
-        .filter((name) => this.#schema.fields.has(name))
+        .flatMap((field) => this.#schema.fieldCalled(field) ?? [])
         .map((name) => [name, this.#signatureOf(write)] as const),
     );
     return Object.fromEntries(signed);
   }
 
-  /** Leaves out versions that fail the schema. */
+  /** Leaves out versions that fail the schema, and those of an order. */
   #conflictsOf(stored: StoredRow): Record<string, Version<unknown>[]> {
-    const conflicts = stored.message.conflicts.map(
-      ({ field, versions }) =>
-        [field, versions.flatMap((version) => this.#versionOf(stored, field, version))] as const,
-    );
+    const conflicts = stored.message.conflicts.map(({ field, versions }) => {
+      const name = this.#nameOf(field);
+      return [name, versions.flatMap((version) => this.#versionOf(stored, name, version))] as const;
+    });
     return Object.fromEntries(conflicts.filter(([, versions]) => versions.length > 1));
   }
 
   #versionOf(stored: StoredRow, name: string, version: rowsV1.Version): Version<unknown>[] {
     const [field, { writer, download }] = [this.#schema.fields.get(name), this.#services];
-    const json = version.value === "" ? this.#schema.defaults.get(name) : (JSON.parse(version.value) as Json);
+    const json =
+      version.value === ""
+        ? this.#schema.defaults.get(this.#schema.storedField(name))
+        : (JSON.parse(version.value) as Json);
     const verdict =
-      field?.kind === "value" && version.file === undefined
+      field?.kind === "value" && !field.isOrder && version.file === undefined
         ? validate(field.schema, json)
         : field?.kind === "file" && json === undefined
           ? {
@@ -194,6 +202,11 @@ export class RowObjects {
     if (verdict.problem !== undefined) return [];
     const keep = (): Promise<void> => writer.write(this.#updateOf(stored, { [name]: verdict.value }));
     return [{ ...this.#signatureOf(version), value: verdict.value, keep }];
+  }
+
+  /** Empty if the app has no such field. */
+  #nameOf(stored: string): string {
+    return this.#schema.fieldCalled(stored) ?? "";
   }
 
   #signatureOf({ author, timeMs }: Pick<rowsV1.Version, "author" | "timeMs">): Signature {

@@ -22,8 +22,8 @@ export interface Table<Own extends Fields = Fields> {
   readonly name: string;
   /** The kind of each field, for code that works with any table. */
   readonly fields: { readonly [Name in keyof Own]: FieldSchema["kind"] };
-  /** Returns the id that a row of this person needs: under the rule `author`, `name` with a prefix, and otherwise `name`. */
-  readonly ownId: (name: string) => string;
+  /** Returns the id that a row of a person needs, by default of this one: under the rule `author`, `name` with a prefix, and otherwise `name`. */
+  readonly ownId: (name: string, person?: { readonly id: string }) => string;
   /** Resolves to the id, which the promise also has at once. Rejects with `already-exists` if the given id is taken. */
   readonly insert: (row: NewRow<Own>) => Promise<string> & { readonly id: string };
   /** Changes only the given fields. Rejects with `not-found` if there is no such row. */
@@ -60,7 +60,8 @@ export interface TableParts {
 }
 
 export function tableOf(schema: TableSchema, { client, queries, writer, people }: TableParts): Table {
-  const ownId = (name: string): string => (schema.rule === "author" ? authorsId(people.me().id, name) : name);
+  const ownId: Table["ownId"] = (name, person) =>
+    schema.rule === "author" ? authorsId(person?.id ?? people.me().id, name) : name;
   const whole = (kind: rowsV1.Change_Kind, row: unknown): rowsV1.Change => {
     const { id = kind === Kind.INSERT ? ownId(nextId()) : undefined, ...fields } = isPlainObject(row)
       ? row

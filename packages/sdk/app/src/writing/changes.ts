@@ -25,12 +25,12 @@ export function withFields(schema: TableSchema, change: rowsV1.Change, input: un
   const isWhole = change.kind !== Kind.UPDATE;
   for (const name of new Set([...Object.keys(input), ...(isWhole ? schema.fields.keys() : [])])) {
     const [field, given] = [schema.field(name), input[name]];
-    const writer = new FieldWriter(change, name, `${schema.name}.${name}`);
+    const writer = new FieldWriter(change, schema, name);
     // An upsert must not reset the fields that it leaves out.
     const isNeeded = change.kind === Kind.INSERT || Object.hasOwn(input, name);
     if (field.kind === "value") {
       const value = writer.checked(field, given);
-      if (value !== undefined) (isNeeded ? values : defaults)[name] = value;
+      if (value !== undefined) (isNeeded ? values : defaults)[schema.storedField(name)] = value;
       else if (isNeeded) writer.unset();
     } else if (field.kind === "set") writer.set(field, given);
     else if (field.kind === "file" && isNeeded) writer.file(given);
@@ -45,12 +45,14 @@ export function withFields(schema: TableSchema, change: rowsV1.Change, input: un
 class FieldWriter {
   readonly #change: rowsV1.Change;
   readonly #name: string;
+  readonly #stored: string;
   readonly #path: string;
 
-  constructor(change: rowsV1.Change, name: string, path: string) {
+  constructor(change: rowsV1.Change, schema: TableSchema, name: string) {
     this.#change = change;
     this.#name = name;
-    this.#path = path;
+    this.#stored = schema.storedField(name);
+    this.#path = `${schema.name}.${name}`;
   }
 
   checked({ schema, refersTo }: Validated, given: unknown): Json | undefined {
@@ -73,12 +75,12 @@ class FieldWriter {
   }
 
   unset(): void {
-    if (this.#change.kind !== Kind.INSERT) this.#change.unset.push(this.#name);
+    if (this.#change.kind !== Kind.INSERT) this.#change.unset.push(this.#stored);
   }
 
   file(given: unknown): void {
     if (given === undefined) return this.unset();
-    const file = fileFieldOf(this.#name, given);
+    const file = fileFieldOf(this.#stored, given);
     this.#change.files.push(
       file ?? this.refuse(`expected the result of team.upload(), not ${kindOf(given)}`),
     );
@@ -92,7 +94,7 @@ class FieldWriter {
     if (!Array.isArray(add) || !Array.isArray(remove) || Object.keys(others).length > 0)
       return this.refuse(`expected ${isUpdate ? "{ add: […], remove: […] }" : "an array"}`);
     this.#change.sets.push({
-      field: this.#name,
+      field: this.#stored,
       add: add.map((element) => this.#element(this.checked(field, element))),
       // What another app has added can be removed, even if it fails this schema.
       remove: remove.map((element) => this.#element(element)),
