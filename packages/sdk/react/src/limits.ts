@@ -8,4 +8,4 @@ export const REVOKE_MS = 30_000;
 /** A provider learns within this time that its team has closed. */
 export const REPLACEMENT_MS_MAX = 10_000;
 /** Private tables stay open for so long after their last component has gone. */
-export const PRIVATE_LINGER_MS = 5_000;
+export const PRIVATE_LINGER_MS = 1_000;

@@ -1,6 +1,6 @@
 import { resolveObjectURL } from "node:buffer";
 import { LatticeError, type OpenText, type RichText, type StoredFile } from "@lattice/app";
-import { TeamProvider, useFileUrl, usePresence, useText } from "@lattice/react";
+import { TeamProvider, useFile, useFileUrl, usePresence, useText } from "@lattice/react";
 import { act, createElement as h } from "react";
 import { describe, expect, it, vi } from "vitest";
 import { until } from "../../../../test/harness/until.ts";
@@ -81,6 +81,28 @@ describe("useFileUrl", () => {
     await act(() => vi.advanceTimersByTimeAsync(60_000));
     expect([page.text(), onError.mock.calls]).toMatchObject(["none", [[{ code: "corrupt" }]]]);
   });
+});
+
+it("tells the progress of files, and why one has not arrived", async () => {
+  const { ann } = await twoMembers();
+  const fractions: number[] = [];
+  const options = { onProgress: (fraction: number) => void fractions.push(fraction) };
+  const stored = await ann.upload(new Blob([new Uint8Array(2 << 20)]), options);
+  await ann.tables.issues.update("a", { image: stored });
+  await stored.blob(options);
+  expect(fractions).toEqual([0.5, 1, 0.5, 1]);
+  const blob = vi.fn<StoredFile["blob"]>(async (given) => {
+    given!.onProgress!(0.5);
+    throw new LatticeError("unavailable", "offline");
+  });
+  const State = () => {
+    const { url, progress, error } = useFile({ ...stored, blob });
+    return [url?.slice(0, 4), progress, error?.message].join();
+  };
+  const page = await render(h(State));
+  await page.shows(",0.5,offline");
+  blob.mockImplementation(stored.blob);
+  await page.shows("blob,1,");
 });
 
 describe("usePresence", () => {

@@ -1,0 +1,47 @@
+import { defineApp, table, type PrivateTables } from "@lattice/app";
+import { memoryDevices } from "@lattice/handle/memory";
+import { kvstore } from "@lattice/kvstore";
+import { TeamProvider, useField, usePrivate, type FieldProps } from "@lattice/react";
+import { rows } from "@lattice/rows";
+import { act, createElement as h, Suspense } from "react";
+import { expect, it, onTestFinished } from "vitest";
+import { z } from "zod";
+import { until } from "../../../../test/harness/until.ts";
+import { render, usePage } from "./page.ts";
+
+usePage();
+
+it("shares the private tables, inserts a row at the first keystroke, and follows the account", async () => {
+  const network = memoryDevices(["ann"], { types: [rows, kvstore] });
+  onTestFinished(() => network.close());
+  const notes = table({ text: z.string() });
+  const app = defineApp({ tables: {}, account: { tables: { notes } } }).on({ device: network.devices[0] });
+  const { account, create } = app;
+  const opened = new Set<Pick<PrivateTables, "history">>();
+  let field: FieldProps;
+  function Note() {
+    const own = usePrivate(account);
+    field = useField(own?.tables.notes, "card", "text");
+    if (own !== undefined) opened.add(own);
+    return own === undefined ? "-" : `[${field.value}]`;
+  }
+  const type = (value: string) => act(() => field.onChange({ currentTarget: { value } as never }));
+  const view = h(Suspense, null, h(Note), h(Note));
+  const page = await render(h(TeamProvider<typeof app.schema>, { app, noTeam: view }, view));
+  await page.shows("--");
+  await create("flat");
+  await page.shows("[][]");
+  for (const text of ["a", "ab"]) type(text);
+  expect([page.text(), opened.size]).toEqual(["[ab][ab]", 1]);
+
+  await account.confirmPhrase((await account.showPhrase())!);
+  await account.newPhrase({ force: true });
+  await until(() => expect(opened.size).toBe(2));
+  await page.shows("[ab][ab]");
+  type("abc");
+  await page.shows("[abc][abc]");
+  page.show(null);
+  await until(() =>
+    expect([...opened].map(({ history }) => history.getSnapshot().error?.code)).toEqual(["closed", "closed"]),
+  );
+});
