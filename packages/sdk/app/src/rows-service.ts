@@ -6,5 +6,16 @@ import { serviceInfoOf } from "@lattice/store";
 export const rowsService: StoreService<RowsClient> = {
   type: ROWS_TYPE,
   service: serviceInfoOf(RowsClient),
-  commands: ["insert", "update", "delete", "restore", "attach", "load", "write", "pushText"],
+  commands: [
+    "insert",
+    "update",
+    "delete",
+    "restore",
+    "attach",
+    "load",
+    "write",
+    "writeRelated",
+    "deleteHidden",
+    "pushText",
+  ],
 };

@@ -31,6 +31,9 @@ export const CONDITION_COUNT_MAX = 64;
 /** The values of the operator `in`. */
 export const CHOICE_COUNT_MAX = 5000;
 export const QUERY_COUNT_MAX = 1000;
+export const RELATION_COUNT_MAX = 1000;
+/** The lists of relations, such as those of two versions of an app, for which a store keeps a graph in memory. */
+export const GRAPH_COUNT_MAX = 4;
 
 /**
  * Concurrent or malicious writes can take a row beyond its limits. Readers then get its first fields and elements, up to this

@@ -19,6 +19,8 @@ import { load } from "./methods/load.ts";
 import { conflicts, count, download, fields, get, list, tables } from "./methods/queries.ts";
 import { byName } from "./methods/table-names.ts";
 import { watch } from "./methods/watch.ts";
+import { followOrphans } from "./parents/orphans.ts";
+import { deleteHidden, listHidden, trash } from "./parents/trash.ts";
 import { followPresence, setPresence } from "./presence.ts";
 import { recreate } from "./recreate.ts";
 import { mayWriteRow, shownName } from "./rules.ts";
@@ -26,7 +28,7 @@ import { apply, applyCut, namesFile, replaceIds } from "./state/apply.ts";
 import { convertRow, isObsolete, RECORD_LAYOUT } from "./state/cells.ts";
 import { indexes } from "./state/fill-indexes.ts";
 import { filesInState } from "./state/indexes.ts";
-import { CELLS } from "./state/keys.ts";
+import { CELLS, SEEN } from "./state/keys.ts";
 import { loadedEditing, loadEditing } from "./text/load-editing.ts";
 import { forget } from "./write/forget.ts";
 import { restoreRows } from "./write/restore-rows.ts";
@@ -69,6 +71,8 @@ export const rows: StoreType<RowsClient> = defineStore({
     attach: byName(attach),
     load: byName(load),
     write,
+    writeRelated: write,
+    deleteHidden,
     pushText: async (context, request) =>
       await (loadedEditing() ?? (await loadEditing())).pushText(context, request),
   },
@@ -81,12 +85,16 @@ export const rows: StoreType<RowsClient> = defineStore({
     get: byName(get),
     count,
     conflicts: byName(conflicts),
+    trash,
+    listHidden,
     setPresence,
     setCursor: async (context, request) => (await loadEditing()).setCursor(context, request),
   },
   streams: {
     watch: byName(watch),
     follow,
+    followRelated: follow,
+    followOrphans,
     followPresence,
     async *followText(context, request, signal) {
       yield* (await loadEditing()).followText(context, request, signal);
@@ -100,7 +108,11 @@ function describe({ rows }: RowsOp): Effect[] {
   return rows.map((row) => {
     const [action, subject] = [actionOf(row), `${shownName(row.table)}/${row.id}`];
     const parts =
-      action === "changed" ? [...new Set([...row.cells, ...row.texts].map(({ field }) => field))] : [];
+      action === "changed"
+        ? [...new Set([...row.cells, ...row.texts].map(({ field }) => field))].filter(
+            (field) => field !== SEEN,
+          )
+        : [];
     return parts.length > 0 ? { action, subject, parts } : { action, subject };
   });
 }

@@ -3,14 +3,20 @@
  *
  * The queries pause, so the state can change under them. The rows that were touched meanwhile come again at the end of the
  * first step. All changed rows of a step are read at once, so each write in it is whole.
+ *
+ * With relations, a position ends with the digest of the hidden rows. So a stream can report what was hidden or has returned
+ * since, and rows that were saved under other relations lead to a gap.
  */
-import { LatticeError } from "@lattice/model";
+import { concatBytes, equalBytes, LatticeError } from "@lattice/model";
+import type { Change } from "@lattice/store";
 import type { FollowEvent, FollowRequest } from "../gen/lattice/rows/v1/rows.ts";
-import { QUERY_COUNT_MAX, STEP_BYTES_MAX } from "../limits.ts";
+import { QUERY_COUNT_MAX, STEP_BYTES_MAX, STEP_ROW_COUNT_MAX } from "../limits.ts";
 import { checkStoredName } from "../names.ts";
+import { differing, graphOf, isHidden, withHidden } from "../parents/hidden.ts";
+import type { Hidden } from "../parents/row-graph.ts";
 import { selectRows } from "../select/select.ts";
 import { selectionOf, type Selection } from "../select/selection.ts";
-import type { RowName } from "../state/keys.ts";
+import { rowKey, type RowName } from "../state/keys.ts";
 import { rowMessage } from "../state/row-message.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { EventPacker } from "./event-packer.ts";
@@ -18,13 +24,14 @@ import { Trail, type Context } from "./trail.ts";
 
 /** A short query never pauses by itself. */
 const QUERIES_PER_TURN = 4;
+const DIGEST_BYTES = 32;
 
 export async function* follow(
   context: Context,
   request: FollowRequest,
   signal: AbortSignal,
 ): AsyncIterable<FollowEvent> {
-  const { queries, since } = request;
+  const { queries, relations } = request;
   if (queries.length > QUERY_COUNT_MAX)
     throw new LatticeError("too-large", `one stream may load at most ${QUERY_COUNT_MAX} queries`);
   request.tables.forEach(checkStoredName);
@@ -32,23 +39,38 @@ export async function* follow(
   const left = new AbortController();
   try {
     const changes = context.changes(AbortSignal.any([signal, left.signal]));
-    const trail = new Trail(context, since.length === 0 ? undefined : since);
+    const isNew = request.since.length === 0;
+    const since = relations.length === 0 ? request.since : request.since.slice(0, -DIGEST_BYTES);
+    const trail = new Trail(context, isNew ? undefined : since);
     const packer = new EventPacker();
-    const step = (touched: readonly RowName[] | undefined): boolean => {
-      const isWhole = touched !== undefined && packChanges(context, packer, touched);
-      if (isWhole) packer.endStep(trail.position);
-      return isWhole;
-    };
-    if (since.length > 0 && context.opsSince(since) === undefined) return yield packer.gap();
-    yield* load(context, selections, { packer, signal });
+    if (!isNew && context.opsSince(since) === undefined) return yield packer.gap();
+    const first = await withHidden(context, relations, (hidden) => hidden);
+    const fits = ({ digest }: Hidden): boolean => equalBytes(digest, request.since.slice(since.length));
+    const earlier = isNew || fits(first) ? first : graphOf(context, relations).recent.find(fits);
+    if (earlier === undefined) return yield packer.gap();
+    // The caller's rows are from these states.
+    let known = [earlier, first];
+    const step = (among: ReadonlySet<string>, change?: Change<string>): Promise<boolean> =>
+      withHidden(context, relations, (hidden) => {
+        const written = trail.advance(among, change);
+        if (written === undefined) return false;
+        const others = known
+          .flatMap((each) => differing(each, hidden))
+          .filter(({ table }) => among.has(table));
+        const touched = [...new Map([...written, ...others].map((name) => [rowKey(name), name])).values()];
+        known = [hidden];
+        if (!packChanges(context, packer, { touched, hidden })) return false;
+        if (change === undefined || touched.length > 0)
+          packer.endStep(concatBytes(trail.position, hidden.digest));
+        return true;
+      });
+    const visible = selections.map((each) => ({ ...each, hidden: first.ids.get(each.table) }));
+    yield* load(context, visible, { packer, signal });
     if (signal.aborted) return;
-    if (!step(trail.advance(new Set([...tables, ...queries.map(({ table }) => table)]))))
-      return yield packer.gap();
+    if (!(await step(new Set([...tables, ...queries.map(({ table }) => table)])))) return yield packer.gap();
     yield* packer.take();
     for await (const change of changes) {
-      const touched = change.kind === "gap" ? undefined : trail.advance(tables, change);
-      if (touched?.length === 0) continue;
-      if (!step(touched)) return yield packer.gap();
+      if (change.kind === "gap" || !(await step(tables, change))) return yield packer.gap();
       yield* packer.take();
     }
   } finally {
@@ -77,11 +99,16 @@ async function* load(
 }
 
 /** Returns false if the rows are too large for one step. */
-function packChanges({ read }: Context, packer: EventPacker, touched: readonly RowName[]): boolean {
+function packChanges(
+  { read }: Context,
+  packer: EventPacker,
+  { touched, hidden }: { readonly touched: readonly RowName[]; readonly hidden: Hidden },
+): boolean {
+  if (touched.length > STEP_ROW_COUNT_MAX) return false;
   let bytes = 0;
   for (const name of touched) {
     const row = new StoredRow(read, name);
-    const message = row.exists ? rowMessage(read, row) : undefined;
+    const message = row.exists && !isHidden(hidden, name) ? rowMessage(read, row) : undefined;
     if ((bytes += message?.bytes ?? row.weight) > STEP_BYTES_MAX) return false;
     packer.addChange(name, message);
   }

@@ -182,7 +182,7 @@ class IndexedSearch {
   #passes(slot: number): boolean {
     if (!this.#options.index.slots.wasCurrent(slot, this.#endedCount)) return false;
     for (const filter of this.#filters) if (!filter.holds(this.#valueOf(filter.column, slot))) return false;
-    return true;
+    return this.#options.selection.hidden?.has(this.#options.index.slots.ids[slot]!) !== true;
   }
 
   #readerOf(slot: number): FieldReader {

@@ -56,7 +56,7 @@ export class Search {
   *count(): Steps<never, number> {
     const [context, selection, turn] = [this.#context, this.#selection, this.#turn];
     const [all, { length }] = [rowCount(context.read, selection.table), Object.keys(selection.where)];
-    if (all === 0 || length === 0) return all;
+    if (all === 0 || length === 0) return all - (selection.hidden?.size ?? 0);
     const ids = this.#namedIds() ?? (yield* textCandidates(context, selection, turn));
     const isIndexed = ids === undefined && indexedConditions(selection).length === length;
     const search = isIndexed
@@ -121,7 +121,7 @@ export class Search {
       const found = batch.rows.filter(
         (row) => row.exists && matches(selection.where, readerOf(row, selection)),
       );
-      for (const { id } of found) yield id;
+      for (const { id } of found) if (selection.hidden?.has(id) !== true) yield id;
       if (this.#turn.isOverAfter(batch.cost)) yield;
       range = batch.rest;
     }
@@ -176,6 +176,7 @@ export class Search {
   }
 
   #match(id: string): StoredRow | undefined {
+    if (this.#selection.hidden?.has(id) === true) return undefined;
     const row = new StoredRow(this.#context.read, { table: this.#selection.table, id });
     this.#turn.spend(row.cost);
     return row.exists && matches(this.#selection.where, readerOf(row, this.#selection)) ? row : undefined;

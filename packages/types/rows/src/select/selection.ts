@@ -15,6 +15,8 @@ export interface Selection {
   /** Infinity if there is none. */
   readonly limit: number;
   readonly defaults: ReadonlyMap<string, Json>;
+  /** The ids of the rows that deleted parents hide. */
+  readonly hidden?: ReadonlySet<string> | undefined;
   /** Only rows that sort after this one. */
   readonly after?: FieldReader | undefined;
 }

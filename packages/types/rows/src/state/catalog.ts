@@ -3,7 +3,7 @@ import { readSeqBe, utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { Field } from "../gen/lattice/rows/v1/rows.ts";
 import { NAME_COUNT_MAX } from "../limits.ts";
-import { below, CELLS, NOTHING, rowNameOf, textOf } from "./keys.ts";
+import { below, CELLS, NOTHING, rowNameOf, SEEN, textOf } from "./keys.ts";
 
 export const COUNTS = "counts";
 /** Counts the ids with letters from U+D800 on. Keys sort those in another order than queries do. */
@@ -34,7 +34,7 @@ export function fieldsOf(read: StateReader, table: string): Field[] {
   return Array.from(read.table(COUNTS).range({ ...below(table), limit: NAME_COUNT_MAX }), ([key, count]) => {
     const [, name = "", kind = ""] = textOf(key).split("\0");
     return { name, kind, count: readSeqBe(count) };
-  }).filter(({ name }) => name !== "id" && name !== WIDE_IDS);
+  }).filter(({ name, kind }) => name !== "id" && name !== WIDE_IDS && !(name === SEEN && kind === "set"));
 }
 
 export function tableNames(read: StateReader, prefix = ""): string[] {

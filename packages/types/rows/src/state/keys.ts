@@ -28,6 +28,9 @@ export const BIRTH = "b";
 export const FIELD = "f";
 export const ELEMENT = "s";
 
+/** The set in which a deleted row keeps what it hides; see parents/seen.ts. Readers do not get it. */
+export const SEEN = "~seen";
+
 export interface RowName {
   readonly table: string;
   readonly id: string;

@@ -6,7 +6,7 @@ import type { Conflict, FieldWrite, FileField, Row, Tip, Version } from "../gen/
 import { CONFLICTS_BYTES_MAX, ENTRY_WEIGHT, TIP_COUNT_MAX } from "../limits.ts";
 import { readCells } from "./cells.ts";
 import { contentFields, contentOf, fileOf, isFile, REMOVED } from "./content.ts";
-import { cellKey, EXISTENCE, type RowName } from "./keys.ts";
+import { cellKey, EXISTENCE, SEEN, type RowName } from "./keys.ts";
 import { timeOf, versionsOf, type StoredRow } from "./stored-row.ts";
 
 export interface Sized<Message> {
@@ -18,7 +18,7 @@ export interface Sized<Message> {
 /** Covers the id, the author and the times of a row, or the names around a conflict. */
 const ROW_WEIGHT = 256;
 
-/** Needs a row that exists. */
+/** Needs a row that was written. */
 export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
   const pairs: string[] = [];
   const files: FileField[] = [];
@@ -39,7 +39,7 @@ export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
     if (conflict.message.versions.length > 1) conflicts.push(conflict.message);
   }
   for (const field of row.sets.keys())
-    pairs.push(`${JSON.stringify(field)}:${JSON.stringify(row.value(field))}`);
+    if (field !== SEEN) pairs.push(`${JSON.stringify(field)}:${JSON.stringify(row.value(field))}`);
   const tips = tipsOf(read, row);
   const { id, createdMs, updatedMs, origin } = row;
   const fields = `{${pairs.join()}}`;
@@ -83,10 +83,12 @@ export function conflictOf(
 
 /** A deletion that an edit has outlived is left out. */
 function tipsOf(read: StateReader, row: StoredRow): Tip[] {
-  const { winner, loserCount } = row.existence!;
-  const heads: readonly Head[] =
-    loserCount === 0 ? [winner] : readHeads(readCells(read), cellKey(row, EXISTENCE), TIP_COUNT_MAX);
-  return heads
+  return existenceHeads(read, row)
     .filter(({ value }) => value !== undefined)
     .map((head) => ({ author: head.author, seq: Number(contentOf(head)) }));
+}
+
+export function existenceHeads(read: StateReader, row: StoredRow): readonly Head[] {
+  const { winner, loserCount } = row.existence!;
+  return loserCount === 0 ? [winner] : readHeads(readCells(read), cellKey(row, EXISTENCE), TIP_COUNT_MAX);
 }

@@ -26,6 +26,7 @@ import {
   isRecordKey,
   rowKey,
   rowNameOf,
+  SEEN,
   textOf,
   type RowName,
 } from "../state/keys.ts";
@@ -87,7 +88,11 @@ function removalOf(
 ): CellWrite | undefined {
   const [, , cell = "", element = ""] = textOf(key).split("\0");
   if (!cell.startsWith(FIELD) && !cell.startsWith(ELEMENT)) return undefined;
-  const isLeftOver = register.shown.value === undefined ? element !== "" && register.loserCount > 0 : !exists;
+  // Without its marks, a deleted row would stop hiding the rows below it.
+  const isLeftOver =
+    register.shown.value === undefined
+      ? element !== "" && register.loserCount > 0
+      : !exists && cell !== ELEMENT + SEEN;
   if (!isLeftOver) return undefined;
   const supersedes = readHeads(readCells(read), key, HEAD_COUNT_MAX).map(({ id }) => id);
   return { field: cell.slice(1), element, value: "", supersedes };

@@ -19,7 +19,7 @@ import {
   REMOVED,
   valueOf,
 } from "../state/content.ts";
-import { BIRTH, cellKey, cellOf, EXISTENCE, type RowName } from "../state/keys.ts";
+import { BIRTH, cellKey, cellOf, EXISTENCE, SEEN, type RowName } from "../state/keys.ts";
 import { StoredRow, type StoredVersion } from "../state/stored-row.ts";
 
 /** Chooses the heads that a change replaces. The others stay, as a conflict. */
@@ -67,6 +67,12 @@ export class RowDraft {
     return !this.#exists && (this.stored.existence !== undefined || this.#birth !== undefined);
   }
 
+  /** A row that stays deleted is written only to change its marks. */
+  get isVoid(): boolean {
+    if (this.#exists || this.stored.exists) return false;
+    return this.#birth !== undefined || !this.changes().some(({ field }) => field === SEEN);
+  }
+
   get generation(): number {
     const isReborn = this.#birth !== undefined && this.stored.existence !== undefined;
     return (this.stored.generation + Number(isReborn)) >>> 0;
@@ -106,6 +112,7 @@ export class RowDraft {
   }
 
   restore(): void {
+    if (this.isDeleted) for (const mark of this.elements(SEEN)) this.remove(SEEN, mark);
     this.#exists ||= this.isDeleted;
   }
 
@@ -168,7 +175,7 @@ export class RowDraft {
   /** Undefined if nothing changes. Throws `too-large` if the row grows beyond a limit. */
   write(): RowWrite | undefined {
     const { stored } = this;
-    if (!this.#exists && !stored.exists) return undefined;
+    if (this.isVoid) return undefined;
     const cells = [...this.#cells.values()]
       .map((cell) => this.#cellWrite(cell))
       .filter((cell) => cell !== undefined);

@@ -17,7 +17,7 @@ export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] 
   let bytes = 0;
   for (const draft of drafts.toReversed()) {
     const { stored, exists } = draft;
-    if (!exists && !stored.exists) continue;
+    if (draft.isVoid) continue;
     const { table, id } = stored;
     const add = (kind: Change_Kind, rest?: Partial<Change>): void => {
       undo.push({ kind, table, id, fields: "", files: [], unset: [], sets: [], references: [], ...rest });
@@ -26,9 +26,9 @@ export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] 
     const changes = stored.existence === undefined ? [] : draft.changes();
     for (const { field, element, before, after } of changes)
       bytes += 16 + byteCount(field + field + element + before + after);
-    if (!exists) add(Change_Kind.RESTORE);
+    if (!exists && stored.exists) add(Change_Kind.RESTORE);
     if (changes.length > 0) add(Change_Kind.UPDATE, reverted(changes));
-    if (!stored.exists)
+    if (exists && !stored.exists)
       add(Change_Kind.DELETE, {
         expected: { fields: "", files: [] },
         seen: { ids: foreignWrites(stored, context) },

@@ -1,26 +1,29 @@
 /** The method `Write`: the changes of an app, as one write. */
-import { bytesKey, equalBytes, LatticeError } from "@lattice/model";
+import { bytesKey, equalBytes, LatticeError, toHex } from "@lattice/model";
 import {
   Change_Kind,
   type Change,
   type Reference,
+  type Relation,
   type WriteReply,
   type WriteRequest,
 } from "../gen/lattice/rows/v1/rows.ts";
 import { parseJson, parseObject } from "../json.ts";
 import { checkFieldName } from "../names.ts";
+import { graphOf } from "../parents/hidden.ts";
+import { missingMarks } from "../parents/seen.ts";
 import { shownName } from "../rules.ts";
 import { REMOVED } from "../state/content.ts";
-import { rowKey, type RowName } from "../state/keys.ts";
+import { rowKey, SEEN, type RowName } from "../state/keys.ts";
 import { contentsOf, elementOf } from "./contents.ts";
 import { RowDraft, type Scope } from "./row-draft.ts";
 import { submitDrafts, type Context } from "./submit.ts";
 import { foreignWrites, undoOf } from "./undo.ts";
 
-export async function write(context: Context, { changes }: WriteRequest): Promise<WriteReply> {
+export async function write(context: Context, { changes, relations }: WriteRequest): Promise<WriteReply> {
   let undo: Change[] = [];
   await submitDrafts(context, () => {
-    const drafts = new Transaction(context).run(changes);
+    const drafts = new Transaction(context, relations).run(changes);
     undo = undoOf(drafts, context);
     return drafts;
   });
@@ -29,10 +32,12 @@ export async function write(context: Context, { changes }: WriteRequest): Promis
 
 class Transaction {
   readonly #context: Context;
+  readonly #relations: readonly Relation[];
   readonly #drafts = new Map<string, RowDraft>();
 
-  constructor(context: Context) {
+  constructor(context: Context, relations: readonly Relation[]) {
     this.#context = context;
+    this.#relations = relations;
   }
 
   /** A change may also refer to a row that a later one inserts. */
@@ -61,11 +66,12 @@ class Transaction {
   }
 
   /** Returns whether the change goes on to the fields. */
-  #begin(draft: RowDraft, { kind, seen, expected, defaults = "" }: Change): boolean {
+  #begin(draft: RowDraft, { kind, sets, seen, expected, defaults = "" }: Change): boolean {
     switch (kind) {
       case Change_Kind.UPDATE:
         if (expected === undefined) draft.assertExists();
-        return draft.exists;
+        // An undo also takes back the marks of a second delete.
+        return draft.exists || (draft.isDeleted && sets.some(({ field }) => field === SEEN));
       case Change_Kind.INSERT:
       case Change_Kind.UPSERT:
         if (expected !== undefined && kind === Change_Kind.INSERT && (draft.exists || draft.isDeleted))
@@ -80,6 +86,7 @@ class Transaction {
         const known = new Set(seen?.ids.map(bytesKey));
         const others = expected === undefined ? [] : foreignWrites(draft.stored, this.#context);
         if (others.every((id) => known.has(bytesKey(id)))) draft.delete();
+        if (draft.isDeleted) this.#noteSeen(draft, expected !== undefined);
         return false;
       }
       case Change_Kind.RESTORE:
@@ -92,6 +99,16 @@ class Transaction {
           `this node knows no change of kind ${String(kind)}: update it`,
         );
     }
+  }
+
+  /** An undo or a redo hides no new work of others. */
+  #noteSeen(draft: RowDraft, isUndo: boolean): void {
+    if (!this.#relations.some(({ parent }) => parent === draft.stored.table)) return;
+    const own = toHex(this.#context.author);
+    const tips = graphOf(this.#context, this.#relations)
+      .tipsBelow(draft.stored)
+      .filter(({ device }) => !isUndo || device === own);
+    for (const mark of missingMarks(draft.elements(SEEN), tips)) draft.add(SEEN, mark);
   }
 
   #edit(draft: RowDraft, { kind, fields, files, unset, sets, seen, expected }: Change): void {

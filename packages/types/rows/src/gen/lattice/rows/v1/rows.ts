@@ -802,6 +802,12 @@ export interface WriteRequest {
      * @generated from protobuf field: repeated lattice.rows.v1.Change changes = 1
      */
     changes: Change[];
+    /**
+     * A deletion notes what it has seen of the rows below it, even if its row is deleted already.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 2
+     */
+    relations: Relation[];
 }
 /**
  * @generated from protobuf message lattice.rows.v1.WriteReply
@@ -992,6 +998,12 @@ export interface FollowRequest {
      * @generated from protobuf field: bytes since = 3
      */
     since: Uint8Array;
+    /**
+     * Rows that deleted parents hide count as deleted.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 4
+     */
+    relations: Relation[];
 }
 /**
  * Events come in steps. A caller collects them until one has a position, and then applies them at once: first the results, then the
@@ -1071,6 +1083,163 @@ export interface TableChange {
      * @generated from protobuf field: repeated string deleted = 3
      */
     deleted: string[];
+}
+/**
+ * A field that holds the id of a row's parent. A deleted parent hides the rows below it that its deletion has seen.
+ *
+ * @generated from protobuf message lattice.rows.v1.Relation
+ */
+export interface Relation {
+    /**
+     * @generated from protobuf field: string table = 1
+     */
+    table: string;
+    /**
+     * @generated from protobuf field: string field = 2
+     */
+    field: string;
+    /**
+     * The table of the parent.
+     *
+     * @generated from protobuf field: string parent = 3
+     */
+    parent: string;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.FollowOrphansRequest
+ */
+export interface FollowOrphansRequest {
+    /**
+     * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 1
+     */
+    relations: Relation[];
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.OrphanList
+ */
+export interface OrphanList {
+    /**
+     * The first 200 by table and id, or fewer if they are large.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.Orphan orphans = 1
+     */
+    orphans: Orphan[];
+    /**
+     * @generated from protobuf field: uint32 count = 2
+     */
+    count: number;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.Orphan
+ */
+export interface Orphan {
+    /**
+     * @generated from protobuf field: string table = 1
+     */
+    table: string;
+    /**
+     * @generated from protobuf field: lattice.rows.v1.Row row = 2
+     */
+    row?: Row;
+    /**
+     * Of the row above it that is deleted, or was never written. Hidden rows may lie between the two.
+     *
+     * @generated from protobuf field: string parent_table = 3
+     */
+    parentTable: string;
+    /**
+     * @generated from protobuf field: string parent_id = 4
+     */
+    parentId: string;
+    /**
+     * Absent if that row has no values.
+     *
+     * @generated from protobuf field: lattice.rows.v1.Row parent = 5
+     */
+    parent?: Row;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.TrashRequest
+ */
+export interface TrashRequest {
+    /**
+     * @generated from protobuf field: string table = 1
+     */
+    table: string;
+    /**
+     * 0 = 1000.
+     *
+     * @generated from protobuf field: uint32 limit = 2
+     */
+    limit: number;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.TrashReply
+ */
+export interface TrashReply {
+    /**
+     * Those that still have values, the last deleted first, up to 3 MiB.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.DeletedRow rows = 1
+     */
+    rows: DeletedRow[];
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.DeletedRow
+ */
+export interface DeletedRow {
+    /**
+     * Its `updated_ms` is the time of the deletion.
+     *
+     * @generated from protobuf field: lattice.rows.v1.Row row = 1
+     */
+    row?: Row;
+    /**
+     * Who deleted it.
+     *
+     * @generated from protobuf field: bytes author = 2
+     */
+    author: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.ListHiddenRequest
+ */
+export interface ListHiddenRequest {
+    /**
+     * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 1
+     */
+    relations: Relation[];
+    /**
+     * The last row of the previous page.
+     *
+     * @generated from protobuf field: lattice.rows.v1.Reference after = 2
+     */
+    after?: Reference;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.ListHiddenReply
+ */
+export interface ListHiddenReply {
+    /**
+     * Empty after the last page.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.Reference rows = 1
+     */
+    rows: Reference[];
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.DeleteHiddenRequest
+ */
+export interface DeleteHiddenRequest {
+    /**
+     * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 1
+     */
+    relations: Relation[];
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.DeleteHiddenReply
+ */
+export interface DeleteHiddenReply {
 }
 /**
  * @generated from protobuf message lattice.rows.v1.SetPresenceRequest
@@ -3989,12 +4158,14 @@ export const Tip = /* @__PURE__ */ new Tip$Type();
 class WriteRequest$Type extends MessageType<WriteRequest> {
     constructor() {
         super("lattice.rows.v1.WriteRequest", [
-            { no: 1, name: "changes", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Change }
+            { no: 1, name: "changes", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Change },
+            { no: 2, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation }
         ]);
     }
     create(value?: PartialMessage<WriteRequest>): WriteRequest {
         const message = globalThis.Object.create((this.messagePrototype!));
         message.changes = [];
+        message.relations = [];
         if (value !== undefined)
             reflectionMergePartial<WriteRequest>(this, message, value);
         return message;
@@ -4006,6 +4177,9 @@ class WriteRequest$Type extends MessageType<WriteRequest> {
             switch (fieldNo) {
                 case /* repeated lattice.rows.v1.Change changes */ 1:
                     message.changes.push(Change.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated lattice.rows.v1.Relation relations */ 2:
+                    message.relations.push(Relation.internalBinaryRead(reader, reader.uint32(), options));
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -4022,6 +4196,9 @@ class WriteRequest$Type extends MessageType<WriteRequest> {
         /* repeated lattice.rows.v1.Change changes = 1; */
         for (let i = 0; i < message.changes.length; i++)
             Change.internalBinaryWrite(message.changes[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* repeated lattice.rows.v1.Relation relations = 2; */
+        for (let i = 0; i < message.relations.length; i++)
+            Relation.internalBinaryWrite(message.relations[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -4429,7 +4606,8 @@ class FollowRequest$Type extends MessageType<FollowRequest> {
         super("lattice.rows.v1.FollowRequest", [
             { no: 1, name: "tables", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "queries", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Query },
-            { no: 3, name: "since", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 3, name: "since", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation }
         ]);
     }
     create(value?: PartialMessage<FollowRequest>): FollowRequest {
@@ -4437,6 +4615,7 @@ class FollowRequest$Type extends MessageType<FollowRequest> {
         message.tables = [];
         message.queries = [];
         message.since = new Uint8Array(0);
+        message.relations = [];
         if (value !== undefined)
             reflectionMergePartial<FollowRequest>(this, message, value);
         return message;
@@ -4454,6 +4633,9 @@ class FollowRequest$Type extends MessageType<FollowRequest> {
                     break;
                 case /* bytes since */ 3:
                     message.since = reader.bytes();
+                    break;
+                case /* repeated lattice.rows.v1.Relation relations */ 4:
+                    message.relations.push(Relation.internalBinaryRead(reader, reader.uint32(), options));
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -4476,6 +4658,9 @@ class FollowRequest$Type extends MessageType<FollowRequest> {
         /* bytes since = 3; */
         if (message.since.length)
             writer.tag(3, WireType.LengthDelimited).bytes(message.since);
+        /* repeated lattice.rows.v1.Relation relations = 4; */
+        for (let i = 0; i < message.relations.length; i++)
+            Relation.internalBinaryWrite(message.relations[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -4691,6 +4876,590 @@ class TableChange$Type extends MessageType<TableChange> {
  * @generated MessageType for protobuf message lattice.rows.v1.TableChange
  */
 export const TableChange = /* @__PURE__ */ new TableChange$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Relation$Type extends MessageType<Relation> {
+    constructor() {
+        super("lattice.rows.v1.Relation", [
+            { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "field", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "parent", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Relation>): Relation {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.table = "";
+        message.field = "";
+        message.parent = "";
+        if (value !== undefined)
+            reflectionMergePartial<Relation>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Relation): Relation {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string table */ 1:
+                    message.table = reader.string();
+                    break;
+                case /* string field */ 2:
+                    message.field = reader.string();
+                    break;
+                case /* string parent */ 3:
+                    message.parent = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Relation, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string table = 1; */
+        if (message.table !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.table);
+        /* string field = 2; */
+        if (message.field !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.field);
+        /* string parent = 3; */
+        if (message.parent !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.parent);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.Relation
+ */
+export const Relation = /* @__PURE__ */ new Relation$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class FollowOrphansRequest$Type extends MessageType<FollowOrphansRequest> {
+    constructor() {
+        super("lattice.rows.v1.FollowOrphansRequest", [
+            { no: 1, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation }
+        ]);
+    }
+    create(value?: PartialMessage<FollowOrphansRequest>): FollowOrphansRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.relations = [];
+        if (value !== undefined)
+            reflectionMergePartial<FollowOrphansRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: FollowOrphansRequest): FollowOrphansRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.rows.v1.Relation relations */ 1:
+                    message.relations.push(Relation.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: FollowOrphansRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.rows.v1.Relation relations = 1; */
+        for (let i = 0; i < message.relations.length; i++)
+            Relation.internalBinaryWrite(message.relations[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.FollowOrphansRequest
+ */
+export const FollowOrphansRequest = /* @__PURE__ */ new FollowOrphansRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class OrphanList$Type extends MessageType<OrphanList> {
+    constructor() {
+        super("lattice.rows.v1.OrphanList", [
+            { no: 1, name: "orphans", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Orphan },
+            { no: 2, name: "count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<OrphanList>): OrphanList {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.orphans = [];
+        message.count = 0;
+        if (value !== undefined)
+            reflectionMergePartial<OrphanList>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: OrphanList): OrphanList {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.rows.v1.Orphan orphans */ 1:
+                    message.orphans.push(Orphan.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* uint32 count */ 2:
+                    message.count = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: OrphanList, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.rows.v1.Orphan orphans = 1; */
+        for (let i = 0; i < message.orphans.length; i++)
+            Orphan.internalBinaryWrite(message.orphans[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* uint32 count = 2; */
+        if (message.count !== 0)
+            writer.tag(2, WireType.Varint).uint32(message.count);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.OrphanList
+ */
+export const OrphanList = /* @__PURE__ */ new OrphanList$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Orphan$Type extends MessageType<Orphan> {
+    constructor() {
+        super("lattice.rows.v1.Orphan", [
+            { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "row", kind: "message", T: () => Row },
+            { no: 3, name: "parent_table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "parent_id", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "parent", kind: "message", T: () => Row }
+        ]);
+    }
+    create(value?: PartialMessage<Orphan>): Orphan {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.table = "";
+        message.parentTable = "";
+        message.parentId = "";
+        if (value !== undefined)
+            reflectionMergePartial<Orphan>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Orphan): Orphan {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string table */ 1:
+                    message.table = reader.string();
+                    break;
+                case /* lattice.rows.v1.Row row */ 2:
+                    message.row = Row.internalBinaryRead(reader, reader.uint32(), options, message.row);
+                    break;
+                case /* string parent_table */ 3:
+                    message.parentTable = reader.string();
+                    break;
+                case /* string parent_id */ 4:
+                    message.parentId = reader.string();
+                    break;
+                case /* lattice.rows.v1.Row parent */ 5:
+                    message.parent = Row.internalBinaryRead(reader, reader.uint32(), options, message.parent);
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Orphan, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string table = 1; */
+        if (message.table !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.table);
+        /* lattice.rows.v1.Row row = 2; */
+        if (message.row)
+            Row.internalBinaryWrite(message.row, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        /* string parent_table = 3; */
+        if (message.parentTable !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.parentTable);
+        /* string parent_id = 4; */
+        if (message.parentId !== "")
+            writer.tag(4, WireType.LengthDelimited).string(message.parentId);
+        /* lattice.rows.v1.Row parent = 5; */
+        if (message.parent)
+            Row.internalBinaryWrite(message.parent, writer.tag(5, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.Orphan
+ */
+export const Orphan = /* @__PURE__ */ new Orphan$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class TrashRequest$Type extends MessageType<TrashRequest> {
+    constructor() {
+        super("lattice.rows.v1.TrashRequest", [
+            { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<TrashRequest>): TrashRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.table = "";
+        message.limit = 0;
+        if (value !== undefined)
+            reflectionMergePartial<TrashRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: TrashRequest): TrashRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string table */ 1:
+                    message.table = reader.string();
+                    break;
+                case /* uint32 limit */ 2:
+                    message.limit = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: TrashRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string table = 1; */
+        if (message.table !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.table);
+        /* uint32 limit = 2; */
+        if (message.limit !== 0)
+            writer.tag(2, WireType.Varint).uint32(message.limit);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.TrashRequest
+ */
+export const TrashRequest = /* @__PURE__ */ new TrashRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class TrashReply$Type extends MessageType<TrashReply> {
+    constructor() {
+        super("lattice.rows.v1.TrashReply", [
+            { no: 1, name: "rows", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => DeletedRow }
+        ]);
+    }
+    create(value?: PartialMessage<TrashReply>): TrashReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.rows = [];
+        if (value !== undefined)
+            reflectionMergePartial<TrashReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: TrashReply): TrashReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.rows.v1.DeletedRow rows */ 1:
+                    message.rows.push(DeletedRow.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: TrashReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.rows.v1.DeletedRow rows = 1; */
+        for (let i = 0; i < message.rows.length; i++)
+            DeletedRow.internalBinaryWrite(message.rows[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.TrashReply
+ */
+export const TrashReply = /* @__PURE__ */ new TrashReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class DeletedRow$Type extends MessageType<DeletedRow> {
+    constructor() {
+        super("lattice.rows.v1.DeletedRow", [
+            { no: 1, name: "row", kind: "message", T: () => Row },
+            { no: 2, name: "author", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<DeletedRow>): DeletedRow {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.author = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<DeletedRow>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DeletedRow): DeletedRow {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* lattice.rows.v1.Row row */ 1:
+                    message.row = Row.internalBinaryRead(reader, reader.uint32(), options, message.row);
+                    break;
+                case /* bytes author */ 2:
+                    message.author = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: DeletedRow, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* lattice.rows.v1.Row row = 1; */
+        if (message.row)
+            Row.internalBinaryWrite(message.row, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* bytes author = 2; */
+        if (message.author.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.author);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.DeletedRow
+ */
+export const DeletedRow = /* @__PURE__ */ new DeletedRow$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ListHiddenRequest$Type extends MessageType<ListHiddenRequest> {
+    constructor() {
+        super("lattice.rows.v1.ListHiddenRequest", [
+            { no: 1, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation },
+            { no: 2, name: "after", kind: "message", T: () => Reference }
+        ]);
+    }
+    create(value?: PartialMessage<ListHiddenRequest>): ListHiddenRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.relations = [];
+        if (value !== undefined)
+            reflectionMergePartial<ListHiddenRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListHiddenRequest): ListHiddenRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.rows.v1.Relation relations */ 1:
+                    message.relations.push(Relation.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* lattice.rows.v1.Reference after */ 2:
+                    message.after = Reference.internalBinaryRead(reader, reader.uint32(), options, message.after);
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ListHiddenRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.rows.v1.Relation relations = 1; */
+        for (let i = 0; i < message.relations.length; i++)
+            Relation.internalBinaryWrite(message.relations[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.rows.v1.Reference after = 2; */
+        if (message.after)
+            Reference.internalBinaryWrite(message.after, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.ListHiddenRequest
+ */
+export const ListHiddenRequest = /* @__PURE__ */ new ListHiddenRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ListHiddenReply$Type extends MessageType<ListHiddenReply> {
+    constructor() {
+        super("lattice.rows.v1.ListHiddenReply", [
+            { no: 1, name: "rows", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Reference }
+        ]);
+    }
+    create(value?: PartialMessage<ListHiddenReply>): ListHiddenReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.rows = [];
+        if (value !== undefined)
+            reflectionMergePartial<ListHiddenReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListHiddenReply): ListHiddenReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.rows.v1.Reference rows */ 1:
+                    message.rows.push(Reference.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ListHiddenReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.rows.v1.Reference rows = 1; */
+        for (let i = 0; i < message.rows.length; i++)
+            Reference.internalBinaryWrite(message.rows[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.ListHiddenReply
+ */
+export const ListHiddenReply = /* @__PURE__ */ new ListHiddenReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class DeleteHiddenRequest$Type extends MessageType<DeleteHiddenRequest> {
+    constructor() {
+        super("lattice.rows.v1.DeleteHiddenRequest", [
+            { no: 1, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation }
+        ]);
+    }
+    create(value?: PartialMessage<DeleteHiddenRequest>): DeleteHiddenRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.relations = [];
+        if (value !== undefined)
+            reflectionMergePartial<DeleteHiddenRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DeleteHiddenRequest): DeleteHiddenRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.rows.v1.Relation relations */ 1:
+                    message.relations.push(Relation.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: DeleteHiddenRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.rows.v1.Relation relations = 1; */
+        for (let i = 0; i < message.relations.length; i++)
+            Relation.internalBinaryWrite(message.relations[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.DeleteHiddenRequest
+ */
+export const DeleteHiddenRequest = /* @__PURE__ */ new DeleteHiddenRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class DeleteHiddenReply$Type extends MessageType<DeleteHiddenReply> {
+    constructor() {
+        super("lattice.rows.v1.DeleteHiddenReply", []);
+    }
+    create(value?: PartialMessage<DeleteHiddenReply>): DeleteHiddenReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<DeleteHiddenReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DeleteHiddenReply): DeleteHiddenReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: DeleteHiddenReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.DeleteHiddenReply
+ */
+export const DeleteHiddenReply = /* @__PURE__ */ new DeleteHiddenReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class SetPresenceRequest$Type extends MessageType<SetPresenceRequest> {
     constructor() {
@@ -6065,6 +6834,12 @@ export const Rows = /* @__PURE__ */ new ServiceType("lattice.rows.v1.Rows", [
     { name: "Follow", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: load queries, then follow the changes of tables" }, I: FollowRequest, O: FollowEvent },
     { name: "SetPresence", options: { "lattice.options.v1.summary": "For apps: show a value to the members who are online, for 30 seconds" }, I: SetPresenceRequest, O: SetPresenceReply },
     { name: "FollowPresence", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the values of the members who are online" }, I: FollowPresenceRequest, O: PresenceList },
+    { name: "WriteRelated", options: { "lattice.options.v1.summary": "For apps: write, on a node that knows relations" }, I: WriteRequest, O: WriteReply },
+    { name: "FollowRelated", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow, on a node that knows relations" }, I: FollowRequest, O: FollowEvent },
+    { name: "FollowOrphans", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the rows that have lost a parent and are not hidden" }, I: FollowOrphansRequest, O: OrphanList },
+    { name: "Trash", options: { "lattice.options.v1.summary": "For apps: list the deleted rows of a table" }, I: TrashRequest, O: TrashReply },
+    { name: "ListHidden", options: { "lattice.options.v1.summary": "For apps: list the rows that deleted parents hide" }, I: ListHiddenRequest, O: ListHiddenReply },
+    { name: "DeleteHidden", options: { "lattice.options.v1.summary": "For apps: delete the rows that deleted parents hide" }, I: DeleteHiddenRequest, O: DeleteHiddenReply },
     { name: "PushText", options: { "lattice.options.v1.summary": "For editors: add a Yjs update to a rich text" }, I: PushTextRequest, O: PushTextReply },
     { name: "FollowText", serverStreaming: true, options: { "lattice.options.v1.summary": "For editors: follow the Yjs updates and cursors of a rich text" }, I: FollowTextRequest, O: TextEvent },
     { name: "SetCursor", options: { "lattice.options.v1.summary": "For editors: show a cursor to the others for 30 seconds" }, I: SetCursorRequest, O: SetCursorReply }

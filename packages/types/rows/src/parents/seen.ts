@@ -1,0 +1,74 @@
+/**
+ * What a delete has seen of the rows below it. Core; no I/O.
+ *
+ * The deleted row keeps a set of *marks*, each with a device, a sequence number and a time. A mark covers that device's writes
+ * up to both. The number alone would also cover the new writes of a device that was restored from a backup. The time alone
+ * would cover those that follow a correction of its clock.
+ */
+import { bytesKey, toHex } from "@lattice/model";
+import type { StateReader } from "@lattice/store";
+import { contentOf } from "../state/content.ts";
+import { SEEN } from "../state/keys.ts";
+import { existenceHeads } from "../state/row-message.ts";
+import { timeOf, type StoredRow } from "../state/stored-row.ts";
+
+export interface Mark {
+  /** In hex. */
+  readonly device: string;
+  readonly seq: number;
+  readonly timeMs: number;
+}
+
+export interface Writes {
+  /** The writes to the row that no other write to it has seen. */
+  readonly tips: readonly (Mark & { readonly id: string })[];
+  readonly deleteIds: readonly string[];
+  readonly marks: readonly Mark[];
+}
+
+export function writesOf(read: StateReader, row: StoredRow): Writes {
+  const heads = row.existence === undefined ? [] : existenceHeads(read, row);
+  return {
+    tips: heads
+      .filter(({ value }) => value !== undefined)
+      .map((head) => ({
+        id: bytesKey(head.id),
+        device: toHex(head.author),
+        seq: Number(contentOf(head)),
+        timeMs: timeOf(head.id),
+      })),
+    deleteIds: heads.filter(({ value }) => value === undefined).map(({ id }) => bytesKey(id)),
+    marks: (row.sets.get(SEEN) ?? []).map(decodeMark),
+  };
+}
+
+/** A delete has also seen the other changes of its own transaction, whose number it could not know. */
+export function hasSeen({ marks, deleteIds }: Writes, { tips }: Writes): boolean {
+  return tips.every((tip) => covers(marks, tip) || deleteIds.includes(tip.id));
+}
+
+/** Returns the elements that the set needs in order to cover these tips too. */
+export function missingMarks(elements: Iterable<string>, tips: readonly Mark[]): string[] {
+  const marks = Array.from(elements, decodeMark);
+  const unseen = tips.filter((tip) => !covers(marks, tip));
+  return Array.from(
+    Map.groupBy(unseen, ({ device }) => device),
+    ([device, own]) => {
+      const highest = (name: "seq" | "timeMs"): number =>
+        own.reduce((max, tip) => Math.max(max, tip[name]), 0);
+      return `"${device} ${highest("seq")} ${highest("timeMs")}"`;
+    },
+  );
+}
+
+function covers(marks: readonly Mark[], tip: Mark): boolean {
+  return marks.some(
+    ({ device, seq, timeMs }) => device === tip.device && tip.seq <= seq && tip.timeMs <= timeMs,
+  );
+}
+
+/** An invalid element covers nothing. */
+function decodeMark(element: string): Mark {
+  const [device = "", seq, timeMs] = element.slice(1, -1).split(" ");
+  return { device, seq: Number(seq), timeMs: Number(timeMs) };
+}
