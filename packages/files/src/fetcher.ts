@@ -10,6 +10,7 @@ import {
 } from "@lattice/model";
 import type { Blobs } from "./disk/blobs.ts";
 import { decodeList, invalidFile, listOf, type BlobRef } from "./disk/chunk-list.ts";
+import { isUnavailable } from "./is-unavailable.ts";
 import { CONNECT_MS, WINDOW_COUNT } from "./limits.ts";
 import type { Peers } from "./wire/peers.ts";
 import type { StoreHost } from "./store-host.ts";
@@ -178,11 +179,6 @@ export class Fetcher {
         : "the file is not complete on this node, and no member that is online has the rest: try again when one that has it is online",
     );
   }
-}
-
-/** Whether an error of a fetch means only that the file is unavailable now. */
-export function isUnavailable(error: unknown): boolean {
-  return ["unavailable", "corrupt"].includes(LatticeError.from(error).code);
 }
 
 function noRoom(): LatticeError {

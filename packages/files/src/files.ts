@@ -14,7 +14,7 @@ import type { Channel, Transport } from "@lattice/net";
 import { chunkCipherOf } from "./chunk-cipher.ts";
 import type { BlobStorage } from "./disk/blob-storage.ts";
 import { storeClosed } from "./disk/blobs.ts";
-import { isUnavailable } from "./fetcher.ts";
+import { isUnavailable } from "./is-unavailable.ts";
 import { SERVED_PER_PEER_COUNT_MAX } from "./limits.ts";
 import { FILES_PROTOCOL } from "./wire/protocol.ts";
 import { referencesOf } from "./references.ts";
