@@ -17,6 +17,8 @@ export interface QueryContext<Payload> {
   readonly cutOp?: (id: IntentionId) => Op<Payload> | undefined;
   /** True in a store with a window. `op` and `cutOp` then lack the operations that a checkpoint covers. */
   readonly hasWindow?: boolean;
+  /** Absent in a cluster, and in a state of the past. */
+  readonly log?: LogReader | undefined;
   /** Returns a value in memory that matches the state now. Do not change it, and do not keep it across an `await`. */
   readonly cached: <Value>(cache: Cache<Payload, Value>) => Value;
   /** A method that only sets presence is a query, so readers may call it too. */
@@ -26,6 +28,13 @@ export interface QueryContext<Payload> {
    * afterwards. Absent if the method cannot be interrupted.
    */
   readonly pause?: () => Promise<void>;
+}
+
+interface LogReader {
+  /** The id of the latest write, or of the one before `id` in time. `op` returns those that count. */
+  readonly idBefore: (id?: IntentionId) => IntentionId | undefined;
+  /** Whether the log begins at a checkpoint. */
+  readonly isPruned: () => boolean;
 }
 
 /** The intention that carries a submitted operation. */

@@ -122,6 +122,13 @@ export class State<Client = unknown> {
       op: (id) => this.#op(id),
       cutOp: (id) => this.#op(id, PoisonReason.cut),
       hasWindow: this.#replica.log.windowMs !== undefined,
+      log: {
+        idBefore: (id) => {
+          const [before] = this.#replica.log.idsBackwards(id);
+          return before;
+        },
+        isPruned: () => this.#replica.log.snapshot !== undefined,
+      },
       cached: (cache) => this.#cached(cache),
       presence: options.presence,
       pause: async () => {

@@ -28,6 +28,7 @@ export function pastContext(
     read,
     op: (id) => earlier(today.op(id)),
     cutOp: (id) => earlier(today.cutOp?.(id)),
+    log: undefined,
     cached: (cache) => caches.get(cache),
     presence: NO_PRESENCE,
   };

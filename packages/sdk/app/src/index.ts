@@ -15,6 +15,7 @@ export type {
 export { LatticeError, type Advice } from "@lattice/model";
 export type { Live, Snapshot } from "@lattice/store/live";
 export type { Account, PrivateTables, RecoverOptions } from "./account/account.ts";
+export type { Activity, ActivityEntry } from "./activity/load-activity.ts";
 export type { OpenText, RichText } from "./content/rich-text.ts";
 export type { StoredFile } from "./content/stored-file.ts";
 export {

@@ -25,3 +25,5 @@ export const PROGRESS_MS = 250;
 export const LATE_PREVIEW_MS = 5_000;
 /** Between two attempts to watch the account of a node that is closed. */
 export const REOPEN_PAUSE_MS = 100;
+/** The entries of a list of activity. */
+export const ACTIVITY_COUNT_DEFAULT = 50;

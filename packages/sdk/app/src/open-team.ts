@@ -6,6 +6,7 @@ import { liveOf } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { destroy, leave } from "./account/end-team.ts";
 import { copyTeam } from "./account/copy-team.ts";
+import { liveActivity } from "./activity/live-activity.ts";
 import { storedFileOf } from "./content/stored-file.ts";
 import { pageAddress } from "./devices/page-address.ts";
 import { PREVIEW_HEAD_START_MS } from "./limits.ts";
@@ -164,6 +165,8 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     undo: () => writer.move("undo"),
     redo: () => writer.move("redo"),
     history: live([members, own], () => writer.history.state),
+    activity: ((query) =>
+      liveActivity({ client, people, schemas, reads: parts.reads }, query)) as Team["activity"],
     async upload(content, { name = (content as Partial<File> | undefined)?.name ?? "", ...options } = {}) {
       return storedFileOf(
         { ...(await tablesStore.uploadFile(content, options)), name, type: content.type },

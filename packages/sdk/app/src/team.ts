@@ -17,6 +17,7 @@ import type { LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import type { Live } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { Activity, ActivityQuery } from "./activity/load-activity.ts";
 import type { StoredFile } from "./content/stored-file.ts";
 import type { Me, Member, MemberDevice, Person } from "./people/people.ts";
 import type { Present } from "./people/presence.ts";
@@ -91,6 +92,10 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly undo: () => Promise<boolean>;
   readonly redo: () => Promise<boolean>;
   readonly history: Live<UndoState>;
+  /** The latest writes to all tables, to one, or to one row. Equal queries give the same object while it is in use. */
+  readonly activity: <Name extends keyof Schema["tables"] & string>(
+    query?: ActivityQuery<Name>,
+  ) => Live<Activity<Pick<Schema["tables"], Name>>>;
   /** Stores content for a field of the kind `file()`. Content that no row gets is freed later. */
   readonly upload: (
     content: Blob,

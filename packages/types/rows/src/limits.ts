@@ -66,6 +66,13 @@ export const STEP_BYTES_MAX = 8 << 20;
 /** The rows of all tables in the writes that a step looks through. */
 export const STEP_WRITE_COUNT_MAX = 5000;
 
+/** Changes of the same fields are one entry of activity, unless this much time lies between them. */
+export const ACTIVITY_PAUSE_MS = 60_000;
+/** A larger value is not in its entry. */
+export const ACTIVITY_VALUE_BYTES_MAX = 4 << 10;
+/** With more entries in the state, it is faster to read the log backwards than to start at each row. */
+export const ACTIVITY_START_COUNT_MAX = 200;
+
 /** The rows in one write of an import or a copy. */
 export const BATCH_ROW_COUNT_MAX = 250;
 /** The work between two pauses. Passing a small entry of the state costs 1. */

@@ -9,6 +9,7 @@
 import { registerTables } from "@lattice/kvstore/internal";
 import { defineStore, type Effect, type StoreType } from "@lattice/store";
 import { CUTS, updateIds, UPDATES } from "@lattice/yjs/internal";
+import { activity } from "./activity/activity.ts";
 import { follow } from "./follow/follow.ts";
 import { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
 import { RowsOp, RowsOp1, type RowWrite } from "./gen/lattice/rows/v1/rows.ts";
@@ -88,6 +89,7 @@ export const rows: StoreType<RowsClient> = defineStore({
     trash,
     listHidden,
     setPresence,
+    activity,
     setCursor: async (context, request) => (await loadEditing()).setCursor(context, request),
   },
   streams: {

@@ -159,6 +159,7 @@ describeStore<RowsClient>(
       write: fc.record({ changes: fc.array(change, { maxLength: 3 }) }),
       follow: fc.constant({ tables: ["t"], queries: [{ table: "t", orderBy: ["f"] }] }),
       setPresence: fc.constant({ client: "tab", state: "{}" }),
+      activity: fc.constant({ tables: ["t"] }),
       pushText: withRow(fc.record({ field, update })),
       followText: fc.record(place),
       setCursor: fc.record({ ...place, state: fc.constant("{}") }),

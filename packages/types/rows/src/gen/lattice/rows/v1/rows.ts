@@ -1301,6 +1301,89 @@ export interface Present {
     state: string;
 }
 /**
+ * @generated from protobuf message lattice.rows.v1.ActivityRequest
+ */
+export interface ActivityRequest {
+    /**
+     * @generated from protobuf field: repeated string tables = 1
+     */
+    tables: string[];
+    /**
+     * Empty: all rows.
+     *
+     * @generated from protobuf field: string id = 2
+     */
+    id: string;
+    /**
+     * 0 = 1000.
+     *
+     * @generated from protobuf field: uint32 limit = 3
+     */
+    limit: number;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.ActivityReply
+ */
+export interface ActivityReply {
+    /**
+     * Latest first, without cut writes.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.ActivityEntry entries = 1
+     */
+    entries: ActivityEntry[];
+    /**
+     * Why the list ends: "start", "limit" or "checkpoint".
+     *
+     * @generated from protobuf field: string end = 2
+     */
+    end: string;
+}
+/**
+ * What a write has done to one row. Repeated changes of the same fields, such as typing, are one entry with the last values.
+ *
+ * @generated from protobuf message lattice.rows.v1.ActivityEntry
+ */
+export interface ActivityEntry {
+    /**
+     * The id of its first write.
+     *
+     * @generated from protobuf field: bytes write = 1
+     */
+    write: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes author = 2
+     */
+    author: Uint8Array;
+    /**
+     * @generated from protobuf field: double time_ms = 3
+     */
+    timeMs: number;
+    /**
+     * "added", "changed", "deleted" or "restored".
+     *
+     * @generated from protobuf field: string action = 4
+     */
+    action: string;
+    /**
+     * @generated from protobuf field: string table = 5
+     */
+    table: string;
+    /**
+     * @generated from protobuf field: string id = 6
+     */
+    id: string;
+    /**
+     * @generated from protobuf field: repeated string fields = 7
+     */
+    fields: string[];
+    /**
+     * Without files, values over 4 KiB, and `supersedes`.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.CellWrite cells = 8
+     */
+    cells: CellWrite[];
+}
+/**
  * The methods for editors are Push, Watch and SetAwareness of lattice:yjs, for one field of a row. Updates and state vectors are
  * in the first encoding of Yjs.
  *
@@ -5711,6 +5794,227 @@ class Present$Type extends MessageType<Present> {
  */
 export const Present = /* @__PURE__ */ new Present$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class ActivityRequest$Type extends MessageType<ActivityRequest> {
+    constructor() {
+        super("lattice.rows.v1.ActivityRequest", [
+            { no: 1, name: "tables", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "id", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ActivityRequest>): ActivityRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.tables = [];
+        message.id = "";
+        message.limit = 0;
+        if (value !== undefined)
+            reflectionMergePartial<ActivityRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ActivityRequest): ActivityRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated string tables */ 1:
+                    message.tables.push(reader.string());
+                    break;
+                case /* string id */ 2:
+                    message.id = reader.string();
+                    break;
+                case /* uint32 limit */ 3:
+                    message.limit = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ActivityRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated string tables = 1; */
+        for (let i = 0; i < message.tables.length; i++)
+            writer.tag(1, WireType.LengthDelimited).string(message.tables[i]);
+        /* string id = 2; */
+        if (message.id !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.id);
+        /* uint32 limit = 3; */
+        if (message.limit !== 0)
+            writer.tag(3, WireType.Varint).uint32(message.limit);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.ActivityRequest
+ */
+export const ActivityRequest = /* @__PURE__ */ new ActivityRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ActivityReply$Type extends MessageType<ActivityReply> {
+    constructor() {
+        super("lattice.rows.v1.ActivityReply", [
+            { no: 1, name: "entries", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => ActivityEntry },
+            { no: 2, name: "end", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ActivityReply>): ActivityReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.entries = [];
+        message.end = "";
+        if (value !== undefined)
+            reflectionMergePartial<ActivityReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ActivityReply): ActivityReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.rows.v1.ActivityEntry entries */ 1:
+                    message.entries.push(ActivityEntry.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* string end */ 2:
+                    message.end = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ActivityReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.rows.v1.ActivityEntry entries = 1; */
+        for (let i = 0; i < message.entries.length; i++)
+            ActivityEntry.internalBinaryWrite(message.entries[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* string end = 2; */
+        if (message.end !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.end);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.ActivityReply
+ */
+export const ActivityReply = /* @__PURE__ */ new ActivityReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ActivityEntry$Type extends MessageType<ActivityEntry> {
+    constructor() {
+        super("lattice.rows.v1.ActivityEntry", [
+            { no: 1, name: "write", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "author", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "time_ms", kind: "scalar", T: 1 /*ScalarType.DOUBLE*/ },
+            { no: 4, name: "action", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "id", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 7, name: "fields", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 8, name: "cells", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => CellWrite }
+        ]);
+    }
+    create(value?: PartialMessage<ActivityEntry>): ActivityEntry {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.write = new Uint8Array(0);
+        message.author = new Uint8Array(0);
+        message.timeMs = 0;
+        message.action = "";
+        message.table = "";
+        message.id = "";
+        message.fields = [];
+        message.cells = [];
+        if (value !== undefined)
+            reflectionMergePartial<ActivityEntry>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ActivityEntry): ActivityEntry {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes write */ 1:
+                    message.write = reader.bytes();
+                    break;
+                case /* bytes author */ 2:
+                    message.author = reader.bytes();
+                    break;
+                case /* double time_ms */ 3:
+                    message.timeMs = reader.double();
+                    break;
+                case /* string action */ 4:
+                    message.action = reader.string();
+                    break;
+                case /* string table */ 5:
+                    message.table = reader.string();
+                    break;
+                case /* string id */ 6:
+                    message.id = reader.string();
+                    break;
+                case /* repeated string fields */ 7:
+                    message.fields.push(reader.string());
+                    break;
+                case /* repeated lattice.rows.v1.CellWrite cells */ 8:
+                    message.cells.push(CellWrite.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ActivityEntry, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes write = 1; */
+        if (message.write.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.write);
+        /* bytes author = 2; */
+        if (message.author.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.author);
+        /* double time_ms = 3; */
+        if (message.timeMs !== 0)
+            writer.tag(3, WireType.Bit64).double(message.timeMs);
+        /* string action = 4; */
+        if (message.action !== "")
+            writer.tag(4, WireType.LengthDelimited).string(message.action);
+        /* string table = 5; */
+        if (message.table !== "")
+            writer.tag(5, WireType.LengthDelimited).string(message.table);
+        /* string id = 6; */
+        if (message.id !== "")
+            writer.tag(6, WireType.LengthDelimited).string(message.id);
+        /* repeated string fields = 7; */
+        for (let i = 0; i < message.fields.length; i++)
+            writer.tag(7, WireType.LengthDelimited).string(message.fields[i]);
+        /* repeated lattice.rows.v1.CellWrite cells = 8; */
+        for (let i = 0; i < message.cells.length; i++)
+            CellWrite.internalBinaryWrite(message.cells[i], writer.tag(8, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.ActivityEntry
+ */
+export const ActivityEntry = /* @__PURE__ */ new ActivityEntry$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class PushTextRequest$Type extends MessageType<PushTextRequest> {
     constructor() {
         super("lattice.rows.v1.PushTextRequest", [
@@ -6834,6 +7138,7 @@ export const Rows = /* @__PURE__ */ new ServiceType("lattice.rows.v1.Rows", [
     { name: "Follow", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: load queries, then follow the changes of tables" }, I: FollowRequest, O: FollowEvent },
     { name: "SetPresence", options: { "lattice.options.v1.summary": "For apps: show a value to the members who are online, for 30 seconds" }, I: SetPresenceRequest, O: SetPresenceReply },
     { name: "FollowPresence", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the values of the members who are online" }, I: FollowPresenceRequest, O: PresenceList },
+    { name: "Activity", options: { "lattice.options.v1.summary": "For apps: list the latest writes to tables, or to one row" }, I: ActivityRequest, O: ActivityReply },
     { name: "WriteRelated", options: { "lattice.options.v1.summary": "For apps: write, on a node that knows relations" }, I: WriteRequest, O: WriteReply },
     { name: "FollowRelated", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow, on a node that knows relations" }, I: FollowRequest, O: FollowEvent },
     { name: "FollowOrphans", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the rows that have lost a parent and are not hidden" }, I: FollowOrphansRequest, O: OrphanList },
