@@ -1530,6 +1530,9 @@ importers:
 
   packages/sdk/browser:
     dependencies:
+      '@lattice/api':
+        specifier: workspace:*
+        version: link:../../api
       '@lattice/files':
         specifier: workspace:*
         version: link:../../files
@@ -1567,9 +1570,6 @@ importers:
         specifier: 2.11.1
         version: 2.11.1
     devDependencies:
-      '@lattice/api':
-        specifier: workspace:*
-        version: link:../../api
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../../proof/testkit
@@ -1663,9 +1663,15 @@ importers:
         specifier: workspace:*
         version: link:../../wire/rpc
     devDependencies:
+      '@lattice/browser':
+        specifier: workspace:*
+        version: link:../browser
       '@lattice/runtime':
         specifier: workspace:*
         version: link:../../runtime
+      '@lattice/web':
+        specifier: workspace:*
+        version: link:../../../apps/web
       vite:
         specifier: 8.3.8
         version: 8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(jiti@2.7.0)(yaml@2.9.1)

@@ -27,7 +27,6 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
     "apps/cli": ["model", "system", "proto", "check", "rpc", "net", "runtime", "cluster", "etcd-proto"],
     "apps/create": [],
-    "apps/web": ["model", "proto", "rpc", "http-client"],
     "examples/counter-store": ["store"],
     "examples/editor-page": ["browser", "runtime", "yjs"],
     "examples/embed-store": ["kernel", "kvstore"],
@@ -125,7 +124,21 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     ],
   },
   {
-    browser: ["model", "storage", "store", "kvstore", "kernel", "net", "files", "node", "rpc", "handle"],
+    // The command and the plugin for Vite contain its built files.
+    "apps/web": ["model", "proto", "rpc", "http-client"],
+    browser: [
+      "model",
+      "storage",
+      "store",
+      "kvstore",
+      "kernel",
+      "net",
+      "files",
+      "node",
+      "rpc",
+      "api",
+      "handle",
+    ],
   },
   {
     "keeper-fleet": ["model", "storage", "kernel", "net", "files", "node", "keeper"],

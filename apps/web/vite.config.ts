@@ -17,6 +17,8 @@ const listInputs: Plugin = {
 
 export default defineConfig({
   plugins: [listInputs],
+  // Only index.html knows the page's path, so the same files also work as the inspector of an app.
+  experimental: { renderBuiltUrl: (_file, { hostType }) => ({ relative: hostType !== "html" }) },
   resolve: {
     conditions: ["@lattice/source", ...defaultClientConditions],
     // The page is written for React's API. Preact runs it with a tenth of the script, which halves the first load.

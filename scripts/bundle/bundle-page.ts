@@ -6,6 +6,9 @@ import { narrowBarrels } from "./narrow-barrels.ts";
 import { slimPage } from "./slim-page.ts";
 
 const ENTRIES = ["index", "device", "worker"];
+const INSPECTOR = "@lattice/inspector";
+
+type PageOptions = Pick<BundleOptions, "outdir"> & Partial<BundleOptions>;
 
 /**
  * Safari lacks the symbols of `using`. These stand-ins are the ones that esbuild and Babel fall back on, so
@@ -16,9 +19,20 @@ const SYMBOLS = ["dispose", "asyncDispose"]
   .join(" ");
 
 /** Bundles `@lattice/browser`, or entries on top of it. The runtime of protobuf stays a dependency, because the page's store types share it. */
-export async function bundlePage(
-  options: Pick<BundleOptions, "outdir"> & Partial<BundleOptions>,
-): Promise<Bundled> {
+export async function bundlePage(options: PageOptions): Promise<Bundled> {
+  const plain = await bundleWith([], options);
+  // As one more entry, the inspector's handlers would leave code in the chunks that every page loads.
+  const outdir = join(options.outdir, "inspected");
+  const inspected = await bundleWith([INSPECTOR], { ...options, outdir });
+  return { ...plain, packages: [...plain.packages, ...inspected.packages] };
+}
+
+/** For `exports`: the twin of an entry, whose member answers the inspector. */
+export function inspectedEntry(path: string): Record<string, string> {
+  return { [INSPECTOR]: path.replace(/[^/]+$/, "inspected/$&") };
+}
+
+async function bundleWith(conditions: string[], options: PageOptions): Promise<Bundled> {
   const { outdir } = options;
   const bundled = await bundle({
     name: "@lattice/browser",
@@ -29,6 +43,7 @@ export async function bundlePage(
     overrides: {
       platform: "browser",
       target: "es2022",
+      conditions,
       banner: { js: SYMBOLS },
       plugins: [lazyCode, narrowBarrels, slimPage, sharedProtobuf],
     },

@@ -2,12 +2,16 @@
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { bundle, FOR_BROWSERS, type Bundled, type BundleOptions } from "../bundle/bundle.ts";
-import { bundlePage } from "../bundle/bundle-page.ts";
+import { bundlePage, inspectedEntry } from "../bundle/bundle-page.ts";
 import { bundlePortable } from "../bundle/bundle-portable.ts";
 import { root } from "../run.ts";
 
 /** By the conditions of `exports`. Metro can have both, so their order counts. */
-export const APP_ENTRIES = { "react-native": "./dist/native/index.js", browser: "./dist/page/index.js" };
+export const APP_ENTRIES = {
+  "react-native": "./dist/native/index.js",
+  ...inspectedEntry("./dist/page/index.js"),
+  browser: "./dist/page/index.js",
+};
 
 const SOURCES = join(root, "packages/sdk/app/src");
 

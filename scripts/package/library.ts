@@ -5,7 +5,8 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bundle } from "../bundle/bundle.ts";
-import { bundlePage } from "../bundle/bundle-page.ts";
+import { bundleInspector } from "../bundle/bundle-inspector.ts";
+import { bundlePage, inspectedEntry } from "../bundle/bundle-page.ts";
 import { nativeDependencies } from "../bundle/native-code.ts";
 import { root } from "../run.ts";
 import { APP_ENTRIES, bundleApp } from "./bundle-app.ts";
@@ -109,7 +110,8 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
   };
   const bundled = await (BUNDLERS[folder] ?? bundle)(options);
   const { imports, packages: more } = await bundlePlatformImports(bundled, options);
-  const packages = [...new Set([...bundled.packages, ...more])];
+  const ofInspector = folder === "vite" ? await bundleInspector(options.outdir) : [];
+  const packages = [...new Set([...bundled.packages, ...more, ...ofInspector])];
   publishSourceMaps(join(into, "dist"));
   const places = copyDeclarations({
     entries: entries.map(({ types }) => types),
@@ -124,6 +126,7 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
     {
       types: `./types/${places.get(types)}`,
       ...(folder === "app" && subpath === "." && APP_ENTRIES),
+      ...(folder === "browser" && inspectedEntry(`./dist/${name}.js`)),
       default: `./dist/${name}.js`,
     },
   ]);

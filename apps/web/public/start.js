@@ -9,11 +9,12 @@ try {
 }
 
 // Begins the calls that every view makes first, which saves a round trip. connection/lattice.ts takes the answers.
-globalThis.earlyCalls = new Map(
-  ["NodeService/GetStatus", "NodeService/Attention", "StoreService/List"].map((method) => {
-    const url = `/api/lattice.daemon.v1.${method}`;
-    const headers = { "content-type": "application/x-protobuf", accept: "application/x-protobuf" };
-    // After a failure, the page makes the call itself.
-    return [url, fetch(url, { method: "POST", headers }).catch(() => undefined)];
-  }),
-);
+if (!globalThis.appCaller)
+  globalThis.earlyCalls = new Map(
+    ["NodeService/GetStatus", "NodeService/Attention", "StoreService/List"].map((method) => {
+      const url = `/api/lattice.daemon.v1.${method}`;
+      const headers = { "content-type": "application/x-protobuf", accept: "application/x-protobuf" };
+      // After a failure, the page makes the call itself.
+      return [url, fetch(url, { method: "POST", headers }).catch(() => undefined)];
+    }),
+  );

@@ -2,7 +2,8 @@
 import { advice, concatBytes, LatticeError, readSeqBe, reason, u64be, type Reason } from "@lattice/model";
 import { daemon, NodeServiceClient } from "@lattice/proto";
 import type { Node, NodeEvent, NodeEventKind } from "@lattice/node";
-import { implementService, type ClusterView, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
+import type { ClusterView, ServiceHandlers, WithReasons } from "@lattice/rpc";
+import { implementService } from "@lattice/rpc/serving";
 import { Attention } from "./attention/attention.ts";
 import { connectPeer } from "./members/peers.ts";
 import { joinTeam, toProgress } from "./members/join-progress.ts";

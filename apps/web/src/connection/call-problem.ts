@@ -1,5 +1,6 @@
 /** Classifies and describes errors of calls. */
 import { LatticeError, reasonOf, say } from "@lattice/model/errors";
+import { IS_INSPECTOR } from "./inspector.ts";
 import { shownText } from "../text/shown-text.ts";
 import { PAGE_WORDING } from "../text/wording.ts";
 
@@ -9,9 +10,9 @@ export function problemText(error: unknown): string {
   return message === "" ? "something went wrong" : shownText(withoutAddresses(message));
 }
 
-/** Removes lists of multiaddresses in parentheses. The page shows addresses only under Advanced. */
+/** Removes lists of multiaddresses in parentheses. Except in the inspector, the page shows addresses only under Advanced. */
 export function withoutAddresses(text: string): string {
-  return text.replace(/ \((relay, )*\/(ip[46]|dns\w*)\/[^()]*\)/g, "");
+  return IS_INSPECTOR ? text : text.replace(/ \((relay, )*\/(ip[46]|dns\w*)\/[^()]*\)/g, "");
 }
 
 export function isSignedOut(error: unknown): boolean {

@@ -1,6 +1,7 @@
 /** Answers "are we in sync?". This is the first paint on a slow line, so it loads everything else later. */
 import { Suspense, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { useNodeStatus, useStores } from "../data/queries.ts";
 import { lazyView } from "../parts/lazy-view.ts";
 import { Loading } from "../parts/loading.tsx";
@@ -35,6 +36,17 @@ export function HomePage(): ReactNode {
       </div>
     );
   if (status === undefined || stores === undefined) return <Loading what="your stores" />;
+  if (IS_INSPECTOR)
+    return (
+      <div className="page home">
+        <PageHead title="Inspector" />
+        {stores.length === 0 ? (
+          <p>Create or join a team in the app.</p>
+        ) : (
+          <Summary status={status} stores={stores} fresh={fresh} />
+        )}
+      </div>
+    );
   return (
     <div className="page home">
       <PageHead title={shownText(status.name) || (stores.length === 0 ? "Welcome to Lattice" : "Home")} />
@@ -79,7 +91,7 @@ function Summary({ status, stores, fresh }: SummaryProps): ReactNode {
           </details>
         )}
       </section>
-      <PhraseOffer status={status} />
+      {IS_INSPECTOR ? null : <PhraseOffer status={status} />}
       <section className="stack" aria-labelledby="home-stores">
         <div className="section-head">
           <h2 id="home-stores">Stores</h2>

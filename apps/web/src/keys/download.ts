@@ -1,4 +1,5 @@
 /** Lets the browser save a version of a key. */
+import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { lattice } from "../connection/lattice.ts";
 import { bytesLine } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
@@ -8,6 +9,7 @@ export async function download(
   id: string,
   { key, hash, file }: Pick<StoreKey, "key" | "hash" | "file">,
 ): Promise<void> {
+  if (IS_INSPECTOR) throw new Error("the inspector has no downloads: read the value in the app");
   // The browser reports a failed download without the node's reason, so the first byte is read before it.
   if (file !== undefined) for await (const _ of lattice.store.readFile({ store: id, file, length: 1n }));
   const link = document.createElement("a");

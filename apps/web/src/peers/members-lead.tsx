@@ -2,6 +2,7 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { lattice } from "../connection/lattice.ts";
 import { isOtherDevice } from "../connection/other-device.ts";
 import { reloadStores } from "../data/queries.ts";
@@ -39,7 +40,8 @@ export function MembersLead(props: MembersLeadProps): ReactNode {
     );
   const { tone, about, text, more } = overallOf(status, standings);
   const mayCopy = (status.receipts?.onlyHereFileCount ?? 0) > 0 && standings.some(({ peer }) => peer.live);
-  const mayAddDevice = status.store !== undefined && !isClosed(status.store) && !isOtherDevice();
+  const mayAddDevice =
+    status.store !== undefined && !isClosed(status.store) && !isOtherDevice() && !IS_INSPECTOR;
   const actions = (
     <>
       {about === undefined ? null : <Button onClick={() => onWhy(about.peer)}>Why?</Button>}
@@ -53,7 +55,7 @@ export function MembersLead(props: MembersLeadProps): ReactNode {
           Add a device
         </Button>
       ) : null}
-      {accessOf(status).mayArrange ? (
+      {accessOf(status).mayArrange && !IS_INSPECTOR ? (
         <Button variant="primary" icon="plus" onClick={() => openDialog({ kind: "invite", store: id })}>
           Invite
         </Button>

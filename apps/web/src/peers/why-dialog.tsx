@@ -1,6 +1,7 @@
 /** Tries to sync with a member, and says what prevents it and what to do. */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState, type ReactNode } from "react";
+import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useFormerMembers, usePeers } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -68,6 +69,7 @@ function Check({ id, standing }: { readonly id: string; readonly standing: Stand
     gcTime: 0,
   });
   const { tone, text, step } = conclude(standing, isPlaceholderData || error ? undefined : data?.reply);
+  const details = <WhyDetails peer={peer} reply={data?.reply} authors={data?.authors ?? []} />;
   const again = (
     <Button icon="sync" isBusy={isFetching} onClick={() => void refetch()}>
       {isFetching ? "Checking…" : "Check again"}
@@ -92,14 +94,16 @@ function Check({ id, standing }: { readonly id: string; readonly standing: Stand
         </p>
       )}
       <Problem what="Could not check" error={error} />
-      <div>
-        <Fold title="Connect to another address">
-          <ConnectForm peer={peer} onConnected={() => void refetch()} />
-        </Fold>
-        <Fold title="Advanced">
-          <WhyDetails peer={peer} reply={data?.reply} authors={data?.authors ?? []} />
-        </Fold>
-      </div>
+      {IS_INSPECTOR ? (
+        details
+      ) : (
+        <div>
+          <Fold title="Connect to another address">
+            <ConnectForm peer={peer} onConnected={() => void refetch()} />
+          </Fold>
+          <Fold title="Advanced">{details}</Fold>
+        </div>
+      )}
     </>
   );
 }

@@ -1,10 +1,13 @@
 /** Navigates within the page without reloading it. */
 import { useMemo, useSyncExternalStore, type ComponentProps, type MouseEvent, type ReactNode } from "react";
+import { BASE } from "../connection/inspector.ts";
 import { parseRoute, type Route } from "./route.ts";
 
 const MOVED = "lattice:moved";
 
-export function navigate(path: string, options: { readonly replace?: boolean } = {}): void {
+export function navigate(to: string, options: { readonly replace?: boolean } = {}): void {
+  // A path that comes from `location` has the base already.
+  const path = to.startsWith(BASE) ? to : BASE + to;
   if (path === location.pathname + location.search) return;
   if (options.replace === true) history.replaceState(null, "", path);
   else history.pushState(null, "", path);
@@ -21,7 +24,7 @@ function subscribe(onChange: () => void): () => void {
 }
 
 export function useRoute(): Route {
-  const path = useSyncExternalStore(subscribe, () => location.pathname);
+  const path = useSyncExternalStore(subscribe, () => location.pathname.slice(BASE.length));
   return useMemo(() => parseRoute(path), [path]);
 }
 
@@ -49,7 +52,7 @@ export function Link({ to, onClick, children, ...rest }: LinkProps): ReactNode {
     navigate(to);
   };
   return (
-    <a href={to} onClick={follow} {...rest}>
+    <a href={BASE + to} onClick={follow} {...rest}>
       {children}
     </a>
   );

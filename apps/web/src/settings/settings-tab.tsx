@@ -1,6 +1,7 @@
 /** Shows when a store was last backed up, and everything that is set or done for the whole store. */
 import { Suspense, useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { useChildren, useStoreStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { CopyButton } from "../parts/copy-button.tsx";
@@ -34,6 +35,13 @@ export function SettingsTab({ store, onAction }: SettingsTabProps): ReactNode {
   const { data: status } = useStoreStatus(id);
   const { mayArrange } = accessOf(status);
   const [isImporting, setImporting] = useState(false);
+  if (IS_INSPECTOR)
+    return (
+      <div className="settings">
+        {store.encrypted === true ? <Keepers id={id} mayChange={false} /> : null}
+        <Advanced store={store} />
+      </div>
+    );
   return (
     <div className="settings">
       <BackupLead store={store} />
@@ -109,10 +117,12 @@ function Advanced({ store }: { readonly store: daemon.Store }): ReactNode {
         name={<Link to={storePath(id, "methods")}>Methods</Link>}
         help="Call any method of the store's type."
       />
-      <Setting
-        name={<Link to={storePath(id, "state")}>State</Link>}
-        help="Verify or rebuild the store, and see its statistics and digests."
-      />
+      {IS_INSPECTOR ? null : (
+        <Setting
+          name={<Link to={storePath(id, "state")}>State</Link>}
+          help="Verify or rebuild the store, and see its statistics and digests."
+        />
+      )}
       <Setting name="Id" help={<code>{id}</code>} actions={<CopyButton text={id} what="the id" />} />
       <Setting
         name="Type"

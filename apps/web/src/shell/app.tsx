@@ -1,5 +1,6 @@
 /** The frame of the page: sign-in, navigation and dialogs. */
 import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
+import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { isAway, problemText } from "../connection/call-problem.ts";
 import { useNow } from "../parts/use-now.ts";
 import { shownText } from "../text/shown-text.ts";
@@ -31,6 +32,8 @@ const PhraseDialog = lazyView(() => import("../people/phrase-dialog.tsx"), "Phra
 const HelpDialog = lazyView(() => import("./help-dialog.tsx"), "HelpDialog");
 const ImportDialog = lazyView(() => import("../settings/import-dialog.tsx"), "ImportDialog");
 const Palette = lazyView(() => import("./palette.tsx"), "Palette");
+
+const AWAY = IS_INSPECTOR ? "Open the app in another tab of this browser." : "The node is unreachable.";
 
 export function App(): ReactNode {
   const { data: status } = useNodeStatus();
@@ -187,10 +190,14 @@ function shortcutsOf(openDialog: (dialog: ShellDialog) => void): readonly Shortc
     { keys: "g h", what: "home", run: () => navigate("/") },
     { keys: "g s", what: "stores", run: () => navigate("/stores") },
     { keys: "g e", what: "events", run: () => navigate("/events") },
-    { keys: "g c", what: "cluster", run: () => navigate("/cluster") },
-    { keys: "c", what: "create a store", run: () => openDialog({ kind: "create" }) },
-    { keys: "j", what: "join a store", run: () => openDialog({ kind: "join" }) },
-    { keys: "r", what: "restore a backup", run: () => openDialog({ kind: "restore" }) },
+    ...(IS_INSPECTOR
+      ? []
+      : [
+          { keys: "g c", what: "cluster", run: () => navigate("/cluster") },
+          { keys: "c", what: "create a store", run: () => openDialog({ kind: "create" }) },
+          { keys: "j", what: "join a store", run: () => openDialog({ kind: "join" }) },
+          { keys: "r", what: "restore a backup", run: () => openDialog({ kind: "restore" }) },
+        ]),
     { keys: "[", what: "previous tab", run: () => stepTab(-1) },
     { keys: "]", what: "next tab", run: () => stepTab(1) },
     {
@@ -223,7 +230,7 @@ function ConnectionBar(): ReactNode {
     <div className="connection-bar" role="alert">
       <Icon name="warning" />
       <span>
-        {isAway(error) ? "The node is unreachable." : `The node does not answer: ${problemText(error)}.`}
+        {isAway(error) ? AWAY : `The node does not answer: ${problemText(error)}.`}
         {seen} The page keeps trying. Your input is safe.
       </span>
       <button type="button" className="button" onClick={() => void refetch()}>

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { BASE, IS_INSPECTOR } from "../connection/inspector.ts";
 import { shownText } from "../text/shown-text.ts";
 import type { daemon } from "@lattice/proto";
 import { useNodeStatus, useStores } from "../data/queries.ts";
@@ -21,8 +22,12 @@ const SECTIONS: readonly {
   { path: "/", page: "home", label: "Home", icon: "home" },
   { path: "/stores", page: "stores", label: "Stores", icon: "stores" },
   { path: "/events", page: "events", label: "Events", icon: "events" },
-  { path: "/devices", page: "devices", label: "Devices", icon: "phone" },
-  { path: "/cluster", page: "cluster", label: "Cluster", icon: "cluster" },
+  ...(IS_INSPECTOR
+    ? []
+    : ([
+        { path: "/devices", page: "devices", label: "Devices", icon: "phone" },
+        { path: "/cluster", page: "cluster", label: "Cluster", icon: "cluster" },
+      ] as const)),
 ];
 
 /** `onMove` is called when the user follows a link. */
@@ -48,24 +53,29 @@ export function Sidebar({ onMove }: { readonly onMove: () => void }): ReactNode 
       </nav>
       <div className="sidebar-head">
         <h2 id="sidebar-stores">Stores</h2>
-        <button
-          type="button"
-          className="button button-quiet button-icon"
-          aria-label="Create a store"
-          title="Create a store"
-          onClick={() => openDialog({ kind: "create" })}
-        >
-          <Icon name="plus" />
-        </button>
-        <button
-          type="button"
-          className="button button-quiet button-icon"
-          aria-label="Join a store"
-          title="Join a store"
-          onClick={() => openDialog({ kind: "join" })}
-        >
-          <Icon name="join" />
-        </button>
+        {IS_INSPECTOR ? null : (
+          <>
+            {" "}
+            <button
+              type="button"
+              className="button button-quiet button-icon"
+              aria-label="Create a store"
+              title="Create a store"
+              onClick={() => openDialog({ kind: "create" })}
+            >
+              <Icon name="plus" />
+            </button>
+            <button
+              type="button"
+              className="button button-quiet button-icon"
+              aria-label="Join a store"
+              title="Join a store"
+              onClick={() => openDialog({ kind: "join" })}
+            >
+              <Icon name="join" />
+            </button>
+          </>
+        )}{" "}
       </div>
       <StoreLinks route={route} onMove={onMove} />
       <SidebarFoot version={status?.version} />
@@ -82,7 +92,7 @@ function NodeMark({
 }): ReactNode {
   return (
     <div className="node-mark">
-      <img src="/icon.svg" alt="" width="26" height="26" />
+      <img src={`${BASE}/icon.svg`} alt="" width="26" height="26" />
       <div>
         <strong>
           {status === undefined ? "Lattice" : shownText(status.name) || shortHex(status.publicKey)}
@@ -154,7 +164,7 @@ function SidebarFoot({ version }: { readonly version: string | undefined }): Rea
         <span className="hidden-text">Go to, by</span>
         <kbd>Ctrl K</kbd>
       </button>
-      <span className="muted version">{version === undefined ? "" : `v${version}`}</span>
+      <span className="muted version">{version ? `v${version}` : ""}</span>
     </div>
   );
 }

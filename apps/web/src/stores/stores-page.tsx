@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { useStores } from "../data/queries.ts";
 import { useFreshAttention } from "../home/use-fresh-attention.ts";
 import { Button } from "../parts/button.tsx";
@@ -15,7 +16,7 @@ export function StoresPage(): ReactNode {
   const { data: stores, error, refetch } = useStores();
   const fresh = useFreshAttention();
   const openDialog = useOpenDialog();
-  const actions = (
+  const actions = IS_INSPECTOR ? null : (
     <>
       <Button icon="join" onClick={() => openDialog({ kind: "join" })}>
         Join
@@ -33,7 +34,7 @@ export function StoresPage(): ReactNode {
       {stores === undefined ? null : stores.length === 0 ? (
         <>
           <Lead>This device has no stores yet</Lead>
-          <NoStores />
+          {IS_INSPECTOR ? null : <NoStores />}
         </>
       ) : (
         <>

@@ -3,7 +3,9 @@ import { ownRole } from "@lattice/kernel";
 import type { Node } from "@lattice/node";
 import { daemon, DynamicStoreServiceClient } from "@lattice/proto";
 import { mayCall, neededRole } from "@lattice/store";
-import { describeService, implementService, SUMMARY_OPTION, type ServiceHandlers } from "@lattice/rpc";
+import type { ServiceHandlers } from "@lattice/rpc";
+import { describeService, SUMMARY_OPTION } from "@lattice/rpc/describing";
+import { implementService } from "@lattice/rpc/serving";
 import { call, subscribe } from "./call-handlers.ts";
 
 const { Method_Kind: Kind } = daemon;

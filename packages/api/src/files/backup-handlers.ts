@@ -3,7 +3,8 @@ import { cipherOf } from "@lattice/kernel/internal";
 import { equalBytes, LatticeError } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import { daemon, type StoreServiceClient } from "@lattice/proto";
-import { ExportWriter, type Handlers } from "@lattice/rpc";
+import type { Handlers } from "@lattice/rpc";
+import { ExportWriter } from "@lattice/rpc/serving";
 import { gatherFiles } from "./exported-files.ts";
 import { toStore } from "../stores/store-message.ts";
 

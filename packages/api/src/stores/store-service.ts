@@ -13,7 +13,8 @@ import { blockReason, stateOf, lockedWrites, type HistoryRecord } from "@lattice
 import { renameStore, type Node } from "@lattice/node";
 import { daemon, StoreServiceClient } from "@lattice/proto";
 import { roleName } from "@lattice/systemstore";
-import { implementService, type ServiceHandlers, type WithReasons } from "@lattice/rpc";
+import type { ServiceHandlers, WithReasons } from "@lattice/rpc";
+import { implementService } from "@lattice/rpc/serving";
 import { listActivity } from "../activity/list-activity.ts";
 import { listHolders } from "../activity/list-holders.ts";
 import { backupHandlers } from "../files/backup-handlers.ts";

@@ -3,6 +3,7 @@ import type { RuntimeOptions } from "@lattice/runtime";
 import type { OpenKeeperOptions } from "@lattice/runtime/keeper";
 import type { Plugin } from "vite";
 import { browsersPlugin } from "./browsers-plugin.ts";
+import { inspectorPlugin } from "./inspector-plugin.ts";
 import { keeperPlugin } from "./keeper-plugin.ts";
 import { nodePlugin } from "./node-plugin.ts";
 import { offlinePlugin } from "./offline-plugin.ts";
@@ -43,6 +44,7 @@ export function lattice(options: LatticeOptions = {}): Plugin[] {
   return [
     workerPlugin(),
     browsersPlugin(),
+    inspectorPlugin(),
     ...(node === false ? [] : [nodePlugin({ folder, team, node })]),
     ...(keeper === false ? [] : [keeperPlugin({ folder, keeper: given.keeper ?? {} })]),
     ...(offline ? [offlinePlugin()] : []),

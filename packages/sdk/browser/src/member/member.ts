@@ -39,12 +39,15 @@ export interface Handlers extends CommonHandlers {
   signOut(request: { force: boolean; store?: string | undefined }, signal: AbortSignal): Promise<void>;
 }
 
-export async function startMember({ blocks, openTransport, ...options }: MemberOptions): Promise<Member> {
+export async function startMember(
+  { blocks, openTransport, ...options }: MemberOptions,
+  nodeClass: Pick<typeof NodeCore, "start"> = NodeCore,
+): Promise<Member> {
   const { lease, types } = options;
   const disk = await PageDisk.open(lease, blocks);
   const hasBlobs = await disk.hasBlobs();
   const transport = await openTransport({ seed: lease.seed });
-  const node = await NodeCore.start({
+  const starting = nodeClass.start({
     placeOf: (id) => disk.placeOf(id),
     inventory: disk.openInventory(),
     signer: signerFromSeed(lease.seed),
@@ -58,7 +61,8 @@ export async function startMember({ blocks, openTransport, ...options }: MemberO
     // A tab ends without warning, and would then take confirmed writes for unconfirmed ones.
     receiptsSaveMs: 0,
     openFiles: (host) => new LazyFiles(host, lease, hasBlobs),
-  }).catch(async (error: unknown) => {
+  });
+  const node = await starting.catch(async (error: unknown) => {
     await transport.close();
     throw error;
   });

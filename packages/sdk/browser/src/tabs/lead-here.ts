@@ -2,7 +2,7 @@
 import { kvstore } from "@lattice/kvstore";
 import { openBrowserTransport, type BrowserTransportOptions } from "@lattice/net/browser";
 import { isStoreType } from "@lattice/store";
-import { startMember } from "../member/member.ts";
+import { startMember } from "#member";
 import { Lease } from "../storage/lease.ts";
 import { Leader } from "./leader.ts";
 import type { Term, TermOptions } from "./term.ts";

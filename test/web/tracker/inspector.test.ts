@@ -1,0 +1,113 @@
+/** A developer runs the starter under `vite`, and inspects it. Each test continues from the previous one. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import type { BrowserContext, Page } from "playwright-core";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { builtStarter } from "../../../apps/create/test/built-starter.ts";
+import { launchChromium } from "../../harness/launch-chromium.ts";
+import { until } from "../../harness/until.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+/** Below this package, the starter finds its dependencies. */
+const CREATE = join(ROOT, "apps/create");
+
+let [folder, address] = ["", ""];
+let stopVite: () => Promise<unknown>;
+let browser: BrowserContext;
+let [app, inspector] = [] as Page[] as [Page, Page];
+const errors: string[] = [];
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(CREATE, "dist/inspected-"));
+  const cwd = join(folder, "app");
+  cpSync(join(CREATE, "template"), cwd, { recursive: true });
+  const program = join(CREATE, "node_modules/vite/bin/vite.js");
+  const vite = spawn(process.execPath, [program, "--port", "0"], {
+    cwd,
+    env: { ...process.env, NODE_ENV: "development" },
+  });
+  const ended = once(vite, "exit");
+  stopVite = () => {
+    vite.kill();
+    return ended;
+  };
+  let output = "";
+  for (const stream of [vite.stdout, vite.stderr]) stream.on("data", (text) => (output += String(text)));
+  await until(() => expect(output).toContain("Keeper:"));
+  address = /Inspect: (\S+)/.exec(output)![1]!;
+  browser = await launchChromium(join(folder, "browser"), { isLean: true });
+  browser.on("weberror", (event) => errors.push(event.error().message));
+  [app, inspector] = [await browser.newPage(), await browser.newPage()];
+});
+afterAll(async () => {
+  await stopVite();
+  await browser.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+const sees = (text: RegExp): Promise<void> =>
+  until(async () => expect(await inspector.innerText("body")).toMatch(text));
+const follow = (name: string): Promise<void> => inspector.getByRole("link", { name }).first().click();
+
+async function submit(label: string, text: string): Promise<void> {
+  await app.getByLabel(label).fill(text);
+  await app.getByLabel(label).press("Enter");
+}
+
+it("waits for the app, and offers nothing that needs a process", async () => {
+  await inspector.goto(address);
+  await sees(/Open the app in another tab/);
+  await app.goto(new URL("/", address).href);
+  await app.getByLabel("Your name").fill("Ann");
+  await submit("Team name", "Garden");
+  await submit("New task", "Water the roses");
+  await sees(/Garden/);
+  expect(await inspector.innerText("body")).not.toMatch(/Cluster|Devices|Sign out/);
+});
+
+it("shows rows and authors, also after either tab reloads", async () => {
+  await follow("Garden");
+  await inspector.reload();
+  await sees(/Water the roses/);
+  await app.reload();
+  await submit("New task", "Mow the lawn");
+  await sees(/Mow the lawn/);
+  await follow("Activity");
+  await sees(/Ann.*tasks/);
+});
+
+it("names the address of a keeper that does not answer", async () => {
+  await follow("Members");
+  await sees(/keeper/i);
+  await stopVite();
+  await submit("New task", "Rake the leaves");
+  await inspector.getByRole("button", { name: "Why?" }).first().click();
+  await sees(/problem[^]*127\.0\.0\.1[^]*Route/);
+  expect(errors).toEqual([]);
+});
+
+it("is in no build, and neither are its handlers", async () => {
+  const marks = [
+    "__lattice",
+    "appCaller",
+    "inspectStream",
+    "this node knows no clusters",
+    "no difference between the states",
+  ];
+  const marksIn = (...folders: string[]): string[] => {
+    const texts = folders.flatMap((cwd) =>
+      globSync("**/*.{js,html}", { cwd }).map((file) => readFileSync(join(cwd, file), "utf8")),
+    );
+    expect(texts).not.toHaveLength(0);
+    return marks.filter((mark) => texts.some((text) => text.includes(mark)));
+  };
+  expect(
+    marksIn(
+      join(ROOT, "packages/sdk/vite/dist/inspector"),
+      join(ROOT, "packages/sdk/browser/dist/page/inspected"),
+    ),
+  ).toEqual(marks);
+  expect(marksIn(await builtStarter())).toEqual([]);
+});
