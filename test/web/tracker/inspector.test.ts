@@ -16,16 +16,27 @@ const CREATE = join(ROOT, "apps/create");
 let [folder, address] = ["", ""];
 let stopVite: () => Promise<unknown>;
 let browser: BrowserContext;
-let [app, inspector] = [] as Page[] as [Page, Page];
+let [app, ben, inspector] = [] as Page[] as [Page, Page, Page];
 const errors: string[] = [];
 
 beforeAll(async () => {
   folder = mkdtempSync(join(CREATE, "dist/inspected-"));
-  const cwd = join(folder, "app");
-  cpSync(join(CREATE, "template"), cwd, { recursive: true });
+  cpSync(join(CREATE, "template"), join(folder, "app"), { recursive: true });
+  await startVite("0");
+  browser = await launchChromium(join(folder, "browser"), { isLean: true });
+  browser.on("weberror", (event) => errors.push(event.error().message));
+  [app, inspector] = [await browser.newPage(), await browser.newPage()];
+});
+afterAll(async () => {
+  await stopVite();
+  await browser.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+async function startVite(port: string): Promise<void> {
   const program = join(CREATE, "node_modules/vite/bin/vite.js");
-  const vite = spawn(process.execPath, [program, "--port", "0"], {
-    cwd,
+  const vite = spawn(process.execPath, [program, "--port", port], {
+    cwd: join(folder, "app"),
     env: { ...process.env, NODE_ENV: "development" },
   });
   const ended = once(vite, "exit");
@@ -37,23 +48,15 @@ beforeAll(async () => {
   for (const stream of [vite.stdout, vite.stderr]) stream.on("data", (text) => (output += String(text)));
   await until(() => expect(output).toContain("Keeper:"));
   address = /Inspect: (\S+)/.exec(output)![1]!;
-  browser = await launchChromium(join(folder, "browser"), { isLean: true });
-  browser.on("weberror", (event) => errors.push(event.error().message));
-  [app, inspector] = [await browser.newPage(), await browser.newPage()];
-});
-afterAll(async () => {
-  await stopVite();
-  await browser.close();
-  rmSync(folder, { recursive: true, force: true });
-});
+}
 
 const sees = (text: RegExp): Promise<void> =>
   until(async () => expect(await inspector.innerText("body")).toMatch(text));
 const follow = (name: string): Promise<void> => inspector.getByRole("link", { name }).first().click();
 
-async function submit(label: string, text: string): Promise<void> {
-  await app.getByLabel(label).fill(text);
-  await app.getByLabel(label).press("Enter");
+async function submit(label: string, text: string, page = app): Promise<void> {
+  await page.getByLabel(label).first().fill(text);
+  await page.getByLabel(label).first().press("Enter");
 }
 
 it("waits for the app, and offers nothing that needs a process", async () => {
@@ -75,16 +78,39 @@ it("shows rows and authors, also after either tab reloads", async () => {
   await submit("New task", "Mow the lawn");
   await sees(/Mow the lawn/);
   await follow("Activity");
-  await sees(/Ann.*tasks/);
+  await sees(/Ann\s+added tasks/);
+});
+
+it("lists a new member", async () => {
+  for (const name of ["Members", "Invite people"]) await app.getByRole("button", { name }).last().click();
+  const link = await app.getByLabel("Invite link", { exact: true }).inputValue();
+  await app.reload();
+  ben = await browser.newPage();
+  // Each origin is a device of its own.
+  await ben.goto(link.replace("localhost", "ben.localhost"));
+  await ben.getByLabel("Your name").fill("Ben");
+  await ben.getByRole("button", { name: "Join the team" }).click();
+  await ben.getByLabel("Title").nth(1).waitFor();
+  await follow("Members");
+  await sees(/Ben/);
 });
 
 it("names the address of a keeper that does not answer", async () => {
-  await follow("Members");
-  await sees(/keeper/i);
+  await follow("Settings");
+  await sees(/Online/);
   await stopVite();
-  await submit("New task", "Rake the leaves");
-  await inspector.getByRole("button", { name: "Why?" }).first().click();
+  await follow("Check the sync");
   await sees(/problem[^]*127\.0\.0\.1[^]*Route/);
+});
+
+it("shows a conflict", async () => {
+  await submit("Title", "Mow today");
+  await submit("Title", "Mow tomorrow", ben);
+  await startVite(new URL(address).port);
+  await inspector.goto(address);
+  await follow("Decide");
+  await sees(/Mow today/);
+  await sees(/Mow tomorrow/);
   expect(errors).toEqual([]);
 });
 

@@ -1,6 +1,7 @@
 /** The ways to fill a store that has no keys. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { Button, type ButtonProps } from "../parts/button.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
@@ -48,7 +49,7 @@ export function EmptyStore({
           <Offer text="Bring in keys from a backup or an export." icon="download" onClick={onImport}>
             Import
           </Offer>
-          {mayArrange ? (
+          {mayArrange && !IS_INSPECTOR ? (
             <Offer
               text="Share this store with another person or device."
               icon="join"

@@ -1,6 +1,7 @@
 /** Shows who lacks what, the people with their devices and actions, the open invites and the former members. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { useKeeperPeers, usePeers, useStores, useStoreStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { Loading } from "../parts/loading.tsx";
@@ -81,7 +82,7 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
       )}
       <OpenInvites id={id} />
       <FormerMembers id={id} />
-      {isMember && standings.length > 0 ? (
+      {isMember && standings.length > 0 && !IS_INSPECTOR ? (
         <p className="members-foot muted">
           Has a member lost its disk, or all devices?
           <Button onClick={() => setDialog({ kind: "link" })}>Link for returning members</Button>

@@ -3,6 +3,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
 import type { daemon } from "@lattice/proto";
+import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { lattice } from "../connection/lattice.ts";
 import { keys, reloadStores, useKeeperPeers } from "../data/queries.ts";
 import { ConfirmButton } from "../inputs/confirm-button.tsx";
@@ -10,6 +11,8 @@ import { TextField } from "../inputs/text-field.tsx";
 import { Button } from "../parts/button.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { toastDone } from "../parts/toast.ts";
+import { Link } from "../routing/navigation.tsx";
+import { storePath } from "../routing/route.ts";
 import { toHex } from "../text/hex.ts";
 import { countOf, sizeText } from "../text/numbers.ts";
 import { Setting, SettingGroup } from "./setting.tsx";
@@ -71,6 +74,11 @@ function KeeperRow({ id, mayChange, keeper }: KeeperRowProps): ReactNode {
       {mayForce ? "Remove anyway" : "Remove"}
     </ConfirmButton>
   );
+  const check = IS_INSPECTOR ? (
+    <Link className="button" to={storePath(id, "members", toHex(keeper.peer))}>
+      Check the sync
+    </Link>
+  ) : null;
   const isChecked = "lackedFileCount" in keeper;
   // The space keeps the second line.
   const help = (
@@ -80,7 +88,7 @@ function KeeperRow({ id, mayChange, keeper }: KeeperRowProps): ReactNode {
     </>
   );
   return (
-    <Setting name={keeper.name} help={help} actions={mayChange ? button : null}>
+    <Setting name={keeper.name} help={help} actions={mayChange ? button : check}>
       <Problem what="Could not remove the keeper" error={remove.error} />
     </Setting>
   );
