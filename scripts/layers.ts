@@ -419,6 +419,8 @@ function checkPackage(
   const used = places.get(name);
   if (used === undefined) return `"${specifier}" is not a package of this workspace`;
   const isSelf = name === place.name;
+  // A bundler can replace a module only if it is imported by name.
+  if (isSelf && specifier === "@lattice/app/own-types") return undefined;
   if (isSelf && !isTest) return `"${specifier}" is this package; import the file instead`;
   if (!(place.allowed.has(name) || (isTest && mayTest(place, used)))) {
     return `${place.name}${isTest ? "'s tests" : ""} may not import ${name}`;
