@@ -5,7 +5,7 @@
  * Each check is a function that throws a `ContractViolation`, and `describeStore` registers them as tests.
  * The suite cannot check that a type does what its author intended. Write separate tests for that.
  */
-import type { StoreType } from "@lattice/store";
+import { isJsonStoreType, type JsonStoreType, type StoreType } from "@lattice/store";
 import { describeChecks, type Checks } from "../check.ts";
 import {
   checkAmbientUse,
@@ -23,12 +23,25 @@ import { checkIndexes } from "./index-checks.ts";
 import { checkConvergence, checkRebuild, checkRevocation, checkSnapshot } from "./order-checks.ts";
 import { checkCheckpoints, checkObsoleteRows } from "./pruning-checks.ts";
 import { checkRoles, checkUndo } from "./role-checks.ts";
-import type { StoreSuiteOptions, StoreUnderTest } from "./store-under-test.ts";
+import type { StoreSuiteOptions, StoreUnderTest, Writing } from "./store-under-test.ts";
 import { checkStreams } from "./streams/stream-checks.ts";
 
 export function describeStore<Client>(type: StoreType<Client>, options: StoreSuiteOptions<Client>): void {
-  const under = { ...options, type };
+  const under = { ...options, ...(isJsonStoreType(type) && encoded(type, options)), type };
   describeChecks(`${type.type} as a store type`, storeChecks(under), under);
+}
+
+/** The operations of a JSON type are given as plain objects, and are also the requests of its command. */
+function encoded<Client>(
+  { json }: JsonStoreType,
+  options: StoreSuiteOptions<Client>,
+): StoreSuiteOptions<Client> {
+  const ops = options.ops.map((op): Writing<Client> =>
+    typeof op === "function"
+      ? (...given: unknown[]) => json.encode(Reflect.apply(op, undefined, given))
+      : json.encode(op),
+  );
+  return { ops, requests: { submit: ops, ...options.requests } };
 }
 
 export function storeChecks(under: StoreUnderTest): Checks<StoreUnderTest> {

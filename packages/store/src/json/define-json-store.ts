@@ -1,0 +1,181 @@
+/** Defines a store type whose operations, state and value are JSON, so that it needs no .proto file. */
+import { checkOptions, fromHex, ID_BYTES, LatticeError, toHex } from "@lattice/model";
+import type { CommandContext } from "../context.ts";
+import { defineStore } from "../define-store.ts";
+import { Refusal, type Op as LoggedOp, type StateReader, type StateTx } from "../state.ts";
+import type { JsonStoreDefinition, JsonStoreType, JsonWrite } from "./json-definition.ts";
+import { jsonService } from "./json-service.ts";
+import { decodeEntry, draftOf, jsonReader, jsonState, type JsonStateReader } from "./json-state.ts";
+import { strangerIn, validate, validateToStore } from "./validate.ts";
+
+type Definition = JsonStoreDefinition<any, any, unknown>;
+type Payload = { op: string };
+
+const TABLE = "json";
+/** Finds the ids of writes. A node ignores any other text that looks like one. */
+const ID = /(?<![\da-f])[\da-f]{80}(?![\da-f])/g;
+
+/**
+ * Throws `invalid-argument` if the definition is invalid.
+ *
+ *     defineJsonStore({
+ *       type: "example:score",
+ *       op: z.object({ add: z.int32() }),
+ *       apply: (state, { add }) => state.set("total", (state.get("total") ?? 0) + add),
+ *       read: (state): number => state.get("total") ?? 0,
+ *     });
+ */
+export function defineJsonStore<Input extends object, Op, Value, Row = any>(
+  definition: JsonStoreDefinition<Input, Op, Value, Row>,
+): JsonStoreType<Input, Value> {
+  checkDefinition(definition);
+  const {
+    type,
+    schema = 1,
+    layout = 1,
+    tracksSeen = false,
+    window,
+    applyCut,
+    recreate,
+    convertRow,
+    describe,
+  } = definition;
+  const encode = (op: Input): Payload => encodeOp(definition, op);
+  const applying = (apply: Definition["apply"]) => (tx: StateTx, op: LoggedOp<Payload>) => {
+    const write = writeOf(definition, op);
+    assertDone(apply(jsonState(tx.table(TABLE)), decodeOp(definition, op.payload), write));
+    return [true];
+  };
+  const defined = defineStore({
+    ...jsonService(type),
+    type,
+    schema,
+    layout,
+    tracksSeen,
+    tables: [TABLE],
+    apply: applying(definition.apply),
+    replaceIds: ({ op }, newIdOf) => ({ op: op.replace(ID, (id) => toHex(newIdOf(fromHex(id)!))) }),
+    ...(tracksSeen && { idsInState }),
+    ...(applyCut && { applyCut: applying(applyCut) }),
+    ...(recreate && { recreate: (read) => Array.from(recreate(readerOf(read)), encode) }),
+    ...(describe && { describe: (payload) => describe(decodeOp(definition, payload) as Op) }),
+    convertRow:
+      convertRow &&
+      ((tx, { key, value }, from) => convertRow(jsonState(tx.table(TABLE)), decodeEntry([key, value]), from)),
+    commands: { submit: (context, { op }) => submit(definition, context, op) },
+    queries: { read: ({ read }) => ({ value: valueOf(definition, read) }) },
+    streams: {
+      async *watch(context, _request, signal) {
+        const left = new AbortController();
+        try {
+          const changes = context.changes(AbortSignal.any([signal, left.signal]));
+          let last = valueOf(definition, context.read);
+          yield { value: last };
+          for await (const _change of changes) {
+            const value = valueOf(definition, context.read);
+            if (value !== last) yield { value: (last = value) };
+          }
+        } finally {
+          left.abort();
+        }
+      },
+    },
+  });
+  const empty = (): Value => JSON.parse(valueOf(definition, undefined)) as Value;
+  return Object.assign(defined, { json: { encode, empty, window } });
+}
+
+function checkDefinition(definition: Definition): void {
+  checkOptions("defineJsonStore", definition, { type: "string", apply: "function", read: "function" });
+  const { op, window, recreate } = definition as Partial<Definition>;
+  if (op?.["~standard"] === undefined)
+    throw invalid(definition, "op must be a Standard Schema, such as z.object({ … })");
+  if (window !== undefined && recreate === undefined)
+    throw invalid(definition, "a team cannot be copied after its window has passed: define recreate");
+}
+
+/** Tries the operation first, because `context.submit` also resolves if `apply` rejects it. */
+async function submit(
+  definition: Definition,
+  context: CommandContext<Payload>,
+  text: string,
+): Promise<object> {
+  const payload = encodeOp(definition, parse(text || "{}"));
+  const { author, role, read } = context;
+  const id = new Uint8Array(ID_BYTES).fill(0xff);
+  const write = writeOf(definition, {
+    id,
+    author,
+    role: role === "reader" ? undefined : role,
+    hasSeen: () => true,
+  });
+  try {
+    assertDone(definition.apply(draftOf(readerOf(read)), decodeOp(definition, payload), write));
+  } catch (error) {
+    throw error instanceof Refusal ? invalid(definition, error.message) : error;
+  }
+  await context.submit(payload);
+  return {};
+}
+
+/** Stores the schema's result, so that only the author works out a default. */
+function encodeOp(definition: Definition, op: unknown): Payload {
+  const verdict = validateToStore(definition.op, op);
+  if (verdict.problem !== undefined) throw invalid(definition, `invalid operation: ${verdict.problem}`);
+  return { op: JSON.stringify(verdict.value) };
+}
+
+function decodeOp(definition: Definition, { op }: Payload): unknown {
+  const verdict = validate(definition.op, parse(op));
+  // The message becomes part of the state, and a validator's words depend on its version and language.
+  if (verdict.problem !== undefined) throw new Refusal("the operation fails its schema");
+  return verdict.value;
+}
+
+function parse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    // The schema rejects this.
+    return null;
+  }
+}
+
+function writeOf(
+  { tracksSeen }: Definition,
+  op: Pick<LoggedOp<Payload>, "author" | "role" | "hasSeen"> & { id: Uint8Array },
+): JsonWrite {
+  const hasSeen = (id: string): boolean => {
+    if (tracksSeen !== true) throw new Refusal("hasSeen needs tracksSeen: true");
+    const bytes = fromHex(id);
+    return bytes?.length === ID_BYTES && op.hasSeen!(bytes);
+  };
+  return { id: toHex(op.id), author: toHex(op.author), role: op.role ?? "writer", hasSeen };
+}
+
+function assertDone(result: unknown): void {
+  if (result instanceof Promise) throw new Refusal("apply must not be async");
+}
+
+function valueOf(definition: Definition, read: StateReader | undefined): string {
+  const value = definition.read(readerOf(read)) ?? null;
+  const stranger = strangerIn(value, []);
+  if (stranger === undefined) return JSON.stringify(value);
+  throw new LatticeError("internal", `${definition.type}: read must return JSON, not ${stranger}`);
+}
+
+function* idsInState(read: StateReader): Iterable<Uint8Array> {
+  for (const row of read.table(TABLE).range())
+    for (const [id] of JSON.stringify(decodeEntry(row))
+      .replace(/\\(u....|.)/g, " ")
+      .matchAll(ID))
+      yield fromHex(id)!;
+}
+
+function readerOf(read: StateReader | undefined): JsonStateReader {
+  return jsonReader(read?.table(TABLE));
+}
+
+function invalid({ type }: Definition, problem: string): LatticeError {
+  return new LatticeError("invalid-argument", `${type}: ${problem}`);
+}
