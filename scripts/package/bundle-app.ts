@@ -7,10 +7,13 @@ import { bundlePortable } from "../bundle/bundle-portable.ts";
 import { root } from "../run.ts";
 
 /** By the conditions of `exports`. Metro can have both, so their order counts. */
-export const APP_ENTRIES = {
-  "react-native": "./dist/native/index.js",
-  ...inspectedEntry("./dist/page/index.js"),
-  browser: "./dist/page/index.js",
+export const APP_ENTRIES: Readonly<Record<string, object>> = {
+  ".": {
+    "react-native": "./dist/native/index.js",
+    ...inspectedEntry("./dist/page/index.js"),
+    browser: "./dist/page/index.js",
+  },
+  "./store": { ...inspectedEntry("./dist/page/store.js"), browser: "./dist/page/store.js" },
 };
 
 const SOURCES = join(root, "packages/sdk/app/src");
@@ -32,7 +35,9 @@ const withoutNetwork: Plugin = {
 };
 
 export async function bundleApp(options: BundleOptions): Promise<Bundled> {
-  const page = await bundleAppForPages({ ...options, outdir: join(options.outdir, "page") });
+  // The bundler of an app must be able to replace that module.
+  const external = [...(options.external ?? []), "@lattice/app/own-types"];
+  const page = await bundleAppForPages({ ...options, external, outdir: join(options.outdir, "page") });
   const entries = { index: join(SOURCES, "index.ts") };
   const native = await bundlePortable({
     ...options,
@@ -53,6 +58,7 @@ export async function bundleApp(options: BundleOptions): Promise<Bundled> {
 function bundleAppForPages(options: Omit<BundleOptions, "entries">): Promise<Bundled> {
   const entries = {
     index: join(SOURCES, "index.ts"),
+    store: join(SOURCES, "store.ts"),
     "page-worker": join(SOURCES, "devices/page-worker.ts"),
   };
   return bundlePage({ ...options, entries });

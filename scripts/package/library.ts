@@ -125,7 +125,7 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
     subpath,
     {
       types: `./types/${places.get(types)}`,
-      ...(folder === "app" && subpath === "." && APP_ENTRIES),
+      ...(folder === "app" && APP_ENTRIES[subpath]),
       ...(folder === "browser" && inspectedEntry(`./dist/${name}.js`)),
       default: `./dist/${name}.js`,
     },

@@ -1,6 +1,7 @@
 /** An app is a schema, and the ways to a team that uses it. The calls are the same in a page and in Node. */
 import { addPolyfills, defaultDevice, peekInvite, previewPlace, usingLink } from "#device";
 import {
+  checkType,
   windowMsOf,
   type Device,
   type JoinProgress,
@@ -84,8 +85,14 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
 }
 
 function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): App<Schema> {
-  checkOptions("defineApp", schema, { tables: "object", account: "object?", keeperToken: "function?" });
-  const { tables, presence, window, keeperToken } = schema;
+  checkOptions("defineApp", schema, {
+    tables: "object",
+    types: "array?",
+    account: "object?",
+    keeperToken: "function?",
+  });
+  const { tables, presence, window, keeperToken, types } = schema;
+  types?.forEach(checkType);
   if (window !== undefined) windowMsOf(window);
   if (presence !== undefined && !isSchema(presence))
     throw invalid("presence must be a Standard Schema, such as z.object({ … })");
@@ -94,7 +101,7 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
   const teamOptions = async (given: OpenOptions = {}): Promise<TeamOptions> => {
     checkOptions("an app", given, { folder: "string?", database: "string?", device: "object?" });
     const options = (given.device ?? given.folder ?? given.database) ? given : { ...given, ...place };
-    const device = options.device ?? (await defaultDevice(options));
+    const device = options.device ?? (await defaultDevice(options, types));
     const previews = options.device === undefined ? previewPlace(options) : undefined;
     return {
       device,
@@ -104,6 +111,7 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
       keeperToken,
       previews,
       signal: options.signal,
+      ...(types && (await import("./types/app-types.ts")).appTypes(device, types)),
       ...forAccount,
     };
   };

@@ -53,3 +53,4 @@ export { storedAs } from "./schema/stored-as.ts";
 export type { LiveRows, RowsSnapshot } from "./tables/live-queries.ts";
 export type { RowOf, Table } from "./tables/table.ts";
 export type { AppSchema, Team, TeamStatus } from "./team.ts";
+export type { JsonStore } from "./types/json-store.ts";

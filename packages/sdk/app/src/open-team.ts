@@ -31,6 +31,8 @@ export interface TeamOptions {
   readonly keeperToken?: AppSchema["keeperToken"];
   readonly signal: AbortSignal | undefined;
   readonly previews: PreviewPlace | undefined;
+  /** Set for an app with store types of its own. */
+  readonly addStores?: ((parts: TeamParts) => Promise<void>) | undefined;
   readonly isForAccount?: boolean;
   /** Set for a join, which must not end with tables that have not arrived. */
   readonly join?: { readonly isFirst: boolean } | undefined;
@@ -90,6 +92,8 @@ export async function teamOver(stores: Stores, options: TeamOptions, preview?: S
       flush: () => parts.flush(),
       closed: parts.closed,
     });
+    const creating = options.addStores?.(parts);
+    if (preview === undefined) await creating;
     if (options.previews !== undefined) followWithPreview(parts, options.previews);
     checkInDevelopment(parts, options.schemas);
     return teamOf(parts, options);
@@ -161,6 +165,11 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     name: store.name,
     isEncrypted: store.isEncrypted,
     tables: tablesByName(tables),
+    storeOf(type) {
+      const own = parts.ownStores.get(type.type);
+      if (own) return own.face as never;
+      throw invalid(`the app has no JSON store type ${type.type}: pass it in the option types of defineApp`);
+    },
     transaction: (write) => writer.transaction(write),
     undo: () => writer.move("undo"),
     redo: () => writer.move("redo"),
@@ -221,6 +230,7 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     },
     async synced(options) {
       await store.synced(options);
+      await parts.inOwnStores("flush");
       await new Promise<void>((resolve) => parts.follower.whenCurrent(resolve));
     },
     store,

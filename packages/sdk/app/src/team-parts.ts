@@ -23,6 +23,7 @@ import type { RowSlice, SavedSlice } from "./reading/row-slice.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
 import { LiveQueries } from "./tables/live-queries.ts";
 import type { TeamStatus } from "./team.ts";
+import type { OwnStore } from "./types/own-store.ts";
 import { afterWrites } from "./writing/after-writes.ts";
 import { Writer } from "./writing/writer.ts";
 
@@ -41,8 +42,8 @@ const openParts = new Set<TeamParts>();
 
 /** Gives their nodes the edits of all open teams. Unless it is forced, throws if a text cannot be saved. */
 export async function saveEdits({ force }: { readonly force?: boolean | undefined } = {}): Promise<void> {
-  for (const { texts, writer } of openParts)
-    await Promise.all([writer.flush(), force === true ? texts.flush() : texts.save()]);
+  for (const { texts, writer, inOwnStores } of openParts)
+    await Promise.all([writer.flush(), inOwnStores("save"), force === true ? texts.flush() : texts.save()]);
 }
 
 export class TeamParts {
@@ -55,6 +56,10 @@ export class TeamParts {
   readonly errorListeners = new Set<(error: LatticeError) => void>();
   readonly people = new People();
   readonly queries = new Map<string, LiveQueries>();
+  /** By the names of their types. */
+  readonly ownStores = new Map<string, OwnStore>();
+  readonly inOwnStores = (step: "save" | "flush" | "close"): Promise<unknown> =>
+    Promise.all(Array.from(this.ownStores.values(), (each) => each[step]()));
   readonly members: Watched<MemberInfo[]>;
   readonly holdings: Watched<Holding[]>;
   readonly status: Watched<StoreStatus>;
@@ -66,7 +71,7 @@ export class TeamParts {
   /** Hear of each step of the follower. */
   readonly steps = new Listeners();
   readonly #schemas: readonly TableSchema[];
-  #unsavedTextCount = 0;
+  #otherUnsavedCount = 0;
   #ended: Promise<void> | undefined;
 
   constructor(
@@ -145,13 +150,7 @@ export class TeamParts {
       whenWritten: () => writer.flush(),
       onUnsaved: ({ table, id }) => {
         // An empty change, so that the row does not pass for saved.
-        const hide = this.#show(rowsV1.Change.create({ table, id }));
-        this.#unsavedTextCount += 1;
-        onChange();
-        return () => {
-          this.#unsavedTextCount -= 1;
-          this.#afterWrite(hide);
-        };
+        return this.noteUnsaved(this.#show(rowsV1.Change.create({ table, id })));
       },
       onError: (error) => void (onError(error) || Promise.reject(error)),
     }));
@@ -171,7 +170,7 @@ export class TeamParts {
   /** The node's status, with what the node does not have yet. */
   get teamStatus(): TeamStatus {
     const status = this.status.read().value;
-    const unsavedCount = this.writer.unsavedCount + this.#unsavedTextCount;
+    const unsavedCount = this.writer.unsavedCount + this.#otherUnsavedCount;
     const unconfirmedCount = status.unconfirmedCount + unsavedCount;
     const invalid = this.#schemas
       .map(({ name, storedName }) => ({ name, problems: this.queries.get(storedName)!.problems }))
@@ -195,8 +194,18 @@ export class TeamParts {
     };
   }
 
+  /** Counts a write that does not go through the writer, until the returned function is called. */
+  noteUnsaved(whenShown: () => void = () => undefined): () => void {
+    this.#otherUnsavedCount += 1;
+    this.listeners.notify();
+    return () => {
+      this.#otherUnsavedCount -= 1;
+      this.#afterWrite(whenShown);
+    };
+  }
+
   async flush(): Promise<void> {
-    await Promise.all([this.writer.flush(), this.texts.flush()]);
+    await Promise.all([this.writer.flush(), this.texts.flush(), this.inOwnStores("flush")]);
     await new Promise<void>((resolve) => this.follower.whenCurrent(resolve));
   }
 
@@ -206,10 +215,10 @@ export class TeamParts {
 
   async #close(): Promise<void> {
     openParts.delete(this);
-    await Promise.all([this.writer.flush(), this.texts.close()]);
+    await Promise.all([this.writer.flush(), this.texts.close(), this.inOwnStores("save")]);
     this.#closing.abort(closedError());
     this.follower.close(closedError());
-    await Promise.all([this.tablesStore.close(), this.store.close()]);
+    await Promise.all([this.inOwnStores("close"), this.tablesStore.close(), this.store.close()]);
   }
 
   #afterWrite(whenShown: () => void): void {

@@ -15,6 +15,7 @@ import {
 } from "@lattice/handle";
 import type { LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
+import type { JsonStoreType, StoreType } from "@lattice/store";
 import type { Live } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Activity, ActivityQuery } from "./activity/load-activity.ts";
@@ -23,6 +24,7 @@ import type { Me, Member, MemberDevice, Person } from "./people/people.ts";
 import type { Present } from "./people/presence.ts";
 import type { TableDefinition } from "./schema/fields.ts";
 import type { Table } from "./tables/table.ts";
+import type { JsonStore } from "./types/json-store.ts";
 import type { UndoState } from "./writing/undo-history.ts";
 
 /** A call that takes something away, with its dry run. */
@@ -33,6 +35,8 @@ interface Cutting<Subject extends unknown[], Options> {
 
 export interface AppSchema {
   readonly tables: Readonly<Record<string, TableDefinition>>;
+  /** Store types of the app's own. A page also needs them in its worker: see the option `types` of `@lattice/vite`. */
+  readonly types?: readonly StoreType[] | undefined;
   /** The state that members show each other while they are online. Default: any JSON. */
   readonly presence?: StandardSchemaV1 | undefined;
   /**
@@ -86,6 +90,8 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** Whether only members can read the team's data, and keepers cannot. */
   readonly isEncrypted: boolean;
   readonly tables: { readonly [Name in keyof Schema["tables"]]: Table<Schema["tables"][Name]["fields"]> };
+  /** Returns the team's store for one of the app's `types` from `defineJsonStore`. It is the same object each time. */
+  readonly storeOf: <Op, Value>(type: JsonStoreType<Op, Value>) => JsonStore<Op, Value>;
   /** Makes one write of all that `write` does with rows. Everybody sees all of it or nothing. If it throws, nothing is written. */
   readonly transaction: (write: () => unknown) => Promise<void>;
   /** Takes back the last own write of rows, except for fields that were changed since. Resolves to whether there was one. */

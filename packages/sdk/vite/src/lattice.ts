@@ -7,6 +7,7 @@ import { inspectorPlugin } from "./inspector-plugin.ts";
 import { keeperPlugin } from "./keeper-plugin.ts";
 import { nodePlugin } from "./node-plugin.ts";
 import { offlinePlugin } from "./offline-plugin.ts";
+import { typesPlugin } from "./types-plugin.ts";
 import { workerPlugin } from "./worker-plugin.ts";
 
 export interface LatticeOptions {
@@ -21,13 +22,15 @@ export interface LatticeOptions {
   readonly team?: string | undefined;
   /** More options for the node, or false to run none. Default: false with a keeper. */
   readonly node?: Omit<RuntimeOptions, "dataDirectory"> | false | undefined;
+  /** The file that exports the store types of the app, relative to its root. The app's worker and the node load it. */
+  readonly types?: string | undefined;
   /** Whether a build gets a service worker. Default: true. */
   readonly offline?: boolean | undefined;
 }
 
 /** Runs a node or a keeper beside `vite` and `vite preview`, and makes the result of `vite build` start offline. */
 export function lattice(options: LatticeOptions = {}): Plugin[] {
-  const { folder = ".lattice", team = "team", keeper = false, offline = true } = options;
+  const { folder = ".lattice", team = "team", keeper = false, types, offline = true } = options;
   const { node = keeper === false ? {} : false } = options;
   const given = {
     ...options,
@@ -37,6 +40,7 @@ export function lattice(options: LatticeOptions = {}): Plugin[] {
   checkOptions("lattice()", given, {
     folder: "string?",
     team: "string?",
+    types: "string?",
     node: "object?",
     keeper: "object?",
     offline: "boolean?",
@@ -45,7 +49,8 @@ export function lattice(options: LatticeOptions = {}): Plugin[] {
     workerPlugin(),
     browsersPlugin(),
     inspectorPlugin(),
-    ...(node === false ? [] : [nodePlugin({ folder, team, node })]),
+    ...(types === undefined ? [] : [typesPlugin(types)]),
+    ...(node === false ? [] : [nodePlugin({ folder, team, types, node })]),
     ...(keeper === false ? [] : [keeperPlugin({ folder, keeper: given.keeper ?? {} })]),
     ...(offline ? [offlinePlugin()] : []),
   ];

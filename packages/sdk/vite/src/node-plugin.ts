@@ -9,6 +9,7 @@ import { DevNode } from "./dev-node.ts";
 export interface NodePluginOptions {
   readonly folder: string;
   readonly team: string;
+  readonly types: string | undefined;
   readonly node: Omit<RuntimeOptions, "dataDirectory">;
 }
 
@@ -31,7 +32,7 @@ export function nodePlugin(options: NodePluginOptions): Plugin {
   };
 }
 
-function attach(server: Server, { folder, team, node: given }: NodePluginOptions): void {
+function attach(server: Server, { folder, team, types, node: given }: NodePluginOptions): void {
   const { httpServer, config } = server;
   const { logger } = config;
   const report = (error: unknown): void => logger.error(`  Lattice: ${LatticeError.from(error).message}`);
@@ -47,6 +48,9 @@ function attach(server: Server, { folder, team, node: given }: NodePluginOptions
     const runtime = {
       ...networkFor(httpServer.address()),
       ...given,
+      ...(types !== undefined && {
+        typeModules: [...(given.typeModules ?? []), resolve(config.root, types)],
+      }),
       dataDirectory: resolve(config.root, folder),
     };
     node = new DevNode({

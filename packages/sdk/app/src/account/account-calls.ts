@@ -190,7 +190,9 @@ export function accountCalls(place: AccountPlace): AccountCalls {
     async export(options = {}) {
       checkOptions("export", options, { force: "boolean?" });
       await saveEdits(options);
-      return await (await import("./export-account.ts")).exportAccount(await device(), options);
+      return await (
+        await import("./export-account.ts")
+      ).exportAccount(await device(), { ...options, types: place.schema.types });
     },
     signOut,
     async delete(options = {}) {
@@ -224,7 +226,7 @@ async function openPrivate(tables: AppSchema["tables"], options: TeamOptions): P
       tablesStore &&
       (await teamOver(
         { store, tablesStore },
-        { ...options, schemas, presence: undefined, previews: undefined },
+        { ...options, schemas, presence: undefined, addStores: undefined, previews: undefined },
       ))
     );
   });

@@ -4,6 +4,7 @@
  *   account.json                      the person, the devices, and each team with its folder and its members
  *   FOLDER/TABLE.jsonl                one row a line; rich texts are plain text, a file is its path, and `$conflicts` has the other values
  *   FOLDER/files/HASH/NAME
+ *   FOLDER/STORE.json                 the value of a store with one of the app's JSON types; `leftOut` in account.json names all others
  */
 import {
   Handle,
@@ -12,16 +13,19 @@ import {
   type Device,
   type Share,
   type StoreHandle,
+  type StoreInfo,
   type TeamInfo,
 } from "@lattice/handle";
 import { advice, coded, LatticeError, reason, reasonOf, toHex, utf8 } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
+import { isJsonStoreType, type StoreType } from "@lattice/store";
 import { rowsService } from "../rows-service.ts";
 import { tablesStoreOf } from "../tables-store.ts";
 import { withCalls } from "./device-calls.ts";
 import { ZipFile } from "./zip-file.ts";
 
 interface ExportOptions {
+  readonly types?: readonly StoreType[] | undefined;
   readonly force?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -36,6 +40,7 @@ class Export {
   readonly #zip = new ZipFile();
   readonly #filePaths = new Map<string, string>();
   readonly #leftOut: string[] = [];
+  #stores: readonly StoreInfo[] = [];
 
   constructor(share: Share, options: ExportOptions) {
     this.#share = share;
@@ -49,9 +54,10 @@ class Export {
     let status: AccountStatus | undefined;
     for await (status of calls.stream("watchAccount", undefined, { signal })) break;
     signal?.throwIfAborted();
-    const stores = (await calls.request("list", undefined, { signal })).filter(
-      ({ type }) => type === rowsService.type,
+    this.#stores = (await calls.request("list", undefined, { signal })).filter(
+      ({ isDestroyed }) => !isDestroyed,
     );
+    const roots = this.#stores.filter(({ parent }) => parent === undefined);
     const teams = [];
     for (const team of status!.teams.filter(({ state }) => state === "missing"))
       this.#leaveOut(
@@ -61,7 +67,7 @@ class Export {
           coded("team-missing", { team: team.name }, `the team "${team.name}" is not on this device`),
         ),
       );
-    for (const info of stores.filter(({ parent, isDestroyed }) => parent === undefined && !isDestroyed)) {
+    for (const info of roots.filter(({ type }) => type === rowsService.type)) {
       await using root = new Handle(this.#share.another(rowsService), info, rowsService);
       teams.push(
         await this.#addTeam(
@@ -85,6 +91,10 @@ class Export {
     if (own !== undefined) {
       await using store = new Handle(this.#share.another(rowsService), own[1], rowsService);
       await this.#addTables(store, privateFolder);
+      await this.#addChildren(own[0].id, { folder: privateFolder, tablesId: store.id });
+      for (const { id, name, type } of roots)
+        if (type !== rowsService.type && id !== own[0].id)
+          this.#leftOut.push(`the store "${name}" of type ${type}`);
     }
     const summary = {
       name: status!.name,
@@ -103,18 +113,47 @@ class Export {
     const tables = await tablesStoreOf(root, { signal });
     try {
       await this.#addTables(tables, folder);
+      await this.#addChildren(root.id, { folder, tablesId: tables.id });
     } finally {
       if (tables !== root) await tables.close();
     }
     return { id: root.id, name: root.name, role: listed?.role, folder, members };
   }
 
-  async #addTables(store: StoreHandle<RowsClient>, folder: string): Promise<void> {
+  /** A store of another type does not stop the export, because trying again would not help. */
+  async #addChildren(
+    id: string,
+    place: { readonly folder: string; readonly tablesId: string },
+  ): Promise<void> {
+    const [{ types = [], signal }, { folder }] = [this.#options, place];
+    for (const info of this.#stores.filter(({ parent }) => parent === id)) {
+      const what = `the store "${info.name}" of type ${info.type} in ${folder}`;
+      const type = types.filter(isJsonStoreType).find((each) => each.type === info.type);
+      if (type !== undefined) {
+        await using store = new Handle(this.#share.another(type), info, type);
+        const reply = await this.#sync(store, `some writes of ${what}`)
+          .then(() => store.client.read({}, signal && { signal }))
+          .catch((error: unknown) => this.#leaveOut(what, error));
+        if (reply)
+          this.#zip
+            .add(this.#zip.reserve(`${info.name}.json`, { folder }))
+            .push(utf8(`${reply.value}\n`), true);
+      } else if (info.id !== place.tablesId) this.#leftOut.push(what);
+      await this.#addChildren(info.id, place);
+    }
+  }
+
+  async #sync(store: Pick<StoreHandle<unknown>, "synced" | "status">, missing: string): Promise<void> {
     const { signal } = this.#options;
     // Offline, the copy is all that there is.
     await store.synced({ wait: false, signal }).catch(async (error: unknown) => {
-      if ((await store.status({ signal })).isFetching) this.#leaveOut(`some rows in ${folder}`, error);
+      if ((await store.status({ signal })).isFetching) this.#leaveOut(missing, error);
     });
+  }
+
+  async #addTables(store: StoreHandle<RowsClient>, folder: string): Promise<void> {
+    const { signal } = this.#options;
+    await this.#sync(store, `some rows in ${folder}`);
     const how = signal && { signal };
     const files: [string, rowsV1.FileField][] = [];
     for (const { name: table } of (await store.client.tables({}, how)).tables) {

@@ -1,10 +1,14 @@
 /** The device of an app in Node. The node loads on first use, so a server that only renders pages does not need it. */
 import type { Device } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
+import type { StoreType } from "@lattice/store";
 import type { PreviewPlace } from "../preview/saved-preview.ts";
 import type { PlaceOptions } from "./place-options.ts";
 
-export async function defaultDevice({ folder }: PlaceOptions): Promise<Device> {
+export async function defaultDevice(
+  { folder }: PlaceOptions,
+  _types?: readonly StoreType[],
+): Promise<Device> {
   if (folder === undefined)
     throw new LatticeError(
       "invalid-argument",

@@ -1,6 +1,7 @@
 /** The device of an app in a page. Its member runs in a worker, which bundlers find by the `new URL` below. */
 import { pageDevice, previewKey } from "@lattice/browser/device";
 import type { Device } from "@lattice/handle";
+import type { StoreType } from "@lattice/store";
 import { parsePreview, type PreviewPlace } from "../preview/saved-preview.ts";
 import { withLastTeam } from "./last-team.ts";
 import type { PlaceOptions } from "./place-options.ts";
@@ -14,13 +15,17 @@ export {
   usingLink,
 } from "@lattice/browser/device";
 
-export function defaultDevice({ database }: PlaceOptions): Promise<Device> {
+export async function defaultDevice(
+  { database }: PlaceOptions,
+  types?: readonly StoreType[],
+): Promise<Device> {
+  if (types) (await import("./assert-in-worker.ts")).assertInWorker(types);
   const device = pageDevice({
     database,
     worker: () => new Worker(new URL("./page-worker.js", import.meta.url), { type: "module" }),
     types: async () => (await import("./page-types.ts")).types,
   });
-  return Promise.resolve(withLastTeam(device, lastTeamKey(database), () => localStorage));
+  return withLastTeam(device, lastTeamKey(database), () => localStorage);
 }
 
 export function previewPlace({ database = "lattice" }: PlaceOptions): PreviewPlace | undefined {

@@ -58,7 +58,8 @@ export class WorkerTerm implements Term {
 
   addTypes(types: readonly NamedType[]): void {
     for (const { type } of types)
-      if (!this.types.includes(type)) warn(`the worker does not know the type ${type}: pass it to serve`);
+      if (!this.types.includes(type))
+        warn(`the worker does not know the type ${type}: pass it in the option types of defineApp or serve`);
   }
 
   receive(message: FromTab): void {
