@@ -83,6 +83,7 @@ export interface ProblemData {
   leaving: Nothing;
   removed: Nothing;
   "invalid-rows": { count: number };
+  orphans: { count: number };
   // Keepers.
   "keeper-unreachable": Nothing;
   "keeper-not-told": { keeper: string };

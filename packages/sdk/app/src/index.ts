@@ -27,12 +27,14 @@ export {
   type OpenOptions,
   type ResumeOptions,
 } from "./define-app.ts";
+export type { DeletedRow, Orphan } from "./deleting/deleted-types.ts";
 export type { Me, Member, MemberDevice, Person } from "./people/people.ts";
 export type { Present } from "./people/presence.ts";
 export { file, ref, richText, setOf, table, type Fields } from "./schema/fields.ts";
 export type {
   FileField,
   RefField,
+  RefOptions,
   RichTextField,
   SetField,
   TableDefinition,

@@ -150,11 +150,11 @@ async function fetchTables(
 function teamOf(parts: TeamParts, given: TeamOptions): Team {
   const { device, schemas, presence: schema, previews } = given;
   const { store, tablesStore, people, members, status, writer, texts, closed, errorListeners } = parts;
-  const { client } = tablesStore;
+  const [{ client }, { deleted, relations }] = [tablesStore, parts];
   const own = { watch: (onChange: () => void) => parts.listeners.add(onChange) };
   const presence = new Presence({ client, schema, people, names: members, closed });
   const tables = schemas.map((each) =>
-    tableOf(each, { client, writer, people, queries: parts.queries.get(each.storedName)! }),
+    tableOf(each, { deleted, client, writer, people, queries: parts.queries.get(each.storedName)! }),
   );
   const live = <Value>(sources: Parameters<typeof derived>[0], compute: () => Value) =>
     liveOf(derived(sources, compute));
@@ -176,6 +176,12 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     history: live([members, own], () => writer.history.state),
     activity: ((query) =>
       liveActivity({ client, people, schemas, reads: parts.reads }, query)) as Team["activity"],
+    orphans: deleted.orphans,
+    async emptyTrash(options) {
+      await parts.flush();
+      await client.deleteHidden({ relations });
+      await tablesStore.erase(options);
+    },
     async upload(content, { name = (content as Partial<File> | undefined)?.name ?? "", ...options } = {}) {
       return storedFileOf(
         { ...(await tablesStore.uploadFile(content, options)), name, type: content.type },
@@ -222,7 +228,7 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     destroy: async () => await destroy({ device, parts, previews }),
     copy: async (options) =>
       await openTeam(await copyTeam(parts, given, options), { ...given, signal: undefined, join: undefined }),
-    status: live([status, own], () => parts.teamStatus),
+    status: live([status, own, { watch: deleted.orphans.subscribe }], () => parts.teamStatus),
     flush: () => parts.flush(),
     async confirmed(options) {
       await Promise.all([parts.flush(), texts.save()]);

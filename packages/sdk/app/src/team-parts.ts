@@ -12,6 +12,7 @@ import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
 import { withFileNames } from "./content/with-file-names.ts";
+import { DeletedRows } from "./deleting/deleted-rows.ts";
 import { LATE_PREVIEW_MS } from "./limits.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
@@ -65,6 +66,9 @@ export class TeamParts {
   readonly status: Watched<StoreStatus>;
   readonly follower: Follower;
   readonly reads: LiveReads;
+  /** All refs that cascade. */
+  readonly relations: rowsV1.Relation[];
+  readonly deleted: DeletedRows;
   readonly writer: Writer;
   readonly texts: Texts;
   readonly download: Download;
@@ -99,6 +103,8 @@ export class TeamParts {
       return watched;
     };
     this.reads = new LiveReads(client, closed);
+    const relations = (this.relations = schemas.flatMap((schema) => schema.relations));
+    this.deleted = new DeletedRows(client, this);
     this.members = feed(
       (signal) => store.watchMembers({ signal }),
       (infos) => {
@@ -128,6 +134,7 @@ export class TeamParts {
         : undefined;
     const follower = (this.follower = new Follower({
       client,
+      relations,
       position: preview?.position,
       onRow: (table, id, row) => this.queries.get(table)!.noteRow(id, row),
       onStep: () => {
@@ -138,6 +145,7 @@ export class TeamParts {
     }));
     const writer = (this.writer = new Writer({
       client,
+      relations,
       assertWritable: (change) => this.#assertWritable(change),
       show: (change) => this.#show(change),
       whenCurrent: (callback) => this.#afterWrite(callback),
@@ -179,6 +187,7 @@ export class TeamParts {
       ...status.warnings.map(
         (text) => status.problems?.find((each) => each.text === text) ?? problemIn(text),
       ),
+      ...this.deleted.problems.map((each) => problemIn(each)),
       ...invalid.map(({ name, problems }) =>
         problemIn(coded("invalid-rows", { count: problems.size }, invalidText(name, problems))),
       ),

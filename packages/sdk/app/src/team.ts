@@ -20,6 +20,7 @@ import type { Live } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Activity, ActivityQuery } from "./activity/load-activity.ts";
 import type { StoredFile } from "./content/stored-file.ts";
+import type { Orphan } from "./deleting/deleted-types.ts";
 import type { Me, Member, MemberDevice, Person } from "./people/people.ts";
 import type { Present } from "./people/presence.ts";
 import type { TableDefinition } from "./schema/fields.ts";
@@ -102,6 +103,10 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly activity: <Name extends keyof Schema["tables"] & string>(
     query?: ActivityQuery<Name>,
   ) => Live<Activity<Pick<Schema["tables"], Name>>>;
+  /** The first 200 rows that have lost a parent without being hidden, such as a card that was moved into a deleted column. */
+  readonly orphans: Live<readonly Orphan<Schema["tables"]>[]>;
+  /** For admins of a team with a window: erases all deleted rows, those that they hide, and the history. See `erase` of `StoreHandle`. */
+  readonly emptyTrash: StoreHandle<RowsClient>["erase"];
   /** Stores content for a field of the kind `file()`. Content that no row gets is freed later. */
   readonly upload: (
     content: Blob,

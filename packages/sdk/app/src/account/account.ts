@@ -24,6 +24,7 @@ export type PrivateTables<Schema extends AppSchema = AppSchema> = Pick<
   | "tables"
   | "transaction"
   | "undo"
+  | "orphans"
   | "redo"
   | "history"
   | "upload"

@@ -4,6 +4,8 @@
  * With a stream for each query, two lists could show different halves of a transaction. So the stream is started again
  * whenever a slice needs rows: it loads those, and continues from the last position for all others. Saved rows
  * continue from their position in the same way, and count as loaded once the node has said what has changed since.
+ *
+ * If the node runs in a tab of an older release, only the slices that need a newer one fail. Each start asks again.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { QUERY_COUNT_MAX, rowsV1, type RowsClient } from "@lattice/rows/client";
@@ -15,7 +17,8 @@ import type { RowSlice } from "./row-slice.ts";
 import { StoredRow } from "./stored-row.ts";
 
 export interface FollowerOptions {
-  readonly client: Pick<Methods<RowsClient>, "follow">;
+  readonly client: Pick<Methods<RowsClient>, "follow" | "followRelated">;
+  readonly relations: rowsV1.Relation[];
   /** The position of the saved rows, in hex. */
   readonly position: string | undefined;
   /** Gets each row that was loaded or has changed, also if no slice has it. */
@@ -40,6 +43,8 @@ export class Follower {
   #waiters: (() => void)[] = [];
   #cancelRetry: (() => void) | undefined;
   #error: LatticeError | undefined;
+  /** Set while the node lacks `followRelated`. */
+  #refusal: LatticeError | undefined;
 
   constructor(options: FollowerOptions) {
     this.#options = options;
@@ -53,6 +58,10 @@ export class Follower {
 
   get error(): LatticeError | undefined {
     return this.#error;
+  }
+
+  errorOf(slice: RowSlice): LatticeError | undefined {
+    return this.#error ?? (this.#refusal && slice.needsNewNode ? this.#refusal : undefined);
   }
 
   add(slice: RowSlice): void {
@@ -113,16 +122,36 @@ export class Follower {
     const { signal } = (this.#stream = new AbortController());
     this.#state = "loading";
     try {
-      await this.#follow(signal);
+      if (this.#options.relations.length > 0 || this.slices.some(({ needsNewNode }) => needsNewNode))
+        await this.#followRelated(signal);
+      else await this.#follow("follow", signal);
     } catch (error) {
       if (!signal.aborted) this.#noteBreak(LatticeError.from(error));
     }
   }
 
-  async #follow(signal: AbortSignal): Promise<void> {
+  async #followRelated(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#follow("followRelated", signal);
+    } catch (caught) {
+      const error = LatticeError.from(caught);
+      if (error.code !== "unimplemented" || signal.aborted) throw error;
+      if (this.#state !== "loading") return this.refresh();
+      this.#refusal ??= error;
+      for (const slice of this.slices)
+        if (slice.needsNewNode && (slice.isLoaded || slice.saved)) slice.reset();
+      await this.#follow("follow", signal, { isRefused: true });
+    }
+  }
+
+  async #follow(
+    method: keyof FollowerOptions["client"],
+    signal: AbortSignal,
+    { isRefused = false } = {},
+  ): Promise<void> {
     const schemas = new Map([...this.#slices.keys()].map((schema) => [schema.storedName, schema]));
     const deferred = this.#deferred();
-    const loading = this.slices
+    const loading = this.#served(isRefused)
       .filter(
         (slice) => slice.needsLoad && slice.saved?.position !== this.#position && !deferred.includes(slice),
       )
@@ -131,10 +160,11 @@ export class Follower {
       tables: [...schemas.keys()],
       queries: loading.map(({ query }) => query),
       since: fromHex(this.#position) ?? new Uint8Array(0),
+      relations: isRefused ? [] : this.#options.relations,
     };
     let waiterCount = this.#waiters.length;
     let step: Step = { results: new Map(), changes: [] };
-    for await (const event of this.#options.client.follow(request, { signal })) {
+    for await (const event of this.#options.client[method](request, { signal })) {
       if (signal.aborted) return;
       if (event.isGap) return this.#startOver();
       // The client has repeated the request, whose position and queries are outdated by now.
@@ -157,12 +187,17 @@ export class Follower {
       // Old rows must not show beside new ones.
       if (deferred.some(isWatched)) return this.#startOver();
       for (const slice of deferred.splice(0)) slice.reset();
+      if (!isRefused) this.#refusal = undefined;
       this.#apply(step, schemas);
       this.#position = toHex(event.position);
       this.#endStep(waiterCount);
       [step, waiterCount] = [{ results: new Map(), changes: [] }, 0];
     }
     throw new LatticeError("closed", "the store is closed: open the team again");
+  }
+
+  #served(isRefused: boolean = this.#refusal !== undefined): RowSlice[] {
+    return this.slices.filter((slice) => !(isRefused && slice.needsNewNode));
   }
 
   /** After a gap, the slices that nobody watches load after the others. */
@@ -180,7 +215,7 @@ export class Follower {
   }
 
   #apply({ results, changes }: Step, schemas: ReadonlyMap<string, TableSchema>): void {
-    for (const slice of this.slices)
+    for (const slice of this.#served())
       if (slice.saved?.position === this.#position && schemas.has(slice.schema.storedName))
         results.set(slice, slice.saved);
     for (const [slice, { rows, hasMore }] of results) {
@@ -195,10 +230,10 @@ export class Follower {
 
   #endStep(waiterCount: number): void {
     if (this.#state === "loading") this.#state = "following";
-    const slices = this.slices;
+    const slices = this.#served();
     // A slice without its first rows may be showing an own write, which must stay until that slice has it too.
     const done = slices.every(({ isLoaded }) => isLoaded) ? this.#waiters.splice(0, waiterCount) : [];
-    if (slices.length === 0 || this.#waiters.length > 0 || slices.some(({ needsLoad }) => needsLoad))
+    if (this.#slices.size === 0 || this.#waiters.length > 0 || slices.some(({ needsLoad }) => needsLoad))
       this.refresh();
     this.#tell(undefined, done);
   }

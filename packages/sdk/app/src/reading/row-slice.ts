@@ -58,6 +58,11 @@ export class RowSlice {
     return this.#state !== "current";
   }
 
+  /** Whether a node of release 0.4 would refuse the query, or answer it wrongly. */
+  get needsNewNode(): boolean {
+    return this.schema.relations.length > 0;
+  }
+
   get hasMore(): boolean {
     return this.#edge !== undefined;
   }

@@ -37,6 +37,12 @@ export interface FileField {
 export interface RefField<Id = string> extends StandardSchemaV1<Id> {
   readonly "~lattice": "ref";
   readonly table: string;
+  readonly onDelete?: RefOptions["onDelete"];
+}
+
+export interface RefOptions {
+  /** With `cascade`, deleting the parent hides the rows that the delete has seen. Any other row stays, and is in `team.orphans`. */
+  readonly onDelete?: "cascade" | undefined;
 }
 
 export function table<const Own extends Fields>(
@@ -44,12 +50,7 @@ export function table<const Own extends Fields>(
   options: TableOptions = {},
 ): TableDefinition<Own> {
   // A slip must not leave a table open to all.
-  const isValid =
-    isPlainObject(options) &&
-    Object.entries(options).every(
-      ([name, rule]) => name === "write" && [...WRITE_RULES, undefined].includes(rule as WriteRule),
-    );
-  if (!isValid)
+  if (!isOnly(options, "write", WRITE_RULES))
     throw new LatticeError(
       "invalid-argument",
       'the options of a table must be { write: "author" } or { write: "admins" }',
@@ -75,8 +76,17 @@ export function file(): FileField {
 }
 
 /** The id of a row of a table. That row must exist when the field is written, but others can delete it later. */
-export function ref(table: string): RefField & { optional(): RefField<string | undefined> } {
-  return { ...refTo<string>(table, false), optional: () => refTo(table, true) };
+export function ref(
+  table: string,
+  options: RefOptions = {},
+): RefField & { optional(): RefField<string | undefined> } {
+  if (!isOnly(options, "onDelete", ["cascade"]))
+    throw new LatticeError("invalid-argument", 'the options of a ref must be { onDelete: "cascade" }');
+  return {
+    ...refTo<string>(table, false),
+    ...options,
+    optional: () => ({ ...refTo(table, true), ...options }),
+  };
 }
 
 function refTo<Id>(table: string, isOptional: boolean): RefField<Id> {
@@ -85,4 +95,11 @@ function refTo<Id>(table: string, isOptional: boolean): RefField<Id> {
       ? { value: value as Id }
       : { issues: [{ message: `expected the id of a row of ${table}` }] };
   return { "~lattice": "ref", table, "~standard": { version: 1, vendor: "lattice", validate } };
+}
+
+function isOnly(options: unknown, name: string, values: readonly unknown[]): boolean {
+  return (
+    isPlainObject(options) &&
+    Object.entries(options).every(([key, value]) => key === name && [...values, undefined].includes(value))
+  );
 }

@@ -1,6 +1,13 @@
 /** The fields of one table, checked and sorted by kind. Reads stored values with them. */
 import { didYouMean, LatticeError } from "@lattice/model";
-import { checkFieldName, checkTableName, storedName, type Json, type WriteRule } from "@lattice/rows/client";
+import {
+  checkFieldName,
+  checkTableName,
+  storedName,
+  type Json,
+  type rowsV1,
+  type WriteRule,
+} from "@lattice/rows/client";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { RefField, SetField, TableDefinition } from "./fields.ts";
 import { MISSING_RANK } from "./order.ts";
@@ -30,6 +37,8 @@ export class TableSchema {
   readonly fields = new Map<string, FieldSchema>();
   /** What counts for a field that a row lacks, in rows and in queries alike. By its stored name. */
   readonly defaults = new Map<string, Json>();
+  /** Its refs that cascade. */
+  readonly relations: rowsV1.Relation[] = [];
   /** The defaults that no row has needed yet. */
   readonly #unchecked = new Set<string>();
   readonly #storedFields = new Map<string, string>();
@@ -63,6 +72,8 @@ export class TableSchema {
       this.#storedFields.set(fieldName, stored);
       this.#fieldNames.set(stored, fieldName);
       if (field.kind !== "value") continue;
+      if ((each as RefField).onDelete)
+        this.relations.push({ table: this.storedName, field: stored, parent: field.refersTo! });
       const verdict = validateToStore(field.schema, undefined);
       if (verdict.problem !== undefined || verdict.value === undefined) continue;
       this.defaults.set(stored, field.isOrder ? MISSING_RANK : (verdict.value as Json));
@@ -149,6 +160,8 @@ function fieldSchemaOf(path: string, field: unknown, tables: Tables): FieldSchem
     (schema as Partial<RefField>)["~lattice"] === "ref" ? (schema as RefField).table : undefined;
   if (refersTo !== undefined && !tableNames.includes(refersTo))
     throw invalid(`${path} refers to "${refersTo}", which is not a table${didYouMean(refersTo, tableNames)}`);
+  if (kind === "set" && (schema as RefField).onDelete)
+    throw invalid(`${path}: a ref in a set cannot cascade; use a table with a row for each pair`);
   return {
     kind: kind === "set" ? "set" : "value",
     schema,

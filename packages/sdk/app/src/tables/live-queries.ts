@@ -2,13 +2,14 @@
  * The live queries of one table. Each shows a slice of rows from the node, with own writes over it, and without the rows that
  * fail the schema or the predicate. Queries that differ only in their predicate share a slice.
  */
+import type { rowsV1 } from "@lattice/rows/client";
 import { liveOf, type Listeners, type Live, type LiveSource, type Snapshot } from "@lattice/store/live";
 import { later } from "../later.ts";
 import { LINGER_MS } from "../limits.ts";
 import type { Follower } from "../reading/follower.ts";
 import { RowSlice, type SavedSlice } from "../reading/row-slice.ts";
 import type { Selection } from "../reading/selection.ts";
-import type { StoredRow } from "../reading/stored-row.ts";
+import { StoredRow } from "../reading/stored-row.ts";
 import type { InvalidRow, Row } from "../schema/row-types.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
 import { Overlay, type Merged, type OwnChange } from "../writing/overlay.ts";
@@ -100,6 +101,16 @@ export class LiveQueries {
     }
   }
 
+  get name(): string {
+    return this.#schema.name;
+  }
+
+  /** For a row that no query has loaded. Undefined if it fails the schema. */
+  objectOf(message: rowsV1.Row | undefined): Row | undefined {
+    const stored = message && new StoredRow(this.#schema, message);
+    return typeof stored?.values === "object" ? this.#objects.of(stored) : undefined;
+  }
+
   /** Shows an own change until the returned function is called. */
   show(own: OwnChange): () => void {
     return this.#overlay.add(own);
@@ -172,7 +183,7 @@ export class LiveQueries {
     return () => {
       const slice = sliceOf();
       const merged = this.#overlay.over(slice);
-      const { error } = follower;
+      const error = follower.errorOf(slice);
       if (
         merged === basis?.merged &&
         people.version === basis.namesVersion &&

@@ -2,6 +2,9 @@
 import { LatticeError } from "@lattice/model";
 import { authorIn, authorsId, newRowId, rowsV1, type RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
+import type { Live } from "@lattice/store/live";
+import type { DeletedRows } from "../deleting/deleted-rows.ts";
+import type { DeletedRow } from "../deleting/deleted-types.ts";
 import type { People } from "../people/people.ts";
 import { filterOf, selectionOf, type Selection } from "../reading/selection.ts";
 import type { Fields } from "../schema/fields.ts";
@@ -32,8 +35,10 @@ export interface Table<Own extends Fields = Fields> {
   readonly upsert: (row: NewRow<Own> & { readonly id: string }) => Promise<void>;
   /** An edit that another member makes at the same time keeps the row. */
   readonly delete: (id: string) => Promise<void>;
-  /** Brings a deleted row back, whole. */
+  /** Brings a deleted row back, whole, and the rows that it hides. */
   readonly restore: (id: string) => Promise<void>;
+  /** The deleted rows, the last deleted first. The default limit is 1,000. */
+  readonly trash: (options?: { readonly limit?: number | undefined }) => Live<readonly DeletedRow<Own>[]>;
   /** Equal queries without a `filter` give the same object while it is in use. */
   readonly query: (query?: Query<Own>) => LiveRows<readonly Row<Own>[]>;
   /** The value is undefined while there is no such row, or it fails the schema. */
@@ -57,9 +62,13 @@ export interface TableParts {
   readonly queries: LiveQueries;
   readonly writer: Writer;
   readonly people: People;
+  readonly deleted: DeletedRows;
 }
 
-export function tableOf(schema: TableSchema, { client, queries, writer, people }: TableParts): Table {
+export function tableOf(
+  schema: TableSchema,
+  { client, queries, writer, people, deleted }: TableParts,
+): Table {
   const ownId: Table["ownId"] = (name, person) =>
     schema.rule === "author" ? authorsId(person?.id ?? people.me().id, name) : name;
   const whole = (kind: rowsV1.Change_Kind, row: unknown): rowsV1.Change => {
@@ -90,6 +99,7 @@ export function tableOf(schema: TableSchema, { client, queries, writer, people }
     upsert: (row) => writer.write(whole(Kind.UPSERT, row)),
     delete: (id) => writer.write(bareChange(schema, Kind.DELETE, id)),
     restore: (id) => writer.write(bareChange(schema, Kind.RESTORE, id)),
+    trash: (options) => deleted.trash(schema.storedName, options),
     query: (query = {}) => queries.rows(selectionOf(schema, query), query.filter),
     row: (id) => queries.row(byId(id)),
     async list(query = {}) {

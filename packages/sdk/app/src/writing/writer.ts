@@ -13,7 +13,8 @@ import { Batch } from "./batch.ts";
 import { UndoHistory } from "./undo-history.ts";
 
 export interface WriterOptions {
-  readonly client: Pick<Methods<RowsClient>, "write">;
+  readonly client: Pick<Methods<RowsClient>, "write" | "writeRelated">;
+  readonly relations: rowsV1.Relation[];
   /** Throws if this device may not write that now. */
   readonly assertWritable: (change: rowsV1.Change) => void;
   /** Lays a change over the rows, and returns a function that takes it away. */
@@ -197,7 +198,13 @@ export class Writer {
   }
 
   async #call(changes: rowsV1.Change[], mayWait: boolean): Promise<rowsV1.Change[]> {
-    const send = (): Promise<rowsV1.WriteReply> => this.#options.client.write({ changes });
+    const { client, relations } = this.#options;
+    const deletesParent = changes.some(
+      ({ kind, table }) =>
+        kind === rowsV1.Change_Kind.DELETE && relations.some(({ parent }) => parent === table),
+    );
+    const send = (): Promise<rowsV1.WriteReply> =>
+      deletesParent ? client.writeRelated({ changes, relations }) : client.write({ changes });
     const reply = this.#barrier?.then(send) ?? send();
     if (mayWait || this.#barrier !== undefined) {
       // The caller gets the error.

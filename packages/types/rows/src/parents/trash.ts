@@ -65,6 +65,12 @@ export async function deleteHidden(
 ): Promise<v1.DeleteHiddenReply> {
   if (context.role === "writer")
     throw new LatticeError("permission-denied", "only admins may empty the trash: ask one");
+  // The erasure that follows would fail, and no restore of a parent would bring these rows back.
+  if (!context.hasWindow)
+    throw new LatticeError(
+      "failed-precondition",
+      "the tables have no window, so their trash cannot be erased: a copy of the team leaves it out",
+    );
   const deleteSome = ({ rows }: Hidden): Promise<readonly RowDraft[]> => {
     const drafts = [...rows].slice(-BATCH_ROW_COUNT_MAX).map((name) => new RowDraft(context.read, name));
     for (const draft of drafts) draft.delete();
