@@ -47,6 +47,7 @@ export type {
   Row,
   RowEdit,
   RowPatch,
+  Total,
   Version,
   Where,
 } from "./schema/row-types.ts";

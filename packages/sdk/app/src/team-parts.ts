@@ -107,9 +107,7 @@ export class TeamParts {
     this.deleted = new DeletedRows(client, this);
     this.members = feed(
       (signal) => store.watchMembers({ signal }),
-      (infos) => {
-        if (people.update(infos)) this.reads.restart();
-      },
+      (infos) => this.#noteMembers(infos),
     );
     this.holdings = feed(
       (signal) => tablesStore.watchHoldings({ signal }),
@@ -228,6 +226,12 @@ export class TeamParts {
     this.#closing.abort(closedError());
     this.follower.close(closedError());
     await Promise.all([this.inOwnStores("close"), this.tablesStore.close(), this.store.close()]);
+  }
+
+  #noteMembers(infos: readonly MemberInfo[]): void {
+    if (!this.people.update(infos)) return;
+    this.reads.restart();
+    if (this.follower.slices.filter((slice) => slice.resolve(this.people)).length > 0) this.follower.reload();
   }
 
   #afterWrite(whenShown: () => void): void {

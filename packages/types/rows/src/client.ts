@@ -22,10 +22,13 @@ export * from "./query.ts";
 export { newRowId } from "./row-id.ts";
 export {
   authorIn,
+  authorOf,
   authorsId,
   forbiddenText,
+  isAuthor,
   mayWriteRow,
   shownName,
+  shortAuthor,
   storedName,
   WRITE_RULES,
   type WriteRule,

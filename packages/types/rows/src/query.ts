@@ -21,25 +21,56 @@ export interface Operators {
   readonly contains?: string;
   /** The same, with or without accents: "cafe" finds "Café". */
   readonly search?: string;
+  /** Like `search` for each word, in any order. Without a word, it holds for any value. */
+  readonly words?: string;
 }
 
 /** A scalar means "equal". A missing field equals null. */
 export type Condition = Scalar | Operators;
 
-/** Besides its fields, a row has `id`, `$created` and `$updated`. */
+/** Besides its fields, a row has `id`, `$author`, `$created` and `$updated`. For `$or`, see `alternativesIn`. */
 export type Where = Readonly<Record<string, Condition>>;
 
-/** Returns the value of a field, of `id`, or of `$created` or `$updated` in milliseconds. */
+/** Returns the value of a field, of `id`, of `$author` as `authorOf` gives it, or of `$created` or `$updated` in milliseconds. */
 export type FieldReader = (name: string) => Json | undefined;
 
 export function matches(where: Where, read: FieldReader): boolean {
-  for (const name in where) if (!holds(where[name]!, read(name) ?? null)) return false;
-  return true;
+  for (const name in where) if (name !== "$or" && !holds(where[name]!, read(name) ?? null)) return false;
+  return alternativesIn(where)?.some((each) => matches(each, read)) ?? true;
+}
+
+/** `$or` is a list, of which one must match. They have no `$or` of their own. */
+export function alternativesIn(where: Where): readonly Where[] | undefined {
+  return where["$or"] as readonly Where[] | undefined;
+}
+
+/** Those that every matching row meets. */
+export function requiredConditions(where: Where): [name: string, condition: Condition][] {
+  return Object.entries(where).filter(([name]) => name !== "$or");
+}
+
+export function allConditions(where: Where): [name: string, condition: Condition][] {
+  return [where, ...(alternativesIn(where) ?? [])].flatMap(requiredConditions);
+}
+
+/** Replaces the authors that the conditions name. */
+export function withAuthors(where: Where, replace: (author: string) => string | string[]): Where {
+  const [author, alternatives] = [
+    where["$author"] as string | { in: string[] } | undefined,
+    alternativesIn(where),
+  ];
+  return {
+    ...where,
+    ...(author !== undefined && {
+      $author: { in: (typeof author === "string" ? [author] : author.in).flatMap(replace) },
+    }),
+    ...(alternatives && { $or: alternatives.map((each) => withAuthors(each, replace)) as Condition }),
+  };
 }
 
 export function holds(condition: Condition, value: Json): boolean {
   if (typeof condition !== "object" || condition === null) return value === condition;
-  const { in: among, not, gt, gte, lt, lte, has, contains, search } = condition;
+  const { in: among, not, gt, gte, lt, lte, has, contains, search, words } = condition;
   return (
     (among === undefined || among.includes(value as Scalar)) &&
     (not === undefined || value !== not) &&
@@ -51,8 +82,18 @@ export function holds(condition: Condition, value: Json): boolean {
     (contains === undefined ||
       (typeof value === "string" && value.toLowerCase().includes(contains.toLowerCase()))) &&
     (search === undefined ||
-      (typeof value === "string" && plainLetters(value).includes(plainLetters(search))))
+      (typeof value === "string" && plainLetters(value).includes(plainLetters(search)))) &&
+    (words === undefined || hasWords(value, words))
   );
+}
+
+function hasWords(value: Json, words: string): boolean {
+  const text = typeof value === "string" ? plainLetters(value) : "";
+  return wordsIn(words).every((word) => text.includes(word));
+}
+
+export function wordsIn(text: string): string[] {
+  return plainLetters(text).match(/\S+/g) ?? [];
 }
 
 function compareToBound(value: Json, bound: number | string): number {

@@ -40,12 +40,29 @@ export function shownName(table: string): string {
 
 /** Returns the id of a row that belongs to a person, whose own id is in hex. */
 export function authorsId(person: string, name: string): string {
-  return `${person.slice(0, AUTHOR_DIGIT_COUNT)}-${name}`;
+  return `${shortAuthor(person)}-${name}`;
 }
 
 /** The start of the id of the person that the id of a row names. */
 export function authorIn(id: string): string | undefined {
   return AUTHOR.exec(id)?.[0];
+}
+
+/** What queries see as `$author`: the person that the id names under the rule `author`, and otherwise the signer of the insertion. */
+export function authorOf(
+  { table, id }: { readonly table: string; readonly id: string },
+  signer: Uint8Array,
+): string {
+  return (splitName(table).rule === "author" && authorIn(id)) || shortAuthor(toHex(signer));
+}
+
+export function isAuthor(hex: unknown): boolean {
+  return typeof hex === "string" && /^[0-9a-f]{32,64}$/.test(hex);
+}
+
+/** Takes the key of a device or the id of a person, in hex. */
+export function shortAuthor(hex: string): string {
+  return hex.slice(0, AUTHOR_DIGIT_COUNT);
 }
 
 export function mayWriteRow(

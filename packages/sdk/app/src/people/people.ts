@@ -1,6 +1,7 @@
 /** Gives keys their people and names. The object for a key stays the same until one of its fields changes. */
 import { peopleOf, type MemberInfo, type Role } from "@lattice/handle";
 import { toHex } from "@lattice/model";
+import { shortAuthor } from "@lattice/rows/client";
 
 /** A person, and the device with which they have acted. */
 export interface Person {
@@ -86,6 +87,20 @@ export class People {
   authorOf(signer: Uint8Array, named: string | undefined): Person {
     const candidates = [this.get(signer), ...(named === undefined ? [] : this.#byKey.values())];
     return candidates.find(({ id }) => id.startsWith(named ?? "")) ?? this.get(named!);
+  }
+
+  /** All that a node may see as the `$author` of a person's rows. */
+  authorsOf(id: string): string[] {
+    const keys = [...this.#byKey.values()].flatMap((each) => (each.id === id ? each.key : []));
+    return [...new Set([id, ...keys].map(shortAuthor))].sort();
+  }
+
+  /** The reverse of `authorsOf`. */
+  idOf(author: string): string {
+    return (
+      [...this.#byKey.values()].find(({ id, key }) => key.startsWith(author) || id.startsWith(author))?.id ??
+      author
+    );
   }
 
   addKeeper(key: string): void {

@@ -104,6 +104,12 @@ export class Follower {
     queueMicrotask(() => void this.#run());
   }
 
+  /** Loads all slices again, and drops the answers that are on their way. */
+  reload(): void {
+    this.#stream?.abort();
+    this.#startOver();
+  }
+
   close(error: LatticeError): void {
     this.#state = "closed";
     this.#stream?.abort();

@@ -6,8 +6,9 @@
  */
 import { compareRows, matches, type rowsV1 } from "@lattice/rows/client";
 import { SPARE_ROW_COUNT } from "../limits.ts";
+import type { People } from "../people/people.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
-import { filterOf, type Selection } from "./selection.ts";
+import { filterOf, withDevices, type Selection } from "./selection.ts";
 import type { StoredRow } from "./stored-row.ts";
 
 /** The largest limit that a request can carry. */
@@ -23,7 +24,8 @@ export interface SavedSlice {
 
 export class RowSlice {
   readonly schema: TableSchema;
-  readonly selection: Selection;
+  readonly #asked: Selection;
+  #selection: Selection;
   #rows: StoredRow[] = [];
   #byId = new Map<string, StoredRow>();
   /** Undefined if the slice has all matching rows. */
@@ -36,8 +38,19 @@ export class RowSlice {
 
   constructor(schema: TableSchema, selection: Selection) {
     this.schema = schema;
-    this.selection = selection;
+    this.#asked = this.#selection = selection;
     this.#wantedCount = (selection.limit ?? Infinity) + SPARE_ROW_COUNT;
+  }
+
+  get selection(): Selection {
+    return this.#selection;
+  }
+
+  /** Looks up the devices of the authors that it names. Returns whether it now selects other rows. */
+  resolve(people: People): boolean {
+    const before = JSON.stringify(this.#selection);
+    this.#selection = withDevices(this.#asked, people);
+    return JSON.stringify(this.#selection) !== before;
   }
 
   /** In the order of the query. */

@@ -4,12 +4,17 @@
  */
 import { checkOptions, didYouMean, kindOf } from "@lattice/model";
 import {
+  allConditions,
+  alternativesIn,
   CHOICE_COUNT_MAX,
   CONDITION_COUNT_MAX,
+  isAuthor,
   ORDER_COUNT_MAX,
+  withAuthors,
   type Condition,
   type Where,
 } from "@lattice/rows/client";
+import type { People } from "../people/people.ts";
 import type { Fields } from "../schema/fields.ts";
 import type { Query } from "../schema/row-types.ts";
 import { invalid, type TableSchema } from "../schema/table-schema.ts";
@@ -33,34 +38,40 @@ const OPERATORS = new Map<string, (operand: unknown) => boolean>([
   ["in", (operand) => Array.isArray(operand) && operand.every(isScalar)],
   ["not", isScalar],
   ["has", isScalar],
-  ...["contains", "search"].map((name) => [name, isText] as const),
+  ...["contains", "search", "words"].map((name) => [name, isText] as const),
   ...["gt", "gte", "lt", "lte"].map((name) => [name, isBound] as const),
 ]);
 
 export function selectionOf(schema: TableSchema, query: Query<Fields>): Selection {
   const what = `a query of ${schema.name}`;
   checkOptions(what, query, { where: "object?", limit: "number?", filter: "function?" });
-  for (const name of Object.keys(query))
-    if (!OPTIONS.includes(name))
-      throw invalid(`${what} has no option "${name}"; it has ${OPTIONS.join(", ")}`);
+  checkOptionNames(what, query, OPTIONS);
   const { where = {}, orderBy = "$created", limit } = query;
   if (limit !== undefined && !(Number.isSafeInteger(limit) && limit >= 0))
     throw invalid(`${what}: limit must be a whole number from 0 up, not ${limit}`);
   const order = [orderBy].flat().map(String);
   for (const name of order) checkComparable(schema, name.replace(/^-/, ""), ["value"]);
-  const conditions = givenIn(where).map(([name, condition]) => {
-    checkComparable(schema, name, ["value", "set"]);
-    return [schema.storedField(name), conditionOf(schema, name, condition)] as const;
-  });
-  if (order.length > ORDER_COUNT_MAX || conditions.length > CONDITION_COUNT_MAX)
+  const checked = whereOf(schema, where);
+  const count = Math.max(allConditions(checked).length, alternativesIn(checked)?.length ?? 0);
+  if (order.length > ORDER_COUNT_MAX || count > CONDITION_COUNT_MAX)
     throw invalid(
       `${what} may sort by ${ORDER_COUNT_MAX} fields, and have conditions for ${CONDITION_COUNT_MAX}`,
     );
   return {
-    where: Object.fromEntries(conditions),
+    where: checked,
     orderBy: order.map((each) => each.replace(/[^-].*/s, (name) => schema.storedField(name))),
     limit,
   };
+}
+
+export function checkOptionNames(what: string, options: object, names: readonly string[]): void {
+  for (const name of Object.keys(options))
+    if (!names.includes(name)) throw invalid(`${what} has no option "${name}"; it has ${names.join(", ")}`);
+}
+
+/** An app names people as authors, but most rows name only a device. */
+export function withDevices(selection: Selection, people: People): Selection {
+  return { ...selection, where: withAuthors(selection.where, (id) => people.authorsOf(id)) };
 }
 
 /** The fields of a request that say which rows count. */
@@ -68,7 +79,10 @@ export function filterOf(
   schema: TableSchema,
   { where, orderBy }: Selection,
 ): { table: string; where: string; defaults: string } {
-  const names = [...Object.keys(where), ...orderBy.map((name) => name.replace(/^-/, ""))];
+  const names = [
+    ...allConditions(where).map(([name]) => name),
+    ...orderBy.map((name) => name.replace(/^-/, "")),
+  ];
   const defaults = [...schema.defaults].filter(([name]) => names.includes(name));
   return {
     table: schema.storedName,
@@ -77,7 +91,31 @@ export function filterOf(
   };
 }
 
-function checkComparable(schema: TableSchema, name: string, kinds: readonly string[]): void {
+function whereOf(schema: TableSchema, where: object): Where {
+  const conditions = givenIn(where).map(([name, condition]) => {
+    if (name === "$or") return [name, alternativesOf(schema, condition)];
+    if (name === "$author") return [name, authorsOf(schema, condition)];
+    checkComparable(schema, name, ["value", "set"]);
+    return [schema.storedField(name), conditionOf(schema, name, condition)];
+  });
+  return Object.fromEntries(conditions) as Where;
+}
+
+function alternativesOf(schema: TableSchema, list: unknown): Where[] {
+  if (Array.isArray(list) && list.every((each) => isPlainObject(each) && each["$or"] === undefined))
+    return list.map((each: object) => whereOf(schema, each));
+  throw invalid(`$or of ${schema.name} must be a list such as [{ … }, { … }], without a further $or`);
+}
+
+function authorsOf(schema: TableSchema, condition: unknown): Condition {
+  const ids = isPlainObject(condition) && givenIn(condition).length === 1 ? condition["in"] : [condition];
+  if (Array.isArray(ids) && ids.every(isAuthor)) return conditionOf(schema, "$author", { in: ids });
+  throw invalid(
+    `$author of ${schema.name} must be the id of a person, such as me.id, or { in: […] } with several`,
+  );
+}
+
+export function checkComparable(schema: TableSchema, name: string, kinds: readonly string[]): void {
   if (BUILT_IN.includes(name)) return;
   const { kind } = schema.field(name);
   if (!kinds.includes(kind))

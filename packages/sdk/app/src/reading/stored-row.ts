@@ -1,5 +1,5 @@
 /** One state of a row as a node has sent it, or as own writes will leave it. */
-import type { FieldReader, Json, rowsV1 } from "@lattice/rows/client";
+import { authorOf, type FieldReader, type Json, type rowsV1 } from "@lattice/rows/client";
 import type { TableSchema } from "../schema/table-schema.ts";
 
 export class StoredRow {
@@ -17,6 +17,7 @@ export class StoredRow {
     this.fields = fields;
     this.read = (name) => {
       if (name === "id") return message.id;
+      if (name === "$author") return authorOf({ table: schema.storedName, id: message.id }, message.author);
       if (name === "$created") return message.createdMs;
       if (name === "$updated") return message.updatedMs;
       return Object.hasOwn(fields, name) ? fields[name] : schema.defaultOf(name);

@@ -113,10 +113,20 @@ export interface Operators<Value> {
   readonly contains?: Extract<Bound<Value>, string> | undefined;
   /** The same, with or without accents: "cafe" finds "Café". */
   readonly search?: Extract<Bound<Value>, string> | undefined;
+  /** Like `search` for each word, in any order. A text without words selects all rows. */
+  readonly words?: Extract<Bound<Value>, string> | undefined;
 }
 
 /** All conditions must hold. One that is `undefined` is ignored. */
-export type Where<Own extends Fields> = {
+export type Where<Own extends Fields> = Conditions<Own> & {
+  /** At least one of these must match, so an empty list selects nothing. */
+  readonly $or?: readonly Conditions<Own>[] | undefined;
+};
+
+type Conditions<Own extends Fields> = {
+  /** The `id` of a person, which covers all their devices. */
+  readonly $author?: string | { readonly in: readonly string[] } | undefined;
+} & {
   readonly [Name in keyof Comparable<Own>]?:
     | Scalar<Comparable<Own>[Name]>
     | Operators<Comparable<Own>[Name]>
@@ -135,6 +145,38 @@ export interface Query<Own extends Fields> {
   /** Runs in the app, on the rows that `where` selects, before the limit counts. No index helps it. */
   readonly filter?: ((row: Row<Own>) => boolean) | undefined;
 }
+
+export type GroupName<Own extends Fields> = NamesOf<Own, StandardSchemaV1 | SetField> | "$author";
+
+type NumberName<Own> = {
+  [Name in keyof Own]: [Extract<Output<Own[Name]>, number>] extends [never]
+    ? unknown extends Output<Own[Name]>
+      ? Name
+      : never
+    : Name;
+}[keyof Own] &
+  string;
+
+export interface TotalsQuery<Own extends Fields, By = undefined> {
+  readonly where?: Where<Own> | undefined;
+  /** Gives a total for each value of this field, for each element of a set or an array, or for the `id` of each `$author`. */
+  readonly by?: By;
+  /** The field to add up. */
+  readonly sum?: NumberName<Own> | undefined;
+}
+
+export interface Total {
+  readonly count: number;
+  /** 0 without the option `sum`. */
+  readonly sum: number;
+}
+
+type GroupKey<Value> = Value extends readonly (infer Element)[] ? Scalar<Element> | null : Scalar<Value>;
+
+/** The map has only the groups with rows, in no fixed order. Rows without a value count for `null`. */
+export type Totals<Own extends Fields, By> = By extends string
+  ? ReadonlyMap<By extends keyof Own ? GroupKey<ValueOf<Own[By]>> : string, Total>
+  : Total;
 
 /** A row that fails the schema of this app. */
 export interface InvalidRow {

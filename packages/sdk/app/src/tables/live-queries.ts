@@ -87,6 +87,7 @@ export class LiveQueries {
     const { follower, listeners } = this.#services;
     const slice = new RowSlice(this.#schema, selection);
     await new Promise<void>((resolve) => follower.whenCurrent(resolve));
+    slice.resolve(this.#services.people);
     slice.watcherCount = 1;
     follower.add(slice);
     try {
@@ -156,6 +157,7 @@ export class LiveQueries {
       cancelRelease: () => undefined,
     };
     this.#shared.set(key, shared);
+    shared.slice.resolve(this.#services.people);
     shared.slice.reset(this.#services.previewOf(shared.slice));
     this.#services.follower.add(shared.slice);
     this.#releaseLater(key, shared);

@@ -6,7 +6,7 @@ import type { Live } from "@lattice/store/live";
 import type { DeletedRows } from "../deleting/deleted-rows.ts";
 import type { DeletedRow } from "../deleting/deleted-types.ts";
 import type { People } from "../people/people.ts";
-import { filterOf, selectionOf, type Selection } from "../reading/selection.ts";
+import { filterOf, selectionOf, withDevices, type Selection } from "../reading/selection.ts";
 import type { Fields } from "../schema/fields.ts";
 import type { NewRow, Query, Row, RowPatch, Where } from "../schema/row-types.ts";
 import { invalid, type FieldSchema, type TableSchema } from "../schema/table-schema.ts";
@@ -117,7 +117,7 @@ export function tableOf(
       );
     },
     async count(where) {
-      const request = filterOf(schema, selectionOf(schema, { where }));
+      const request = filterOf(schema, withDevices(selectionOf(schema, { where }), people));
       await writer.flush();
       return (await client.count(request)).count;
     },

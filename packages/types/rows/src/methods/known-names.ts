@@ -2,7 +2,7 @@
 import { advice, didYouMean, LatticeError, reason } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import { checkStoredName } from "../names.ts";
-import type { Condition, Scalar } from "../query.ts";
+import { allConditions, type Condition, type Scalar } from "../query.ts";
 import { shownName, splitName } from "../rules.ts";
 import { BUILT_IN_FIELDS, orderedField, type Selection } from "../select/selection.ts";
 import { fieldsOf, isKnownTable, kindsOf, rowCount, tableNames } from "../state/catalog.ts";
@@ -70,12 +70,13 @@ function pluralOf(kind: string): string {
 
 export function assertSelectable(read: StateReader, { table, where, orderBy }: Selection): void {
   assertTable(read, table);
-  for (const [field, condition] of Object.entries(where)) {
+  const conditions = allConditions(where).filter(([field]) => field !== "$author");
+  for (const [field, condition] of conditions) {
     const kinds = field.startsWith("$") ? ["number"] : [...kindsOf(read, table, field).keys()];
     if (kinds.includes("file") || kinds.includes("text")) continue;
     for (const value of comparedValues(condition)) assertKind(field, kindOf(value), { kinds });
   }
-  for (const field of [...Object.keys(where), ...orderBy.map(orderedField)]) {
+  for (const field of [...conditions.map(([name]) => name), ...orderBy.map(orderedField)]) {
     if (BUILT_IN_FIELDS.includes(field)) continue;
     assertField(read, table, { field });
     const kinds = [...kindsOf(read, table, field).keys()];

@@ -5,7 +5,15 @@
  * rows that are equal in that.
  */
 import { INDEXED_CONDITION_COUNT_MAX } from "../limits.ts";
-import { compareRows, compareValues, holds, type Condition, type FieldReader, type Json } from "../query.ts";
+import {
+  compareRows,
+  compareValues,
+  holds,
+  requiredConditions,
+  type Condition,
+  type FieldReader,
+  type Json,
+} from "../query.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { isExact, isNarrow, keyOf, type Column, type Span } from "./column.ts";
 import { inOrder } from "./in-order.ts";
@@ -32,8 +40,9 @@ const BUILD_COUNT_MAX = 2;
 /** An index keeps only the start of a long text, so it does not help to search in texts. */
 export function indexedConditions({ where }: Selection): [field: string, condition: Condition][] {
   const isOfText = (condition: Condition): boolean =>
-    !isNarrow(condition) && Object.keys(condition!).every((name) => name === "contains" || name === "search");
-  return Object.entries(where)
+    !isNarrow(condition) &&
+    Object.keys(condition!).every((name) => ["contains", "search", "words"].includes(name));
+  return requiredConditions(where)
     .filter(([, condition]) => !isOfText(condition))
     .slice(0, INDEXED_CONDITION_COUNT_MAX);
 }

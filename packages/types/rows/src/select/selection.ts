@@ -4,7 +4,8 @@ import type { Query } from "../gen/lattice/rows/v1/rows.ts";
 import { isObject, parseObject } from "../json.ts";
 import { CHOICE_COUNT_MAX, CONDITION_COUNT_MAX, ORDER_COUNT_MAX } from "../limits.ts";
 import { checkFieldName, checkStoredName } from "../names.ts";
-import type { FieldReader, Json, Where } from "../query.ts";
+import { allConditions, withAuthors, type FieldReader, type Json, type Where } from "../query.ts";
+import { isAuthor, shortAuthor } from "../rules.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 
 export interface Selection {
@@ -24,6 +25,7 @@ export interface Selection {
 type Operand = readonly [what: string, isValid: (operand: Json) => boolean];
 
 const SCALAR: Operand = ["a text, a number, a boolean or null", isScalar];
+const TEXT: Operand = ["a text", (part) => typeof part === "string"];
 const BOUND: Operand = [
   "a text or a number",
   (bound) => typeof bound === "string" || typeof bound === "number",
@@ -42,28 +44,39 @@ const OPERATORS = new Map<string, Operand>([
   ["lt", BOUND],
   ["lte", BOUND],
   ["has", SCALAR],
-  ["contains", ["a text", (part) => typeof part === "string"]],
-  ["search", ["a text", (part) => typeof part === "string"]],
+  ["contains", TEXT],
+  ["search", TEXT],
+  ["words", TEXT],
 ]);
 
-export const BUILT_IN_FIELDS: readonly string[] = ["id", "$created", "$updated"];
+export const BUILT_IN_FIELDS: readonly string[] = ["id", "$author", "$created", "$updated"];
 
 export function selectionOf(query: Partial<Query> & Pick<Query, "table">): Selection {
   const { table, orderBy = [], limit = 0 } = query;
   checkStoredName(table);
   const where = parseObject(query.where ?? "", "where");
-  if (orderBy.length > ORDER_COUNT_MAX || Object.keys(where).length > CONDITION_COUNT_MAX)
+  const { $or: alternatives = [] } = where;
+  if (!Array.isArray(alternatives) || !alternatives.every((each: Json) => isObject(each) && !("$or" in each)))
+    throw new LatticeError(
+      "invalid-argument",
+      '"$or" needs an array of conditions without a further "$or", such as [{"status":"todo"},{"rank":1}]',
+    );
+  const conditions = allConditions(where as Where);
+  if (
+    orderBy.length > ORDER_COUNT_MAX ||
+    Math.max(conditions.length, alternatives.length) > CONDITION_COUNT_MAX
+  )
     throw new LatticeError(
       "too-large",
       `a query may sort by ${ORDER_COUNT_MAX} fields, and have conditions for ${CONDITION_COUNT_MAX}`,
     );
-  for (const name of [...Object.keys(where), ...orderBy.map(orderedField)])
+  for (const name of [...conditions.map(([field]) => field), ...orderBy.map(orderedField)])
     if (!BUILT_IN_FIELDS.includes(name)) checkFieldName(name);
-  for (const [name, condition] of Object.entries(where)) checkCondition(name, condition);
+  for (const [name, condition] of conditions) checkCondition(name, condition as Json);
   const defaults = new Map(Object.entries(parseObject(query.defaults ?? "", "defaults")));
   return {
     table,
-    where: where as Where,
+    where: withAuthors(where as Where, shortAuthor),
     orderBy: orderBy.length > 0 ? orderBy : ["id"],
     limit: limit || Infinity,
     defaults,
@@ -87,6 +100,8 @@ function checkCondition(field: string, condition: Json): void {
   };
   if (Array.isArray(condition))
     fail('is an array: use {"in":[…]} for one of several values, or {"has":…} for an element');
+  if (field === "$author" && !namesAuthors(condition))
+    fail('needs a whole key in hex, or {"in":[…]} with several');
   if (!isObject(condition)) return;
   for (const [name, operand] of Object.entries(condition)) {
     const names = [...OPERATORS.keys()];
@@ -97,6 +112,11 @@ function checkCondition(field: string, condition: Json): void {
       );
     if (!isValid(operand)) fail(`needs ${what} for "${name}"`);
   }
+}
+
+function namesAuthors(condition: Json): boolean {
+  const keys = isObject(condition) && Object.keys(condition).length === 1 ? condition["in"] : [condition];
+  return Array.isArray(keys) && keys.every(isAuthor);
 }
 
 function isScalar(value: Json): boolean {

@@ -1,9 +1,9 @@
-/** Finds the candidates of `contains` and `search`, and keeps the columns of the fields that were searched last. Core; no I/O. */
+/** Finds the candidates of `contains`, `search` and `words`, and keeps the columns of the fields that were searched last. Core; no I/O. */
 import type { Cache } from "@lattice/store";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import { INDEX_COUNT_MAX, TEXT_COLUMNS_BYTES_MAX } from "../limits.ts";
 import { plainLetters } from "../plain-letters.ts";
-import { holds } from "../query.ts";
+import { alternativesIn, holds, requiredConditions, wordsIn } from "../query.ts";
 import { rowCount } from "../state/catalog.ts";
 import type { Selection } from "./selection.ts";
 import { weightOf, type IndexContext } from "./table-index.ts";
@@ -17,6 +17,7 @@ const FOUND_COUNT_MIN = 64;
 const FOUND_PART_MAX = 1 / 8;
 
 interface Wanted {
+  readonly table: string;
   readonly field: string;
   readonly operator: keyof typeof FOLDS;
   readonly part: string;
@@ -36,13 +37,30 @@ const textColumns: Cache<RowsOp, Map<string, TextColumn>> = {
 
 /** Returns the ids of all rows that meet the conditions, and of some others. Undefined if no column narrows them down. */
 export function* textCandidates(
-  { read, cached }: IndexContext,
+  context: IndexContext,
   selection: Selection,
   turn: Turn,
 ): Steps<never, ReadonlySet<string> | undefined> {
-  const wanted = longestPart(selection);
-  if (wanted === undefined) return undefined;
-  const [{ table }, { field, operator, part }] = [selection, wanted];
+  const required = longestPart(selection);
+  const parts = required
+    ? [required]
+    : alternativesIn(selection.where)?.map((where) => longestPart({ ...selection, where }));
+  if (!parts?.every((part) => part !== undefined)) return undefined;
+  let all: Set<string> | undefined;
+  for (const part of parts) {
+    const found = yield* find(context, part, turn);
+    if (found === undefined) return undefined;
+    for (const id of all ?? []) found.add(id);
+    all = found;
+  }
+  return all ?? new Set();
+}
+
+function* find(
+  { read, cached }: IndexContext,
+  { table, field, operator, part }: Wanted,
+  turn: Turn,
+): Steps<never, Set<string> | undefined> {
   const [columns, name] = [cached(textColumns), `${table}\0${field}\0${operator}`];
   const column = columns.get(name) ?? new TextColumn({ read, table, field, fold: FOLDS[operator] });
   columns.delete(name);
@@ -54,14 +72,15 @@ export function* textCandidates(
   }
 }
 
-function longestPart({ where, defaults }: Selection): Wanted | undefined {
+function longestPart({ table, where, defaults }: Selection): Wanted | undefined {
   let best: Wanted | undefined;
-  for (const [field, condition] of Object.entries(where)) {
+  for (const [field, condition] of requiredConditions(where)) {
     // A column lacks the rows for which the default counts.
     if (typeof condition !== "object" || holds(condition, defaults.get(field) ?? null)) continue;
     for (const operator of ["contains", "search"] as const) {
-      const part = FOLDS[operator](condition?.[operator] ?? "");
-      if (part.length > (best?.part.length ?? 0)) best = { field, operator, part };
+      const words = operator === "search" ? wordsIn(condition?.words ?? "") : [];
+      for (const part of [FOLDS[operator](condition?.[operator] ?? ""), ...words])
+        if (part.length > (best?.part.length ?? 0)) best = { table, field, operator, part };
     }
   }
   return best;

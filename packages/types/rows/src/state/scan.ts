@@ -112,6 +112,7 @@ export class ScannedRow implements RowName {
 
   value(name: string): Json | undefined {
     if (name === "id") return this.id;
+    if (name === "$author") return this.whole.value(name);
     if (name[0] === "$") return this.#time(name === "$created");
     const place = this.#find(this.#batch.nameOf(name));
     if (place === UNKNOWN || (hasElements(this.#record!) && this.#batch.mayBeSet(this, name)))

@@ -13,6 +13,7 @@ import { concatBytes, type IntentionId } from "@lattice/model";
 import { damagedState, type StateReader } from "@lattice/store";
 import { ENTRY_WEIGHT, READ_WEIGHT_MAX, RECORD_CELL_COUNT_MAX, VERSION_COUNT_MAX } from "../limits.ts";
 import { compareValues, type Json } from "../query.ts";
+import { authorOf } from "../rules.ts";
 import { readCells } from "./cells.ts";
 import { contentOf, isValue, valueOf } from "./content.ts";
 import {
@@ -132,9 +133,10 @@ export class StoredRow implements RowName {
     return timeOf(this.existence!.shown.id);
   }
 
-  /** Returns what queries see of a field, `id`, `$created` or `$updated`. They do not see files and rich texts. */
+  /** Returns what queries see of a field, `id`, `$author`, `$created` or `$updated`. They do not see files and rich texts. */
   value(name: string): Json | undefined {
     if (name === "id") return this.id;
+    if (name === "$author") return authorOf(this, this.origin.author);
     if (name === "$created") return this.createdMs;
     if (name === "$updated") return this.updatedMs;
     const elements = this.sets.get(name);
