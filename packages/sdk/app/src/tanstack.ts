@@ -1,10 +1,12 @@
 /** A table as a collection of TanStack DB, for joins and aggregates. It needs only the types of that library. */
-import type { CollectionConfig, PendingMutation, SyncConfig } from "@tanstack/db";
+import type { CollectionConfig, PendingMutation } from "@tanstack/db";
 import type { Fields, RichTextField } from "./schema/fields.ts";
 import type { Query, Row } from "./schema/row-types.ts";
 import { invalid } from "./schema/table-schema.ts";
 import type { LiveRows } from "./tables/live-queries.ts";
 import type { Table } from "./tables/table.ts";
+import { CollectionFeed, type Sync } from "./tanstack/collection-feed.ts";
+import { subsetConditions } from "./tanstack/subset-conditions.ts";
 import type { AppSchema, Team } from "./team.ts";
 
 type Values<Own extends Fields> = {
@@ -32,17 +34,30 @@ interface Source {
 /** By `sync`, which a collection keeps as it is. */
 const sources = new WeakMap<object, Source>();
 
-/** Returns the options for `createCollection`. The collection has all rows that the query selects. */
+/**
+ * Returns the options for `createCollection`. The collection has all rows that the query selects. With `syncMode: "on-demand"`,
+ * it has only those of them that its live queries need.
+ */
 export function collectionOptions<Schema extends AppSchema, Name extends keyof Schema["tables"] & string>(
   team: Team<Schema>,
   name: Name,
-  query?: Query<Schema["tables"][Name]["fields"]>,
+  {
+    syncMode = "eager",
+    ...query
+  }: Query<Schema["tables"][Name]["fields"]> & { readonly syncMode?: "eager" | "on-demand" } = {},
 ): CollectionConfig<Item<Schema["tables"][Name]["fields"]>, string> & { schema?: never } {
   const table = team.tables[name] as unknown as Table;
-  const sync = syncOf(table.query(query));
+  if (!["eager", "on-demand"].includes(syncMode)) throw invalid('syncMode must be "eager" or "on-demand"');
+  const sync: Sync = {
+    rowUpdateMode: "full",
+    sync:
+      syncMode === "eager"
+        ? eagerly(table.query(query as Query<Fields>))
+        : onDemand(table, query as Query<Fields>),
+  };
   sources.set(sync, { team, table });
   const handlers = { onInsert: persist, onUpdate: persist, onDelete: persist };
-  return { getKey: ({ id }) => id, sync: sync as never, ...handlers };
+  return { getKey: ({ id }) => id, syncMode, sync: sync as never, ...handlers };
 }
 
 /** The `mutationFn` of a transaction. All its mutations become one write, so they must belong to one team. */
@@ -61,34 +76,40 @@ export async function persist({
   await team?.transaction(() => mutations.forEach((mutation, at) => void write(found[at]!.table, mutation)));
 }
 
-function syncOf(live: LiveRows<readonly Row[]>): SyncConfig<{ id: string }, string> {
-  return {
-    rowUpdateMode: "full",
-    sync({ begin, write: send, commit, markReady, markError }) {
-      let known: Map<string, Row> | undefined;
-      const update = (): void => {
-        const { value, isReady, error } = live.getSnapshot();
-        if (!isReady) return void (error !== undefined && markError(error));
-        const [before, now] = [known, new Map(value.map((row) => [row.id, row]))];
-        known = now;
-        begin();
-        for (const [id, row] of now)
-          if (before?.get(id) !== row)
-            send({ type: before?.has(id) === true ? "update" : "insert", value: itemOf(row) });
-        for (const id of before?.keys() ?? []) if (!now.has(id)) send({ type: "delete", key: id });
-        // The receipt waits for the transactions that are being written, and never rejects without a signal.
-        void commit();
-        if (before === undefined) markReady();
-      };
-      const stop = live.subscribe(update);
-      update();
-      return stop;
-    },
+function eagerly(live: LiveRows<readonly Row[]>): Sync["sync"] {
+  return (target) => {
+    const feed = new CollectionFeed(target);
+    let isFirst = true;
+    const update = (): void => {
+      const { value, isReady, error } = live.getSnapshot();
+      if (!isReady) return void (error !== undefined && target.markError(error));
+      feed.show(value);
+      if (isFirst) target.markReady();
+      isFirst = false;
+    };
+    const stop = live.subscribe(update);
+    update();
+    return stop;
   };
 }
 
-function itemOf(row: Row): { id: string; $created: number; $updated: number } {
-  return { ...row, $created: row.$created, $updated: row.$updated };
+/** It ignores the order and the limit of a subset, because TanStack DB sorts texts by locale. */
+function onDemand(table: Table, query: Query<Fields>): Sync["sync"] {
+  if (query.limit !== undefined)
+    throw invalid("a collection that loads on demand takes no limit: put it into the live query");
+  return (target) => {
+    const feed = new CollectionFeed(target);
+    target.markReady();
+    return {
+      loadSubset(subset) {
+        const given = Object.entries(query.where ?? {}).filter(([, each]) => each !== undefined);
+        const where = { ...subsetConditions(table, subset.where), ...Object.fromEntries(given) };
+        return feed.add(subset, table.query({ ...query, where, orderBy: "id" }));
+      },
+      unloadSubset: (subset) => feed.remove(subset),
+      cleanup: () => feed.close(),
+    };
+  };
 }
 
 function write(table: Table, { type, key, original, modified, changes }: Mutation): Promise<unknown> {

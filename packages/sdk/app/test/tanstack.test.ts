@@ -8,6 +8,9 @@ import {
   createLiveQueryCollection,
   createTransaction,
   eq,
+  gt,
+  like,
+  or,
 } from "@tanstack/db";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
@@ -62,6 +65,54 @@ describe("a collection of TanStack DB", () => {
     await network.settled();
     expect(joined.toArray).toMatchObject([{ title: "Fast", text: "b" }]);
     expect(counts.toArray).toMatchObject([{ issue: "i1", total: 1 }]);
+  });
+
+  it("loads on demand only the rows that a join needs, and lets go of them", async () => {
+    const { network, ann, ben } = await twoMembers();
+    for (const id of ["i2", "i3"]) await ann.tables.issues.insert({ id, title: id });
+    await ann.tables.comments.insert({ id: "c1", issue: "i1", text: "wanted" });
+    await ann.tables.comments.insert({ id: "c2", issue: "i2", text: "other" });
+    const issues = createCollection(collectionOptions(ann, "issues", { syncMode: "on-demand" }));
+    issues.createIndex((issue) => issue.id, { indexType: BasicIndex });
+    const comments = createCollection(collectionOptions(ann, "comments", { syncMode: "on-demand" }));
+    const joined = createLiveQueryCollection((query) =>
+      query
+        .from({ comment: comments })
+        .leftJoin({ issue: issues }, ({ comment, issue }) => eq(comment.issue, issue.id))
+        .where(({ comment }) => eq(comment.text, "wanted"))
+        .select(({ issue }) => ({ title: issue.title })),
+    );
+    const loaded = () => [...comments.keys(), ...issues.keys()];
+    await joined.preload();
+    expect([joined.toArray, loaded()]).toMatchObject([[{ title: "Slow" }], ["c1", "i1"]]);
+    await network.settled();
+    await ben.tables.comments.update("c1", { issue: "i3" });
+    await expect.poll(() => [joined.toArray, loaded()]).toMatchObject([[{ title: "i3" }], ["c1", "i3"]]);
+    await comments.update("c1", (draft) => void (draft.issue = "i2")).isPersisted.promise;
+    await expect.poll(() => joined.toArray).toMatchObject([{ title: "i2" }]);
+    await joined.cleanup();
+    await expect.poll(loaded).toEqual([]);
+  });
+
+  it("gives whole answers on demand, also for predicates and limits that a node does not get", async () => {
+    const { ann } = await twoMembers();
+    for (const due of [2, 3, 4]) await ann.tables.issues.insert({ id: `i${due}`, title: `t${due}`, due });
+    const issues = createCollection(collectionOptions(ann, "issues", { syncMode: "on-demand" }));
+    issues.createIndex((issue) => issue.due, { indexType: BasicIndex });
+    const firstTwo = (compare: typeof like, title: string) =>
+      createLiveQueryCollection((query) =>
+        query
+          .from({ issue: issues })
+          .where(({ issue }) => or(compare(issue.title, title), gt(issue.due, 2)))
+          .orderBy(({ issue }) => issue.due)
+          .limit(2),
+      );
+    const exact = firstTwo(eq, "Slow");
+    expect(await exact.toArrayWhenReady()).toMatchObject([{ id: "i1" }, { id: "i3" }]);
+    expect(issues.has("i2")).toBe(false);
+    expect(await firstTwo(like, "%2").toArrayWhenReady()).toMatchObject([{ id: "i2" }, { id: "i3" }]);
+    await ann.tables.issues.delete("i1");
+    await expect.poll(() => exact.toArray).toMatchObject([{ id: "i3" }, { id: "i4" }]);
   });
 
   it("writes only what has changed, so concurrent edits merge", async () => {

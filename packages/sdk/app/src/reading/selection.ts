@@ -28,12 +28,13 @@ export interface Selection {
   readonly limit: number | undefined;
 }
 
-const BUILT_IN = ["id", "$created", "$updated"];
+export const BUILT_IN: readonly string[] = ["id", "$created", "$updated"];
 const OPTIONS = ["where", "orderBy", "limit", "filter"];
 
 const isText = (value: unknown): boolean => typeof value === "string";
-const isBound = (value: unknown): boolean => isText(value) || Number.isFinite(value);
-const isScalar = (value: unknown): boolean => isBound(value) || typeof value === "boolean" || value === null;
+export const isBound = (value: unknown): boolean => isText(value) || Number.isFinite(value);
+export const isScalar = (value: unknown): boolean =>
+  isBound(value) || typeof value === "boolean" || value === null;
 const OPERATORS = new Map<string, (operand: unknown) => boolean>([
   ["in", (operand) => Array.isArray(operand) && operand.every(isScalar)],
   ["not", isScalar],
