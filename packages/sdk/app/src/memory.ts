@@ -5,6 +5,7 @@ import { kvstore } from "@lattice/kvstore";
 import { rows } from "@lattice/rows";
 import type { App } from "./define-app.ts";
 import { invalid } from "./schema/table-schema.ts";
+import { settleReads } from "./team-parts.ts";
 import type { AppSchema, Team } from "./team.ts";
 
 /** A name, or more about a member. */
@@ -75,6 +76,7 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
     await Promise.all(teams.map((team) => team.flush()));
     await network.settled();
     await Promise.all(teams.map((team) => team.flush()));
+    await Promise.all(teams.map(settleReads));
   };
   const inviteFor = ({ role, deviceOf: name }: Details): Promise<string> => {
     if (name === undefined) return teams[0]!.invite({ role, page: undefined });

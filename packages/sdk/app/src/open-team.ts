@@ -154,7 +154,15 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
   const own = { watch: (onChange: () => void) => parts.listeners.add(onChange) };
   const presence = new Presence({ client, schema, people, names: members, closed });
   const tables = schemas.map((each) =>
-    tableOf(each, { deleted, client, writer, people, queries: parts.queries.get(each.storedName)! }),
+    tableOf(each, {
+      client,
+      writer,
+      people,
+      deleted,
+      relations,
+      reads: parts.reads,
+      queries: parts.queries.get(each.storedName)!,
+    }),
   );
   const live = <Value>(sources: Parameters<typeof derived>[0], compute: () => Value) =>
     liveOf(derived(sources, compute));

@@ -47,6 +47,11 @@ export async function saveEdits({ force }: { readonly force?: boolean | undefine
     await Promise.all([writer.flush(), inOwnStores("save"), force === true ? texts.flush() : texts.save()]);
 }
 
+/** For tests, because it is too slow for each `flush`. */
+export async function settleReads(team: Pick<TeamParts, "store">): Promise<void> {
+  for (const { store, reads } of openParts) if (store === team.store) await reads.settled();
+}
+
 export class TeamParts {
   readonly store: StoreHandle<RowsClient>;
   readonly tablesStore: StoreHandle<RowsClient>;

@@ -17,7 +17,7 @@ import { attach, insert, remove, restore, update } from "./methods/commands.ts";
 import { dump } from "./methods/dump.ts";
 import { explain } from "./methods/explain.ts";
 import { load } from "./methods/load.ts";
-import { conflicts, count, download, fields, get, list, tables } from "./methods/queries.ts";
+import { conflicts, count, countRelated, download, fields, get, list, tables } from "./methods/queries.ts";
 import { byName } from "./methods/table-names.ts";
 import { watch } from "./methods/watch.ts";
 import { followOrphans } from "./parents/orphans.ts";
@@ -31,6 +31,7 @@ import { indexes } from "./state/fill-indexes.ts";
 import { filesInState } from "./state/indexes.ts";
 import { CELLS, SEEN } from "./state/keys.ts";
 import { loadedEditing, loadEditing } from "./text/load-editing.ts";
+import { followTotals } from "./totals/follow-totals.ts";
 import { forget } from "./write/forget.ts";
 import { restoreRows } from "./write/restore-rows.ts";
 import { write } from "./write/write.ts";
@@ -85,6 +86,7 @@ export const rows: StoreType<RowsClient> = defineStore({
     list: byName(list),
     get: byName(get),
     count,
+    countRelated,
     conflicts: byName(conflicts),
     trash,
     listHidden,
@@ -98,6 +100,7 @@ export const rows: StoreType<RowsClient> = defineStore({
     followRelated: follow,
     followOrphans,
     followPresence,
+    followTotals,
     async *followText(context, request, signal) {
       yield* (await loadEditing()).followText(context, request, signal);
     },

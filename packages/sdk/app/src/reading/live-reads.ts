@@ -30,6 +30,8 @@ interface Shared {
   readonly listeners: Listeners;
   snapshot: Snapshot<unknown>;
   watcherCount: number;
+  /** They wait for the next answer. */
+  readonly waiters: (() => void)[];
   running?: AbortController;
   cancelRelease?: () => void;
 }
@@ -77,6 +79,15 @@ export class LiveReads {
     for (const shared of this.#shared.values()) void this.#run(shared);
   }
 
+  /** Resolves when all values have the writes that the node has now, or an error. It works each out again. */
+  async settled(): Promise<void> {
+    const waits = Array.from(this.#shared.values(), (shared) =>
+      new Promise<void>((resolve) => shared.waiters.push(resolve)).then(this.#watch(shared, () => undefined)),
+    );
+    this.restart();
+    await Promise.all(waits);
+  }
+
   /** Loading begins here, so a component need not mount first. */
   #share(read: Streamed<unknown>): Shared {
     const known = this.#shared.get(read.key);
@@ -90,6 +101,7 @@ export class LiveReads {
       listeners: new Listeners(),
       snapshot: { value: read.empty, isReady: false, error: undefined },
       watcherCount: 0,
+      waiters: [],
     };
     this.#shared.set(read.key, shared);
     this.#releaseLater(shared);
@@ -121,10 +133,12 @@ export class LiveReads {
     const { signal } = (shared.running = new AbortController());
     const again = (): void => void (signal.aborted || this.#run(shared));
     const tell = (next: Snapshot<unknown>): void => {
+      if (signal.aborted) return;
+      for (const waiter of shared.waiters.splice(0)) waiter();
       const { value, isReady, error } = shared.snapshot;
       const isSame =
         next.value === value && next.isReady === isReady && next.error?.message === error?.message;
-      if (isSame || signal.aborted) return;
+      if (isSame) return;
       shared.snapshot = next;
       shared.listeners.notify();
     };

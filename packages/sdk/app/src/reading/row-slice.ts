@@ -8,7 +8,7 @@ import { compareRows, matches, type rowsV1 } from "@lattice/rows/client";
 import { SPARE_ROW_COUNT } from "../limits.ts";
 import type { People } from "../people/people.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
-import { filterOf, withDevices, type Selection } from "./selection.ts";
+import { filterOf, needsNewNode, withDevices, type Selection } from "./selection.ts";
 import type { StoredRow } from "./stored-row.ts";
 
 /** The largest limit that a request can carry. */
@@ -73,7 +73,7 @@ export class RowSlice {
 
   /** Whether a node of release 0.4 would refuse the query, or answer it wrongly. */
   get needsNewNode(): boolean {
-    return this.schema.relations.length > 0;
+    return needsNewNode(this.schema, this.#asked);
   }
 
   get hasMore(): boolean {

@@ -70,6 +70,16 @@ export function checkOptionNames(what: string, options: object, names: readonly 
     if (!names.includes(name)) throw invalid(`${what} has no option "${name}"; it has ${names.join(", ")}`);
 }
 
+/** Whether a node of release 0.4 would refuse the query, or include hidden rows. */
+export function needsNewNode({ relations }: TableSchema, { where }: Selection): boolean {
+  return (
+    relations.length > 0 ||
+    "$or" in where ||
+    "$author" in where ||
+    Object.values(where).some((each) => isPlainObject(each) && "words" in each)
+  );
+}
+
 /** An app names people as authors, but most rows name only a device. */
 export function withDevices(selection: Selection, people: People): Selection {
   return { ...selection, where: withAuthors(selection.where, (id) => people.authorsOf(id)) };

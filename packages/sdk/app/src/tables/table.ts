@@ -5,15 +5,24 @@ import type { Methods } from "@lattice/store";
 import type { Live } from "@lattice/store/live";
 import type { DeletedRows } from "../deleting/deleted-rows.ts";
 import type { DeletedRow } from "../deleting/deleted-types.ts";
-import type { People } from "../people/people.ts";
-import { filterOf, selectionOf, withDevices, type Selection } from "../reading/selection.ts";
+import { filterOf, needsNewNode, selectionOf, withDevices, type Selection } from "../reading/selection.ts";
 import type { Fields } from "../schema/fields.ts";
-import type { NewRow, Query, Row, RowPatch, Where } from "../schema/row-types.ts";
+import type {
+  GroupName,
+  NewRow,
+  Query,
+  Row,
+  RowPatch,
+  Totals,
+  TotalsQuery,
+  Where,
+} from "../schema/row-types.ts";
 import { invalid, type FieldSchema, type TableSchema } from "../schema/table-schema.ts";
 import { isPlainObject } from "../schema/validate.ts";
 import { bareChange, withFields } from "../writing/changes.ts";
 import type { Writer } from "../writing/writer.ts";
 import type { LiveQueries, LiveRows } from "./live-queries.ts";
+import { totalsOf, type TotalsParts } from "./totals.ts";
 
 const { Change_Kind: Kind } = rowsV1;
 
@@ -43,6 +52,13 @@ export interface Table<Own extends Fields = Fields> {
   readonly query: (query?: Query<Own>) => LiveRows<readonly Row<Own>[]>;
   /** The value is undefined while there is no such row, or it fails the schema. */
   readonly row: (id: string) => LiveRows<Row<Own> | undefined>;
+  /**
+   * A live count and sum, which loads no rows: `comments.totals({ by: "card" })` has one for each card. It includes rows that fail
+   * the schema, and own writes once they are on disk. Equal calls give the same object while it is in use.
+   */
+  readonly totals: <By extends GroupName<Own> | undefined = undefined>(
+    query?: TotalsQuery<Own, By>,
+  ) => Live<Totals<Own, By>>;
   /** Reads once. Leaves out rows that fail the schema. */
   readonly list: (query?: Query<Own>) => Promise<readonly Row<Own>[]>;
   /** Reads once. Rejects with `failed-precondition` if the row fails the schema. */
@@ -57,18 +73,15 @@ export type RowOf<
   Name extends keyof App["schema"]["tables"],
 > = Row<App["schema"]["tables"][Name]["fields"]>;
 
-export interface TableParts {
-  readonly client: Pick<Methods<RowsClient>, "count">;
+export interface TableParts extends TotalsParts {
+  readonly client: Pick<Methods<RowsClient>, "count" | "countRelated" | "followTotals">;
   readonly queries: LiveQueries;
   readonly writer: Writer;
-  readonly people: People;
   readonly deleted: DeletedRows;
 }
 
-export function tableOf(
-  schema: TableSchema,
-  { client, queries, writer, people, deleted }: TableParts,
-): Table {
+export function tableOf(schema: TableSchema, parts: TableParts): Table {
+  const { client, queries, writer, people, deleted, relations } = parts;
   const ownId: Table["ownId"] = (name, person) =>
     schema.rule === "author" ? authorsId(person?.id ?? people.me().id, name) : name;
   const whole = (kind: rowsV1.Change_Kind, row: unknown): rowsV1.Change => {
@@ -102,6 +115,7 @@ export function tableOf(
     trash: (options) => deleted.trash(schema.storedName, options),
     query: (query = {}) => queries.rows(selectionOf(schema, query), query.filter),
     row: (id) => queries.row(byId(id)),
+    totals: (query = {}) => totalsOf(schema, query, parts) as never,
     async list(query = {}) {
       const selection = selectionOf(schema, query);
       await writer.flush();
@@ -117,9 +131,11 @@ export function tableOf(
       );
     },
     async count(where) {
-      const request = filterOf(schema, withDevices(selectionOf(schema, { where }), people));
+      const selection = selectionOf(schema, { where });
+      const request = filterOf(schema, withDevices(selection, people));
       await writer.flush();
-      return (await client.count(request)).count;
+      if (!needsNewNode(schema, selection)) return (await client.count(request)).count;
+      return (await client.countRelated({ ...request, relations })).count;
     },
   });
 }

@@ -13,6 +13,7 @@ import {
   TURN_COST_MAX,
 } from "../limits.ts";
 import { checkFieldName, checkRowId } from "../names.ts";
+import { withoutHidden } from "../parents/hidden.ts";
 import { countRows, selectRows } from "../select/select.ts";
 import { selectionOf } from "../select/selection.ts";
 import { fieldsOf, rowCount, tableNames } from "../state/catalog.ts";
@@ -101,6 +102,11 @@ export async function count(context: Context, request: v1.CountRequest): Promise
     isOfPeople ? { ...request, table: tableCalled(context.read, request.table) } : request,
   );
   if (isOfPeople) assertSelectable(context.read, selection);
+  return { count: await countRows(context, selection) };
+}
+
+export async function countRelated(context: Context, request: v1.TotalsRequest): Promise<v1.CountReply> {
+  const selection = await withoutHidden(context, selectionOf(request), request.relations);
   return { count: await countRows(context, selection) };
 }
 

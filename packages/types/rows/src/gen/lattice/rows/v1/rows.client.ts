@@ -19,6 +19,8 @@ import type { TrashReply } from "./rows.ts";
 import type { TrashRequest } from "./rows.ts";
 import type { OrphanList } from "./rows.ts";
 import type { FollowOrphansRequest } from "./rows.ts";
+import type { TotalsEvent } from "./rows.ts";
+import type { TotalsRequest } from "./rows.ts";
 import type { ActivityReply } from "./rows.ts";
 import type { ActivityRequest } from "./rows.ts";
 import type { PresenceList } from "./rows.ts";
@@ -149,6 +151,16 @@ export interface IRowsClient {
      * @generated from protobuf rpc: Activity
      */
     activity(input: ActivityRequest, options?: RpcOptions): UnaryCall<ActivityRequest, ActivityReply>;
+    /**
+     * Ignores `by` and `sum`.
+     *
+     * @generated from protobuf rpc: CountRelated
+     */
+    countRelated(input: TotalsRequest, options?: RpcOptions): UnaryCall<TotalsRequest, CountReply>;
+    /**
+     * @generated from protobuf rpc: FollowTotals
+     */
+    followTotals(input: TotalsRequest, options?: RpcOptions): ServerStreamingCall<TotalsRequest, TotalsEvent>;
     /**
      * The same as Write and Follow. Release 0.4 lacks these two, so it refuses a request whose relations it would ignore.
      *
@@ -342,68 +354,84 @@ export class RowsClient implements IRowsClient, ServiceInfo {
         return stackIntercept<ActivityRequest, ActivityReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * Ignores `by` and `sum`.
+     *
+     * @generated from protobuf rpc: CountRelated
+     */
+    countRelated(input: TotalsRequest, options?: RpcOptions): UnaryCall<TotalsRequest, CountReply> {
+        const method = this.methods[20], opt = this._transport.mergeOptions(options);
+        return stackIntercept<TotalsRequest, CountReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: FollowTotals
+     */
+    followTotals(input: TotalsRequest, options?: RpcOptions): ServerStreamingCall<TotalsRequest, TotalsEvent> {
+        const method = this.methods[21], opt = this._transport.mergeOptions(options);
+        return stackIntercept<TotalsRequest, TotalsEvent>("serverStreaming", this._transport, method, opt, input);
+    }
+    /**
      * The same as Write and Follow. Release 0.4 lacks these two, so it refuses a request whose relations it would ignore.
      *
      * @generated from protobuf rpc: WriteRelated
      */
     writeRelated(input: WriteRequest, options?: RpcOptions): UnaryCall<WriteRequest, WriteReply> {
-        const method = this.methods[20], opt = this._transport.mergeOptions(options);
+        const method = this.methods[22], opt = this._transport.mergeOptions(options);
         return stackIntercept<WriteRequest, WriteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowRelated
      */
     followRelated(input: FollowRequest, options?: RpcOptions): ServerStreamingCall<FollowRequest, FollowEvent> {
-        const method = this.methods[21], opt = this._transport.mergeOptions(options);
+        const method = this.methods[23], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowRequest, FollowEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowOrphans
      */
     followOrphans(input: FollowOrphansRequest, options?: RpcOptions): ServerStreamingCall<FollowOrphansRequest, OrphanList> {
-        const method = this.methods[22], opt = this._transport.mergeOptions(options);
+        const method = this.methods[24], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowOrphansRequest, OrphanList>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Trash
      */
     trash(input: TrashRequest, options?: RpcOptions): UnaryCall<TrashRequest, TrashReply> {
-        const method = this.methods[23], opt = this._transport.mergeOptions(options);
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
         return stackIntercept<TrashRequest, TrashReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListHidden
      */
     listHidden(input: ListHiddenRequest, options?: RpcOptions): UnaryCall<ListHiddenRequest, ListHiddenReply> {
-        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListHiddenRequest, ListHiddenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: DeleteHidden
      */
     deleteHidden(input: DeleteHiddenRequest, options?: RpcOptions): UnaryCall<DeleteHiddenRequest, DeleteHiddenReply> {
-        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteHiddenRequest, DeleteHiddenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PushText
      */
     pushText(input: PushTextRequest, options?: RpcOptions): UnaryCall<PushTextRequest, PushTextReply> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<PushTextRequest, PushTextReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowText
      */
     followText(input: FollowTextRequest, options?: RpcOptions): ServerStreamingCall<FollowTextRequest, TextEvent> {
-        const method = this.methods[27], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowTextRequest, TextEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SetCursor
      */
     setCursor(input: SetCursorRequest, options?: RpcOptions): UnaryCall<SetCursorRequest, SetCursorReply> {
-        const method = this.methods[28], opt = this._transport.mergeOptions(options);
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
         return stackIntercept<SetCursorRequest, SetCursorReply>("unary", this._transport, method, opt, input);
     }
 }

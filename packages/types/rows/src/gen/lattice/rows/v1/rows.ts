@@ -615,6 +615,8 @@ export interface Query {
     table: string;
     /**
      * A JSON object with a condition for each field, such as {"status":"todo","rank":{"gte":2}}. Empty: all rows.
+     * `$or` is an array of such objects, of which one must match. `$author` is a key in hex, or {"in":[…]}: that of the device that
+     * has inserted the row, or under the rule `author` the id of its person.
      *
      * @generated from protobuf field: string where = 2
      */
@@ -1382,6 +1384,93 @@ export interface ActivityEntry {
      * @generated from protobuf field: repeated lattice.rows.v1.CellWrite cells = 8
      */
     cells: CellWrite[];
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.TotalsRequest
+ */
+export interface TotalsRequest {
+    /**
+     * @generated from protobuf field: string table = 1
+     */
+    table: string;
+    /**
+     * As in Query.
+     *
+     * @generated from protobuf field: string where = 2
+     */
+    where: string;
+    /**
+     * @generated from protobuf field: string defaults = 3
+     */
+    defaults: string;
+    /**
+     * The field whose values are the groups. A row counts for each element of an array or a set. Empty: one group, null.
+     *
+     * @generated from protobuf field: string by = 4
+     */
+    by: string;
+    /**
+     * The field to add up. Values that are not numbers count as 0.
+     *
+     * @generated from protobuf field: string sum = 5
+     */
+    sum: string;
+    /**
+     * As in FollowRequest.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 6
+     */
+    relations: Relation[];
+}
+/**
+ * The first step has all groups, and each later one those that have changed. Each write is whole in a step.
+ *
+ * @generated from protobuf message lattice.rows.v1.TotalsEvent
+ */
+export interface TotalsEvent {
+    /**
+     * As in FollowEvent.
+     *
+     * @generated from protobuf field: bool is_first = 1
+     */
+    isFirst: boolean;
+    /**
+     * @generated from protobuf field: repeated lattice.rows.v1.Total totals = 2
+     */
+    totals: Total[];
+    /**
+     * The step continues in the next event.
+     *
+     * @generated from protobuf field: bool more = 3
+     */
+    more: boolean;
+    /**
+     * Too much has changed. The stream ends: start it again.
+     *
+     * @generated from protobuf field: bool is_gap = 4
+     */
+    isGap: boolean;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.Total
+ */
+export interface Total {
+    /**
+     * Null for rows without a plain value. For `$author`, the first 32 hex digits.
+     *
+     * @generated from protobuf field: string key = 1
+     */
+    key: string;
+    /**
+     * 0: the group is gone.
+     *
+     * @generated from protobuf field: uint32 count = 2
+     */
+    count: number;
+    /**
+     * @generated from protobuf field: double sum = 3
+     */
+    sum: number;
 }
 /**
  * The methods for editors are Push, Watch and SetAwareness of lattice:yjs, for one field of a row. Updates and state vectors are
@@ -6015,6 +6104,227 @@ class ActivityEntry$Type extends MessageType<ActivityEntry> {
  */
 export const ActivityEntry = /* @__PURE__ */ new ActivityEntry$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class TotalsRequest$Type extends MessageType<TotalsRequest> {
+    constructor() {
+        super("lattice.rows.v1.TotalsRequest", [
+            { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "where", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "object" } },
+            { no: 3, name: "defaults", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "object" } },
+            { no: 4, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "sum", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 6, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation }
+        ]);
+    }
+    create(value?: PartialMessage<TotalsRequest>): TotalsRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.table = "";
+        message.where = "";
+        message.defaults = "";
+        message.by = "";
+        message.sum = "";
+        message.relations = [];
+        if (value !== undefined)
+            reflectionMergePartial<TotalsRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: TotalsRequest): TotalsRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string table */ 1:
+                    message.table = reader.string();
+                    break;
+                case /* string where */ 2:
+                    message.where = reader.string();
+                    break;
+                case /* string defaults */ 3:
+                    message.defaults = reader.string();
+                    break;
+                case /* string by */ 4:
+                    message.by = reader.string();
+                    break;
+                case /* string sum */ 5:
+                    message.sum = reader.string();
+                    break;
+                case /* repeated lattice.rows.v1.Relation relations */ 6:
+                    message.relations.push(Relation.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: TotalsRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string table = 1; */
+        if (message.table !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.table);
+        /* string where = 2; */
+        if (message.where !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.where);
+        /* string defaults = 3; */
+        if (message.defaults !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.defaults);
+        /* string by = 4; */
+        if (message.by !== "")
+            writer.tag(4, WireType.LengthDelimited).string(message.by);
+        /* string sum = 5; */
+        if (message.sum !== "")
+            writer.tag(5, WireType.LengthDelimited).string(message.sum);
+        /* repeated lattice.rows.v1.Relation relations = 6; */
+        for (let i = 0; i < message.relations.length; i++)
+            Relation.internalBinaryWrite(message.relations[i], writer.tag(6, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.TotalsRequest
+ */
+export const TotalsRequest = /* @__PURE__ */ new TotalsRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class TotalsEvent$Type extends MessageType<TotalsEvent> {
+    constructor() {
+        super("lattice.rows.v1.TotalsEvent", [
+            { no: 1, name: "is_first", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 2, name: "totals", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Total },
+            { no: 3, name: "more", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "is_gap", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<TotalsEvent>): TotalsEvent {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.isFirst = false;
+        message.totals = [];
+        message.more = false;
+        message.isGap = false;
+        if (value !== undefined)
+            reflectionMergePartial<TotalsEvent>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: TotalsEvent): TotalsEvent {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bool is_first */ 1:
+                    message.isFirst = reader.bool();
+                    break;
+                case /* repeated lattice.rows.v1.Total totals */ 2:
+                    message.totals.push(Total.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* bool more */ 3:
+                    message.more = reader.bool();
+                    break;
+                case /* bool is_gap */ 4:
+                    message.isGap = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: TotalsEvent, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bool is_first = 1; */
+        if (message.isFirst !== false)
+            writer.tag(1, WireType.Varint).bool(message.isFirst);
+        /* repeated lattice.rows.v1.Total totals = 2; */
+        for (let i = 0; i < message.totals.length; i++)
+            Total.internalBinaryWrite(message.totals[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        /* bool more = 3; */
+        if (message.more !== false)
+            writer.tag(3, WireType.Varint).bool(message.more);
+        /* bool is_gap = 4; */
+        if (message.isGap !== false)
+            writer.tag(4, WireType.Varint).bool(message.isGap);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.TotalsEvent
+ */
+export const TotalsEvent = /* @__PURE__ */ new TotalsEvent$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Total$Type extends MessageType<Total> {
+    constructor() {
+        super("lattice.rows.v1.Total", [
+            { no: 1, name: "key", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "value" } },
+            { no: 2, name: "count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 3, name: "sum", kind: "scalar", T: 1 /*ScalarType.DOUBLE*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Total>): Total {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.key = "";
+        message.count = 0;
+        message.sum = 0;
+        if (value !== undefined)
+            reflectionMergePartial<Total>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Total): Total {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string key */ 1:
+                    message.key = reader.string();
+                    break;
+                case /* uint32 count */ 2:
+                    message.count = reader.uint32();
+                    break;
+                case /* double sum */ 3:
+                    message.sum = reader.double();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Total, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string key = 1; */
+        if (message.key !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.key);
+        /* uint32 count = 2; */
+        if (message.count !== 0)
+            writer.tag(2, WireType.Varint).uint32(message.count);
+        /* double sum = 3; */
+        if (message.sum !== 0)
+            writer.tag(3, WireType.Bit64).double(message.sum);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.Total
+ */
+export const Total = /* @__PURE__ */ new Total$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class PushTextRequest$Type extends MessageType<PushTextRequest> {
     constructor() {
         super("lattice.rows.v1.PushTextRequest", [
@@ -7139,6 +7449,8 @@ export const Rows = /* @__PURE__ */ new ServiceType("lattice.rows.v1.Rows", [
     { name: "SetPresence", options: { "lattice.options.v1.summary": "For apps: show a value to the members who are online, for 30 seconds" }, I: SetPresenceRequest, O: SetPresenceReply },
     { name: "FollowPresence", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the values of the members who are online" }, I: FollowPresenceRequest, O: PresenceList },
     { name: "Activity", options: { "lattice.options.v1.summary": "For apps: list the latest writes to tables, or to one row" }, I: ActivityRequest, O: ActivityReply },
+    { name: "CountRelated", options: { "lattice.options.v1.summary": "For apps: count, on a node that knows relations" }, I: TotalsRequest, O: CountReply },
+    { name: "FollowTotals", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow counts and sums of a table" }, I: TotalsRequest, O: TotalsEvent },
     { name: "WriteRelated", options: { "lattice.options.v1.summary": "For apps: write, on a node that knows relations" }, I: WriteRequest, O: WriteReply },
     { name: "FollowRelated", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow, on a node that knows relations" }, I: FollowRequest, O: FollowEvent },
     { name: "FollowOrphans", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the rows that have lost a parent and are not hidden" }, I: FollowOrphansRequest, O: OrphanList },
