@@ -4,6 +4,7 @@ import { rows, type rowsV1 } from "@lattice/rows";
 import { Violation } from "../../violation.ts";
 import { methodsOf, type Mirror } from "../workload.ts";
 import { applyStep, checkedRows, checkQueries, rowText, TABLES, WHOLE_TABLES, type Rows } from "./tables.ts";
+import { naiveTotals, TotalsMirror } from "./totals-mirror.ts";
 
 interface Saved {
   readonly all: Rows;
@@ -14,11 +15,16 @@ const SAVED_COUNT_MAX = 8;
 
 export class RowsMirror implements Mirror {
   readonly #rows: Rows = new Map();
+  readonly #totals = new TotalsMirror();
   #since: Uint8Array = new Uint8Array();
   /** What a page would have if it had closed just before a gap or a restart. */
   readonly #saved: Saved[] = [];
 
   async follow(store: Store, signal: AbortSignal): Promise<void> {
+    await Promise.all([this.#followRows(store, signal), this.#totals.follow(store, signal)]);
+  }
+
+  async #followRows(store: Store, signal: AbortSignal): Promise<void> {
     this.#save();
     while (await this.#followToGap(store, signal)) {
       this.#save();
@@ -27,16 +33,17 @@ export class RowsMirror implements Mirror {
   }
 
   text(): string {
-    return textOf(this.#rows);
+    return textOf(this.#rows) + this.#totals.text();
   }
 
   async expected(store: Store): Promise<string> {
-    const text = textOf(await checkedRows(store));
+    const all = await checkedRows(store);
+    const text = textOf(all);
     for (const saved of this.#saved.splice(0)) {
       const shown = (await reloaded(store, saved)) ?? text;
       if (shown !== text) throw new Violation("stream", `a reload shows ${shown}, but the store has ${text}`);
     }
-    return text;
+    return text + naiveTotals(all);
   }
 
   #save(): void {

@@ -54,6 +54,18 @@ const QUESTIONS: readonly Question[] = [
     fits: ({ labels }) => (labels as string[] | undefined)?.[0] === "bug",
     ...byUpdate,
   },
+  { where: { status: { words: " NG dô" } }, fits: ({ status }) => status === "doing", ...byCreation },
+  {
+    where: { $or: [{ status: { words: "ne do" } }, { title: { words: "> <1" } }] },
+    fits: ({ status, title }) => status === "done" || (typeof title === "string" && title.startsWith("<1")),
+    ...byUpdate,
+  },
+  {
+    where: { status: { not: "done" }, $or: [{ rank: 2 }, { status: "todo", rank: null }] },
+    fits: ({ status, rank = null }) =>
+      status !== "done" && (rank === 2 || (status === "todo" && rank === null)),
+    ...byCreation,
+  },
   {
     where: { rank: { gte: 0 } },
     orderBy: "-rank",
@@ -73,6 +85,7 @@ export async function checkedRows(store: Store): Promise<Rows> {
     const { count } = await methods.count({ table: "issues", where, defaults: "{}" });
     assertSame(`the count of ${where}`, count, wantedBy(question, all).length);
   }
+  await checkAuthors(store, all);
   const { tables } = await methods.tables({});
   const sizes = Map.groupBy([...all.keys()].toSorted(), (name) => name.split("/")[0]);
   assertSame(
@@ -81,6 +94,20 @@ export async function checkedRows(store: Store): Promise<Rows> {
     [...sizes].map(([name, { length }]) => [name, length]),
   );
   return all;
+}
+
+async function checkAuthors(store: Store, all: Rows): Promise<void> {
+  const issues = [...all].filter(([name]) => name.startsWith("issues/"));
+  for (const [$author, own] of Map.groupBy(issues, ([, { author }]) => toHex(author))) {
+    for (const where of [{ $author }, { $or: [{ $author }] }].map((each) => JSON.stringify(each))) {
+      const found = await methodsOf(store, rows).list({ table: "issues", where });
+      assertSame(
+        where,
+        found.rows.map(({ id }) => `issues/${id}`),
+        own.map(([name]) => name).toSorted(),
+      );
+    }
+  }
 }
 
 /** For a store in use, whose indexes and columns of text must then follow all that happens to it. */
