@@ -10,6 +10,7 @@ import { rows } from "./tables/jobs/rows.ts";
 import { snapshot } from "./tables/jobs/snapshot.ts";
 import { teams } from "./tables/jobs/teams.ts";
 import { text } from "./tables/jobs/text.ts";
+import { totals } from "./tables/jobs/totals.ts";
 import { Stage } from "./tables/stage.ts";
 
 const JOBS: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
@@ -19,6 +20,7 @@ const JOBS: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
   page,
   grown,
   live,
+  totals,
   teams,
   swift: (stage) => native(stage, "Swift"),
   kotlin: (stage) => native(stage, "Kotlin"),
