@@ -151,6 +151,6 @@ export class RowSlice {
   }
 
   #isAfter(row: StoredRow, other: StoredRow): boolean {
-    return compareRows(this.selection.orderBy, row.read, other.read) > 0;
+    return compareRows(this.selection.orderBy, row.readToSort, other.readToSort) > 0;
   }
 }

@@ -127,7 +127,7 @@ export class Overlay {
     const fields: Record<string, Json | undefined> = { ...row?.fields, ...values };
     for (const name of change.unset) fields[name] = undefined;
     for (const set of change.sets) fields[set.field] = changedSet(fields[set.field], set);
-    return new StoredRow(this.#schema, {
+    const message = {
       ...before,
       fields: JSON.stringify(fields),
       files: [...before.files.filter(isKept), ...change.files],
@@ -141,7 +141,9 @@ export class Overlay {
       conflicts: before.conflicts.filter(isKept),
       updatedMs: Math.max(before.updatedMs, timeMs),
       tips: [],
-    });
+    };
+    const ownTimes = new Map(row === undefined ? [["$created", timeMs]] : row.ownTimes);
+    return new StoredRow(this.#schema, message, ownTimes.set("$updated", timeMs));
   }
 }
 
