@@ -3,6 +3,8 @@ import type { Store } from "@lattice/kernel";
 import { rows } from "@lattice/rows";
 import { Violation } from "../../violation.ts";
 import { methodsOf } from "../workload.ts";
+import { checkParents } from "./check-parents.ts";
+import { naiveParents } from "./naive-parents.ts";
 import { naiveRows } from "./naive-rows.ts";
 import { checkedRows, rowText } from "./tables.ts";
 
@@ -18,10 +20,12 @@ export async function checkRows(
     const { body = "" } = JSON.parse(plain?.fields ?? "{}") as { body?: string };
     found.push(rowText(name, { ...row, words: body.match(/<\w+>/g) ?? [] }));
   }
-  const wanted = [...naiveRows(store, log, counting)].map(([name, row]) => rowText(name, row));
+  const all = naiveRows(store, log, counting);
+  const wanted = [...all].map(([name, row]) => rowText(name, row));
   const wrong = [
     ...found.filter((line) => !wanted.includes(line)).map((line) => `+ ${line}`),
     ...wanted.filter((line) => !found.includes(line)).map((line) => `- ${line}`),
   ];
   if (wrong.length > 0) throw new Violation("rows", `wrong rows:\n${wrong.join("\n")}`);
+  await checkParents(store, all, naiveParents(store, all, { log, counting }));
 }

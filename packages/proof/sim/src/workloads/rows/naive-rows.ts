@@ -42,6 +42,7 @@ export function naiveRows(
     const [[existence], [birth]] = [of("existence"), of("birth")];
     if (existence === undefined) continue;
     const sets = Map.groupBy(of("element"), ({ field }) => field);
+    sets.delete("~seen");
     const fields = of("field").filter(({ field }) => !sets.has(field));
     const words = texts
       .flatMap((row) => (`${row.table}/${row.id}` === name ? row.texts : []))

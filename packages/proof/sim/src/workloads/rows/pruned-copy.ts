@@ -16,7 +16,7 @@ import { copiedSnapshot, forgetDeleted, switchStore, writeSnapshot } from "@latt
 import { RootCipher } from "@lattice/keyring";
 import { kvstore } from "@lattice/kvstore";
 import { equalBytes, HybridClock, sha256, storeIdOf, utf8, type PubKey } from "@lattice/model";
-import { rows } from "@lattice/rows";
+import { rows, rowsV1 } from "@lattice/rows";
 import { NONCE_BYTES, PEOPLE_LEVEL, Role } from "@lattice/systemstore";
 import { SimDisk } from "../../disk/sim-disk.ts";
 import { simPlace } from "../../disk/sim-place.ts";
@@ -27,7 +27,11 @@ import type { Prng } from "../../prng.ts";
 import { EventQueue, settled } from "../../scheduler.ts";
 import { ClockError, SimClock } from "../../sim-clock.ts";
 import { Violation } from "../../violation.ts";
+import { methodsOf } from "../workload.ts";
+import { assertNames, orphansOf, visibleRows } from "./check-parents.ts";
 import { checkRows } from "./check-rows.ts";
+import { RELATIONS } from "./tables.ts";
+import { FOLDERS, treeEdit } from "./tree-changes.ts";
 import { write } from "./write.ts";
 
 const NOTHING = new Uint8Array();
@@ -46,7 +50,14 @@ interface Story extends Stage {
   readonly removed: PubKey[];
 }
 
-const EVENTS = { switches: prune, reloads: reload, kills: kill, rebuilds: rebuild, cuts: cut };
+const EVENTS = {
+  switches: prune,
+  reloads: reload,
+  kills: kill,
+  rebuilds: rebuild,
+  cuts: cut,
+  deletes: deleteParent,
+};
 
 export async function prunedCopy(random: Prng, count: (what: string) => void): Promise<void> {
   const queue = new EventQueue();
@@ -101,9 +112,37 @@ async function prune({ ann, ben, random }: Story, keptCount = random.below(3)): 
 }
 
 async function erase(story: Story): Promise<void> {
-  await story.ben.pull(story.ann);
-  await forgetDeleted(story.ben.child);
+  const { ann, ben, random } = story;
+  await ben.pull(ann);
+  const [visible, orphans] = [await visibleRows(ben.child), await orphansOf(ben.child)];
+  if (random.chance(0.5)) await methodsOf(ben.child, rows).deleteHidden({ relations: RELATIONS });
+  await forgetDeleted(ben.child);
   await prune(story, 0);
+  assertNames("the rows after an erasure", (await visibleRows(ben.child)).keys(), visible.keys());
+  assertNames("the orphans after an erasure", (await orphansOf(ben.child)).keys(), orphans.keys());
+}
+
+/** The naive rule trusts the marks. This checks them: a delete hides all that it has seen, and nothing else. */
+async function deleteParent(story: Story): Promise<void> {
+  const { ann, ben, random } = story;
+  await check(story);
+  const [deleter, editor] = random.chance(0.5) ? [ann, ben] : [ben, ann];
+  const edits = [1, 2].map(() => treeEdit(editor.child, random, "unseen"));
+  await methodsOf(editor.child, rows).write({ changes: edits });
+  const id = random.pick(FOLDERS);
+  const changes = [rowsV1.Change_Kind.UPSERT, rowsV1.Change_Kind.DELETE].map((kind) => ({
+    kind,
+    table: "folders",
+    id,
+  }));
+  for (const change of changes)
+    await methodsOf(deleter.child, rows).write({ changes: [change], relations: RELATIONS });
+  if ([...(await orphansOf(deleter.child)).values()].includes(`folders/${id}`))
+    throw new Violation("rows", `the delete of folders/${id} leaves a row that it has seen`);
+  await check(story);
+  const visible = await visibleRows(ben.child);
+  const lost = edits.find((edit) => !visible.has(`${edit.table}/${edit.id}`));
+  if (lost !== undefined) throw new Violation("rows", `${lost.table}/${lost.id} has vanished unseen`);
 }
 
 async function reload({ ben }: Story): Promise<void> {

@@ -3,7 +3,17 @@ import type { Store } from "@lattice/kernel";
 import { rows, type rowsV1 } from "@lattice/rows";
 import { Violation } from "../../violation.ts";
 import { methodsOf, type Mirror } from "../workload.ts";
-import { applyStep, checkedRows, checkQueries, rowText, TABLES, WHOLE_TABLES, type Rows } from "./tables.ts";
+import { visibleRows } from "./check-parents.ts";
+import {
+  applyStep,
+  checkedRows,
+  checkQueries,
+  RELATIONS,
+  rowText,
+  TABLES,
+  WHOLE_TABLES,
+  type Rows,
+} from "./tables.ts";
 import { naiveTotals, TotalsMirror } from "./totals-mirror.ts";
 
 interface Saved {
@@ -38,7 +48,7 @@ export class RowsMirror implements Mirror {
 
   async expected(store: Store): Promise<string> {
     const all = await checkedRows(store);
-    const text = textOf(all);
+    const text = textOf(await visibleRows(store));
     for (const saved of this.#saved.splice(0)) {
       const shown = (await reloaded(store, saved)) ?? text;
       if (shown !== text) throw new Violation("stream", `a reload shows ${shown}, but the store has ${text}`);
@@ -56,7 +66,12 @@ export class RowsMirror implements Mirror {
   async #followToGap(store: Store, signal: AbortSignal): Promise<boolean> {
     const since = this.#since;
     if (since.length === 0) this.#rows.clear();
-    const request = { tables: [...TABLES], queries: since.length === 0 ? WHOLE_TABLES : [], since };
+    const request = {
+      tables: [...TABLES],
+      queries: since.length === 0 ? WHOLE_TABLES : [],
+      since,
+      relations: RELATIONS,
+    };
     const step: rowsV1.FollowEvent[] = [];
     for await (const event of methodsOf(store, rows).follow(request, { signal })) {
       if (signal.aborted) break;
@@ -74,7 +89,11 @@ export class RowsMirror implements Mirror {
 /** Undefined after a gap. */
 async function reloaded(store: Store, { all, since }: Saved): Promise<string | undefined> {
   const step: rowsV1.FollowEvent[] = [];
-  for await (const event of methodsOf(store, rows).follow({ tables: [...TABLES], since })) {
+  for await (const event of methodsOf(store, rows).follow({
+    tables: [...TABLES],
+    since,
+    relations: RELATIONS,
+  })) {
     if (event.isGap) return undefined;
     step.push(event);
     if (event.position.length > 0) break;

@@ -2,12 +2,19 @@
 import { toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { rows, rowsV1 } from "@lattice/rows";
+import { storedName } from "@lattice/rows/client";
 import { Violation } from "../../violation.ts";
 import { methodsOf } from "../workload.ts";
 
 /** Every write changes both in the same way. */
 export const TWINS = ["debits", "credits"] as const;
-export const TABLES: readonly string[] = ["issues", "marks", ...TWINS];
+export const NOTES: string = storedName("notes", "author");
+export const RELATIONS: rowsV1.Relation[] = [
+  { table: "folders", field: "in", parent: "folders" },
+  { table: NOTES, field: "in", parent: "folders" },
+  { table: NOTES, field: "also", parent: "folders" },
+];
+export const TABLES: readonly string[] = ["issues", "marks", ...TWINS, "folders", NOTES];
 export const STATUSES = ["todo", "doing", "done"] as const;
 export const LABELS = ["bug", "idea"] as const;
 
@@ -90,7 +97,7 @@ export async function checkedRows(store: Store): Promise<Rows> {
   const sizes = Map.groupBy([...all.keys()].toSorted(), (name) => name.split("/")[0]);
   assertSame(
     "the list of tables",
-    tables.map(({ name, count }) => [name, count]),
+    tables.map(({ name, count }) => [name.startsWith("notes") ? NOTES : name, count]),
     [...sizes].map(([name, { length }]) => [name, length]),
   );
   return all;

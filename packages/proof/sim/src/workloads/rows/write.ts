@@ -6,7 +6,8 @@ import type { Prng } from "../../prng.ts";
 import { Violation } from "../../violation.ts";
 import { appPayload } from "../app-payload.ts";
 import { methodsOf } from "../workload.ts";
-import { LABELS, STATUSES, TWINS } from "./tables.ts";
+import { LABELS, RELATIONS, STATUSES, TWINS } from "./tables.ts";
+import { treeChanges } from "./tree-changes.ts";
 
 const { Change, Change_Kind: Kind } = rowsV1;
 const ROW_COUNT = 4;
@@ -25,13 +26,15 @@ export async function write(store: Store, random: Prng): Promise<readonly Uint8A
     return written(store, from, word).map(({ hash }) => hash);
   }
   const changes = random.chance(0.2) ? twinChanges(random, word) : [issueChange(random, word)];
+  const mayUndo = changes.length === 1;
+  if (random.chance(0.6)) changes.push(...treeChanges(store, random, word));
   // The reply names no intention, so the write marks itself.
   const mark = Change.create({ kind: Kind.INSERT, table: "marks", id: word });
-  const { undo } = await methods.write({ changes: [...changes, mark] });
+  const { undo } = await methods.write({ changes: [...changes, mark], relations: RELATIONS });
   const intentions = written(store, from, word);
   for (const intention of intentions)
     assertAsAsked(appPayload(store, intention, rowsV1.RowsOp)!, changes, word);
-  if (changes.length === 1 && random.chance(0.1)) await methods.write({ changes: undo });
+  if (mayUndo && random.chance(0.1)) await methods.write({ changes: undo, relations: RELATIONS });
   return intentions.map(({ hash }) => hash);
 }
 
@@ -102,6 +105,7 @@ function assertAsAsked(op: rowsV1.RowsOp, changes: readonly rowsV1.Change[], wor
     const row = op.rows.find((each) => each.table === table && each.id === id);
     const values = JSON.parse(fields || "{}") as Record<string, unknown>;
     const asked = [...Object.keys(values), ...unset, ...sets.map(({ field }) => field)];
+    if (table === "folders") asked.push("~seen");
     const extra =
       row?.birth === undefined ? row?.cells.find(({ field }) => !asked.includes(field)) : undefined;
     if (extra !== undefined)
