@@ -98,12 +98,13 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
    * Returns operations that give an empty store this state, for `store copy`. `warn` shows the user a line about what they
    * do not preserve. Without `recreate`, a copy repeats the whole history, deleted data included, and says so. That makes each
    * operation see all earlier ones, so a type with `tracksSeen` cannot be copied without it. Only `core:rows` is ever given
-   * the state of a `target` that has data already.
+   * the state of a `target` that has data already, or the `relations` of an app.
    */
   readonly recreate?: (
     read: StateReader,
     warn: (text: string) => void,
     target?: StateReader,
+    relations?: string,
   ) => Iterable<Payload>;
   /** Runs before `recreate`, to load code that it needs. */
   readonly beforeRecreate?: () => Promise<unknown>;
@@ -210,7 +211,12 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
   /** If true, each operation for `apply` and `applyCut` must have `hasSeen`. */
   readonly tracksSeen?: boolean | undefined;
   readonly recreate?:
-    | ((read: StateReader, warn?: (text: string) => void, target?: StateReader) => Iterable<any>)
+    | ((
+        read: StateReader,
+        warn?: (text: string) => void,
+        target?: StateReader,
+        relations?: string,
+      ) => Iterable<any>)
     | undefined;
   readonly beforeRecreate?: (() => Promise<unknown>) | undefined;
   /** An operation without a role counts as a writer's. */
@@ -291,7 +297,8 @@ export function defineStore<Client, Payload extends object, Event>(
     files: definition.files,
     past: definition.past,
     tracksSeen,
-    recreate: recreate && ((read, warn = () => {}, target) => recreate.call(definition, read, warn, target)),
+    recreate:
+      recreate && ((read, warn = () => {}, ...rest) => recreate.call(definition, read, warn, ...rest)),
     beforeRecreate: definition.beforeRecreate,
     // Only a type with `tracksSeen` gets `hasSeen`. Adding a stand-in to every operation would slow all other types down.
     apply: (tx, op) =>

@@ -38,7 +38,7 @@ export const account: Operations<"account"> = {
   copyTeam: {
     kind: "write",
     defaults: { store: "", name: "", acceptIncomplete: false, withoutAccount: false },
-    optional: { token: "", keeper: "", phrase: "" },
+    optional: { token: "", keeper: "", phrase: "", relations: "" },
     async run(node, { store, keeper: address, token, ...choices }, caller) {
       const { signal, isPage } = caller;
       if (choices.name.trim() === "") throw new LatticeError("invalid-argument", "a team needs a name");

@@ -8,9 +8,10 @@ import { assert, compareBytes } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { CellWrite, RowsOp, RowWrite, TextWrite } from "./gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "./limits.ts";
+import { hiddenIn, isHidden } from "./parents/hidden.ts";
 import { shownName } from "./rules.ts";
 import { contentFields, fileOf, isFile, PRESENT, REMOVED } from "./state/content.ts";
-import { rowKey } from "./state/keys.ts";
+import { rowKey, SEEN } from "./state/keys.ts";
 import { allRows } from "./state/scan.ts";
 import { StoredRow, versionsOf } from "./state/stored-row.ts";
 import { documentName, textFieldsOf, textWriteOf } from "./text/document-name.ts";
@@ -24,11 +25,19 @@ interface Side {
   readonly row: StoredRow;
 }
 
-export function* recreate(read: StateReader, warn: Warn, target?: StateReader): Iterable<RowsOp> {
+export function* recreate(
+  read: StateReader,
+  warn: Warn,
+  target?: StateReader,
+  relations = "[]",
+): Iterable<RowsOp> {
+  const hidden = hiddenIn(read, relations);
   let rows: RowWrite[] = [];
   let bytes = 0;
   for (const row of allRows(read)) {
-    if (!row.exists) continue;
+    if (!row.exists || isHidden(hidden, row)) continue;
+    // An edit that has outlived a delete leaves its marks behind.
+    row.sets.delete(SEEN);
     if (row.isCropped)
       warn(
         `the row "${row.id}" of "${shownName(row.table)}" is over its limits, so the copy has only the part that it shows`,

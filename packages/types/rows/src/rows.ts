@@ -21,7 +21,7 @@ import { conflicts, count, countRelated, download, fields, get, list, tables } f
 import { byName } from "./methods/table-names.ts";
 import { watch } from "./methods/watch.ts";
 import { followOrphans } from "./parents/orphans.ts";
-import { deleteHidden, listHidden, trash } from "./parents/trash.ts";
+import { deleteHidden, trash } from "./parents/trash.ts";
 import { followPresence, setPresence } from "./presence.ts";
 import { recreate } from "./recreate.ts";
 import { mayWriteRow, shownName } from "./rules.ts";
@@ -89,7 +89,6 @@ export const rows: StoreType<RowsClient> = defineStore({
     countRelated,
     conflicts: byName(conflicts),
     trash,
-    listHidden,
     setPresence,
     activity,
     setCursor: async (context, request) => (await loadEditing()).setCursor(context, request),

@@ -17,7 +17,8 @@ export async function copyTeam(
   const { name, token, keeper, phrase, acceptIncomplete, signal } = options;
   await Promise.all([parts.flush(), parts.texts.save()]);
   const request = { name, token, keeper, phrase, acceptIncomplete, withoutAccount: !isForAccount, signal };
-  const { id, warnings } = await parts.store.operations.copyTeam(request);
+  const relations = parts.relations.length > 0 ? JSON.stringify(parts.relations) : undefined;
+  const { id, warnings } = await parts.store.operations.copyTeam({ ...request, relations });
   // With this option, a page remembers the team as its last one, as it does after `create`.
   const opening = { type: rowsService, isForAccount };
   return Object.assign(await device.open(id, opening), { joinProblems: warnings });

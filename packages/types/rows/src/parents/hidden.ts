@@ -3,8 +3,9 @@
  * hide the rows of a table with a write rule.
  */
 import { LatticeError } from "@lattice/model";
-import type { Cache, QueryContext } from "@lattice/store";
+import type { Cache, QueryContext, StateReader } from "@lattice/store";
 import type { Relation, RowsOp } from "../gen/lattice/rows/v1/rows.ts";
+import { isObject, parseJson } from "../json.ts";
 import { GRAPH_COUNT_MAX, RELATION_COUNT_MAX } from "../limits.ts";
 import { checkFieldName, checkStoredName } from "../names.ts";
 import type { Selection } from "../select/selection.ts";
@@ -46,6 +47,18 @@ export async function withHidden<Result>(
     if (hidden !== undefined) return await use(hidden);
     // A graph that keeps getting lost during the pauses would never be complete.
     if (met.add(graph).size <= 2) await context.pause?.();
+  }
+}
+
+/** For a copy, which has the relations as JSON. It does not pause. */
+export function hiddenIn(read: StateReader, json: string): Hidden {
+  const relations = parseJson(json, "the relations");
+  if (!Array.isArray(relations) || !relations.every(isObject))
+    throw new LatticeError("invalid-argument", "the relations must be an array of objects");
+  const graph = new RowGraph(read, checked(relations as unknown as Relation[]));
+  for (;;) {
+    const hidden = graph.hidden();
+    if (hidden !== undefined) return hidden;
   }
 }
 

@@ -155,6 +155,6 @@ export class RowGraph {
   }
 }
 
-export function compareNames(a: RowName, b: RowName): number {
+function compareNames(a: RowName, b: RowName): number {
   return compareValues(a.table, b.table) || compareValues(a.id, b.id);
 }

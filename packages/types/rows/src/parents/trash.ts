@@ -2,7 +2,7 @@
 import { LatticeError } from "@lattice/model";
 import type { QueryContext, StateRange } from "@lattice/store";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
-import { BATCH_ROW_COUNT_MAX, PAGE_COUNT_DEFAULT, PAGE_COUNT_MAX, REPLY_BYTES_MAX } from "../limits.ts";
+import { BATCH_ROW_COUNT_MAX, PAGE_COUNT_DEFAULT, REPLY_BYTES_MAX } from "../limits.ts";
 import { checkStoredName } from "../names.ts";
 import { Turn } from "../select/turn.ts";
 import { REMOVED } from "../state/content.ts";
@@ -13,7 +13,7 @@ import { StoredRow } from "../state/stored-row.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { submitDrafts, type Context } from "../write/submit.ts";
 import { withHidden } from "./hidden.ts";
-import { compareNames, type Hidden } from "./row-graph.ts";
+import type { Hidden } from "./row-graph.ts";
 
 export async function trash(
   context: QueryContext<v1.RowsOp>,
@@ -44,18 +44,6 @@ export async function trash(
 /** An erasure leaves none in a deleted row. */
 export function hasValues({ fields, sets }: StoredRow): boolean {
   return fields.values().some(({ content }) => content !== REMOVED) || sets.size > Number(sets.has(SEEN));
-}
-
-export function listHidden(
-  context: QueryContext<v1.RowsOp>,
-  { relations, after }: v1.ListHiddenRequest,
-): Promise<v1.ListHiddenReply> {
-  return withHidden(context, relations, ({ rows }) => ({
-    rows: Array.from(rows, ({ table, id }) => ({ table, id }))
-      .filter((row) => after === undefined || compareNames(row, after) > 0)
-      .sort(compareNames)
-      .slice(0, PAGE_COUNT_MAX),
-  }));
 }
 
 /** The lowest rows go first, so no hidden row becomes an orphan in between. */

@@ -16,6 +16,7 @@ export interface StateCopyOptions extends CopyOptions {
   readonly readsAtOnce: boolean;
   /** Adds only what the target lacks. That happens in one step, because a repetition would skip half a row. */
   readonly merges?: boolean;
+  readonly relations?: string | undefined;
   readonly warn: (text: string) => void;
 }
 
@@ -32,6 +33,7 @@ export async function copyState(from: Store, to: Store, options: StateCopyOption
     state.tables,
     warn,
     merges ? stateOf(to).tables : undefined,
+    options.relations,
   ) as Iterable<object>;
   const [{ version }, digest] = [from.history.local.summary(), state.digest()];
   const isUnchanged = (): boolean =>

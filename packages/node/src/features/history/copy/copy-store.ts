@@ -33,6 +33,8 @@ export interface CopyRequest {
   readonly acceptIncomplete?: boolean | undefined;
   /** Set if a sync before the copy has failed. The copy then counts as incomplete. */
   readonly mayBeStale?: boolean;
+  /** For the `recreate` of tables. */
+  readonly relations?: string | undefined;
   /** Creates the root of a copy that is a team. */
   readonly found?: (fill: FillTeam) => Promise<Entry>;
   readonly signal?: AbortSignal | undefined;
@@ -227,11 +229,11 @@ class Copier {
   }
 
   async #copyContent({ store: from, path }: Original, to: Store, rewrite?: Rewrite): Promise<void> {
-    const { readsAtOnce, signal } = this.#options;
+    const { readsAtOnce, relations, signal } = this.#options;
     const warn = (text: string): void => this.#report.note(`"${path}": ${text}`);
     assertCopyable(from);
     if (from.type.recreate === undefined) await copyHistory(from, to, { signal, rewrite });
-    else await copyState(from, to, { readsAtOnce, warn, signal, rewrite });
+    else await copyState(from, to, { readsAtOnce, relations, warn, signal, rewrite });
     const rejectedCount = to.status().poisonCount;
     if (rejectedCount > 0)
       this.#report.lack({

@@ -14,7 +14,7 @@ interface TeamCopierPorts extends Omit<CopyPorts, "nameClashes"> {
   readonly encryption: Encryption;
 }
 
-interface TeamCopyRequest extends Pick<CopyRequest, "name" | "acceptIncomplete"> {
+interface TeamCopyRequest extends Pick<CopyRequest, "name" | "acceptIncomplete" | "relations"> {
   readonly keeper: KeeperChoice | undefined;
   /** See `NewAccountTeam`. */
   readonly phrase?: string | undefined;

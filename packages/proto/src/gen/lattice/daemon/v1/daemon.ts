@@ -266,6 +266,12 @@ export interface CopyTeamRequest {
      * @generated from protobuf field: bool without_account = 7
      */
     withoutAccount: boolean;
+    /**
+     * For apps: a JSON array of lattice.rows.v1.Relation. The copy leaves out the rows that deleted parents hide.
+     *
+     * @generated from protobuf field: optional string relations = 8
+     */
+    relations?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.PartingRequest
@@ -5393,7 +5399,8 @@ class CopyTeamRequest$Type extends MessageType<CopyTeamRequest> {
             { no: 4, name: "keeper", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
             { no: 5, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
             { no: 6, name: "accept_incomplete", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 7, name: "without_account", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 7, name: "without_account", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 8, name: "relations", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }

@@ -13,8 +13,6 @@ import type { PushTextReply } from "./rows.ts";
 import type { PushTextRequest } from "./rows.ts";
 import type { DeleteHiddenReply } from "./rows.ts";
 import type { DeleteHiddenRequest } from "./rows.ts";
-import type { ListHiddenReply } from "./rows.ts";
-import type { ListHiddenRequest } from "./rows.ts";
 import type { TrashReply } from "./rows.ts";
 import type { TrashRequest } from "./rows.ts";
 import type { OrphanList } from "./rows.ts";
@@ -179,10 +177,6 @@ export interface IRowsClient {
      * @generated from protobuf rpc: Trash
      */
     trash(input: TrashRequest, options?: RpcOptions): UnaryCall<TrashRequest, TrashReply>;
-    /**
-     * @generated from protobuf rpc: ListHidden
-     */
-    listHidden(input: ListHiddenRequest, options?: RpcOptions): UnaryCall<ListHiddenRequest, ListHiddenReply>;
     /**
      * @generated from protobuf rpc: DeleteHidden
      */
@@ -400,38 +394,31 @@ export class RowsClient implements IRowsClient, ServiceInfo {
         return stackIntercept<TrashRequest, TrashReply>("unary", this._transport, method, opt, input);
     }
     /**
-     * @generated from protobuf rpc: ListHidden
-     */
-    listHidden(input: ListHiddenRequest, options?: RpcOptions): UnaryCall<ListHiddenRequest, ListHiddenReply> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
-        return stackIntercept<ListHiddenRequest, ListHiddenReply>("unary", this._transport, method, opt, input);
-    }
-    /**
      * @generated from protobuf rpc: DeleteHidden
      */
     deleteHidden(input: DeleteHiddenRequest, options?: RpcOptions): UnaryCall<DeleteHiddenRequest, DeleteHiddenReply> {
-        const method = this.methods[27], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteHiddenRequest, DeleteHiddenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PushText
      */
     pushText(input: PushTextRequest, options?: RpcOptions): UnaryCall<PushTextRequest, PushTextReply> {
-        const method = this.methods[28], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<PushTextRequest, PushTextReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowText
      */
     followText(input: FollowTextRequest, options?: RpcOptions): ServerStreamingCall<FollowTextRequest, TextEvent> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowTextRequest, TextEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SetCursor
      */
     setCursor(input: SetCursorRequest, options?: RpcOptions): UnaryCall<SetCursorRequest, SetCursorReply> {
-        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<SetCursorRequest, SetCursorReply>("unary", this._transport, method, opt, input);
     }
 }

@@ -1204,32 +1204,6 @@ export interface DeletedRow {
     author: Uint8Array;
 }
 /**
- * @generated from protobuf message lattice.rows.v1.ListHiddenRequest
- */
-export interface ListHiddenRequest {
-    /**
-     * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 1
-     */
-    relations: Relation[];
-    /**
-     * The last row of the previous page.
-     *
-     * @generated from protobuf field: lattice.rows.v1.Reference after = 2
-     */
-    after?: Reference;
-}
-/**
- * @generated from protobuf message lattice.rows.v1.ListHiddenReply
- */
-export interface ListHiddenReply {
-    /**
-     * Empty after the last page.
-     *
-     * @generated from protobuf field: repeated lattice.rows.v1.Reference rows = 1
-     */
-    rows: Reference[];
-}
-/**
  * @generated from protobuf message lattice.rows.v1.DeleteHiddenRequest
  */
 export interface DeleteHiddenRequest {
@@ -5447,107 +5421,6 @@ class DeletedRow$Type extends MessageType<DeletedRow> {
  */
 export const DeletedRow = /* @__PURE__ */ new DeletedRow$Type();
 // @generated message type with reflection information, may provide speed optimized methods
-class ListHiddenRequest$Type extends MessageType<ListHiddenRequest> {
-    constructor() {
-        super("lattice.rows.v1.ListHiddenRequest", [
-            { no: 1, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation },
-            { no: 2, name: "after", kind: "message", T: () => Reference }
-        ]);
-    }
-    create(value?: PartialMessage<ListHiddenRequest>): ListHiddenRequest {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.relations = [];
-        if (value !== undefined)
-            reflectionMergePartial<ListHiddenRequest>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListHiddenRequest): ListHiddenRequest {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.rows.v1.Relation relations */ 1:
-                    message.relations.push(Relation.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                case /* lattice.rows.v1.Reference after */ 2:
-                    message.after = Reference.internalBinaryRead(reader, reader.uint32(), options, message.after);
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListHiddenRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.rows.v1.Relation relations = 1; */
-        for (let i = 0; i < message.relations.length; i++)
-            Relation.internalBinaryWrite(message.relations[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        /* lattice.rows.v1.Reference after = 2; */
-        if (message.after)
-            Reference.internalBinaryWrite(message.after, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
-}
-/**
- * @generated MessageType for protobuf message lattice.rows.v1.ListHiddenRequest
- */
-export const ListHiddenRequest = /* @__PURE__ */ new ListHiddenRequest$Type();
-// @generated message type with reflection information, may provide speed optimized methods
-class ListHiddenReply$Type extends MessageType<ListHiddenReply> {
-    constructor() {
-        super("lattice.rows.v1.ListHiddenReply", [
-            { no: 1, name: "rows", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Reference }
-        ]);
-    }
-    create(value?: PartialMessage<ListHiddenReply>): ListHiddenReply {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.rows = [];
-        if (value !== undefined)
-            reflectionMergePartial<ListHiddenReply>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ListHiddenReply): ListHiddenReply {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated lattice.rows.v1.Reference rows */ 1:
-                    message.rows.push(Reference.internalBinaryRead(reader, reader.uint32(), options));
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: ListHiddenReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated lattice.rows.v1.Reference rows = 1; */
-        for (let i = 0; i < message.rows.length; i++)
-            Reference.internalBinaryWrite(message.rows[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
-}
-/**
- * @generated MessageType for protobuf message lattice.rows.v1.ListHiddenReply
- */
-export const ListHiddenReply = /* @__PURE__ */ new ListHiddenReply$Type();
-// @generated message type with reflection information, may provide speed optimized methods
 class DeleteHiddenRequest$Type extends MessageType<DeleteHiddenRequest> {
     constructor() {
         super("lattice.rows.v1.DeleteHiddenRequest", [
@@ -7455,7 +7328,6 @@ export const Rows = /* @__PURE__ */ new ServiceType("lattice.rows.v1.Rows", [
     { name: "FollowRelated", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow, on a node that knows relations" }, I: FollowRequest, O: FollowEvent },
     { name: "FollowOrphans", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the rows that have lost a parent and are not hidden" }, I: FollowOrphansRequest, O: OrphanList },
     { name: "Trash", options: { "lattice.options.v1.summary": "For apps: list the deleted rows of a table" }, I: TrashRequest, O: TrashReply },
-    { name: "ListHidden", options: { "lattice.options.v1.summary": "For apps: list the rows that deleted parents hide" }, I: ListHiddenRequest, O: ListHiddenReply },
     { name: "DeleteHidden", options: { "lattice.options.v1.summary": "For apps: delete the rows that deleted parents hide" }, I: DeleteHiddenRequest, O: DeleteHiddenReply },
     { name: "PushText", options: { "lattice.options.v1.summary": "For editors: add a Yjs update to a rich text" }, I: PushTextRequest, O: PushTextReply },
     { name: "FollowText", serverStreaming: true, options: { "lattice.options.v1.summary": "For editors: follow the Yjs updates and cursors of a rich text" }, I: FollowTextRequest, O: TextEvent },
