@@ -1,0 +1,3 @@
+export const text = {
+  "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: String(value) }) },
+} as const;
