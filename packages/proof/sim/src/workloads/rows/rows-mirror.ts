@@ -47,13 +47,14 @@ export class RowsMirror implements Mirror {
   }
 
   async expected(store: Store): Promise<string> {
-    const all = await checkedRows(store);
-    const text = textOf(await visibleRows(store));
+    await checkedRows(store);
+    const visible = await visibleRows(store);
+    const text = textOf(visible);
     for (const saved of this.#saved.splice(0)) {
       const shown = (await reloaded(store, saved)) ?? text;
       if (shown !== text) throw new Violation("stream", `a reload shows ${shown}, but the store has ${text}`);
     }
-    return text + naiveTotals(all);
+    return text + naiveTotals(visible);
   }
 
   #save(): void {

@@ -3,12 +3,12 @@ import type { Store } from "@lattice/kernel";
 import { toHex } from "@lattice/model";
 import { rows, type rowsV1 } from "@lattice/rows";
 import { methodsOf } from "../workload.ts";
-import type { Rows, ShownRow } from "./tables.ts";
+import { NOTES, RELATIONS, type Rows, type ShownRow } from "./tables.ts";
 
 interface Question {
   readonly request: Partial<rowsV1.TotalsRequest>;
   /** None if the row does not count. */
-  readonly groupsOf: (row: ShownRow) => unknown[];
+  readonly groupsOf: (row: ShownRow & { readonly id: string }) => unknown[];
 }
 
 const QUESTIONS: readonly Question[] = [
@@ -24,6 +24,14 @@ const QUESTIONS: readonly Question[] = [
   {
     request: { where: JSON.stringify({ $or: [{ status: "done" }, { title: { words: "> <" } }] }) },
     groupsOf: ({ values }) => (values["status"] === "done" || "title" in values ? [null] : []),
+  },
+  {
+    request: { table: "folders", by: "in", relations: RELATIONS },
+    groupsOf: ({ values }) => [values["in"] ?? null],
+  },
+  {
+    request: { table: NOTES, by: "$author", relations: RELATIONS },
+    groupsOf: ({ id, author }) => [(id[32] === "-" ? id : toHex(author)).slice(0, 32)],
   },
 ];
 
@@ -56,12 +64,15 @@ export class TotalsMirror {
 }
 
 /** What `text` must be. */
-export function naiveTotals(all: Rows): string {
-  const issues = [...all].flatMap(([name, row]) => (name.startsWith("issues/") ? row : []));
+export function naiveTotals(visible: Rows): string {
+  const rowsOf = (table = "issues") =>
+    [...visible].flatMap(([name, row]) =>
+      name.startsWith(`${table}/`) ? { ...row, id: name.slice(table.length + 1) } : [],
+    );
   return textOf(
-    QUESTIONS.map(({ groupsOf }) =>
-      Array.from(new Set(issues.flatMap(groupsOf)), (group) => {
-        const ranks = issues
+    QUESTIONS.map(({ request, groupsOf }) =>
+      Array.from(new Set(rowsOf(request.table).flatMap(groupsOf)), (group) => {
+        const ranks = rowsOf(request.table)
           .filter((row) => groupsOf(row).includes(group))
           .map(({ values }) => values["rank"]);
         const sum = ranks.filter((rank) => typeof rank === "number").reduce((a, b) => a + b, 0);
