@@ -185,11 +185,8 @@ function teamOf(parts: TeamParts, given: TeamOptions): Team {
     activity: ((query) =>
       liveActivity({ client, people, schemas, reads: parts.reads }, query)) as Team["activity"],
     orphans: deleted.orphans,
-    async emptyTrash(options) {
-      await parts.flush();
-      await client.deleteHidden({ relations });
-      await tablesStore.erase(options);
-    },
+    emptyTrash: async (options) =>
+      await (await import("./deleting/empty-trash.ts")).emptyTrash(parts, options),
     async upload(content, { name = (content as Partial<File> | undefined)?.name ?? "", ...options } = {}) {
       return storedFileOf(
         { ...(await tablesStore.uploadFile(content, options)), name, type: content.type },

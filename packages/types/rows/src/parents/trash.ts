@@ -1,5 +1,4 @@
 /** The methods for deleted rows, and for the rows that they hide. */
-import { LatticeError } from "@lattice/model";
 import type { QueryContext, StateRange } from "@lattice/store";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, PAGE_COUNT_DEFAULT, REPLY_BYTES_MAX } from "../limits.ts";
@@ -51,14 +50,6 @@ export async function deleteHidden(
   context: Context,
   { relations }: v1.DeleteHiddenRequest,
 ): Promise<v1.DeleteHiddenReply> {
-  if (context.role === "writer")
-    throw new LatticeError("permission-denied", "only admins may empty the trash: ask one");
-  // The erasure that follows would fail, and no restore of a parent would bring these rows back.
-  if (!context.hasWindow)
-    throw new LatticeError(
-      "failed-precondition",
-      "the tables have no window, so their trash cannot be erased: a copy of the team leaves it out",
-    );
   const deleteSome = ({ rows }: Hidden): Promise<readonly RowDraft[]> => {
     const drafts = [...rows].slice(-BATCH_ROW_COUNT_MAX).map((name) => new RowDraft(context.read, name));
     for (const draft of drafts) draft.delete();

@@ -1,0 +1,162 @@
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { z } from "zod";
+import { defineApp, LatticeError, ref, setOf, storedAs, table, type Team } from "../../src/index.ts";
+import { inMemory } from "../../src/memory.ts";
+import { teamOver, type TeamOptions } from "../../src/open-team.ts";
+import { parsePreview, type SavedPreview } from "../../src/preview/saved-preview.ts";
+import { TableSchema } from "../../src/schema/table-schema.ts";
+import { titles, valueWhen, watched } from "../tracker.ts";
+
+const cascade = { onDelete: "cascade" } as const;
+const tables = {
+  columns: storedAs("lists", table({ title: z.string() })),
+  cards: table({ title: z.string(), column: storedAs("list", ref("columns", cascade).optional()) }),
+  comments: table({ title: z.string(), card: ref("cards", cascade) }, { write: "author" }),
+};
+const board = defineApp({ tables, window: "30d" });
+type Board = Team<typeof board.schema>;
+
+async function scene() {
+  const team = await inMemory(board, "ann", "ben");
+  onTestFinished(team.close);
+  const [ann, ben] = team.members;
+  await fill(ann);
+  await team.settled();
+  return { ...team, ann, ben };
+}
+
+function fill({ transaction, tables: { columns, cards, comments } }: Board): Promise<void> {
+  return transaction(() => {
+    for (const id of ["a", "b"]) {
+      void columns.insert({ id, title: id });
+      void cards.insert({ id, title: id, column: id });
+      void comments.insert({ title: id, card: id });
+    }
+  });
+}
+
+/** Another tab on the same node. */
+async function tabOf(stores: Pick<Team, "store" | "tablesStore">, more: object = {}, preview?: SavedPreview) {
+  const schemas = Object.keys(tables).map((name) => new TableSchema(name, tables));
+  const tab = await teamOver(stores, { schemas, ...more } as unknown as TeamOptions, preview);
+  onTestFinished(tab.close);
+  return tab as unknown as Board;
+}
+
+describe("a ref that cascades", () => {
+  it("hides another person's rows, and reports a card that moves in meanwhile", async () => {
+    const { ann, ben, part, join, settled } = await scene();
+    const [comments, total] = [
+      await watched(ben.tables.comments.query()),
+      await watched(ben.tables.comments.totals()),
+    ];
+    part(ben);
+    await ben.tables.columns.delete("a");
+    await ann.tables.cards.update("b", { column: "a" });
+    await join();
+    expect([titles(comments.now()), total.now().count, await ann.tables.cards.count()]).toEqual([
+      ["b"],
+      1,
+      1,
+    ]);
+    expect(await ann.orphans.ready()).toMatchObject([
+      { table: "cards", row: { id: "b", column: "a" }, parent: { table: "columns", row: { title: "a" } } },
+    ]);
+    const status = await valueWhen(ben.status, ({ problems }) => problems.length > 0);
+    expect(status.problems).toMatchObject([{ code: "orphans", data: { count: 1 } }]);
+
+    await ben.undo();
+    expect(titles(comments.now())).toEqual(["a", "b"]);
+    await valueWhen(ben.status, ({ problems }) => problems.length === 0);
+    await ben.redo();
+    expect(titles(comments.now())).toEqual(["b"]);
+    await ben.tables.columns.delete("a");
+    await settled();
+    expect([comments.now(), await ann.orphans.ready()]).toEqual([[], []]);
+  });
+
+  it("has a trash, which a copy leaves out and an admin empties", async () => {
+    const { ann, ben, part, join, settled } = await scene();
+    const stored = async ({ tablesStore }: Board) =>
+      (await tablesStore.client.tables({})).tables.map(({ count }) => count);
+    const trash = await watched(ann.tables.columns.trash());
+    await ben.tables.columns.delete("a");
+    await settled();
+    expect(trash.now()).toMatchObject([{ row: { title: "a" }, by: { name: "ben" } }]);
+    await expect(ben.emptyTrash()).rejects.toThrow("only admins");
+    const copy = await ann.copy({ name: "copy" });
+    expect([await stored(ann), await stored(copy)]).toEqual([
+      [2, 2, 1],
+      [1, 1, 1],
+    ]);
+    await copy.tables.columns.delete("b");
+    await copy.emptyTrash();
+    expect(await stored(copy)).toEqual([]);
+    await copy.close();
+
+    part(ben);
+    await ben.tables.comments.insert({ title: "late", card: "a" });
+    await ann.emptyTrash({ force: true });
+    await join();
+    expect([trash.now(), await ann.tables.cards.trash().ready(), await stored(ann)]).toEqual([
+      [],
+      [],
+      [1, 2, 1],
+    ]);
+    expect(await ann.orphans.ready()).toMatchObject([
+      { row: { title: "late" }, parent: { id: "a", row: undefined } },
+    ]);
+  });
+
+  it("corrects a saved preview", async () => {
+    const { ann } = await scene();
+    const page = new EventTarget();
+    vi.stubGlobal("addEventListener", page.addEventListener.bind(page));
+    onTestFinished(() => void vi.unstubAllGlobals());
+    let saved: SavedPreview | undefined;
+    const write = (text?: string) => void (saved ??= parsePreview(text));
+    await (await tabOf(ann, { previews: { write } })).tables.comments.query().ready();
+    page.dispatchEvent(new Event("pagehide"));
+    await ann.tables.columns.delete("a");
+    const live = (await tabOf(ann, {}, saved)).tables.comments.query();
+    expect([titles(live.getSnapshot().value), titles(await live.ready())]).toEqual([["a", "b"], ["b"]]);
+  });
+
+  it("fails only what an older leading tab cannot do, until a newer one leads", async () => {
+    const { ann } = await scene();
+    const refuse = (): never => {
+      throw new LatticeError("unimplemented", "reload all tabs");
+    };
+    const client = { ...ann.tablesStore.client, followRelated: refuse, writeRelated: refuse };
+    const tablesStore = new Proxy(ann.tablesStore, {
+      get(target, name): unknown {
+        const value: unknown = name === "client" ? client : Reflect.get(target, name);
+        return typeof value === "function" ? value.bind(target) : value;
+      },
+    });
+    const {
+      tables: { columns, cards },
+      flush,
+    } = await tabOf({ store: ann.store, tablesStore });
+    for (const call of [
+      cards.query().ready,
+      () => columns.list({ where: { title: { words: "a" } } }),
+      () => columns.delete("a"),
+    ])
+      await expect(call()).rejects.toMatchObject({ code: "unimplemented" });
+    const all = await watched(columns.query());
+    await columns.insert({ title: "c" });
+    await flush();
+    expect(titles(all.now())).toEqual(["a", "b", "c"]);
+    Object.assign(client, ann.tablesStore.client);
+    await flush();
+    expect(titles(await cards.query().ready())).toEqual(["a", "b"]);
+  });
+
+  it("is checked where it is defined", () => {
+    expect(() => ref("a", { onDelete: "restrict" as never })).toThrow('{ onDelete: "cascade" }');
+    expect(() => defineApp({ tables: { a: table({ b: setOf(ref("a", cascade)) }) } })).toThrow(
+      "a.b: a ref in a set cannot cascade",
+    );
+  });
+});
