@@ -2,4 +2,4 @@ import { lattice } from "@lattice/vite";
 import react from "@vitejs/plugin-react";
 import { defineConfig } from "vite";
 
-export default defineConfig({ plugins: [react(), lattice({ keeper: true })] });
+export default defineConfig({ plugins: [react(), lattice({ keeper: true, types: "./src/types.ts" })] });

@@ -1,17 +1,15 @@
-import type { StoredFile, Version } from "@lattice/app";
+import type { Version } from "@lattice/app";
 import { useLive, useTeam } from "@lattice/react";
 import { app } from "./app.ts";
 
-type Value = string | StoredFile | undefined;
-
-/** The values that several people gave one field at the same time. */
-export function Conflict({
-  field,
-  versions,
-}: {
+interface Props<Value> {
   field: string;
   versions: readonly Version<Value>[] | undefined;
-}) {
+  nameOf?: (value: Value) => string | undefined;
+}
+
+/** The values that several people gave one field at the same time. */
+export function Conflict<Value>({ field, versions, nameOf = String }: Props<Value>) {
   const { canWrite } = useLive(useTeam(app).me);
   if (versions === undefined) return null;
   return (
@@ -19,7 +17,7 @@ export function Conflict({
       <p role="status">Several people changed the {field} at the same time. Keep one version:</p>
       {versions.map(({ value, by, keep }) => (
         <button key={by.key} onClick={() => void keep()}>
-          {by.name}: {typeof value === "string" ? value : (value?.name ?? "none")}
+          {by.name}: {nameOf(value) ?? "none"}
         </button>
       ))}
     </fieldset>

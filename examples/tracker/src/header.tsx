@@ -1,13 +1,17 @@
 import { useLive, useTeam } from "@lattice/react";
+import { Suspense } from "react";
 import { app } from "./app.ts";
+import { Dialog } from "./dialog.tsx";
 import { LineForm } from "./line-form.tsx";
 import { Members } from "./members.tsx";
 import { Online } from "./online.tsx";
+import { SavePhrase } from "./save-phrase.tsx";
+import { Orphans, Trash } from "./trash.tsx";
 
 export function Header() {
   const team = useTeam(app);
-  const { id, name, role, canWrite, hasPhrase, devices } = useLive(team.me);
-  const { isOnline, warnings } = useLive(team.status);
+  const { id, name, role, canWrite } = useLive(team.me);
+  const { isOnline, problems } = useLive(team.status);
   const { canUndo, canRedo } = useLive(team.history);
   return (
     <header>
@@ -27,7 +31,19 @@ export function Header() {
             Redo
           </button>
         )}
-        <Members />
+        {canWrite && (
+          <Dialog title="Trash">
+            <Trash />
+          </Dialog>
+        )}
+        <Dialog title="Members">
+          <Members />
+        </Dialog>
+        {import.meta.env.DEV && (
+          <a className="button" href="/__lattice/" target="_blank">
+            Inspect
+          </a>
+        )}
       </nav>
       {/* A member without a name shows as the start of its id. */}
       {name === id.slice(0, 8) && (
@@ -40,16 +56,18 @@ export function Header() {
           {role === "reader" ? "You can read, but not edit." : "You are no longer a member."}
         </p>
       )}
-      {role === "owner" && devices.length === 1 && !hasPhrase && (
-        <p className="note">
-          Browsers can delete their data. Add a device under Members, so that you cannot lose the team.
-        </p>
+      <Suspense>
+        <SavePhrase />
+        {canWrite && <Orphans />}
+      </Suspense>
+      {problems.map(
+        ({ code, text }) =>
+          code !== "orphans" && (
+            <p key={text} className="note">
+              {text}
+            </p>
+          ),
       )}
-      {warnings.map((warning) => (
-        <p key={warning} className="note">
-          {warning}
-        </p>
-      ))}
     </header>
   );
 }

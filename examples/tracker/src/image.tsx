@@ -1,22 +1,32 @@
-import { useFileUrl, useTeam } from "@lattice/react";
+import { useFile, useTeam } from "@lattice/react";
+import { useState } from "react";
 import { app, type Issue } from "./app.ts";
 import { Conflict } from "./conflict.tsx";
 
 export function Image({ issue, canWrite }: { issue: Issue; canWrite: boolean }) {
   const team = useTeam(app);
-  const url = useFileUrl(issue.image);
+  const { url, progress, error } = useFile(issue.image);
+  const [uploaded, setUploaded] = useState<number>();
 
   async function attach(input: HTMLInputElement) {
     const [file] = input.files ?? [];
-    if (file !== undefined) await issue.$set({ image: await team.upload(file) });
     input.value = "";
+    if (file === undefined) return;
+    const image = await team.upload(file, { onProgress: setUploaded }).finally(() => setUploaded(undefined));
+    await issue.$set({ image });
   }
 
   return (
     <>
       {issue.image &&
-        (url ? <img src={url} alt={issue.image.name} /> : <small>Waiting for {issue.image.name}…</small>)}
-      <Conflict field="image" versions={issue.$conflicts.image} />
+        (url ? (
+          <img src={url} alt={issue.image.name} />
+        ) : (
+          <progress aria-label="Download" value={progress} />
+        ))}
+      {error && <small role="status">{error.message}</small>}
+      {uploaded !== undefined && <progress aria-label="Upload" value={uploaded} />}
+      <Conflict field="image" versions={issue.$conflicts.image} nameOf={(image) => image?.name} />
       {canWrite && (
         <div className="row">
           <label className="button">

@@ -1,22 +1,36 @@
-import { useField, useLive, useTeam } from "@lattice/react";
+import { useField, useLive, usePrivate, useSnapshot, useTeam } from "@lattice/react";
 import { lazy, Suspense } from "react";
-import { app, LABELS, STATUSES, type Issue } from "./app.ts";
+import { Activity } from "./activity.tsx";
+import { app, LABELS, type Column, type Issue } from "./app.ts";
 import { Comments } from "./comments.tsx";
 import { Conflict } from "./conflict.tsx";
 import { Image } from "./image.tsx";
+import { views } from "./types.ts";
 
 // The editor is larger than the rest of the app, so it loads with the first issue.
 const Description = lazy(async () => ({ default: (await import("./description.tsx")).Description }));
 
-export function IssueView({ issue, onClose }: { issue: Issue; onClose: () => void }) {
-  const { canWrite } = useLive(useTeam(app).me);
+interface Props {
+  issue: Issue;
+  columns: readonly Column[];
+  onClose: () => void;
+}
+
+export function IssueView({ issue, columns, onClose }: Props) {
+  const team = useTeam(app);
+  const { canWrite } = useLive(team.me);
   const title = useField(issue, "title");
-  const status = useField(issue, "status");
+  const column = useField(issue, "column");
+  const notes = usePrivate(app.account)?.tables.notes;
+  const note = useField(notes, issue.id, "text");
+  const viewCount = useSnapshot(team.storeOf(views)).value?.[issue.id] ?? 0;
   const isSaved = issue.$heldBy.length > 0;
   return (
     <article aria-label="Issue">
       <div className="row">
-        <button onClick={onClose}>Close</button>
+        <button autoFocus onClick={onClose}>
+          Close
+        </button>
         <small role="status" className={isSaved ? "dot good" : "dot"}>
           {isSaved ? "Saved with the team" : "Only on this device"}
         </small>
@@ -30,12 +44,14 @@ export function IssueView({ issue, onClose }: { issue: Issue; onClose: () => voi
       {title.error && <p role="alert">{title.error}</p>}
       <Conflict field="title" versions={issue.$conflicts.title} />
       <small>
-        Opened by {issue.$author.name} on {new Date(issue.$created).toLocaleDateString()}
+        Opened by {issue.$author.name} on {new Date(issue.$created).toLocaleDateString()} · Views: {viewCount}
       </small>
       <fieldset disabled={!canWrite} className="row">
-        <select aria-label="Status" {...status}>
-          {STATUSES.map((each) => (
-            <option key={each}>{each}</option>
+        <select aria-label="Column" {...column}>
+          {columns.map(({ id, name }) => (
+            <option key={id} value={id}>
+              {name}
+            </option>
           ))}
         </select>
         {LABELS.map((label) => (
@@ -49,14 +65,20 @@ export function IssueView({ issue, onClose }: { issue: Issue; onClose: () => voi
           </button>
         ))}
       </fieldset>
-      <Conflict field="status" versions={issue.$conflicts.status} />
+      <Conflict
+        field="column"
+        versions={issue.$conflicts.column}
+        nameOf={(value) => columns.find(({ id }) => id === value)?.name}
+      />
       <div className="description">
         <Suspense>
           <Description field={issue.description} canWrite={canWrite} />
         </Suspense>
       </div>
       <Image issue={issue} canWrite={canWrite} />
+      {notes && <textarea aria-label="Private note" placeholder="A note that only you can read" {...note} />}
       <Comments issue={issue} canWrite={canWrite} />
+      <Activity issue={issue} columns={columns} />
     </article>
   );
 }

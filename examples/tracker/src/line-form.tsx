@@ -21,6 +21,7 @@ export function LineForm({ label, action, onSubmit }: Props) {
       <input
         aria-label={label}
         placeholder={label}
+        autoComplete="off"
         required
         value={text}
         onChange={(event) => setText(event.target.value)}

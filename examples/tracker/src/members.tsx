@@ -1,6 +1,6 @@
 import type { Member } from "@lattice/app";
 import { useLive, useTeam } from "@lattice/react";
-import { useRef, useState } from "react";
+import { useState } from "react";
 import { app } from "./app.ts";
 import { LineForm } from "./line-form.tsx";
 
@@ -11,74 +11,36 @@ export function Members() {
   const team = useTeam(app);
   const me = useLive(team.me);
   const members = useLive(team.members);
-  const dialog = useRef<HTMLDialogElement>(null);
   const remove = (member: Member) => confirm(`Remove ${member.name} from the team?`) && team.remove(member);
   return (
     <>
-      <button onClick={() => dialog.current!.showModal()}>Members</button>
-      <dialog ref={dialog} aria-label="Members">
-        <div className="row">
-          <h2>Members</h2>
-          <button onClick={() => dialog.current!.close()}>Done</button>
-        </div>
-        {members.map((member) => (
-          <div key={member.id} className="row">
-            <span>
-              {member.name} {member.isMe && <small>(you)</small>}
-            </span>
-            {me.isAdmin && !member.isMe && member.role !== "owner" ? (
-              <>
-                <RoleChoice
-                  label={`Role of ${member.name}`}
-                  role={member.role}
-                  onChange={(role) => void team.setRole(member, role)}
-                />
-                <button
-                  className="danger"
-                  aria-label={`Remove ${member.name}`}
-                  onClick={() => void remove(member)}
-                >
-                  Remove
-                </button>
-              </>
-            ) : (
-              <small>{member.role}</small>
-            )}
-          </div>
-        ))}
-        {me.role && <LineForm label="Your name" action="Rename" onSubmit={team.rename} />}
-        {me.role && <Devices />}
-        {me.isAdmin && <Invite />}
-      </dialog>
-    </>
-  );
-}
-
-function Devices() {
-  const team = useTeam(app);
-  const others = useLive(team.me).devices.filter(({ isThisDevice }) => !isThisDevice);
-  const [link, setLink] = useState<string>();
-  return (
-    <>
-      <div className="row">
-        <span>Your devices</span>
-        <button onClick={() => void team.addDevice().then(setLink)}>Add a device</button>
-      </div>
-      {link && <Link link={link} hint="Open this link on your other device within ten minutes." />}
-      {others.map((device) => (
-        <div key={device.key} className="row">
-          <span>{device.name}</span>
-          {device.isRemovable && (
-            <button
-              className="danger"
-              aria-label={`Remove the device ${device.name}`}
-              onClick={() => void (confirm(`Remove the device ${device.name}?`) && team.removeDevice(device))}
-            >
-              Remove
-            </button>
+      {members.map((member) => (
+        <div key={member.id} className="row">
+          <span>
+            {member.name} {member.isMe && <small>(you)</small>}
+          </span>
+          {me.isAdmin && !member.isMe && member.role !== "owner" ? (
+            <>
+              <RoleChoice
+                label={`Role of ${member.name}`}
+                role={member.role}
+                onChange={(role) => void team.setRole(member, role)}
+              />
+              <button
+                className="danger"
+                aria-label={`Remove ${member.name}`}
+                onClick={() => void remove(member)}
+              >
+                Remove
+              </button>
+            </>
+          ) : (
+            <small>{member.role}</small>
           )}
         </div>
       ))}
+      {me.role && <LineForm label="Your name" action="Rename" onSubmit={team.rename} />}
+      {me.isAdmin && <Invite />}
     </>
   );
 }
@@ -94,17 +56,13 @@ function Invite() {
         <RoleChoice label="Role of the new member" role={role} onChange={setRole} />
         <button onClick={() => void team.invite({ role }).then(setLink)}>Invite</button>
       </div>
-      {link && <Link link={link} hint="Send this link. It admits one browser." />}
+      {link && (
+        <label>
+          <small>Send this link. It admits one person.</small>
+          <input readOnly value={link} onFocus={(event) => event.target.select()} />
+        </label>
+      )}
     </>
-  );
-}
-
-function Link({ link, hint }: { link: string; hint: string }) {
-  return (
-    <label>
-      <small>{hint}</small>
-      <input readOnly value={link} onFocus={(event) => event.target.select()} />
-    </label>
   );
 }
 

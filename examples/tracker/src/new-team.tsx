@@ -1,5 +1,7 @@
 import { useJoin } from "@lattice/react";
 import { useState, type SubmitEvent } from "react";
+import { app } from "./app.ts";
+import { LineForm } from "./line-form.tsx";
 
 /** During development, that of the keeper beside Vite. A build takes it from `.env.production`. */
 const OWN_TOKEN: string | undefined = import.meta.env.VITE_KEEPER_TOKEN;
@@ -13,6 +15,10 @@ export function NewTeam() {
   function submit(event: SubmitEvent) {
     event.preventDefault();
     void create({ name, token: token.trim() });
+  }
+
+  async function signIn(phrase: string) {
+    for (const { text } of await app.recover({ phrase, keeper: token.trim() })) reportError(text);
   }
 
   if (invite !== undefined)
@@ -48,6 +54,7 @@ export function NewTeam() {
         )}
         <button disabled={isJoining}>Create</button>
       </form>
+      <LineForm label="Recovery phrase" action="Sign in" onSubmit={signIn} />
     </main>
   );
 }

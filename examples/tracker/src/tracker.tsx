@@ -1,27 +1,34 @@
-import { usePresence, useRow, useTeam } from "@lattice/react";
+import { useLive, usePresence, useRow, useRows, useTeam } from "@lattice/react";
 import { Suspense, useState } from "react";
 import { app } from "./app.ts";
+import { Board } from "./board.tsx";
 import { Header } from "./header.tsx";
-import { IssueList } from "./issue-list.tsx";
 import { IssueView } from "./issue-view.tsx";
+import { views } from "./types.ts";
 
 export function Tracker() {
   const team = useTeam(app);
+  const { canWrite } = useLive(team.me);
   const [openId, setOpenId] = useState<string>();
+  const columns = useRows(team.tables.columns, { orderBy: "rank" });
   const issue = useRow(team.tables.issues, openId);
   usePresence(team, { viewing: openId });
+
+  function open(id: string) {
+    setOpenId(id);
+    if (canWrite && id !== openId) void team.storeOf(views).submit({ issue: id });
+  }
+
   return (
     <>
       <Header />
       <main>
-        <IssueList openId={openId} onOpen={setOpenId} />
-        {issue === undefined ? (
-          <p className="nothing">Choose an issue, or add one.</p>
-        ) : (
-          <Suspense>
-            <IssueView key={issue.id} issue={issue} onClose={() => setOpenId(undefined)} />
-          </Suspense>
-        )}
+        <Board columns={columns} openId={openId} onOpen={open} />
+        <Suspense>
+          {issue && (
+            <IssueView key={issue.id} issue={issue} columns={columns} onClose={() => setOpenId(undefined)} />
+          )}
+        </Suspense>
       </main>
     </>
   );

@@ -1,0 +1,35 @@
+import { useLive, useSnapshot, useTeam } from "@lattice/react";
+import { app, type Issue } from "./app.ts";
+import { Online } from "./online.tsx";
+
+export function Card({ issue, onOpen }: { issue: Issue; onOpen: (id: string) => void }) {
+  const team = useTeam(app);
+  const { comments, votes } = team.tables;
+  const me = useLive(team.me);
+  // All cards share these three queries, and show without waiting for them.
+  const commentCount = useSnapshot(comments.totals({ by: "issue" })).value.get(issue.id)?.count;
+  const voteCount = useSnapshot(votes.totals({ by: "issue" })).value.get(issue.id)?.count;
+  const hasVoted = useSnapshot(votes.totals({ by: "issue", where: { $author: me.id } })).value.has(issue.id);
+  const id = votes.ownId(issue.id);
+  const vote = () => void (hasVoted ? votes.delete(id) : votes.upsert({ id, issue: issue.id }));
+  return (
+    <div>
+      <button className="plain" onClick={() => onOpen(issue.id)}>
+        {issue.title}
+      </button>
+      <small className="row">
+        <button className="label" aria-pressed={hasVoted} disabled={!me.canWrite} onClick={vote}>
+          Vote {voteCount}
+        </button>
+        {issue.labels.map((each) => (
+          <span key={each} className="label">
+            {each}
+          </span>
+        ))}
+        {Object.keys(issue.$conflicts).length > 0 && <span className="label warning">conflict</span>}
+        {commentCount && <span>Comments: {commentCount}</span>}
+        <Online viewing={issue.id} />
+      </small>
+    </div>
+  );
+}
