@@ -76,8 +76,11 @@ describeInBrowser("the oldest browser", () => {
     await ann.fill("Keeper token", keeper.token());
     await ann.submit("Team name", "Acme");
     await ann.submit("Your name", "Ann");
-    await ann.submit("New issue", "Login fails");
+    await ann.click("usual columns");
+    await ann.submit("New issue in To do", "Login fails");
+    await ann.click("Login fails");
     await ann.write("end", "on phones");
+    await ann.click("Members");
     await ann.click("Invite");
     await until(async () => expect(await ann.property("dialog [readonly]", "value")).toContain("#"));
     const link = String(await ann.property("dialog [readonly]", "value")).replace(

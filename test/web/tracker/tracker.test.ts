@@ -3,6 +3,7 @@ import type { Page } from "playwright-core";
 import { afterAll, expect, it } from "vitest";
 import { until } from "../../harness/until.ts";
 import { expectAccessible } from "../accessibility.ts";
+import { pictures } from "../browser.ts";
 import { chromium } from "../engines/chromium.ts";
 import { describeInEngines, ENGINES } from "../engines/describe-in-engines.ts";
 import { run } from "../in-tab.ts";
@@ -15,6 +16,18 @@ import { Person } from "./person.ts";
 const build = (): PageFiles => builtExample("tracker");
 const TITLE = '[aria-label="Title"]';
 
+/** Such as "To do: a, b | Done: c". */
+const BOARD = `return [...document.querySelectorAll(".board ul")].map((list) => list.getAttribute("aria-label") + ":" +
+  [...list.children].map((card) => " " + card.querySelector("button").textContent)).join(" | ")`;
+
+async function expectBoard(people: readonly Person[], board: string): Promise<void> {
+  for (const { tab } of people) await until(async () => expect(await run(tab, BOARD)).toBe(board));
+}
+
+async function expectText(person: Person, selector: string, text: string | RegExp): Promise<void> {
+  await until(async () => expect(await person.text(selector)).toMatch(text));
+}
+
 const ATTACH = `const canvas = Object.assign(document.createElement("canvas"), { width: 123, height: 45 });
   const bytes = Uint8Array.from(atob(canvas.toDataURL().split(",")[1]), (letter) => letter.charCodeAt(0));
   Object.defineProperty(found, "files", { value: [new File([bytes], "screen.png", { type: "image/png" })] });
@@ -24,7 +37,7 @@ describeInEngines(
   "the tracker",
   ({ engine, open }) => {
     // Each origin is a member of its own.
-    const [annSite, benSite] = [new Site(build), new Site(build)];
+    const [annSite, benSite, phoneSite] = [new Site(build), new Site(build), new Site(build)];
     let benLine: Line;
     let ann: Person;
     let ben: Person;
@@ -47,6 +60,17 @@ describeInEngines(
       benLine.setCut(isOffline);
     }
 
+    /** Checks Ann's screen in both themes. `LATTICE_WEB_PICTURES=FOLDER` saves it. */
+    async function look(name: string): Promise<void> {
+      if (engine !== chromium) return;
+      const page = ann.tab as Page;
+      for (const colorScheme of ["dark", "light"] as const) {
+        await page.emulateMedia({ colorScheme });
+        if (pictures) await page.screenshot({ path: `${pictures}/tracker-${name}-${colorScheme}.png` });
+        await expectAccessible({ page });
+      }
+    }
+
     afterAll(() => benLine.close());
 
     it("Ann creates a team and invites Ben, who sees her and her issue", async () => {
@@ -54,22 +78,26 @@ describeInEngines(
       await ann.fill("Keeper token", keeper.token());
       await ann.submit("Team name", "Acme");
       await ann.submit("Your name", "Ann");
-      await ann.submit("New issue", "Login fails");
+      await ann.click("usual columns");
+      await ann.submit("New issue in To do", "Login fails");
+      await ann.click("Login fails");
       await ann.write("end", "on phones");
       await until(async () => expect(await ann.text("article")).toContain("Saved with the team"));
+      await ann.click("Members");
       await ann.click("Invite");
       await until(async () =>
         expect(await ann.property("dialog [readonly]", "value")).toContain(`${annSite.url()}#`),
       );
       const link = await run<string>(ann.tab, `return document.querySelector("dialog [readonly]").value`);
+      await ann.with("dialog[open]", "found.close()");
       ben = await arrive(link.replace(annSite.url(), benSite.url()), "Ben");
-      await until(async () => expect(await ben.property(".issues [role=img]", "title")).toBe("Ann"));
+      await until(async () => expect(await ben.property(".board [role=img]", "title")).toBe("Ann"));
       await until(async () => expect(await ann.property("header [role=img]", "title")).toBe("Ben"));
     });
 
     it("Ben starts offline, and loads the editor and the code for files for the first time", async () => {
       await run(ben.tab, "await navigator.serviceWorker.ready");
-      await until(async () => expect(await ben.text(".issues")).toContain("Login fails"));
+      await until(async () => expect(await ben.text(".board")).toContain("Login fails"));
       setOffline(true);
       await ben.tab.goto(`${benSite.url()}?offline`);
       await ben.click("Login fails");
@@ -81,7 +109,7 @@ describeInEngines(
 
     it("both edit the issue, and what Ben types outlasts a reload in the same moment", async () => {
       await ann.fill("Title", "Login hangs");
-      await ann.fill("Status", "doing");
+      await ann.fill("Column", "doing");
       await ann.with("button.label", "found.click()", "bug");
       await ann.write("start", "Only ");
       await ben.with("button.label", "found.click()", "urgent");
@@ -114,7 +142,9 @@ describeInEngines(
           expect(await person.property(".tiptap", "editor.getText()")).toBe("Only on phones and tablets"),
         );
         await until(async () =>
-          expect(await person.text(".issues small")).toMatch(/^doing\s+bug\s+urgent\s+conflict$/),
+          expect(await person.text(".board li small")).toMatch(
+            /^Vote\s+bug\s+urgent\s+conflict\s+Comments: 1/,
+          ),
         );
         await until(async () => expect(await person.text(".comment")).toMatch(/^Ben [^]*Seen on the train$/));
         await until(async () => expect(await person.property("article img", "naturalWidth")).toBe(123));
@@ -127,10 +157,7 @@ describeInEngines(
         const page = ann.tab as Page;
         await page.getByRole("textbox", { name: "Description" }).click();
         await until(async () => expect(await ben.text(".collaboration-carets__label")).toBe("Ann"));
-        for (const colorScheme of ["light", "dark"] as const) {
-          await page.emulateMedia({ colorScheme });
-          await expectAccessible({ page });
-        }
+        await look("issue");
       });
     }
 
@@ -141,18 +168,121 @@ describeInEngines(
         await until(async () => expect(await person.property(TITLE, "value")).toBe("Login is slow"));
       }
       await ann.click("Delete");
-      await until(async () => expect(await ben.text()).toContain("No issues."));
+      await until(async () => expect(await ben.text()).not.toContain("Login is slow"));
       await ann.click("Undo");
       await until(async () => expect(await ben.property(TITLE, "value")).toBe("Login is slow"));
     });
 
-    it("the list filters and sorts, and an empty title is refused", async () => {
-      await ann.submit("New issue", "Tidy up");
-      await until(async () => expect(await ann.text(".issues")).toMatch(/^Tidy up[^]*Login/));
-      await ann.fill("Sort by", "title");
-      await until(async () => expect(await ann.text(".issues")).toMatch(/^Login[^]*Tidy up/));
-      await ann.fill("Any label", "bug");
-      await until(async () => expect(await ann.text(".issues")).not.toContain("Tidy up"));
+    it("counts votes and views, and shows who did what", async () => {
+      for (const person of [ann, ben]) await person.click("Vote");
+      await expectText(ben, ".board [aria-pressed=true]", "Vote 2");
+      await ben.click("Vote");
+      await expectText(ann, ".board [aria-pressed=true]", "Vote 1");
+      await expectText(ann, "article", "Views: 4");
+      await expectText(
+        ben,
+        "[aria-label=Activity]",
+        /Ann restored it[^]*Ann deleted it[^]*Ben changed the labels[^]*Ann moved it to Doing[^]*Ann added it/,
+      );
+    });
+
+    it("a private note reaches only the browser that has Ann's phrase", async () => {
+      await ann.fill("Private note", "Ask Ben");
+      await ann.with("summary", "found.click()");
+      await expectText(ann, "details p", /(\w+ ){11}/);
+      const phrase = String(await ann.text("details p"));
+      await ann.submit("Type it back", phrase);
+      await expectText(ann, "details", /^$/);
+      const phone = new Person(await open(phoneSite.url()));
+      await phone.fill("Keeper token", keeper.token());
+      await phone.submit("Recovery phrase", phrase);
+      await phone.click("Login is slow");
+      await until(async () => expect(await phone.property("textarea", "value")).toBe("Ask Ben"));
+      expect(await ben.property("textarea", "value")).toBe("");
+      await phone.tab.goto("about:blank");
+    });
+
+    it("finds issues by words, label and author", async () => {
+      await ann.click("Close");
+      for (const title of ["Tidy up", "Ship"]) await ben.submit("New issue in To do", title);
+      await expectBoard([ann], "To do: Tidy up, Ship | Doing: Login is slow | Done:");
+      await ann.fill("Search", "up tidy");
+      await expectBoard([ann], "To do: Tidy up | Doing: | Done:");
+      await ann.fill("Search", "bug");
+      await expectBoard([ann], "To do: | Doing: Login is slow | Done:");
+      await ann.fill("Search", "");
+      await ben.click("Mine");
+      await expectBoard([ben], "To do: Tidy up, Ship | Doing: | Done:");
+      await ben.click("Mine");
+    });
+
+    if (engine === chromium) {
+      it("moves cards with keys, a mouse and a finger", async () => {
+        const page = ann.tab as Page;
+        const grip = (title: string) => page.getByLabel(`Move ${title}`);
+        await grip("Ship").press("ArrowUp");
+        await expectBoard([ann, ben], "To do: Ship, Tidy up | Doing: Login is slow | Done:");
+        for (const key of ["Up", "Left", "Right", "Down"]) await page.keyboard.press(`Arrow${key}`);
+        await expectBoard([ann, ben], "To do: Tidy up | Doing: Login is slow, Ship | Done:");
+
+        const cornerOf = async (label: string) => {
+          const { x, y } = (await page.getByLabel(label).boundingBox())!;
+          return { x: x + 10, y: y + 10 };
+        };
+        const gap = await cornerOf("Move Ship");
+        await grip("Tidy up").hover();
+        await page.mouse.down();
+        await page.mouse.move(gap.x, gap.y, { steps: 3 });
+        await page.mouse.up();
+        await expectBoard([ann, ben], "To do: | Doing: Login is slow, Tidy up, Ship | Done:");
+
+        const desktop = page.viewportSize()!;
+        await page.setViewportSize({ width: 390, height: 844 });
+        const session = await page.context().newCDPSession(page);
+        for (const title of ["Tidy up", "Ship"]) {
+          const [from, to] = [await cornerOf(`Move ${title}`), await cornerOf("New issue in To do")];
+          await session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [from] });
+          await session.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [to] });
+          await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+          await expectText(ann, '[aria-label="To do"]', title);
+        }
+        await expectBoard([ann, ben], "To do: Tidy up, Ship | Doing: Login is slow | Done:");
+        expect(await ann.property("html", "scrollWidth")).toBeLessThanOrEqual(390);
+        await look("phone");
+        await page.setViewportSize(desktop);
+      });
+    }
+
+    it("reports a card that moves into a column while that is deleted", async () => {
+      setOffline(true);
+      await ben.fill("Column", "todo");
+      await ann.with('[aria-label="Delete To do"]', "found.click()");
+      await expectBoard([ann], "Doing: Login is slow | Done:");
+      setOffline(false);
+      await run(ben.tab, `dispatchEvent(new Event("online"))`);
+      for (const person of [ann, ben]) await expectText(person, "header", "“Login is slow” is in “To do”");
+      await look("orphan");
+      await ben.click("Restore both");
+      await expectBoard([ann, ben], "To do: Login is slow, Tidy up, Ship | Doing: | Done:");
+    });
+
+    it("Ben deletes an issue with Ann's vote, and she restores it and empties the trash", async () => {
+      await ben.with("article button", "found.click()", "Delete");
+      await ann.click("Trash");
+      await expectText(ann, "dialog[open]", "Login is slow deleted by Ben");
+      await look("trash");
+      await ann.click("Restore");
+      await expectText(ben, ".board", /Vote 1[^]*Comments: 1/);
+      await ben.with('[aria-label="Delete Done"]', "found.click()");
+      await expectText(ann, "dialog[open]", "Done deleted by Ben");
+      await ann.with("button", "confirm = () => true; found.click()", "Empty the trash");
+      await expectText(ann, "dialog[open]", "No deleted columns.");
+      await ann.with("dialog[open]", "found.close()");
+      await expectText(ben, "[aria-label=Activity]", /^Activity\s+Older changes are no longer kept.$/);
+    });
+
+    it("refuses an empty title", async () => {
+      await ann.click("Tidy up");
       await ann.fill("Title", "");
       await until(async () =>
         expect(await ann.text("article [role=alert]")).toContain("An issue needs a title."),
@@ -160,14 +290,12 @@ describeInEngines(
     });
 
     it("Ben becomes a reader, and is then removed", async () => {
+      await ann.click("Members");
       await ann.fill("Role of Ben", "reader");
       await until(async () => expect(await ben.text("header")).toContain("You can read, but not edit."));
       await until(async () => expect(await ben.property(TITLE, "readOnly")).toBe(true));
       await until(async () => expect(await ben.property(".tiptap", "isContentEditable")).toBe(false));
-      await ben.click("Add a device");
-      await until(async () =>
-        expect(await ben.property("dialog [readonly]", "value")).toContain("#lattice2"),
-      );
+      expect(await ben.text(".grip")).toBe("");
       await ann.with('[aria-label="Remove Ben"]', "confirm = () => true; found.click()");
       await until(async () => expect(await ben.text("header")).toContain("You are no longer a member."));
       expect(await run(ann.tab, `return document.getElementById("error").textContent`)).toBe("");
