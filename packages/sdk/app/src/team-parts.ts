@@ -180,9 +180,11 @@ export class TeamParts {
 
   /** The node's status, with what the node does not have yet. */
   get teamStatus(): TeamStatus {
-    const status = this.status.read().value;
+    const { value: status, isReady } = this.status.read();
     const unsavedCount = this.writer.unsavedCount + this.#otherUnsavedCount;
-    const unconfirmedCount = status.unconfirmedCount + unsavedCount;
+    // An outdated status may lack the write that has just reached the disk.
+    const countMin = isReady && !this.status.isCurrent ? 1 : 0;
+    const unconfirmedCount = Math.max(status.unconfirmedCount, countMin) + unsavedCount;
     const invalid = this.#schemas
       .map(({ name, storedName }) => ({ name, problems: this.queries.get(storedName)!.problems }))
       .filter(({ problems }) => problems.size > 0);
