@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
+  allConditions,
   compareRows,
   compareValues,
   matches,
@@ -61,10 +62,18 @@ const condition = fc.oneof(
   operator,
   fc.tuple(operator, operator).map(([a, b]) => ({ ...a, ...b })),
 );
-const part = fc.constantFrom("a", "A", "aa", "b", "E", "é", "xa", "1", "\0", "\ud83d", "\u0301", "");
-const ofText = fc.dictionary(fc.constantFrom("contains", "search"), part, { minKeys: 1, maxKeys: 2 });
+const part = fc.constantFrom("a", "A", "aa", "b", "E", "é", "xa", "1", "\0", "\ud83d", "\u0301", "", "b a");
+const ofText = fc.dictionary(fc.constantFrom("contains", "search", "words"), part, {
+  minKeys: 1,
+  maxKeys: 2,
+});
+const conditions = fc.dictionary(name, fc.oneof(condition, condition, ofText), { maxKeys: 2 });
+const alternative = fc.oneof(conditions, fc.dictionary(name, ofText, { minKeys: 1, maxKeys: 1 }));
+const withOr = fc
+  .tuple(conditions, fc.array(alternative, { maxLength: 3 }))
+  .map(([all, $or]) => ({ ...all, $or }));
 const query = fc.record({
-  where: fc.dictionary(name, fc.oneof(condition, condition, ofText), { maxKeys: 2 }) as fc.Arbitrary<Where>,
+  where: fc.oneof(conditions, conditions, conditions, withOr) as fc.Arbitrary<Where>,
   orderBy: fc.array(
     fc.tuple(fc.constantFrom("", "-"), name).map((parts) => parts.join("")),
     { maxLength: 2 },
@@ -121,7 +130,7 @@ test("queries, counts and pages give what the plain rules give", async () => {
         expect(result!.hasMore).toBe(limit > 0 && ids.length > limit);
         expect((await ann.methods.count(request)).count).toBe(ids.length);
         const isKnown = (field: string): boolean => plain.some((each) => field.replace("-", "") in each);
-        if (!["id", ...Object.keys(where), ...orderBy].every(isKnown)) continue;
+        if (!["id", ...allConditions(where).map(([field]) => field), ...orderBy].every(isKnown)) continue;
         // List refuses a condition that fits no value of its field, as a person's mistake.
         const paged = await pagesOf(ann, { ...request, limit: 2 * limit }).catch((error: unknown) => {
           expect(error).toMatchObject({ details: { unknown: "kind" } });
