@@ -134,3 +134,12 @@ it("says why the node cannot start, and serves the page anyway", async () => {
 it("refuses an option of the wrong type", () => {
   expect(() => lattice({ folder: 1 } as never)).toThrow(/lattice\(\).*folder/);
 });
+
+it("gives its node the app's store types", async () => {
+  await expect(dev({ types: "./types.mjs" })).rejects.toThrow("types.mjs does not exist");
+  const counter = new URL("../../../types/counter/src/index.ts", import.meta.url);
+  writeFileSync(join(root, "types.mjs"), `export { counter } from "${counter.href}";`);
+  await expectLink(await dev({ types: "./types.mjs" }));
+  await using client = await connect(join(root, ".lattice/lattice.sock"));
+  expect((await client.node.listTypes({})).types.at(-1)!.type).toMatch(/:counter$/);
+});
