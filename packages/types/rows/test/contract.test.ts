@@ -90,7 +90,8 @@ const invalid = fc
 
 /** The suite expects endless streams. These end after a gap, and when a new row replaces that of a text. */
 function endless(method: StoreMethod): StoreMethod {
-  if (method.kind !== "stream" || !["follow", "followText"].includes(method.info.localName)) return method;
+  if (method.kind !== "stream" || !["follow", "followRelated", "followText"].includes(method.info.localName))
+    return method;
   return {
     ...method,
     async *run(context, request, signal) {
@@ -107,6 +108,7 @@ function endless(method: StoreMethod): StoreMethod {
 }
 
 const fields = fc.constantFrom('{"f":1}', '{"f":"y","g":[2]}');
+const relations = fc.constant([{ table: "t", field: "f", parent: "t" }]);
 const place = { table, id, field };
 const change = fc
   .record({ id, fields, kind: fc.constantFrom(INSERT, UPSERT, DELETE, RESTORE) })
@@ -158,6 +160,13 @@ describeStore<RowsClient>(
       watch: any,
       write: fc.record({ changes: fc.array(change, { maxLength: 3 }) }),
       follow: fc.constant({ tables: ["t"], queries: [{ table: "t", orderBy: ["f"] }] }),
+      writeRelated: fc.record({ changes: fc.array(change, { maxLength: 3 }), relations }),
+      followRelated: fc.record({ tables: fc.constant(["t"]), relations }),
+      followOrphans: fc.record({ relations }),
+      deleteHidden: fc.record({ relations }),
+      trash: fc.record({ table }),
+      countRelated: fc.record({ table, relations }),
+      followTotals: fc.record({ table, relations }),
       setPresence: fc.constant({ client: "tab", state: "{}" }),
       activity: fc.constant({ tables: ["t"] }),
       pushText: withRow(fc.record({ field, update })),
