@@ -23,7 +23,8 @@ const QUESTIONS: readonly Question[] = [
   { request: { by: "$author" }, groupsOf: ({ author }) => [toHex(author).slice(0, 32)] },
   {
     request: { where: JSON.stringify({ $or: [{ status: "done" }, { title: { words: "> <" } }] }) },
-    groupsOf: ({ values }) => (values["status"] === "done" || "title" in values ? [null] : []),
+    groupsOf: ({ values }) =>
+      values["status"] === "done" || /<.*>/.test(JSON.stringify(values["title"])) ? [null] : [],
   },
   {
     request: { table: "folders", by: "in", relations: RELATIONS },
