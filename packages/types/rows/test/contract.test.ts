@@ -90,7 +90,10 @@ const invalid = fc
 
 /** The suite expects endless streams. These end after a gap, and when a new row replaces that of a text. */
 function endless(method: StoreMethod): StoreMethod {
-  if (method.kind !== "stream" || !["follow", "followRelated", "followText"].includes(method.info.localName))
+  if (
+    method.kind !== "stream" ||
+    !["follow", "followRelated", "followTotals", "followText"].includes(method.info.localName)
+  )
     return method;
   return {
     ...method,
