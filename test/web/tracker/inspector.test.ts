@@ -100,10 +100,10 @@ it("names the address of a keeper that does not answer", async () => {
   await sees(/Online/);
   await stopVite();
   await follow("Check the sync");
-  await sees(/problem[^]*127\.0\.0\.1[^]*Route/);
+  await sees(/problem[^]*127\.0\.0\.1[^]*Role\s+keeper/);
 });
 
-it("shows a conflict", async () => {
+it("shows a conflict, and resolves it", async () => {
   await submit("Title", "Mow today");
   await submit("Title", "Mow tomorrow", ben);
   await startVite(new URL(address).port);
@@ -111,6 +111,9 @@ it("shows a conflict", async () => {
   await follow("Decide");
   await sees(/Mow today/);
   await sees(/Mow tomorrow/);
+  await inspector.getByRole("button", { name: "Keep" }).last().click();
+  await until(async () => expect(await ben.getByLabel("Title").first().inputValue()).toBe("Mow today"));
+  expect(app.workers()).toHaveLength(1);
   expect(errors).toEqual([]);
 });
 

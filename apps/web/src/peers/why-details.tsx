@@ -30,17 +30,21 @@ export function WhyDetails({ peer, reply, authors }: WhyDetailsProps): ReactNode
       {authors.length === 0 ? null : <Authors authors={authors} />}
       <dl className="why-facts">
         <dt>Role</dt>
-        <dd>
-          {peer.role},{" "}
-          {peer.by === "" ? (
-            "created the store"
-          ) : (
-            <>
-              given by <UserText text={peer.by} />
-            </>
-          )}{" "}
-          <Ago ms={Number(peer.sinceMs)} isPast />
-        </dd>
+        {peer.role === "" ? (
+          <dd>keeper</dd>
+        ) : (
+          <dd>
+            {peer.role},{" "}
+            {peer.by === "" ? (
+              "created the store"
+            ) : (
+              <>
+                given by <UserText text={peer.by} />
+              </>
+            )}{" "}
+            <Ago ms={Number(peer.sinceMs)} isPast />
+          </dd>
+        )}
         <dt>Route</dt>
         <dd>{shownText(peer.route)}</dd>
         {peer.relayed === "" ? null : (
