@@ -59,6 +59,30 @@ async function submit(label: string, text: string, page = app): Promise<void> {
   await page.getByLabel(label).first().press("Enter");
 }
 
+it("is in no build, and neither are its handlers", async () => {
+  const marks = [
+    "__lattice",
+    "appCaller",
+    "inspectStream",
+    "this node knows no clusters",
+    "no difference between the states",
+  ];
+  const marksIn = (...folders: string[]): string[] => {
+    const texts = folders.flatMap((cwd) =>
+      globSync("**/*.{js,html}", { cwd }).map((file) => readFileSync(join(cwd, file), "utf8")),
+    );
+    expect(texts).not.toHaveLength(0);
+    return marks.filter((mark) => texts.some((text) => text.includes(mark)));
+  };
+  expect(
+    marksIn(
+      join(ROOT, "packages/sdk/vite/dist/inspector"),
+      join(ROOT, "packages/sdk/browser/dist/page/inspected"),
+    ),
+  ).toEqual(marks);
+  expect(marksIn(await builtStarter())).toEqual([]);
+});
+
 it("waits for the app, and offers nothing that needs a process", async () => {
   await inspector.goto(address);
   await sees(/Open the app in another tab/);
@@ -115,28 +139,4 @@ it("shows a conflict, and resolves it", async () => {
   await until(async () => expect(await ben.getByLabel("Title").first().inputValue()).toBe("Mow today"));
   expect(app.workers()).toHaveLength(1);
   expect(errors).toEqual([]);
-});
-
-it("is in no build, and neither are its handlers", async () => {
-  const marks = [
-    "__lattice",
-    "appCaller",
-    "inspectStream",
-    "this node knows no clusters",
-    "no difference between the states",
-  ];
-  const marksIn = (...folders: string[]): string[] => {
-    const texts = folders.flatMap((cwd) =>
-      globSync("**/*.{js,html}", { cwd }).map((file) => readFileSync(join(cwd, file), "utf8")),
-    );
-    expect(texts).not.toHaveLength(0);
-    return marks.filter((mark) => texts.some((text) => text.includes(mark)));
-  };
-  expect(
-    marksIn(
-      join(ROOT, "packages/sdk/vite/dist/inspector"),
-      join(ROOT, "packages/sdk/browser/dist/page/inspected"),
-    ),
-  ).toEqual(marks);
-  expect(marksIn(await builtStarter())).toEqual([]);
 });
