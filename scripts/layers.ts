@@ -14,7 +14,7 @@
  *  8. Outside the kernel, the product sees the log of a store only through `store.history`.
  */
 import { existsSync, globSync, readFileSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { toSlashes } from "./run.ts";
 import { checkStructure } from "./structure/check-structure.ts";
 import { findCommandNames } from "./structure/command-names.ts";
@@ -241,14 +241,14 @@ export function checkLayers(root: string): string[] {
 }
 
 export function readPlaces(): Map<string, Place> {
-  const rows = layers.map((row) => Object.keys(row));
+  const rows = layers.map((row) => Object.keys(row).map((key) => basename(key)));
   const places = new Map<string, Place>();
   layers.forEach((row, at) => {
     const below = rows.slice(at + 1).flat();
     for (const [key, list] of Object.entries(row)) {
       const isFree = list.includes("*");
       const folder = key.includes("/") || isFree ? key : packageFolder(key);
-      const name = key.slice(key.lastIndexOf("/") + 1);
+      const name = basename(key);
       places.set(name, { name, folder, row: at, allowed: new Set(isFree ? below : list), isFree });
     }
   });
