@@ -56,14 +56,21 @@ export function useField<Own extends Fields>(
 ): FieldProps;
 export function useField(first: unknown, second: string, third?: string): FieldProps {
   const table = third === undefined ? undefined : (first as Table | undefined);
-  const found = useRow(table!, table && second);
-  const row = table === undefined ? first : (found ?? absentRow(table, second));
-  return useFieldOf(row as Editable<object> | undefined, third ?? second);
+  const own = useRowToBe(table, second);
+  return useFieldOf(own ?? (first as Editable<object> | undefined), third ?? second);
 }
 
-/** `upsert` does the checking. */
-function absentRow(table: Table, id: string): Editable<object> {
-  return { id, $set: (patch) => table.upsert({ ...patch, id } as never), $check: () => undefined };
+/** Stands in for a missing row. A keystroke must not replace one that was deleted meanwhile, or that this app cannot show. */
+function useRowToBe(table: Table | undefined, id: string): Editable<object> | undefined {
+  const found = useRow(table!, table && id);
+  const [shownId, setShownId] = useState<string>();
+  if (found !== undefined && shownId !== id) setShownId(id);
+  if (table === undefined || found !== undefined) return found as Editable<object> | undefined;
+  return {
+    id,
+    $check: () => (shownId === id ? "it was deleted" : table.row(id).getSnapshot().invalid[0]?.problem),
+    $set: (patch) => table.upsert({ ...patch, id } as never),
+  };
 }
 
 function useFieldOf(row: Editable<object> | undefined, name: string): FieldProps {

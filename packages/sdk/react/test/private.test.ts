@@ -17,7 +17,7 @@ it("shares the private tables, inserts a row at the first keystroke, and follows
   const notes = table({ text: z.string() });
   const app = defineApp({ tables: {}, account: { tables: { notes } } }).on({ device: network.devices[0] });
   const { account, create } = app;
-  const opened = new Set<Pick<PrivateTables, "history">>();
+  const opened = new Set<PrivateTables<typeof app.schema>>();
   let field: FieldProps;
   function Note() {
     const own = usePrivate(account);
@@ -40,6 +40,9 @@ it("shares the private tables, inserts a row at the first keystroke, and follows
   await page.shows("[ab][ab]");
   type("abc");
   await page.shows("[abc][abc]");
+  await act(() => [...opened][1]!.tables.notes.delete("card"));
+  type("x");
+  expect([page.text(), field!.error]).toEqual(["[][x]", "it was deleted"]);
   page.show(null);
   await until(() =>
     expect([...opened].map(({ history }) => history.getSnapshot().error?.code)).toEqual(["closed", "closed"]),
