@@ -1,5 +1,5 @@
 /** An app is a schema, and the ways to a team that uses it. The calls are the same in a page and in Node. */
-import { addPolyfills, defaultDevice, peekInvite, previewPlace, usingLink } from "#device";
+import { addPolyfills, defaultDevice, peekInvite, previewPlace, takeInvite, usingLink } from "#device";
 import {
   checkType,
   windowMsOf,
@@ -151,9 +151,16 @@ function appOn<Schema extends AppSchema>(schema: Schema, place: OpenOptions): Ap
     ...(withAccount as unknown as WithAccount<Schema>),
     schema,
     on: (other) => appOn(schema, other),
-    start(options) {
+    async start(options) {
       const invite = peekInvite();
-      return invite === undefined ? app.resume(options) : app.join(invite, options);
+      if (invite === undefined) return await app.resume(options);
+      return await app.join(invite, options).catch(async (error: unknown) => {
+        // Otherwise each reload would throw, and hide the team that this device has. The error of the join is the one to show.
+        const own = options?.onRetry ? undefined : await app.resume(options).catch(() => undefined);
+        if (own !== undefined) takeInvite();
+        await own?.close();
+        throw error;
+      });
     },
     async resume(choices = {}) {
       checkOptions("an app", choices, { invite: "string?" });

@@ -54,6 +54,8 @@ export class TeamSession {
   #stopAsking: (() => void) | undefined;
   /** Of the join that runs, or that waits for a connection. */
   #joining: AbortController | undefined;
+  /** Resolves when that join has ended. Until then, a new one with the same invite would leave it in the address. */
+  #joinEnded: Promise<unknown> | undefined;
   #onError: (error: LatticeError) => void = () => undefined;
 
   readonly getSnapshot = (): SessionState => this.#state;
@@ -121,6 +123,7 @@ export class TeamSession {
     await this.#enqueue(target, async () => {
       this.#stopJoining();
       this.#set({ isJoining: true, error: undefined });
+      await this.#joinEnded;
       const team = await this.#attempt(() => open(target));
       await this.#show(target, team ?? this.#state.team);
     });
@@ -166,6 +169,7 @@ export class TeamSession {
       const joined = join({ ...target.options, signal, onRetry, onProgress }).catch((error: unknown) =>
         signal.aborted ? undefined : Promise.reject(error),
       );
+      this.#joinEnded = Promise.allSettled([joined]);
       const finish = async (): Promise<void> => {
         const team = await this.#attempt(() => joined);
         if (signal.aborted) return void (await this.#attempt(async () => void (await team?.close())));

@@ -122,3 +122,24 @@ it("start drops an invite to a store of another type", async () => {
   await expect(app.start()).rejects.toThrow("the store is a");
   expect(peekInvite()).toBeUndefined();
 });
+
+it("removes the invite after a click during the retries", async () => {
+  const { open, seen, network } = await invited();
+  const page = await open(true);
+  await page.shows("none invited");
+  network.part("ann");
+  await act(() => seen.joining.join(seen.joining.invite!));
+  network.join();
+  await act(() => seen.joining.join(seen.joining.invite!));
+  expect(peekInvite()).toBeUndefined();
+});
+
+it("opens the device's own team at the start after a failed one", async () => {
+  const { app, network } = await invited();
+  await (await app.create("own")).close();
+  network.part("ann");
+  await expect(app.start()).rejects.toMatchObject({ code: "unavailable" });
+  const team = await app.start();
+  await team?.close();
+  expect(team?.name).toBe("own");
+});
