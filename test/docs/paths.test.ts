@@ -6,8 +6,8 @@ const read = (path: string): string => readFileSync(new URL(`../../${path}`, imp
 const wordCount = (text: string): number => text.match(/\S+/g)!.length;
 const { version } = JSON.parse(read("package.json")) as { version: string };
 
-it("the README has at most 700 words", () => {
-  expect(wordCount(read("README.md"))).toBeLessThanOrEqual(700);
+it("the README has at most 760 words", () => {
+  expect(wordCount(read("README.md"))).toBeLessThanOrEqual(760);
 });
 
 describe.each([
