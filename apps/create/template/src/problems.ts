@@ -136,6 +136,8 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return `${data.member} is out, because their invite no longer counts. You can let them back in under Members.`;
     case "clock-wrong":
       return "The clock of this device is wrong.";
+    case "orphans":
+      return "Some entries belong to something that was deleted.";
     case "invalid-rows":
     case "update-needed":
       return "Some entries need a newer version of the app. Reload the page.";

@@ -26,6 +26,7 @@ import { LiveQueries } from "./tables/live-queries.ts";
 import type { TeamStatus } from "./team.ts";
 import type { OwnStore } from "./types/own-store.ts";
 import { afterWrites } from "./writing/after-writes.ts";
+import { heldEdits } from "./writing/held-edits.ts";
 import { Writer } from "./writing/writer.ts";
 
 const UNKNOWN_STATUS: StoreStatus = {
@@ -165,6 +166,7 @@ export class TeamParts {
       },
       onError: (error) => void (onError(error) || Promise.reject(error)),
     }));
+    listeners.add(() => this.#noteHeld());
     const services = {
       people,
       holders,
@@ -231,6 +233,7 @@ export class TeamParts {
     openParts.delete(this);
     await Promise.all([this.writer.flush(), this.texts.close(), this.inOwnStores("save")]);
     this.#closing.abort(closedError());
+    this.#noteHeld();
     this.follower.close(closedError());
     await Promise.all([this.inOwnStores("close"), this.tablesStore.close(), this.store.close()]);
   }
@@ -244,7 +247,15 @@ export class TeamParts {
   #afterWrite(whenShown: () => void): void {
     this.status.refresh();
     for (const listener of Array.from(afterWrites)) listener(this.store.id);
+    this.#noteHeld();
     this.follower.whenCurrent(whenShown);
+  }
+
+  #noteHeld(): void {
+    heldEdits.note(
+      this.store,
+      !this.closed.aborted && this.writer.unsavedCount + this.#otherUnsavedCount > 0,
+    );
   }
 
   #show(change: rowsV1.Change): () => void {

@@ -2,6 +2,7 @@ import type { AccountStatus } from "@lattice/handle";
 import { liveOf } from "@lattice/store/live";
 import { derived, Watched } from "../people/watched.ts";
 import { afterWrites } from "../writing/after-writes.ts";
+import { heldEdits } from "../writing/held-edits.ts";
 import type { WithAccount } from "./account.ts";
 import { accountCalls, type AccountPlace } from "./account-calls.ts";
 
@@ -31,17 +32,23 @@ export function appAccount(place: AccountPlace): WithAccount & Pick<Calls, "firs
   /** The node reports a write a moment later, and a program may ask at once. */
   function onWrite(id: string): void {
     const { value } = status.read();
-    const teams = value.teams.map((team) => (team.id === id ? { ...team, isSaved: false } : team));
     if (value.isSaved || value.teams.some((team) => team.id === id && team.isSaved))
-      status.refresh({ ...value, isSaved: false, teams });
+      status.refresh(withUnsaved(value, [id]));
   }
+  const shown = derived([status, heldEdits], () => withUnsaved(status.read().value, heldEdits.teamIds()));
   const part = <Name extends keyof AccountStatus>(name: Name) =>
-    liveOf(derived([status], () => status.read().value[name]));
+    liveOf(derived([shown], () => shown.read().value[name]));
   return {
-    account: { ...methods, status: liveOf(status), isSaved: part("isSaved") },
+    account: { ...methods, status: liveOf(shown), isSaved: part("isSaved") },
     teams: part("teams"),
     joinAccount,
     recover,
     firstTeam,
   };
+}
+
+function withUnsaved(status: AccountStatus, ids: readonly string[]): AccountStatus {
+  if (ids.length === 0) return status;
+  const teams = status.teams.map((team) => (ids.includes(team.id) ? { ...team, isSaved: false } : team));
+  return { ...status, isSaved: false, teams };
 }

@@ -38,7 +38,7 @@ export class DeletedRows {
 
   get problems(): Reason[] {
     const count = this.orphans.getSnapshot().isReady ? this.#orphanCount : 0;
-    const text = `${counted(count, "row has", "rows have")} a deleted parent: move or delete each of team.orphans, or restore its parent`;
+    const text = `${counted(count, "row has", "rows have")} a deleted parent: move or delete each one, or restore its parent`;
     return count === 0 ? [] : [coded("orphans", { count }, text)];
   }
 
