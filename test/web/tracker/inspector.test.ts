@@ -50,7 +50,7 @@ async function startVite(port: string): Promise<void> {
   address = /Inspect: (\S+)/.exec(output)![1]!;
 }
 
-const sees = (text: RegExp): Promise<void> =>
+const expectText = (text: RegExp): Promise<void> =>
   until(async () => expect(await inspector.innerText("body")).toMatch(text));
 const follow = (name: string): Promise<void> => inspector.getByRole("link", { name }).first().click();
 
@@ -85,24 +85,24 @@ it("is in no build, and neither are its handlers", async () => {
 
 it("waits for the app, and offers nothing that needs a process", async () => {
   await inspector.goto(address);
-  await sees(/Open the app in another tab/);
+  await expectText(/Open the app in another tab/);
   await app.goto(new URL("/", address).href);
   await app.getByLabel("Your name").fill("Ann");
   await submit("Team name", "Garden");
   await submit("New task", "Water the roses");
-  await sees(/Garden/);
+  await expectText(/Garden/);
   expect(await inspector.innerText("body")).not.toMatch(/Cluster|Devices|Sign out/);
 });
 
 it("shows rows and authors, also after either tab reloads", async () => {
   await follow("Garden");
   await inspector.reload();
-  await sees(/Water the roses/);
+  await expectText(/Water the roses/);
   await app.reload();
   await submit("New task", "Mow the lawn");
-  await sees(/Mow the lawn/);
+  await expectText(/Mow the lawn/);
   await follow("Activity");
-  await sees(/Ann\s+added tasks/);
+  await expectText(/Ann\s+added tasks/);
 });
 
 it("lists a new member", async () => {
@@ -116,15 +116,15 @@ it("lists a new member", async () => {
   await ben.getByRole("button", { name: "Join the team" }).click();
   await ben.getByLabel("Title").nth(1).waitFor();
   await follow("Members");
-  await sees(/Ben/);
+  await expectText(/Ben/);
 });
 
 it("names the address of a keeper that does not answer", async () => {
   await follow("Settings");
-  await sees(/Online/);
+  await expectText(/Online/);
   await stopVite();
   await follow("Check the sync");
-  await sees(/problem[^]*127\.0\.0\.1[^]*Role\s+keeper/);
+  await expectText(/problem[^]*127\.0\.0\.1[^]*Role\s+keeper/);
 });
 
 it("shows a conflict, and resolves it", async () => {
@@ -133,8 +133,8 @@ it("shows a conflict, and resolves it", async () => {
   await startVite(new URL(address).port);
   await inspector.goto(address);
   await follow("Decide");
-  await sees(/Mow today/);
-  await sees(/Mow tomorrow/);
+  await expectText(/Mow today/);
+  await expectText(/Mow tomorrow/);
   await inspector.getByRole("button", { name: "Keep" }).last().click();
   await until(async () => expect(await ben.getByLabel("Title").first().inputValue()).toBe("Mow today"));
   expect(app.workers()).toHaveLength(1);

@@ -25,7 +25,7 @@ import type { KeeperDisk } from "../keeper-disk.ts";
 import { RELEASED_KEEP_MS, SIZE_TOLERANCE, STORES_PER_TEAM_MAX } from "../limits.ts";
 import type { Pacer } from "../pacing.ts";
 import type { Registry } from "../accounts/registry.ts";
-import { passOf, type TeamRecord } from "../team-record.ts";
+import type { TeamRecord } from "../team-record.ts";
 import { Allowances } from "./allowances.ts";
 import { Bouncer } from "./bouncer.ts";
 import { Deposits } from "./deposits.ts";

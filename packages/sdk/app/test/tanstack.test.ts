@@ -14,6 +14,7 @@ import {
 } from "@tanstack/db";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
+import { until } from "../../../../test/harness/until.ts";
 
 const app = defineApp({
   tables: {
@@ -87,11 +88,11 @@ describe("a collection of TanStack DB", () => {
     expect([joined.toArray, loaded()]).toMatchObject([[{ title: "Slow" }], ["c1", "i1"]]);
     await network.settled();
     await ben.tables.comments.update("c1", { issue: "i3" });
-    await expect.poll(() => [joined.toArray, loaded()]).toMatchObject([[{ title: "i3" }], ["c1", "i3"]]);
+    await until(() => expect([joined.toArray, loaded()]).toMatchObject([[{ title: "i3" }], ["c1", "i3"]]));
     await comments.update("c1", (draft) => void (draft.issue = "i2")).isPersisted.promise;
-    await expect.poll(() => joined.toArray).toMatchObject([{ title: "i2" }]);
+    await until(() => expect(joined.toArray).toMatchObject([{ title: "i2" }]));
     await joined.cleanup();
-    await expect.poll(loaded).toEqual([]);
+    await until(() => expect(loaded()).toEqual([]));
   });
 
   it("gives whole answers on demand, also for predicates and limits that a node does not get", async () => {
@@ -112,7 +113,7 @@ describe("a collection of TanStack DB", () => {
     expect(issues.has("i2")).toBe(false);
     expect(await firstTwo(like, "%2").toArrayWhenReady()).toMatchObject([{ id: "i2" }, { id: "i3" }]);
     await ann.tables.issues.delete("i1");
-    await expect.poll(() => exact.toArray).toMatchObject([{ id: "i3" }, { id: "i4" }]);
+    await until(() => expect(exact.toArray).toMatchObject([{ id: "i3" }, { id: "i4" }]));
   });
 
   it("writes only what has changed, so concurrent edits merge", async () => {

@@ -172,7 +172,8 @@ export class TeamSession {
       this.#joinEnded = Promise.allSettled([joined]);
       const finish = async (): Promise<void> => {
         const team = await this.#attempt(() => joined);
-        if (signal.aborted) return void (await this.#attempt(async () => void (await team?.close())));
+        if (signal.aborted)
+          return void (await this.#attempt(async () => team?.close().then(() => undefined)));
         this.#set({ isRetrying: false });
         await this.#show(target, team ?? this.#state.team);
       };

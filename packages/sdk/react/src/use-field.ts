@@ -65,11 +65,11 @@ function useRowToBe(table: Table | undefined, id: string): Editable<object> | un
   const found = useRow(table!, table && id);
   const [shownId, setShownId] = useState<string>();
   if (found !== undefined && shownId !== id) setShownId(id);
-  if (table === undefined || found !== undefined) return found as Editable<object> | undefined;
+  if (table === undefined || found !== undefined) return found;
   return {
     id,
     $check: () => (shownId === id ? "it was deleted" : table.row(id).getSnapshot().invalid[0]?.problem),
-    $set: (patch) => table.upsert({ ...patch, id } as never),
+    $set: (patch) => table.upsert({ ...patch, id }),
   };
 }
 

@@ -38,7 +38,7 @@ async function invited() {
     open: (asksToJoin: boolean) =>
       render(h(TeamProvider<typeof app.schema>, { ...props, asksToJoin }, h(Inside))),
     names: async () => (await team.store.people()).map(({ name }) => name),
-    reconnect() {
+    reconnect: () => {
       network.join();
       window.dispatchEvent(new window.Event("online"));
     },
@@ -93,6 +93,7 @@ it("drops an invite that can never work, also during the retries", async () => {
   await page.shows("none invited retrying unavailable");
   reconnect();
   await page.shows("none invite-invalid");
+  expect(peekInvite()).toBeUndefined();
   page.show(null);
   visit("#lattice1broken");
   await (await open(true)).shows("none invite-invalid");

@@ -25,7 +25,7 @@ it("shares the private tables, inserts a row at the first keystroke, and follows
     if (own !== undefined) opened.add(own);
     return own === undefined ? "-" : `[${field.value}]`;
   }
-  const type = (value: string) => act(() => field.onChange({ currentTarget: { value } as never }));
+  const type = (value: string) => act(() => field.onChange({ currentTarget: { value } }));
   const view = h(Suspense, null, h(Note), h(Note));
   const page = await render(h(TeamProvider<typeof app.schema>, { app, noTeam: view }, view));
   await page.shows("--");

@@ -9,6 +9,7 @@ interface Op {
   readonly isRemoval?: boolean;
 }
 
+// oxlint-disable-next-line typescript/no-explicit-any -- It stands in for the schemas of all types here.
 const validate = (value: any) =>
   typeof value?.tag === "string" ? { value } : { issues: [{ message: "no tag" }] };
 

@@ -67,10 +67,10 @@ export function passkeyCalls(
   };
 }
 
-async function loadAuthenticator(): Promise<typeof import("./authenticator.ts")> {
-  const loaded = await import("./authenticator.ts");
-  if (!hasWebAuthn()) throw loaded.unsupported();
-  return loaded;
+async function loadAuthenticator() {
+  const { createPasskey, readPasskey, choosePasskey, unsupported } = await import("./authenticator.ts");
+  if (!hasWebAuthn()) throw unsupported();
+  return { createPasskey, readPasskey, choosePasskey };
 }
 
 async function canUsePasskeys(): Promise<boolean> {

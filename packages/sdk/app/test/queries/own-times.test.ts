@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
+import { until } from "../../../../../test/harness/until.ts";
 import { alone, titles, watched } from "../tracker.ts";
 
 it("keeps own rows in order while the node has only the first, and has given it a later time", async () => {
@@ -14,6 +15,6 @@ it("keeps own rows in order while the node has only the first, and has given it 
   const clock = vi.spyOn(Date, "now").mockReturnValue(calledMs);
   for (const title of ["first", "second"]) void issues.insert({ title });
   clock.mockRestore();
-  await expect.poll(() => lists[0]!.now().some(({ $created }) => $created > calledMs)).toBe(true);
+  await until(() => expect(lists[0]!.now().some(({ $created }) => $created > calledMs)).toBe(true));
   for (const { now } of lists) expect(titles(now())).toEqual(["first", "second"]);
 });
