@@ -177,7 +177,7 @@ it("completion without a running node offers commands but no keys", () => {
   const ask = (...words: string[]) =>
     spawnSync("lattice", ["__complete", "fish", ...words], { env: alone, encoding: "utf8" });
   expect(ask("get", "")).toMatchObject({ status: 0, stdout: "", stderr: "" });
-  expect(ask("debug", "ti").stdout).toBe("tips\tList the latest intention of each author\n");
+  expect(ask("debug", "ti").stdout).toBe("tips\tList the latest write of each author\n");
 });
 
 function quoted(text: string): string {

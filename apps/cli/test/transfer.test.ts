@@ -91,7 +91,7 @@ describe("signed exports", () => {
     await node.run(["put", "k", "v"]);
     await node.run(["store", "export", second, "--since", first]);
     expect((await node.run(["store", "import", second, "--dry-run"])).out).toContain(
-      "incremental export, 1 intention of",
+      "incremental export, 1 write of",
     );
   });
 });

@@ -27,34 +27,34 @@ function judge({ members = [COMPLETE], receipts, status }: Facts) {
 
 describe("the first sentence about the members", () => {
   it("is good if all are connected and have confirmed everything", () => {
-    expect(judge({})).toMatchObject({ tone: "good", text: "Everybody has every change" });
+    expect(judge({})).toMatchObject({ tone: "good", text: "Everybody has every write" });
   });
 
   it.each<[string, Facts]>([
     ["Only this device has this store", { members: [] }],
-    ["lacks 4 changes", { members: [{ ...BEHIND, lackedCount: 4n }] }],
+    ["lacks 4 writes", { members: [{ ...BEHIND, lackedCount: 4n }] }],
     ["has not confirmed what it has", { members: [COMPLETE, {}] }],
-    ["has not confirmed your latest change", { members: [{ lackedCount: 0n }] }],
+    ["has not confirmed your latest write", { members: [{ lackedCount: 0n }] }],
     ["does not keep this store", { members: [{ absent: true }] }],
     [
       "has no confirmed copy of 1 child store",
       { members: [{ ...COMPLETE, verdict: "partial", lackedStores: ["a"] }] },
     ],
     [
-      "has every change, but may lack 1 file",
+      "has every write, but may lack 1 file",
       { members: [{ ...COMPLETE, verdict: "partial", lackedFileCount: 1 }] },
     ],
     [
-      "has every change of the stores that this device can check",
+      "has every write of the stores that this device can check",
       { members: [{ ...COMPLETE, verdict: "unchecked" }] },
     ],
-    ["Everybody has the changes that this device has", { members: [{ ...COMPLETE, live: false }] }],
-    ["2 changes may exist only on this device", { receipts: { unconfirmedCount: 2n } }],
+    ["Everybody has the writes that this device has", { members: [{ ...COMPLETE, live: false }] }],
+    ["2 writes may exist only on this device", { receipts: { unconfirmedCount: 2n } }],
     ["1 file may exist only on this device", { receipts: { onlyHereFileCount: 1 } }],
     ["1 file is damaged or missing on this device", { receipts: { lostFileCount: 1 } }],
     ["Some files or child stores may exist only on this device", { receipts: { uncounted: true } }],
-    ["This device holds back 1 change", { status: { floatingCount: 1 } }],
-    ["Members may not see each other's new changes", { status: { warnings: ["a clock is wrong"] } }],
+    ["This device holds back 1 write", { status: { floatingCount: 1 } }],
+    ["Members may not see each other's new writes", { status: { warnings: ["a clock is wrong"] } }],
   ])("is not good if it says: %s", (text, facts) => {
     expect(judge(facts).text).toBe(text);
     expect(judge(facts).tone).not.toBe("good");
@@ -63,7 +63,7 @@ describe("the first sentence about the members", () => {
   it("puts problems first", () => {
     const { standings, more } = judge({ members: [COMPLETE, {}, BEHIND] });
     expect(standings.map(({ peer }) => peer.name)).toEqual(["m2", "m1", "m0"]);
-    expect(more).toEqual(["1 other member may lack changes too"]);
+    expect(more).toEqual(["1 other member may lack writes too"]);
   });
 });
 
@@ -85,6 +85,6 @@ describe("the conclusion of a check", () => {
   it("is good only if this device is fine and the receipts agree", () => {
     expect(conclusion([]).tone).toBe("good");
     expect(conclusion([], [{ check: "clock", verdict: "problem" }]).tone).toBe("problem");
-    expect(conclusion([], [], { members: [BEHIND] }).text).toBe("is connected, but lacks 1 change");
+    expect(conclusion([], [], { members: [BEHIND] }).text).toBe("is connected, but lacks 1 write");
   });
 });

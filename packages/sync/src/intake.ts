@@ -75,7 +75,7 @@ export class Intake {
   #countRejected({ rejectedByReason }: IngestReport): void {
     for (const count of rejectedByReason.values()) this.#rejectedCount += count;
     if (this.#rejectedCount <= REJECTS_MAX) return;
-    throw new LatticeError("invalid-argument", `the peer sent ${this.#rejectedCount} invalid intentions`);
+    throw new LatticeError("invalid-argument", `the peer sent ${this.#rejectedCount} invalid writes`);
   }
 }
 

@@ -39,7 +39,7 @@ export function faultReason(fault: sync.KeeperFault, peer: PubKey, refusal?: str
     after.length === 1
       ? reason`${before!}${advice("retry", "try again")}${after[0]!}`
       : (refusal ??
-        `${keeper} ${lossText(fault)}, so ${fromMs === undefined ? "some" : "later"} changes may be missing: they return when a device that has them is online`);
+        `${keeper} ${lossText(fault)}, so ${fromMs === undefined ? "some" : "later"} writes may be missing: they return when a device that has them is online`);
   return fromMs === undefined
     ? coded(fault.isDamaged === true ? "keeper-damaged" : "keeper-out-of-service", { keeper }, text)
     : coded("keeper-restored", { keeper, fromMs }, text);

@@ -57,7 +57,7 @@ describeOnScreens("the activity of a store", (screen) => {
     expect(page.url()).toContain(`/data/${Buffer.from("customers/1003").toString("hex")}`);
   });
 
-  it("filters by member and time, and shows new changes while it is open", async () => {
+  it("filters by member and time, and shows new writes while it is open", async () => {
     const page = await screen.open(ann, `/stores/${id}/activity?by=ben&since=1h`);
     await until(async () => expect(await rows().count()).toBe(2));
     await ben.answer("put", "orders", "yes");
@@ -72,11 +72,11 @@ describeOnScreens("the activity of a store", (screen) => {
   it("draws the history, and keeps raw data under Advanced", async () => {
     const { page } = screen;
     await screen.use(button("Drawing"));
-    await expectShown(page.getByText(/\d+ changes, 2 members/));
+    await expectShown(page.getByText(/\d+ writes, 2 members/));
     const drawing = page.getByRole("application");
     await (screen.isPhone ? drawing.focus() : screen.reach(drawing));
     await page.keyboard.press("End");
-    const detail = page.getByRole("complementary", { name: "Selected change" });
+    const detail = page.getByRole("complementary", { name: "Selected write" });
     await expectShown(detail.getByRole("heading", { name: "ben added orders" }));
     await page.keyboard.press("ArrowLeft");
     await expectShown(detail.getByRole("heading", { name: "Followed by" }));
@@ -162,9 +162,9 @@ describeInBrowser("the activity of a store with thousands of changes", () => {
 
   it("is drawn, moved and scaled", async () => {
     const page = await screen.open(ann, `/stores/${id}/history`);
-    await expectShown(page.getByText(new RegExp(`1.000 of ${THOUSANDS}.\\d+ changes`)));
+    await expectShown(page.getByText(new RegExp(`1.000 of ${THOUSANDS}.\\d+ writes`)));
     await page.getByRole("button", { name: "Show all" }).click();
-    await expectShown(page.getByText(new RegExp(`^${THOUSANDS}.\\d+ changes, 1 member`)));
+    await expectShown(page.getByText(new RegExp(`^${THOUSANDS}.\\d+ writes, 1 member`)));
     const drawing = page.getByRole("application");
     await drawing.hover();
     for (const [x, y] of [

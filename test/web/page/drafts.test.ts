@@ -34,7 +34,7 @@ describeInBrowser("drafts in forms and logs", () => {
 
   it("syncs on demand", async () => {
     await screen.use(button("Sync now"));
-    await expectShown(screen.page.getByText("Exchanged changes with ann."));
+    await expectShown(screen.page.getByText("Exchanged writes with ann."));
   });
 
   it("keeps the next entry of a log that is typed during an append", async () => {

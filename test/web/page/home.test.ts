@@ -118,7 +118,7 @@ describeOnScreens("the home page", (screen) => {
     await expectShown(heading("2 things need you"));
     await expectShown(
       main()
-        .getByText(/^ben lacks 1 change, offline for/)
+        .getByText(/^ben lacks 1 write, offline for/)
         .first(),
     );
     await screen.page.reload();
@@ -126,7 +126,7 @@ describeOnScreens("the home page", (screen) => {
     await screen.check("home");
     await screen.use(main().getByText(/^Good to know/));
     await screen.check();
-    expect(await ann.answer("node", "doctor")).toMatch(/1 conflict[^]*ben lacks 1 change/);
+    expect(await ann.answer("node", "doctor")).toMatch(/1 conflict[^]*ben lacks 1 write/);
     expect(await main().getByRole("link", { name: "Why?" }).getAttribute("href")).toMatch(
       /\/members\/[0-9a-f]{64}$/,
     );

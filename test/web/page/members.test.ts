@@ -42,7 +42,7 @@ describeOnScreens("the members of a store", (screen) => {
     await expectShown(heading("office has joined"));
     await screen.check("invite-used");
     await screen.use(button(dialog(), "Done"));
-    await expectShown(heading("Everybody has every change"));
+    await expectShown(heading("Everybody has every write"));
     await expectShown(row(page, "Members", "office").getByText("connected"));
   });
 
@@ -51,7 +51,7 @@ describeOnScreens("the members of a store", (screen) => {
     expect(await ann.run(["put", "scan", "-"], "x".repeat(2_000_000))).toMatchObject({ code: 0 });
     await expectShown(heading("1 file may exist only on this device"));
     await screen.use(button(screen.page, "Copy to a member"));
-    await expectShown(heading("Everybody has every change"));
+    await expectShown(heading("Everybody has every write"));
     await screen.check();
   });
 
@@ -83,8 +83,8 @@ describeOnScreens("the members of a store", (screen) => {
     await ann.answer("store", "wait", "2");
     await screen.page.goto("about:blank");
     const page = await screen.open(ann, path);
-    await expectShown(heading("office lacks 4 changes"));
-    await expectShown(row(page, "Members", LONG_NAME).getByText("has every change"));
+    await expectShown(heading("office lacks 4 writes"));
+    await expectShown(row(page, "Members", LONG_NAME).getByText("has every write"));
     expect(await row(page, "Members", "").first().textContent()).toContain("office");
     await screen.check("members");
     await screen.use(button(page, "Why?"));
@@ -112,7 +112,7 @@ describeOnScreens("the members of a store", (screen) => {
     await screen.type(dialog().getByLabel("Address"), status.addresses[0]!);
     expect(await dialog().getByRole("alert").count()).toBe(0);
     await screen.use(button(dialog(), "Connect"));
-    await expectShown(heading("office is connected and has every change"));
+    await expectShown(heading("office is connected and has every write"));
     await screen.use(button(dialog(), "Close"));
     expect(screen.page.url()).toMatch(/\/members$/);
   });

@@ -76,7 +76,7 @@ describeInBrowser("a person with several devices on the page", () => {
     await expectShown(heading("Ann (phone) has joined"));
     await confirm("Done");
     await expectShown(row(page, "Devices of Ann", "laptop").getByText("this device"));
-    await expectShown(row(page, "Devices of Ann", "phone").getByText("has every change"));
+    await expectShown(row(page, "Devices of Ann", "phone").getByText("has every write"));
     await screen.check("people");
   });
 
@@ -98,7 +98,7 @@ describeInBrowser("a person with several devices on the page", () => {
 
   it("asks for the phrase only to remove an older device", async () => {
     await screen.choose(actions("the device Ann (phone)"), "Remove the device");
-    await expectShown(dialog().getByText("What happens to its changes"));
+    await expectShown(dialog().getByText("What happens to its writes"));
     await confirm("Cancel");
     await phone.answer("put", "note", "from the phone", "--wait", "all");
     await screen.open(phone, path);

@@ -103,7 +103,7 @@ describeInBrowser("the roles of members on the page", () => {
     );
     await choose(anns, "ben", "Remove");
     for (const text of [
-      "This device lacks 3 changes.",
+      "This device lacks 3 writes.",
       "in these child stores: photos, diary.",
       "Paused until they update: attic.",
       "Version unknown, so they may be paused: boat.",
@@ -134,9 +134,9 @@ describeInBrowser("the roles of members on the page", () => {
     await until(async () => expect(await counts()).toEqual(["1", "0", "0", "0"]));
     await expectShown(dialog.getByText("These keep their role: cat."));
     await expectShown(dialog.getByText("This cannot be undone."));
-    await dialog.getByLabel("Also discard earlier changes").check();
+    await dialog.getByLabel("Also discard earlier writes").check();
     expect(await button(dialog, "Remove").isEnabled()).toBe(false);
-    await dialog.getByLabel("Discard changes since").fill("2020-01-01T09:00");
+    await dialog.getByLabel("Discard writes since").fill("2020-01-01T09:00");
     await until(async () => expect(await counts()).toEqual(["0", "1", "0", "0"]));
     await dialog.getByLabel(/^Keep those admitted.*cat \(writer\)/).check();
     await confirm(anns, "Remove");

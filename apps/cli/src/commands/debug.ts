@@ -8,7 +8,7 @@ export const debugCommands: readonly Command[] = [
     path: ["debug", "tips"],
     json: "TipsReply",
     group: "debug",
-    summary: "List the latest intention of each author",
+    summary: "List the latest write of each author",
     async run(context) {
       const { client, store, options } = await target(context);
       context.output.show("TipsReply", await client.store.tips({ store }, options));
@@ -26,7 +26,7 @@ export const debugCommands: readonly Command[] = [
     path: ["debug", "intention"],
     json: "IntentionInfo",
     group: "debug",
-    summary: "Show one intention; the start of its hash or id is enough",
+    summary: "Show one write; the start of its hash or id is enough",
     positionals: [{ name: "prefix" }],
     async run(context, args) {
       const { client, store, options } = await target(context);
@@ -39,7 +39,7 @@ export const debugCommands: readonly Command[] = [
     path: ["debug", "floating"],
     json: "IntentionPage",
     group: "debug",
-    summary: "List intentions that are held back, and why",
+    summary: "List writes that are held back, and why",
     flags: LIMIT_FLAGS,
     run: (context, args) => showPages(context, { list: "floating", limit: limitOf(args) }),
   },
@@ -47,7 +47,7 @@ export const debugCommands: readonly Command[] = [
     path: ["debug", "forks"],
     json: "ForksReply",
     group: "debug",
-    summary: "List forks: two intentions by one author with the same predecessor",
+    summary: "List forks: two writes by one author with the same predecessor",
     async run(context) {
       const { client, store, options } = await target(context);
       context.output.show("ForksReply", await client.store.forks({ store }, options));
@@ -57,7 +57,7 @@ export const debugCommands: readonly Command[] = [
     path: ["debug", "digest"],
     json: "DigestReply",
     group: "debug",
-    summary: "Show digests of the state, which are equal on nodes with the same intentions",
+    summary: "Show digests of the state, which are equal on nodes with the same writes",
     async run(context) {
       const { client, store, options } = await target(context);
       context.output.show("DigestReply", await client.store.digest({ store }, options));

@@ -98,7 +98,7 @@ export const storeCommands: readonly Command[] = [
       const status = () => store.status(request, { signal: context.signal });
       using _telling = tellEverySecond(
         context,
-        async () => `store sync: ${counted((await status()).intentionCount, "intention")} here`,
+        async () => `store sync: ${counted((await status()).intentionCount, "write")} here`,
       );
       const reply = await store.sync(request, { signal: context.signal });
       const { output, signal } = context;

@@ -114,7 +114,7 @@ async function summaryOf(
     };
   return ok(
     nameOf(store),
-    `${counted(status.intentionCount, "intention")}, ${counted(status.memberCount, "member")}`,
+    `${counted(status.intentionCount, "write")}, ${counted(status.memberCount, "member")}`,
   );
 }
 

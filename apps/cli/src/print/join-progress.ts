@@ -10,9 +10,9 @@ export function progressText({ stage, store, intentionCount }: daemon.JoinProgre
     case daemon.JoinProgress_Stage.ADMITTED:
       return "admitted";
     case daemon.JoinProgress_Stage.SYNCING:
-      return `syncing, ${counted(intentionCount, "intention")} so far`;
+      return `syncing, ${counted(intentionCount, "write")} so far`;
     case daemon.JoinProgress_Stage.DONE:
-      return `joined ${escapeText(store?.name ?? "")}, ${counted(intentionCount, "intention")}`.replace(
+      return `joined ${escapeText(store?.name ?? "")}, ${counted(intentionCount, "write")}`.replace(
         "joined ,",
         "joined,",
       );

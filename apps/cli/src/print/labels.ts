@@ -19,6 +19,7 @@ const NODE_WORDS: Readonly<Record<string, string>> = {
   rebuilding: "rebuilding",
   cut: "cut by a removal",
   "cut-count": "cut by removals",
+  "intention-count": "writes",
   "floating-count": "held back",
   "poison-count": "without effect",
   "projected-count": "applied",

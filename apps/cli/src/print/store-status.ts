@@ -64,7 +64,7 @@ export function verifyProblem(reply: daemon.VerifyReply): LatticeError | undefin
   if (different.length > 0) {
     return new LatticeError(
       "corrupt",
-      `these members have the same intentions but a different state: ${different.map(peerName).join(", ")}`,
+      `these members have the same writes but a different state: ${different.map(peerName).join(", ")}`,
     );
   }
   return undefined;

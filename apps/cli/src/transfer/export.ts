@@ -48,7 +48,7 @@ export function exportSigned(
     path,
     format: "lattice",
     parts: signedParts(context, args, store),
-    noun: "intention",
+    noun: "write",
   });
 }
 
@@ -94,7 +94,7 @@ async function contentOf(
   args: CommandArguments,
   format: Format,
 ): Promise<{ parts: AsyncIterable<Part>; noun: string }> {
-  if (format === "lattice") return { parts: signedParts(context, args), noun: "intention" };
+  if (format === "lattice") return { parts: signedParts(context, args), noun: "write" };
   const calls = await StoreCalls.open(context);
   const table = Table.find(calls, args, args.text("file"));
   return table === undefined
@@ -133,7 +133,7 @@ async function* signedParts(
   const request = { store, acceptAhead: args.has("accept-ahead"), ...(since && { since }) };
   for await (const part of (await context.client()).store.export(request, { signal })) {
     for (const text of part.warnings) output.warn(text);
-    context.progress(`store export: ${part.intentionCount} of ${counted(part.totalCount, "intention")}`);
+    context.progress(`store export: ${part.intentionCount} of ${counted(part.totalCount, "write")}`);
     yield { data: part.data, count: Number(part.intentionCount), missing: part.missing };
   }
 }

@@ -229,7 +229,7 @@ function contentOf(header: daemon.ExportHeader): string {
   const below = children.length === 0 ? "" : ` and ${counted(children.length, "child store")}`;
   const snapshotCount = header.stores.filter(({ window }) => (window?.partCount ?? 0) > 0).length;
   const snapshots = snapshotCount === 0 ? "" : ` and ${counted(snapshotCount, "snapshot")}`;
-  return `${counted(countOf(header), "intention")}${snapshots} of ${top!.name || idOf(top!)}${below}`;
+  return `${counted(countOf(header), "write")}${snapshots} of ${top!.name || idOf(top!)}${below}`;
 }
 
 function countOf({ stores }: daemon.ExportHeader): number {

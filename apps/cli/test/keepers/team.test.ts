@@ -79,7 +79,7 @@ test("an offline keeper needs attention, and its removal warns", async () => {
   await ann.answer("put color red");
   const { inSync, concerns } = await ann.client.node.attention({});
   expect(inSync).toBe(false);
-  expect(concerns.map(({ text }) => text).join("\n")).toContain(`keeper ${key} lacks 1 change`);
+  expect(concerns.map(({ text }) => text).join("\n")).toContain(`keeper ${key} lacks 1 write`);
   expect((await ann.run(`keeper remove ${key} --force`)).err).toContain("warning: the keeper was not told");
 });
 
@@ -153,7 +153,7 @@ test("the doctor does not call a store ok whose writes a full keeper has refused
   for (let count = 0; count < 12; count++)
     await ann.answer(`put k${count} ${"v".repeat(50_000)} --store notes`);
   const { out } = await ann.run("node doctor");
-  expect(out).toMatch(/^warning +store team .*12 changes may exist only on this node/m);
+  expect(out).toMatch(/^warning +store team .*12 writes may exist only on this node/m);
   expect(out).toMatch(/^warning +store notes .*its quota is full/m);
   expect(out).not.toMatch(/^ok +store/m);
   expect((await ann.run("store why --store team")).out).toMatch(/^warning +keeper \w+ .*full quota/m);

@@ -161,7 +161,7 @@ describe("a node with two stores", () => {
     {
       what: "an unknown intention",
       words: () => ["debug", "intention", "00000000", "--store", "first"],
-      says: ["no intention starts with 00000000"],
+      says: ["no write starts with 00000000"],
     },
     {
       what: "text that is not an invite",

@@ -127,11 +127,11 @@ describe("progress", () => {
     };
     {
       using progress = new Progress(console, "store sync");
-      progress.tell("store sync: 12 intentions here");
+      progress.tell("store sync: 12 writes here");
       expect(drawn).toEqual([]);
       await seen.promise;
     }
-    expect(drawn[0]).toMatch(/^store sync: 12 intentions here … \d+ s$/);
+    expect(drawn[0]).toMatch(/^store sync: 12 writes here … \d+ s$/);
     expect(drawn.at(-1)).toBeUndefined();
   });
 

@@ -174,7 +174,7 @@ function DeviceRow({ device }: { readonly device: daemon.PairedDevice }): ReactN
           onConfirm={remove}
           onClose={() => setIsAsking(false)}
         >
-          <p>It loses access at once. Its changes stay, and so do the members that it has invited.</p>
+          <p>It loses access at once. Its writes stay, and so do the members that it has invited.</p>
         </ConfirmDialog>
       )}
     </li>

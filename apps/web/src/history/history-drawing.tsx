@@ -111,7 +111,7 @@ function Legend(): ReactNode {
         <svg viewBox="0 0 16 16" aria-hidden="true">
           <path d="M8 1.5 14.5 8 8 14.5 1.5 8Z" />
         </svg>
-        first change
+        first write
       </li>
       <li>
         <svg viewBox="0 0 16 16" aria-hidden="true">

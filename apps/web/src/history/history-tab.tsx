@@ -90,8 +90,8 @@ function HistoryNote({
   return (
     <p className="muted toolbar-note" role="status">
       {intentions.length < total
-        ? `${countText(intentions.length)} of ${countOf(total, "change")}`
-        : countOf(total, "change")}
+        ? `${countText(intentions.length)} of ${countOf(total, "write")}`
+        : countOf(total, "write")}
       , {countOf(layout.lanes.length, "member")}
     </p>
   );

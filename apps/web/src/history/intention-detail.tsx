@@ -40,10 +40,10 @@ export function IntentionDetail({
   const index = layout.indexById.get(intentionId) ?? -1;
   const shown = data ?? layout.intentions[index];
   return (
-    <aside className="detail" aria-label="Selected change">
+    <aside className="detail" aria-label="Selected write">
       <header className="detail-head">
         <h2>
-          <UserText text={shown === undefined ? "Change" : writeSentence(shown)} />
+          <UserText text={shown === undefined ? "Write" : writeSentence(shown)} />
         </h2>
         <button
           type="button"
@@ -54,7 +54,7 @@ export function IntentionDetail({
           <Icon name="close" />
         </button>
       </header>
-      <Problem what="This change could not be read" error={error} onRetry={() => void refetch()} />
+      <Problem what="This write could not be read" error={error} onRetry={() => void refetch()} />
       {shown === undefined ? null : (
         <p className="muted">
           <Time ms={hlcToMs(shown.timestamp)} />
@@ -141,7 +141,7 @@ function Links({ title, ids, layout, onSelect }: LinksProps): ReactNode {
           return (
             <li key={linked}>
               {index === undefined || intention === undefined ? (
-                <span className="muted">an older change</span>
+                <span className="muted">an older write</span>
               ) : (
                 <button type="button" className="link-button" onClick={() => onSelect(index)}>
                   <UserText text={writeSentence(intention)} clip />

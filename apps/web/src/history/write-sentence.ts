@@ -3,6 +3,6 @@ import { shortHex } from "../text/hex.ts";
 
 /** Such as "ann deleted customers/1003". */
 export function writeSentence({ author, authorName, text, kind }: daemon.IntentionInfo): string {
-  const engineText = kind === "merge" ? "merged the changes of several members" : "updated internal records";
+  const engineText = kind === "merge" ? "merged the writes of several members" : "updated internal records";
   return `${authorName || shortHex(author)} ${text || engineText}`;
 }

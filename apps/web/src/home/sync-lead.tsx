@@ -37,7 +37,7 @@ function answerOf({ attention, state, stores }: SyncLeadProps): LeadProps {
   const offline =
     offlineCount === 0
       ? ""
-      : ` ${countOf(offlineCount, "member is", "members are")} offline, and may have newer changes.`;
+      : ` ${countOf(offlineCount, "member is", "members are")} offline, and may have newer writes.`;
   const elsewhereCount = concerns
     .filter(({ kind }) => kind === "files-elsewhere")
     .reduce((sum, { count }) => sum + Number(count), 0);
@@ -46,8 +46,8 @@ function answerOf({ attention, state, stores }: SyncLeadProps): LeadProps {
   if (inSync)
     return {
       tone: elsewhereCount === 0 ? "good" : undefined,
-      children: elsewhereCount === 0 ? "Everything is in sync" : "All changes are in sync",
-      note: `Every member has all changes of this device.${elsewhere}${offline}`,
+      children: elsewhereCount === 0 ? "Everything is in sync" : "All writes are in sync",
+      note: `Every member has all writes of this device.${elsewhere}${offline}`,
     };
   const rootCount = stores.filter(
     ({ parentId, status }) => parentId.length === 0 && status !== "destroyed",

@@ -16,7 +16,7 @@ const FAILURES: Readonly<Record<string, string>> = {
   identity: "is no longer at its address",
   membership: "refuses to sync with this device",
   frontier: "has not finished syncing",
-  parents: "has changes that this device holds back",
+  parents: "has writes that this device holds back",
   clock: "disagrees about the time",
   projection: "shows different data",
 };
@@ -37,6 +37,6 @@ export function conclude({ peer, kind, text }: Standing, reply: daemon.WhyReply 
   }
   if (reply === undefined) return { tone: "plain", text };
   return kind === "complete"
-    ? { tone: "good", text: "is connected and has every change" }
+    ? { tone: "good", text: "is connected and has every write" }
     : { tone: kind === "partial" ? "plain" : "warning", text: `is connected, but ${text}` };
 }

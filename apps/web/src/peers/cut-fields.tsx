@@ -35,16 +35,16 @@ export function SinceField({ since, onChange }: SinceFieldProps): ReactNode {
   return (
     <>
       <CheckField isChecked={since !== undefined} onChange={(isOn) => onChange(isOn ? "" : undefined)}>
-        Also discard earlier changes, for example after a theft
+        Also discard earlier writes, for example after a theft
       </CheckField>
       {since === undefined ? null : (
         <TextField
-          label="Discard changes since"
+          label="Discard writes since"
           type="datetime-local"
           step={1}
           value={since}
           onChange={onChange}
-          help="In your local time. An author can backdate its changes, so check Activity afterwards."
+          help="In your local time. An author can backdate its writes, so check Activity afterwards."
           mistake={
             since !== "" && sinceMsOf(since) === undefined
               ? "enter a time in the past, after 1970"

@@ -25,19 +25,18 @@ export function CutPreview(props: CutPreviewProps): ReactNode {
   const stillWrites = reply.roleTo !== "" && reply.roleTo !== "reader";
   return (
     <div className="stack">
-      <h3>What happens to its changes</h3>
+      <h3>What happens to its writes</h3>
       <CutTable cuts={reply.cuts} />
       <p className="field-help">
-        Kept changes count as before. All others, and all later ones,{" "}
+        Kept writes count as before. All others, and all later ones,{" "}
         {stillWrites ? `count only with the role ${reply.roleTo}` : "have no effect"}.
       </p>
       <MissingWrites cuts={reply.cuts} />
       <Admitted {...props} />
       {reply.uncutChildren.length === 0 ? null : (
         <Notice kind="warning">
-          This device cannot discard changes in these child stores:{" "}
-          {shownText(reply.uncutChildren.join(", "))}. Changes of this member count there until an admin that
-          has them is online.
+          This device cannot discard writes in these child stores: {shownText(reply.uncutChildren.join(", "))}
+          . Writes of this member count there until an admin that has them is online.
         </Notice>
       )}
       {reply.openInviteCount === 0 || reply.roleTo !== "" ? null : (
@@ -61,7 +60,7 @@ export function Warnings({ reply }: { readonly reply: Pick<daemon.RoleReply, "wa
 
 function CutTable({ cuts }: { readonly cuts: readonly daemon.StoreCut[] }): ReactNode {
   return (
-    <div className="table-scroll" tabIndex={0} role="region" aria-label="Changes by store">
+    <div className="table-scroll" tabIndex={0} role="region" aria-label="Writes by store">
       <table className="table cut-table">
         <thead>
           <tr>
@@ -108,7 +107,7 @@ function MissingWrites({ cuts }: { readonly cuts: readonly daemon.StoreCut[] }):
   return (
     <>
       <Notice kind="warning" actions={button}>
-        This device lacks {countOf(count, "change")}. It can keep only those that it has, so sync first.
+        This device lacks {countOf(count, "write")}. It can keep only those that it has, so sync first.
       </Notice>
       <Problem what="Could not sync" error={sync.error} />
     </>

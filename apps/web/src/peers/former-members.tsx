@@ -150,7 +150,7 @@ function ReadmitDialog({ id, former, personName, onClose }: ReadmitDialogProps):
         value={role}
         options={[{ value: "", label: "the role that it had" }, ...rolesUpTo(access.role)]}
         onChange={setRole}
-        help="Its new changes count again. Those that were discarded stay so."
+        help="Its new writes count again. Those that were discarded stay so."
       />
     </ConfirmDialog>
   );

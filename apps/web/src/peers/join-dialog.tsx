@@ -167,5 +167,5 @@ function progressText(progress: daemon.JoinProgress | undefined): string {
   if (progress === undefined || progress.stage <= Stage.CONNECTING)
     return "Looking for a member of the store…";
   if (progress.stage === Stage.ADMITTED) return "You are a member. Fetching the data…";
-  return `Fetching the data: ${countOf(progress.intentionCount, "change")} so far…`;
+  return `Fetching the data: ${countOf(progress.intentionCount, "write")} so far…`;
 }

@@ -25,8 +25,8 @@ export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode
       onClose={onClose}
     >
       <p>
-        This device sends its last changes, and then stops syncing the store and its child stores. It deletes
-        its copy after 30 days, unless some changes exist only here. Only an admin can let it back in.
+        This device sends its last writes, and then stops syncing the store and its child stores. It deletes
+        its copy after 30 days, unless some writes exist only here. Only an admin can let it back in.
       </p>
       {isNeeded ? (
         <Notice kind="warning">

@@ -38,16 +38,16 @@ export function standingsOf(
 }
 
 function textOf(receipt: daemon.MemberReceipt | undefined): string {
-  if (receipt?.verdict === "complete") return "has every change";
+  if (receipt?.verdict === "complete") return "has every write";
   if (receipt?.absent === true) return "does not keep this store";
   if (receipt?.lackedCount === undefined) return "has not confirmed what it has";
   const { lackedCount, lackedStores, lackedFileCount, hasOwnWrites } = receipt;
-  if (lackedCount > 0n) return `lacks ${countOf(lackedCount, "change")}`;
+  if (lackedCount > 0n) return `lacks ${countOf(lackedCount, "write")}`;
   if (lackedStores.length > 0)
     return `has no confirmed copy of ${countOf(lackedStores.length, "child store")}`;
-  if (!hasOwnWrites) return "has not confirmed your latest change";
-  if (lackedFileCount) return `has every change, but may lack ${countOf(lackedFileCount, "file")}`;
-  return "has every change of the stores that this device can check";
+  if (!hasOwnWrites) return "has not confirmed your latest write";
+  if (lackedFileCount) return `has every write, but may lack ${countOf(lackedFileCount, "file")}`;
+  return "has every write of the stores that this device can check";
 }
 
 export interface Overall {
@@ -74,7 +74,7 @@ export function overallOf(status: daemon.StoreStatus, standings: readonly Standi
   const noun = first.peer.person === undefined ? "member" : "device";
   if (lost.length === 0 && (first.kind === "behind" || first.kind === "unknown")) {
     const others = standings.slice(1).filter(({ kind }) => kind === "behind" || kind === "unknown");
-    const rest = counted(others.length, `other ${noun}`).map((members) => `${members} may lack changes too`);
+    const rest = counted(others.length, `other ${noun}`).map((members) => `${members} may lack writes too`);
     return { tone: "warning", about: first, text: first.text, more: [...rest, ...risks] };
   }
   if (risks.length > 0)
@@ -82,23 +82,22 @@ export function overallOf(status: daemon.StoreStatus, standings: readonly Standi
   if (first.kind !== "complete") return { tone: "plain", about: first, text: first.text, more: [] };
   const offline = counted(standings.filter(({ peer }) => !peer.live).length, `${noun} is`, `${noun}s are`);
   return offline.length === 0
-    ? { tone: "good", text: "Everybody has every change", more: [] }
+    ? { tone: "good", text: "Everybody has every write", more: [] }
     : {
         tone: "plain",
-        text: "Everybody has the changes that this device has",
+        text: "Everybody has the writes that this device has",
         more: [`${offline[0]} not connected, and may have newer ones`],
       };
 }
 
 function risksOf({ receipts, floatingCount, warnings }: daemon.StoreStatus): string[] {
   return [
-    ...[
-      ...counted(receipts?.unconfirmedCount, "change"),
-      ...counted(receipts?.onlyHereFileCount, "file"),
-    ].map((things) => `${things} may exist only on this device`),
+    ...[...counted(receipts?.unconfirmedCount, "write"), ...counted(receipts?.onlyHereFileCount, "file")].map(
+      (things) => `${things} may exist only on this device`,
+    ),
     ...(receipts?.uncounted === true ? ["Some files or child stores may exist only on this device"] : []),
-    ...counted(floatingCount, "change").map((changes) => `This device holds back ${changes}`),
-    ...(warnings.length > 0 ? ["Members may not see each other's new changes"] : []),
+    ...counted(floatingCount, "write").map((changes) => `This device holds back ${changes}`),
+    ...(warnings.length > 0 ? ["Members may not see each other's new writes"] : []),
   ];
 }
 

@@ -89,10 +89,10 @@ function Step({ step }: { readonly step: daemon.WhyStep }): ReactNode {
 
 function Authors({ authors }: { readonly authors: readonly daemon.AuthorCount[] }): ReactNode {
   return (
-    <table className="table count-table" aria-label="Changes by author">
+    <table className="table count-table" aria-label="Writes by author">
       <thead>
         <tr>
-          <th scope="col">Changes by</th>
+          <th scope="col">Writes by</th>
           <th scope="col" className="number">
             On this device
           </th>

@@ -168,8 +168,7 @@ function BackupSummary({ header, store, isFixed }: BackupSummaryProps): ReactNod
           <UserText text={stores[0]!.name || "a store without a name"} />
         </strong>
         {stores.length > 1 ? ` and ${countOf(stores.length - 1, "child store")}` : ""}, from{" "}
-        <Time ms={Number(createdMs)} />. An import adds what this device lacks. It does not undo later
-        changes.
+        <Time ms={Number(createdMs)} />. An import adds what this device lacks. It does not undo later writes.
       </p>
       {isOfAnother ? (
         <Notice kind="note">
@@ -208,7 +207,7 @@ function Restored({
     <div className="stack">
       <Notice kind="success">
         Imported the backup of <UserText text={storeTitle(store)} />:{" "}
-        {newCount === 0 ? "this device had all of its changes" : countOf(newCount, "new change")}.
+        {newCount === 0 ? "this device had all of its writes" : countOf(newCount, "new write")}.
       </Notice>
       {warnings.map((text) => (
         <Notice key={text} kind="warning">

@@ -96,7 +96,7 @@ function KeeperRow({ id, mayChange, keeper }: KeeperRowProps): ReactNode {
 
 function stateText({ live, verdict, summary, lackedCount, lackedFileCount }: daemon.Keeper): string {
   const lacked = [
-    ...(lackedCount > 0n ? [countOf(lackedCount, "change")] : []),
+    ...(lackedCount > 0n ? [countOf(lackedCount, "write")] : []),
     ...(lackedFileCount > 0 ? [countOf(lackedFileCount, "file")] : []),
   ];
   return `${live ? "Online" : "Offline"}, ${verdict === "behind" && lacked.length > 0 ? `lacks ${lacked.join(" and ")}` : summary}.`;
@@ -104,7 +104,7 @@ function stateText({ live, verdict, summary, lackedCount, lackedFileCount }: dae
 
 function quotaText({ usedSize, size, full, outage }: NonNullable<daemon.Keeper["quota"]>): string {
   const used = `${sizeText(usedSize)} of ${sizeText(size)} used`;
-  if (outage !== undefined) return `${used}. It takes no changes, because ${outage}: tell its operator.`;
+  if (outage !== undefined) return `${used}. It takes no writes, because ${outage}: tell its operator.`;
   return `${used}${full ? ": the quota is full" : ""}.`;
 }
 

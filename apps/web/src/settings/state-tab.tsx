@@ -55,7 +55,7 @@ function Figures({ status }: { readonly status: daemon.StoreStatus }): ReactNode
     <section className="card" aria-labelledby="state-figures">
       <h2 id="state-figures">Statistics</h2>
       <dl className="facts">
-        <Fact name="Intentions">{countText(status.intentionCount)}</Fact>
+        <Fact name="Writes">{countText(status.intentionCount)}</Fact>
         <Fact name="Projected">{countText(status.projectedCount)}</Fact>
         <Fact name="Authors">{countText(status.authorCount)}</Fact>
         <Fact name="Heads">{countText(status.headCount)}</Fact>
@@ -190,7 +190,7 @@ function Checks({ id }: { readonly id: string }): ReactNode {
       <Problem what="Could not rebuild the store" error={rebuild.error} />
       {rebuild.data === undefined ? null : (
         <Notice kind={rebuild.data.lost.length === 0 ? "success" : "warning"}>
-          Rebuilt from {countOf(rebuild.data.intentionCount, "intention")}.
+          Rebuilt from {countOf(rebuild.data.intentionCount, "write")}.
           {rebuild.data.lost.map((line) => (
             <div key={line}>{line}</div>
           ))}
@@ -205,7 +205,7 @@ function Verified({ reply }: { readonly reply: daemon.VerifyReply }): ReactNode 
   return (
     <Notice kind={isSound ? "success" : "problem"}>
       {isSound
-        ? `${countOf(reply.intentionCount, "intention")} verified: the state matches the log. ${countOf(reply.childCount, "child store")} and ${countOf(reply.fileCount, "file")} are intact.`
+        ? `${countOf(reply.intentionCount, "write")} verified: the state matches the log. ${countOf(reply.childCount, "child store")} and ${countOf(reply.fileCount, "file")} are intact.`
         : "The store has problems."}
       <ul className="plain-list">
         {[...reply.problems, ...reply.warnings].map((problem) => (
@@ -259,7 +259,7 @@ function Floating({ id, count }: { readonly id: string; readonly count: number }
   return (
     <section className="card" aria-labelledby="state-floating">
       <h2 id="state-floating">Floating</h2>
-      <p className="muted">They wait for other intentions, a membership or their time.</p>
+      <p className="muted">They wait for other writes, a membership or their time.</p>
       <Problem error={error} />
       <IntentionLines intentions={data?.intentions ?? []} />
     </section>
@@ -272,7 +272,7 @@ function IntentionLines({ intentions }: { readonly intentions: readonly daemon.I
     <ul className="plain-list">
       {intentions.map((intention) => (
         <li key={toHex(intention.id)}>
-          <Hash bytes={intention.id} what="the intention's hash" /> {timeText(hlcToMs(intention.timestamp))}{" "}
+          <Hash bytes={intention.id} what="the write's hash" /> {timeText(hlcToMs(intention.timestamp))}{" "}
           <Identity publicKey={intention.author} name={intention.authorName} /> {intention.summary}{" "}
           <span className="muted">{intention.note}</span>
         </li>

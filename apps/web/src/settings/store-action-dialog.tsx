@@ -74,7 +74,7 @@ function DeleteDialog({ store, onClose }: DialogProps): ReactNode {
     >
       <p>{effect}</p>
       <CheckField isChecked={force} onChange={setForce}>
-        Delete it even if some changes or files exist only on this device
+        Delete it even if some writes or files exist only on this device
       </CheckField>
     </ConfirmDialog>
   );

@@ -10,7 +10,7 @@ interface HelpDialogProps {
 const IN_PLACES: readonly (readonly [keys: string, what: string])[] = [
   ["↑ ↓ PgUp PgDn Home End", "move in a list of keys"],
   ["Ctrl Enter", "save, append or call"],
-  ["← → ↑ ↓", "history: move between intentions"],
+  ["← → ↑ ↓", "history: move between writes"],
   ["+ − 0", "history: zoom in, zoom out, fit"],
   ["Esc", "close the dialog"],
 ];

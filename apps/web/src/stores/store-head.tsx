@@ -55,5 +55,5 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
 
 function outcomeText({ peer, name, error }: daemon.PeerSync): string {
   const who = name || shortHex(peer);
-  return error === "" ? `Exchanged changes with ${who}.` : `Could not sync with ${who}: ${error}.`;
+  return error === "" ? `Exchanged writes with ${who}.` : `Could not sync with ${who}: ${error}.`;
 }

@@ -167,7 +167,7 @@ function PausedWrites({ id, reason }: { readonly id: string; readonly reason: st
   if (reason === "") return null;
   const button = (
     <ConfirmButton
-      question="Write before this device's earlier changes are back? That can fork its history."
+      question="Write before this device's earlier writes are back? That can fork its history."
       verb="Accept"
       disabled={resume.isPending}
       onConfirm={() => resume.mutate()}

@@ -207,7 +207,7 @@ export class Attention {
 /** Changes that exist only here are also changes that a member lacks, so they join the concern of that member. */
 function withOnlyHere(concerns: Finding[], count: number): Finding[] {
   if (count === 0 || concerns.some(({ verdict }) => verdict === "syncing")) return concerns;
-  const text = `${counted(count, "change")} may exist only on this node`;
+  const text = `${counted(count, "write")} may exist only on this node`;
   const at = concerns.findIndex(({ verdict }) => verdict === "warning");
   if (at < 0) return [...concerns, { check: "only-here", verdict: "warning", count, text }];
   const first = concerns[at]!;

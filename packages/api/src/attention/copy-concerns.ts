@@ -31,9 +31,9 @@ export function lagOf(standing: Standing, nowMs: number): Finding | undefined {
     }),
   });
   if (isAbsent) return undefined;
-  if (count > 0) return about("member-behind", `lacks ${counted(count, "change")}`);
+  if (count > 0) return about("member-behind", `lacks ${counted(count, "write")}`);
   if (apart.length > 0) return about("member-behind", `is on another checkpoint of ${storesText(apart)}`);
-  if (isAhead) return about("member-ahead", "has changes that this node lacks");
+  if (isAhead) return about("member-ahead", "has writes that this node lacks");
   if (hasAllWrites(standing)) return undefined;
   return about(
     "member-unknown",

@@ -291,7 +291,7 @@ async function findIntention(
   const prefix = text.trim().toLowerCase().replace(/^0x/, "");
   const bytes = fromHex(prefix.length % 2 === 0 ? prefix : prefix.slice(0, -1));
   if (prefix.length < 4 || bytes === undefined) {
-    throw new LatticeError("invalid-argument", "use at least 4 hexadecimal digits of the intention's hash");
+    throw new LatticeError("invalid-argument", "use at least 4 hexadecimal digits of the write's hash");
   }
   const matches = (id: IntentionId) =>
     toHex(id.subarray(8)).startsWith(prefix) || toHex(id).startsWith(prefix);
@@ -306,7 +306,7 @@ async function findIntention(
   }
   if (found[0] !== undefined) return toInfo(node, store, store.history.local.get(found[0])!);
   if (floating[0] !== undefined) return toIntentionInfo(node, store, floating[0]);
-  throw new LatticeError("not-found", `no intention starts with ${text}`);
+  throw new LatticeError("not-found", `no write starts with ${text}`);
 }
 
 /** People who use one ticket at the same time fork its log, which is no fault. */

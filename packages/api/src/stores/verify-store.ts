@@ -92,7 +92,7 @@ function problemsOf({ problems, stateDigest, rebuiltDigest, peers }: Reply, path
       : []),
     ...different.map(
       ({ peer, name }) =>
-        `${memberLabel({ key: peer as PubKey, name: say(name) })} has the same intentions but a different state`,
+        `${memberLabel({ key: peer as PubKey, name: say(name) })} has the same writes but a different state`,
     ),
   ].map((text) => reason`"${path}": ${text}`);
 }

@@ -74,7 +74,7 @@ async function importTeam(source: string, record: TeamRecord, ports: MovePorts):
   if (taken.length === 0 || (known?.activeMs ?? 0) > record.activeMs)
     throw new LatticeError(
       "conflict",
-      "the database has later changes of it, which stay: keep this directory until its members have synced",
+      "the database has later writes of it, which stay: keep this directory until its members have synced",
     );
   await withScratch(ports.directory, async (databases) => {
     await copyDatabases(source, databases);

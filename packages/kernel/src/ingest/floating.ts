@@ -296,6 +296,6 @@ function toFloating(key: Uint8Array, row: Uint8Array): Floating {
   if (record === undefined) throw corrupt("floating", key, "no floating record");
   const intention = storedIntention("floating", key, record.body);
   // The signature is not verified again, so the body must match its id.
-  if (!equalBytes(intention.id, key)) throw corrupt("floating", key, "another intention");
+  if (!equalBytes(intention.id, key)) throw corrupt("floating", key, "another write");
   return { intention, authentication: record.authentication, receivedMs: record.receivedMs };
 }

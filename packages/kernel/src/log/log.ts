@@ -385,8 +385,7 @@ export class WitnessLog {
   /** The index and its record belong to different intentions. Finds out which of the two is damaged. */
   #mismatch(id: IntentionId, { wseq, wallMs, intention }: Witnessed): LatticeError {
     const chainHash = chainHashAfter(this.chainHashAt(wseq - 1), intention.hash, wallMs);
-    if (equalBytes(chainHash, this.chainHashAt(wseq)))
-      return corrupt("index", id, "points to another intention");
+    if (equalBytes(chainHash, this.chainHashAt(wseq))) return corrupt("index", id, "points to another write");
     return corrupt("witness", u64be(wseq), "the chain hash does not fit the record");
   }
 

@@ -185,7 +185,7 @@ export function corrupt(table: string, key: Uint8Array, what: string): LatticeEr
 /** Decodes a stored body. Throws `corrupt` if it is invalid, because only valid ones are stored. */
 export function storedIntention(table: string, key: Uint8Array, body: Uint8Array): Intention {
   const intention = decodeIntention(body);
-  if (typeof intention === "string") throw corrupt(table, key, `malformed intention (${intention})`);
+  if (typeof intention === "string") throw corrupt(table, key, `malformed write (${intention})`);
   return intention;
 }
 

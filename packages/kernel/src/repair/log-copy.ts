@@ -103,7 +103,7 @@ export class LogCopy {
     };
     const report = this.log.write((writer) => ingest(writer, context, batch));
     for (const [reason, count] of report.rejectedByReason)
-      this.noteLost(`${counted(count, "intention")}: ${reason}`);
+      this.noteLost(`${counted(count, "write")}: ${reason}`);
     this.#droppedCount += report.droppedCount;
   }
 
@@ -113,8 +113,8 @@ export class LogCopy {
     const { count } = this.#floating;
     if (this.#lostCount > lost.length) lost.push(`and ${this.#lostCount - lost.length} more`);
     if (this.#droppedCount > 0)
-      lost.push(`${counted(this.#droppedCount, "intention depends", "intentions depend")} on lost parents`);
-    if (count > 0) lost.push(`${counted(count, "intention waits", "intentions wait")} for lost parents`);
+      lost.push(`${counted(this.#droppedCount, "write depends", "writes depend")} on lost parents`);
+    if (count > 0) lost.push(`${counted(count, "write waits", "writes wait")} for lost parents`);
     copyFloating(old, { target: this.#target, log: this.log }, lost);
     copyExportNote(old.table("meta"), this.#target);
     return lost;

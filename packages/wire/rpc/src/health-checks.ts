@@ -76,7 +76,7 @@ function* ofState({ paused, floatingCount, voidCount, aheadMs }: StoreFacts): It
       check: "held-back",
       verdict: "warning",
       count: floatingCount,
-      text: `${counted(floatingCount, "change is", "changes are")} held back`,
+      text: `${counted(floatingCount, "write is", "writes are")} held back`,
       remedy: reason`${advice("sync", "sync")} to fetch what is missing; ${advice("list-held-writes", "the history lists them")}`,
     };
   if (voidCount > 0)
@@ -84,14 +84,14 @@ function* ofState({ paused, floatingCount, voidCount, aheadMs }: StoreFacts): It
       check: "no-effect",
       verdict: "note",
       count: voidCount,
-      text: `${counted(voidCount, "change has", "changes have")} no effect`,
+      text: `${counted(voidCount, "write has", "writes have")} no effect`,
       remedy: reason`${advice("show-log", "the history")} shows the reasons`,
     };
   if (aheadMs >= AHEAD_MS_MAX)
     yield {
       check: "clock",
       verdict: "warning",
-      text: `its latest change is dated ${durationText(aheadMs)} ahead of this clock`,
+      text: `its latest write is dated ${durationText(aheadMs)} ahead of this clock`,
       remedy: reason`set the clock of the machine that wrote it, or of this one: ${advice("show-log", "the history")} shows the author`,
     };
 }

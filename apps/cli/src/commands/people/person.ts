@@ -54,7 +54,7 @@ export const personCommands: readonly Command[] = [
     positionals: [{ name: "link", optional: true }],
     flags: [
       PHRASE_FILE_FLAG,
-      { name: "force", help: "accept a member or keeper that lacks changes which the link knows" },
+      { name: "force", help: "accept a member or keeper that lacks writes which the link knows" },
     ],
     secret: true,
     async run(context, args) {

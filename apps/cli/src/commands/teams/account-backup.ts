@@ -28,7 +28,7 @@ export const accountBackupCommands: readonly Command[] = [
     positionals: [{ name: "dir" }],
     flags: [
       PHRASE_FILE_FLAG,
-      { name: "force", help: "accept a team that lacks changes which the account knows" },
+      { name: "force", help: "accept a team that lacks writes which the account knows" },
     ],
     run: async (context, args) =>
       (await import("../../teams/restore-account.ts")).restoreAccount(context, args),

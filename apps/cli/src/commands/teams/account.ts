@@ -90,7 +90,7 @@ export const accountCommands: readonly Command[] = [
       { name: "yes", help: "with --bring-teams: confirm that both accounts are yours" },
       {
         name: "force",
-        help: "accept a keeper that lacks changes which the account knows; with --bring-teams, also a lost old phrase",
+        help: "accept a keeper that lacks writes which the account knows; with --bring-teams, also a lost old phrase",
       },
     ],
     secret: true,

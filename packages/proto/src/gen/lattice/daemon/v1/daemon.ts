@@ -548,7 +548,7 @@ export interface RecoverAccountRequest {
      */
     keeper: string;
     /**
-     * Accept a keeper that lacks changes which the account knows. With bring_teams, also as in AccountLinkRequest.
+     * Accept a keeper that lacks writes which the account knows. With bring_teams, also as in AccountLinkRequest.
      *
      * @generated from protobuf field: bool force = 3
      */
@@ -923,7 +923,7 @@ export interface JoinStoreRequest {
      */
     phrase?: string;
     /**
-     * With a phrase: accept a member or keeper that lacks changes which the link knows.
+     * With a phrase: accept a member or keeper that lacks writes which the link knows.
      *
      * @generated from protobuf field: optional bool force = 3
      */
@@ -8210,11 +8210,11 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Upgrade", options: { "lattice.options.v1.summary": "Let the store use newer features, which all members must support; cannot be undone" }, I: UpgradeStoreRequest, O: UpgradeStoreReply },
     { name: "Activity", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List who changed what, latest first" }, I: ActivityRequest, O: ActivityReply },
     { name: "Holders", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show which members are known to hold a write and its file" }, I: HoldersRequest, O: HoldersReply },
-    { name: "History", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions, latest first" }, I: PageRequest, O: IntentionPage },
-    { name: "Log", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions in the order in which this node accepted them" }, I: PageRequest, O: IntentionPage },
-    { name: "Floating", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List intentions that are held back" }, I: PageRequest, O: IntentionPage },
-    { name: "Tips", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the last intention of each author" }, I: ListRequest, O: TipsReply },
-    { name: "Intention", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show one intention by the first digits of its hash" }, I: IntentionRequest, O: IntentionInfo },
+    { name: "History", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List writes, latest first" }, I: PageRequest, O: IntentionPage },
+    { name: "Log", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List writes in the order in which this node accepted them" }, I: PageRequest, O: IntentionPage },
+    { name: "Floating", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List writes that are held back" }, I: PageRequest, O: IntentionPage },
+    { name: "Tips", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the last write of each author" }, I: ListRequest, O: TipsReply },
+    { name: "Intention", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show one write by the first digits of its hash" }, I: IntentionRequest, O: IntentionInfo },
     { name: "Forks", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List forks" }, I: ListRequest, O: ForksReply },
     { name: "Digest", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show digests of the state and its tables" }, I: StoreRequest, O: DigestReply },
     { name: "Explain", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Explain a conflict, for example of a key: who wrote what, and which write is shown" }, I: ExplainRequest, O: ExplainReply },
