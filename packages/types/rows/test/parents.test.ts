@@ -77,6 +77,22 @@ describe("deleting a parent", () => {
     expect(await shown(ann)).toBe("b<a c");
   });
 
+  it.each<[string, (on: Replica) => Promise<unknown>]>([
+    ["emptying the trash", (on) => on.methods.deleteHidden({ relations })],
+    ["a delete without relations", (on) => write(on, { kind: DELETE, id: "b" })],
+    ["the command", (on) => on.methods.delete({ table: "t", id: "b" })],
+  ])("hides nothing after it has lost to an edit, even after %s", async (_, deleteAgain) => {
+    const [ann, ben] = await tree();
+    await write(ann, { id: "c", fields: { n: 1 } });
+    await related(ann, { kind: DELETE, id: "b" });
+    await write(ben, { id: "b", fields: { n: 1 } });
+    await related(ben, { kind: DELETE });
+    ann.pull(ben);
+    expect(await shown(ann)).toBe("c<a");
+    await deleteAgain(ann);
+    expect(await shown(ann)).toBe("c<b");
+  });
+
   it("hides no new work of others when it is redone", async () => {
     const [ann, ben] = await tree();
     const redo = await related(ann, ...(await related(ann, { kind: DELETE })));

@@ -107,7 +107,11 @@ export class RowDraft {
     this.#birth = createdMs === undefined ? {} : { createdMs };
   }
 
+  /** A delete that lost to an edit has left its marks, which must not count for this one. A redo renews its own. */
   delete(): void {
+    if (!this.#exists) return;
+    for (const element of this.stored.sets.get(SEEN) ?? [])
+      if (!this.#renewed.has(cellOf({ field: SEEN, element }))) this.remove(SEEN, element);
     this.#exists = false;
   }
 
