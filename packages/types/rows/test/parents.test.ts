@@ -103,6 +103,18 @@ describe("deleting a parent", () => {
     expect(await shown(ann)).toBe("d<a");
   });
 
+  it("by an undo hides no row of others that this device has written last", async () => {
+    const [ann, ben] = [replica("ann"), replica("ben")];
+    const undo = await related(ann, { kind: INSERT });
+    await write(ann, child("early", "a"));
+    await write(ben, child("b", "a"));
+    ann.pull(ben);
+    await related(ann, ...(await related(ann, { id: "b", fields: { n: 1 } })));
+    await write(ann, child("late", "a"));
+    await related(ann, ...undo);
+    expect(await shown(ann)).toBe("b<a late<a");
+  });
+
   it("has not seen a write that reuses a number after a backup, or a time after a wrong clock", () => {
     const none = { tips: [], deleteIds: [], marks: [] };
     const mark = { device: "aa", seq: 5, timeMs: 50 };

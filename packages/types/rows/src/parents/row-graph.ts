@@ -68,11 +68,11 @@ export class RowGraph {
   }
 
   /** Of all rows below this one. It does not pause. */
-  tipsBelow(name: RowName): Mark[] {
+  tipsBelow(name: RowName): (Mark & { readonly row: RowName })[] {
     while (this.#unread.length + this.#touched.size > 0) this.#readSome();
     const found = new Set(this.#vertices.get(name.table)?.get(name.id)?.children);
     for (const { children = [] } of found) for (const child of children) found.add(child);
-    return [...found].flatMap((vertex) => this.#writesOf(vertex).tips);
+    return [...found].flatMap((row) => this.#writesOf(row).tips.map((tip) => ({ ...tip, row })));
   }
 
   /** Returns whether all rows are linked. */

@@ -47,12 +47,15 @@ export function hasSeen({ marks, deleteIds }: Writes, { tips }: Writes): boolean
   return tips.every((tip) => covers(marks, tip) || deleteIds.includes(tip.id));
 }
 
-/** Returns the elements that the set needs in order to cover these tips too. */
-export function missingMarks(elements: Iterable<string>, tips: readonly Mark[]): string[] {
+export function uncovered<Tip extends Mark>(elements: Iterable<string>, tips: readonly Tip[]): Tip[] {
   const marks = Array.from(elements, decodeMark);
-  const unseen = tips.filter((tip) => !covers(marks, tip));
+  return tips.filter((tip) => !covers(marks, tip));
+}
+
+/** Returns the elements that cover these tips. */
+export function marksFor(tips: readonly Mark[]): string[] {
   return Array.from(
-    Map.groupBy(unseen, ({ device }) => device),
+    Map.groupBy(tips, ({ device }) => device),
     ([device, own]) => {
       const highest = (name: "seq" | "timeMs"): number =>
         own.reduce((max, tip) => Math.max(max, tip[name]), 0);

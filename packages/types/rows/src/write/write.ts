@@ -11,10 +11,11 @@ import {
 import { parseJson, parseObject } from "../json.ts";
 import { checkFieldName } from "../names.ts";
 import { graphOf } from "../parents/hidden.ts";
-import { missingMarks } from "../parents/seen.ts";
+import { marksFor, uncovered, type Mark } from "../parents/seen.ts";
 import { shownName } from "../rules.ts";
 import { REMOVED } from "../state/content.ts";
 import { rowKey, SEEN, type RowName } from "../state/keys.ts";
+import { StoredRow } from "../state/stored-row.ts";
 import { contentsOf, elementOf } from "./contents.ts";
 import { RowDraft, type Scope } from "./row-draft.ts";
 import { submitDrafts, type Context } from "./submit.ts";
@@ -101,14 +102,19 @@ class Transaction {
     }
   }
 
-  /** An undo or a redo hides no new work of others. */
   #noteSeen(draft: RowDraft, isUndo: boolean): void {
     if (!this.#relations.some(({ parent }) => parent === draft.stored.table)) return;
-    const own = toHex(this.#context.author);
-    const tips = graphOf(this.#context, this.#relations)
-      .tipsBelow(draft.stored)
-      .filter(({ device }) => !isUndo || device === own);
-    for (const mark of missingMarks(draft.elements(SEEN), tips)) draft.add(SEEN, mark);
+    const graph = graphOf(this.#context, this.#relations);
+    const tips = uncovered(draft.elements(SEEN), graph.tipsBelow(draft.stored));
+    for (const mark of marksFor(isUndo ? this.#ownWork(tips) : tips)) draft.add(SEEN, mark);
+  }
+
+  /** An undo or a redo hides no new work of others. A mark covers all earlier writes, so it ends before the first shared row. */
+  #ownWork(tips: readonly (Mark & { readonly row: RowName })[]): Mark[] {
+    const [context, self] = [this.#context, toHex(this.#context.author)];
+    const own = tips.filter(({ device }) => device === self).sort((a, b) => a.seq - b.seq);
+    const shared = own.find(({ row }) => foreignWrites(new StoredRow(context.read, row), context).length > 0);
+    return own.filter(({ seq }) => seq < (shared?.seq ?? Infinity));
   }
 
   #edit(draft: RowDraft, { kind, fields, files, unset, sets, seen, expected }: Change): void {
