@@ -17,6 +17,7 @@ const shows = (page: Page, expression: string, expected: unknown) =>
 const TASKS = `(await team.tables.tasks.list({ orderBy: "id" })).map(({ id, dueDate }) => id + dueDate)`;
 const CARDS = `(await team.tables.cards.list({ orderBy: "id" })).map(({ id, due }) => id + due)`;
 const ORPHANS = "(await team.orphans.ready()).map(({ row }) => row.id)";
+const STATES = "lives.map((live) => live.getSnapshot()).map(({ error, isReady }) => error?.code ?? isReady)";
 
 describe.skipIf(isReleasedMissing)("beside an app of release 0.4", () => {
   describeInBrowser("an app with renames and relations", () => {
@@ -64,11 +65,19 @@ describe.skipIf(isReleasedMissing)("beside an app of release 0.4", () => {
     it("asks for a reload while an old tab leads, keeps its other queries, and recovers when that tab closes", async () => {
       oldSite.files = new Map([...oldSite.files, ...newSite.files]);
       const tab = await browser.open(oldSite.url());
-      await run(tab, "team = await app.resume(); live = team.tables.tasks.query(); live.subscribe(() => {})");
+      await run(
+        tab,
+        `team = await app.resume();
+        const { tasks } = team.tables;
+        lives = [tasks.query(), tasks.totals(), tasks.trash(), team.orphans, team.activity()];
+        for (const live of lives) live.subscribe(() => {})`,
+      );
       expect(await failure(tab, "team.tables.tasks.list()")).toMatch(/^unimplemented: .*reload/);
+      await shows(tab, STATES, Array(5).fill("unimplemented"));
       await shows(tab, "(await team.tables.columns.list()).length", 2);
       await old.close();
-      await shows(tab, "live.getSnapshot().value.length", 2);
+      await shows(tab, STATES, Array(5).fill(true));
+      await shows(tab, "lives[0].getSnapshot().value.length", 2);
       expect(browser.errors).toEqual([]);
     });
   });

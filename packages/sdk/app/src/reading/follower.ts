@@ -5,7 +5,7 @@
  * whenever a slice needs rows: it loads those, and continues from the last position for all others. Saved rows
  * continue from their position in the same way, and count as loaded once the node has said what has changed since.
  *
- * If the node runs in a tab of an older release, only the slices that need a newer one fail. Each start asks again.
+ * If the node runs in a tab of an older release, only the slices that need a newer one fail, until a newer tab leads.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { QUERY_COUNT_MAX, rowsV1, type RowsClient } from "@lattice/rows/client";
@@ -235,6 +235,8 @@ export class Follower {
   }
 
   #endStep(waiterCount: number): void {
+    // The stream does not show whether a newer tab has taken over between the refusal and the first step.
+    if (this.#state === "loading" && this.#refusal) this.#cancelRetry = later(RETRY_MS, () => this.refresh());
     if (this.#state === "loading") this.#state = "following";
     const slices = this.#served();
     // A slice without its first rows may be showing an own write, which must stay until that slice has it too.

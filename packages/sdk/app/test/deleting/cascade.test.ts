@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
+import { until } from "../../../../../test/harness/until.ts";
 import { defineApp, LatticeError, ref, setOf, storedAs, table, type Team } from "../../src/index.ts";
 import { inMemory } from "../../src/memory.ts";
 import { teamOver, type TeamOptions } from "../../src/open-team.ts";
@@ -149,8 +150,7 @@ describe("a ref that cascades", () => {
     await flush();
     expect(titles(all.now())).toEqual(["a", "b", "c"]);
     Object.assign(client, ann.tablesStore.client);
-    await flush();
-    expect(titles(await cards.query().ready())).toEqual(["a", "b"]);
+    await until(async () => expect(titles(await cards.query().ready())).toEqual(["a", "b"]));
   });
 
   it("is checked where it is defined", () => {
