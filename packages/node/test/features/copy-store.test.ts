@@ -7,7 +7,7 @@ import type { Store } from "@lattice/kernel";
 import { kvstore, type KvStoreClient } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import { set, type SetsClient } from "@lattice/set";
-import type { StoreType } from "@lattice/store";
+import { defineJsonStore, type JsonStoreDefinition, type StoreType } from "@lattice/store";
 import { describe, expect, it } from "vitest";
 import type { Node } from "../../src/index.ts";
 
@@ -188,6 +188,35 @@ it("a copy fails if the type rejects what it has recreated", async () => {
   await expect(ann.copyStore(await createRoot(ann), { name: "copy" })).rejects.toThrow(
     '1 write of "notes" that its type has rejected',
   );
+});
+
+type Votes = JsonStoreDefinition<{ voter?: string }, { voter?: string }, unknown>;
+
+it.each<[string, boolean, Partial<Votes>]>([
+  ["without recreate", false, {}],
+  ["with a recreate that drops the voters", false, { recreate: (state) => state.entries().map(() => ({})) }],
+  [
+    "with a recreate that names them",
+    true,
+    { recreate: (state) => state.entries().map(([voter]) => ({ voter })) },
+  ],
+  ["by the ids of their writes", true, { apply: (state, _, { id }) => state.set(id, 1) }],
+])("a copy of votes in JSON %s is complete: %s", async (_, isComplete, more) => {
+  const definition: Votes = {
+    type: "test:votes",
+    op: { "~standard": { validate: (value) => ({ value: value as object }) } },
+    apply: (state, { voter }, { author, role }) => state.set((role !== "writer" && voter) || author, 1),
+    read: (state) => state.entries(),
+  };
+  const types = [defineJsonStore({ ...definition, ...more })];
+  await using mesh = new Mesh();
+  const [ann, ben] = [await mesh.node("ann", { types }), await mesh.node("ben", { types })];
+  const votes = await createRoot(ann, "votes", { type: "test:votes" });
+  await votes.submit({ op: "{}" });
+  const his = await share(ann, votes, ben);
+  await his.submit({ op: "{}" });
+  const outcome = await ben.copyStore(his, { name: "copy" }).then(() => "done", String);
+  expect(outcome).toContain(isComplete ? "done" : 'would lack the right value of "votes"');
 });
 
 describe("a copy in progress", () => {

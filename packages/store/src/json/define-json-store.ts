@@ -82,7 +82,8 @@ export function defineJsonStore<Input extends object, Op, Value, Row = any>(
     },
   });
   const empty = (): Value => JSON.parse(valueOf(definition, undefined)) as Value;
-  return Object.assign(defined, { json: { encode, empty, window } });
+  const contentOf = (read: StateReader): string => valueOf(definition, read).replace(ID, "");
+  return Object.assign(defined, { json: { encode, empty, contentOf, window } });
 }
 
 function checkDefinition(definition: Definition): void {

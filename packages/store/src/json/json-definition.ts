@@ -1,6 +1,6 @@
 import type { StoreType } from "../define-store.ts";
 import type { Effect } from "../effect.ts";
-import type { AuthorRole } from "../state.ts";
+import type { AuthorRole, StateReader } from "../state.ts";
 import type { JsonClient } from "./json-service.ts";
 import type { JsonState, JsonStateReader } from "./json-state.ts";
 import type { Validator } from "./validate.ts";
@@ -45,6 +45,8 @@ export interface JsonStoreType<Input = any, Value = unknown> extends StoreType<J
     readonly encode: (op: Input) => { op: string };
     /** Returns the value of a store without writes. */
     readonly empty: () => Value;
+    /** Returns a text that is the same for a store and a true copy: the value without the ids of writes. */
+    readonly contentOf: (read: StateReader) => string;
     readonly window: string | number | undefined;
   };
 }

@@ -5,6 +5,7 @@
  * already have them.
  */
 import { advice, counted, LatticeError, reason, type Reason } from "@lattice/model";
+import { isJsonStoreType } from "@lattice/store";
 import type { Files } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import { blockError, cipherOf } from "@lattice/kernel/internal";
@@ -232,6 +233,7 @@ class Copier {
     const { readsAtOnce, relations, signal } = this.#options;
     const warn = (text: string): void => this.#report.note(`"${path}": ${text}`);
     assertCopyable(from);
+    const before = jsonContentOf(from);
     if (from.type.recreate === undefined) await copyHistory(from, to, { signal, rewrite });
     else await copyState(from, to, { readsAtOnce, relations, warn, signal, rewrite });
     const rejectedCount = to.status().poisonCount;
@@ -240,7 +242,17 @@ class Copier {
         what: `${counted(rejectedCount, "write")} of "${path}" that its type has rejected`,
         remedy: `report this to the author of ${from.type.type}`,
       });
+    // One device makes all writes of a copy, which changes a value that depends on their authors.
+    else if (![before, jsonContentOf(from)].includes(jsonContentOf(to)))
+      this.#report.lack({
+        what: `the right value of "${path}"`,
+        remedy: `give ${from.type.type} a recreate that gives the same value for any author, and copy while nobody writes`,
+      });
   }
+}
+
+function jsonContentOf({ type, state }: Store): string | undefined {
+  return isJsonStoreType(type) ? type.json.contentOf(state!.tables) : undefined;
 }
 
 function assertCopyable({ type, isOpen, gate, history }: Store): void {
