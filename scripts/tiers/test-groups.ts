@@ -51,6 +51,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     files: [
       ...named("packages/keeper/test", "damage accounts/stand-ins return"),
       "packages/runtime/test/hung-backup.test.ts",
+      ...named("packages/sdk", "app/test/docs/people react/test/docs"),
       ...named("apps/cli/test", "keepers/hosting people/account-backup people/team-ids"),
     ],
   },

@@ -1,5 +1,5 @@
 /**
- * Follows the recipe for `wss://` in docs/run/keepers.md, with its name and its ports, on the loopback of a sealed network
+ * Follows the recipe for `wss://` in docs/run/start-a-keeper.md, with its name and its ports, on the loopback of a sealed network
  * namespace. The test takes the place of apt and systemd, and Caddy signs its own certificate.
  */
 import { spawnSync } from "node:child_process";
@@ -21,8 +21,8 @@ import { Namespace, OBSTACLE } from "../reach/namespace.ts";
 import { RunningProgram, type Command } from "./running-program.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const RECIPE = /^### From an empty server[^]*?^##/m.exec(
-  readFileSync(join(ROOT, "docs/run/keepers.md"), "utf8"),
+const RECIPE = /^## From an empty server[^]*?^##/m.exec(
+  readFileSync(join(ROOT, "docs/run/start-a-keeper.md"), "utf8"),
 )![0];
 const [NAME, PUBLIC_IP] = ["keeper.example.org", "203.0.113.1"];
 const PROXY = `/dns/${NAME}/tcp/443/tls/ws/http-path/sync`;

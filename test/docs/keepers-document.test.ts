@@ -1,4 +1,4 @@
-/** Runs the examples for a team in docs/run/keepers.md. */
+/** Runs the examples for a team in docs/run/keepers.md and move-to-another-keeper.md. */
 import { it, onTestFinished } from "vitest";
 import { keeperToken, openKeeper } from "../../packages/runtime/src/keeper/index.ts";
 import { IN_PROCESS, newNode, temporaryDirectory } from "../harness/daemons/index.ts";
@@ -23,7 +23,10 @@ it("a team adds a keeper, meets through it, and moves to another, as the example
     nodes.ann.start(),
     nodes.ben.start(),
   ]);
-  for (const [at, block] of blocksOf("docs/run/keepers.md").entries())
+  const blocks = ["docs/run/keepers.md", "docs/run/move-to-another-keeper.md"].flatMap((page) =>
+    blocksOf(page),
+  );
+  for (const [at, block] of blocks.entries())
     await runBlock(block, nodes, {
       "latticekeeper1…": (at === 0 ? first : second).token,
       "3f9a12c4": first.key,

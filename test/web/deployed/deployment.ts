@@ -48,7 +48,7 @@ export class Deployment<Device extends string> {
       this.dist = await buildStarter(ROOT, this.#directory);
       addReporter(this.dist);
       for (const device of devices) this.#hosts.set(device, `localhost:${await freePort()}`);
-      this.#sites = ["apps/create/template/README.md", "docs/run/keepers.md"]
+      this.#sites = ["apps/create/template/README.md", "docs/run/start-a-keeper.md"]
         .map(caddyfileIn)
         .join("\n")
         .replace(":8787", `:${await this.#serveApi(keeper.dataDirectory)}`)

@@ -1,4 +1,4 @@
-/** Runs a keeper, and makes its tokens (docs/run/keepers.md). */
+/** Runs a keeper, and makes its tokens (docs/run/start-a-keeper.md). */
 export type { AccountFigures, BackupReport, TeamProblem } from "@lattice/keeper";
 export type { FleetOptions, KeeperEngines, MoveOptions } from "./fleet/fleet-options.ts";
 export { exportKeeper, importKeeper, type MovedKeeper } from "./fleet/move-keeper.ts";

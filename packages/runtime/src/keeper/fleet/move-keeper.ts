@@ -1,4 +1,4 @@
-/** Moves a keeper between a directory and the engines of several machines (docs/run/keeper-fleet.md). */
+/** Moves a keeper between a directory and the engines of several machines (docs/run/grow-a-keeper.md). */
 import type { TeamProblem } from "@lattice/keeper";
 import type { MoveOptions } from "./fleet-options.ts";
 
