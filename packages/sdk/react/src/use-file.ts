@@ -17,15 +17,15 @@ const LOADING: FileState = { url: undefined, progress: 0, error: undefined };
 
 /** Returns the `url` of `useFile`, and gives a final error to the provider's `onError`. */
 export function useFileUrl(file: StoredFile | undefined): string | undefined {
-  const [{ url, error }, report] = [useFile(file), useReport()];
-  useEffect(() => {
-    if (error !== undefined && error.code !== "unavailable") report(error);
-  }, [error, report]);
-  return url;
+  return useLoaded(file, useReport()).url;
 }
 
 /** Loads the content of a file. It never suspends or throws. */
 export function useFile(file: StoredFile | undefined): FileState {
+  return useLoaded(file, undefined);
+}
+
+function useLoaded(file: StoredFile | undefined, report: ((error: unknown) => void) | undefined): FileState {
   // Each state of a row has a new object for the same file.
   const [key, latest] = [file && `${file.hash} ${file.type}`, useLatest(file)];
   const [shown, setShown] = useState<{ readonly key: string; readonly state: FileState }>();
@@ -48,8 +48,8 @@ export function useFile(file: StoredFile | undefined): FileState {
       } catch (error) {
         if (signal.aborted) return;
         show({ error: LatticeError.from(error) });
-        if (state.error?.code === "unavailable")
-          retry = setTimeout(() => void load(Math.min(2 * pauseMs, FILE_RETRY_MS_MAX)), pauseMs);
+        if (state.error?.code !== "unavailable") return report?.(error);
+        retry = setTimeout(() => void load(Math.min(2 * pauseMs, FILE_RETRY_MS_MAX)), pauseMs);
       }
     };
     void load(FILE_RETRY_MS);
@@ -60,6 +60,6 @@ export function useFile(file: StoredFile | undefined): FileState {
       setShown(undefined);
       if (url !== undefined) setTimeout(() => URL.revokeObjectURL(url), REVOKE_MS);
     };
-  }, [key, latest]);
+  }, [key, latest, report]);
   return shown !== undefined && shown.key === key ? shown.state : LOADING;
 }

@@ -21,7 +21,10 @@ import { RowDraft, type Scope } from "./row-draft.ts";
 import { submitDrafts, type Context } from "./submit.ts";
 import { foreignWrites, undoOf } from "./undo.ts";
 
-export async function write(context: Context, { changes, relations }: WriteRequest): Promise<WriteReply> {
+export async function write(
+  context: Context,
+  { changes = [], relations = [] }: Partial<WriteRequest>,
+): Promise<WriteReply> {
   let undo: Change[] = [];
   await submitDrafts(context, () => {
     const drafts = new Transaction(context, relations).run(changes);
