@@ -25,7 +25,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     files: [
       ...named(
         "test/docs",
-        "readme first-program cluster-readme apps console-blocks documents paths tutorial",
+        "readme first-program cluster-readme apps comment-examples console-blocks documents paths tutorial",
       ),
       ...testsIn("test/repo", "test/vectors"),
       "packages/proof/sim/test/regressions.test.ts",

@@ -48,6 +48,7 @@ import { traceSyncs } from "./telemetry/trace-syncs.ts";
 import { OpenedParts } from "./opened-parts.ts";
 import { VERSION } from "./version.ts";
 
+/** A running node, from {@link openRuntime}. */
 export interface Runtime extends AsyncDisposable {
   /** A client in the same process, with the same interface as a remote one. */
   readonly client: LatticeClient;
@@ -64,6 +65,15 @@ export interface Runtime extends AsyncDisposable {
 /**
  * Opens a node. Throws `in-use` if another process owns the data directory, or a one-line error if the
  * directory, the identity or the inventory is unusable.
+ *
+ * @example
+ * ```ts
+ * import { openRuntime } from "@lattice/runtime";
+ *
+ * const runtime = await openRuntime({ dataDirectory: "./data" });
+ * for (const warning of runtime.warnings) console.warn(warning);
+ * await runtime.close();
+ * ```
  */
 export function openRuntime(options: RuntimeOptions): Promise<Runtime> {
   return startRuntime(options, { opensRootsLater: false });

@@ -12,7 +12,7 @@ export interface Snapshot<Value> {
   readonly error: LatticeError | undefined;
 }
 
-/** The functions need no `this`. */
+/** A value that changes over time, such as the result of a query. The functions need no `this`. */
 export interface Live<Value, Shot extends Snapshot<Value> = Snapshot<Value>> {
   /** Returns the same object until something changes. */
   readonly getSnapshot: () => Shot;

@@ -23,6 +23,15 @@ export interface OpenStoreOptions<Client> extends Omit<OpenStoreAtOptions<Client
 /**
  * Opens the store in a directory, or creates one if the directory is empty. Throws as `openStoreAt` does, and
  * `failed-precondition` if the directory is unusable or has another store than `copyOf`.
+ *
+ * @example
+ * ```ts
+ * import { openStore } from "@lattice/kernel";
+ * import { kvstore, mapOf } from "@lattice/kvstore";
+ *
+ * await using store = await openStore({ directory: "./notes", type: kvstore });
+ * await mapOf(store.methods).set("city", "Bern");
+ * ```
  */
 export async function openStore<Client>(options: OpenStoreOptions<Client>): Promise<Store<Client>> {
   checkOptions("openStore", options, { directory: "string", copyOf: "object?" });

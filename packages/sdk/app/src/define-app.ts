@@ -53,7 +53,9 @@ export interface JoinOptions extends OpenOptions, RetryOptions {
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
 }
 
+/** The result of {@link defineApp}. Its calls lead to a {@link Team}, and are the same in a page and in Node. */
 export interface App<Schema extends AppSchema = AppSchema> extends WithAccount<Schema> {
+  /** The argument of {@link defineApp}. */
   readonly schema: Schema;
   /** Returns the same app on one device. In Node, `account` and `teams` need that, because they take no options. */
   readonly on: (place: Omit<OpenOptions, "signal">) => App<Schema>;
@@ -63,8 +65,17 @@ export interface App<Schema extends AppSchema = AppSchema> extends WithAccount<S
   readonly resume: (
     options?: ResumeOptions & { readonly invite?: string | undefined },
   ) => Promise<Team<Schema> | undefined>;
-  /** Becomes a member and fetches the store. Opens the copy if this device is a member already. */
+  /**
+   * Becomes a member and fetches the store. Opens the copy if this device is a member already.
+   *
+   * @example
+   * ```ts
+   * const team = await app.join("lattice1…", { name: "Ben's laptop" });
+   * console.log(await team.tables.tasks.list());
+   * ```
+   */
   readonly join: (invite: string, options?: JoinOptions) => Promise<Team<Schema>>;
+  /** Creates a team that this person owns. */
   readonly create: {
     /**
      * Creates an encrypted team on a keeper, with the app's window or one of 30 days. If the keeper refuses or is unreachable, it
@@ -78,7 +89,23 @@ export interface App<Schema extends AppSchema = AppSchema> extends WithAccount<S
   readonly newPhrase: (options?: OpenOptions) => Promise<string>;
 }
 
-/** Throws `invalid-argument` if the schema is wrong. */
+/**
+ * Describes the tables of an app. The result creates, joins and opens teams that have them. Throws `invalid-argument` if
+ * the schema is wrong.
+ *
+ * @example
+ * ```ts
+ * import { defineApp, order, ref, table } from "@lattice/app";
+ * import { z } from "zod";
+ *
+ * export const app = defineApp({
+ *   tables: {
+ *     tasks: table({ title: z.string(), isDone: z.boolean().default(false), rank: order() }),
+ *     comments: table({ task: ref("tasks"), text: z.string() }),
+ *   },
+ * });
+ * ```
+ */
 export function defineApp<const Schema extends AppSchema>(schema: Schema): App<Schema> {
   addPolyfills();
   return appOn(schema, {});

@@ -48,6 +48,7 @@ export interface TeamInMemory<
   readonly close: () => Promise<void>;
 }
 
+/** For tests: makes a team with these members in this process, without a disk or a network. */
 export async function inMemory<Schema extends AppSchema, const Members extends readonly MemberInMemory[]>(
   app: App<Schema>,
   ...members: Members

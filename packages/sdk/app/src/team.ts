@@ -34,7 +34,9 @@ interface Cutting<Subject extends unknown[], Options> {
   (...given: [...Subject, options?: Options]): Promise<void>;
 }
 
+/** The argument of {@link defineApp}. */
 export interface AppSchema {
+  /** The tables of each team, by name. See {@link table}. */
   readonly tables: Readonly<Record<string, TableDefinition>>;
   /** Store types of the app's own. A page also needs them in its worker: see the option `types` of `@lattice/vite`. */
   readonly types?: readonly StoreType[] | undefined;
@@ -83,13 +85,15 @@ export interface TeamStatus extends StoreStatus {
   readonly problems: readonly Problem[];
 }
 
-/** The functions need no `this`. */
+/** An open team: its tables, and the people who share them. {@link App.start} returns one. The functions need no `this`. */
 export interface Team<Schema extends AppSchema = AppSchema> {
-  /** Of the root store. */
+  /** The id of the root store. It never changes. */
   readonly id: string;
+  /** The name that the team had when it was opened. */
   readonly name: string;
   /** Whether only members can read the team's data, and keepers cannot. */
   readonly isEncrypted: boolean;
+  /** One {@link Table} for each table of the schema. */
   readonly tables: { readonly [Name in keyof Schema["tables"]]: Table<Schema["tables"][Name]["fields"]> };
   /** Returns the team's store for one of the app's `types` from `defineJsonStore`. It is the same object each time. */
   readonly storeOf: <Op, Value>(type: JsonStoreType<Op, Value>) => JsonStore<Op, Value>;
@@ -97,7 +101,9 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly transaction: (write: () => unknown) => Promise<void>;
   /** Takes back the last own write of rows, except for fields that were changed since. Resolves to whether there was one. */
   readonly undo: () => Promise<boolean>;
+  /** Repeats the write that `undo` has last taken back. Resolves to whether there was one. */
   readonly redo: () => Promise<boolean>;
+  /** Whether there is something to undo or redo. */
   readonly history: Live<UndoState>;
   /** The latest writes to all tables, to one, or to one row. Equal queries give the same object while it is in use. */
   readonly activity: <Name extends keyof Schema["tables"] & string>(
@@ -118,24 +124,46 @@ export interface Team<Schema extends AppSchema = AppSchema> {
    */
   readonly onError: (listener: (error: LatticeError) => void) => () => void;
 
+  /** The person who uses this device. */
   readonly me: Live<Me>;
-  /** One for each person. */
+  /** The people in the team, each with their devices. */
   readonly members: Live<readonly Member[]>;
-  /** One for each person who has left or was removed. */
+  /** The people who have left or were removed. */
   readonly formerMembers: Live<readonly Person[]>;
   /** The other tabs and programs that have set a state. */
   readonly presence: Live<readonly Present<PresenceOf<Schema, "output">>[]>;
   /** Shows a state to those who are online, until it is set to undefined or the team is closed. */
   readonly setPresence: (state: PresenceOf<Schema, "input"> | undefined) => void;
-  /** In a page, the result is a link to that page. */
+  /**
+   * For admins: makes an invite for {@link App.join}. By default, it admits one writer within seven days. In a page, the
+   * result is a link to that page.
+   *
+   * @example
+   * ```ts
+   * const forBen = await team.invite();
+   * const forGuests = await team.invite({ role: "reader", uses: 10 });
+   * ```
+   */
   readonly invite: (options?: InviteOptions & SignalOptions) => Promise<string>;
+  /** Lists the invites, each with its state. */
   readonly invites: () => Promise<InviteInfo[]>;
   /** Withdraws an invite. Those who have joined stay. */
   readonly uninvite: Cutting<[invite: InviteInfo | string], SignalOptions>;
   /** Adds a recovery phrase, or replaces the present one. See `StoreHandle`. */
   readonly setPhrase: StoreHandle<RowsClient>["setPhrase"];
-  /** Acts on all devices of the person, and so does `remove`. */
+  /** Changes the role of a person, on all their devices. */
   readonly setRole: Cutting<[member: Person | string, role: Role], PhraseOptions>;
+  /**
+   * For admins: removes a person with all their devices. With `dryRun`, it changes nothing, and resolves with what would
+   * be lost.
+   *
+   * @example
+   * ```ts
+   * const members = await team.members.ready();
+   * const ben = members.find(({ name }) => name === "Ben");
+   * if (ben) await team.remove(ben);
+   * ```
+   */
   readonly remove: Cutting<[member: Person | string], PhraseOptions & { readonly force?: boolean }>;
   /** For admins: lets a former member back in, with their devices and their phrase, by default in their last role. Resolves with warnings. */
   readonly readmit: (
@@ -170,6 +198,7 @@ export interface Team<Schema extends AppSchema = AppSchema> {
    */
   readonly copy: (options: CopyOptions) => Promise<Team<Schema>>;
 
+  /** Whether this device is connected and its writes are saved, and what needs attention. */
   readonly status: Live<TeamStatus>;
   /** Resolves when all writes and typing so far are on this device's disk or have failed, and live queries show the result. */
   readonly flush: () => Promise<void>;

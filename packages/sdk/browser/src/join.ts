@@ -61,6 +61,14 @@ export async function create<Client = KvStoreClient>(
  * Makes this page a member of a store, and resolves when it has a copy. `invite` is an invite, a link to a page with
  * an invite after its `#`, or the result of `peer link`. If the page is a member already, this opens its copy, also
  * offline and after the invite has expired. If another invite has admitted it, the store has `isInviteUnused`.
+ *
+ * @example
+ * ```ts
+ * import { join } from "@lattice/browser";
+ *
+ * const notes = await join("lattice1…");
+ * await notes.put("city", "Bern");
+ * ```
  */
 export async function join<Client = KvStoreClient>(
   invite: string,
@@ -77,6 +85,14 @@ export async function join<Client = KvStoreClient>(
 /**
  * Opens a store that this page has joined, also offline. `store` is its name, its id or the start of its id. Default:
  * the only one. Throws `not-found` if there is none.
+ *
+ * @example
+ * ```ts
+ * import { open } from "@lattice/browser";
+ *
+ * const notes = await open("notes");
+ * console.log(await notes.get("city"));
+ * ```
  */
 export async function open<Client = KvStoreClient>(
   store?: string,

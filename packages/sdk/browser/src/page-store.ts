@@ -73,7 +73,18 @@ type ChildOf<Client> = StoreOf<Client> & PageStore<Client>;
 export class PageMap extends PageStore<KvStoreClient> {
   readonly #map = new KvMap(this.client);
 
-  /** Stores text and bytes unchanged, and everything else as JSON. Resolves when the write is on this device's disk. */
+  /**
+   * Stores text and bytes unchanged, and everything else as JSON. Resolves when the write is on this device's disk.
+   *
+   * @example
+   * ```ts
+   * import { open } from "@lattice/browser";
+   *
+   * const notes = await open("notes");
+   * await notes.put("city", "Bern");
+   * await notes.put("trip", { days: 3 });
+   * ```
+   */
   put(key: string, value: MapValue, options?: CallOptions): Promise<void> {
     return this.#map.set(key, value, options);
   }
@@ -83,14 +94,17 @@ export class PageMap extends PageStore<KvStoreClient> {
     return this.#map.set(key, value, options);
   }
 
+  /** Returns the value as text, or undefined if there is no such key. */
   get(key: string, options?: CallOptions): Promise<string | undefined> {
     return this.#map.get(key, options);
   }
 
+  /** Like `get`, and parses the text as JSON. */
   getJson(key: string, options?: CallOptions): Promise<unknown> {
     return this.#map.getJson(key, options);
   }
 
+  /** Like `get`, for a value that need not be text. */
   getBytes(key: string, options?: CallOptions): Promise<Uint8Array | undefined> {
     return this.#map.getBytes(key, options);
   }
@@ -112,6 +126,7 @@ export class PageMap extends PageStore<KvStoreClient> {
     return value && new Blob([value as Uint8Array<ArrayBuffer>]);
   }
 
+  /** Returns whether the key has a value. */
   has(key: string, options?: CallOptions): Promise<boolean> {
     return this.#map.has(key, options);
   }
@@ -121,6 +136,7 @@ export class PageMap extends PageStore<KvStoreClient> {
     return this.#map.delete(key, options);
   }
 
+  /** Yields the keys in order, each with its text. */
   entries(range?: MapRange): AsyncGenerator<[key: string, value: string], void> {
     return this.#map.entries(range);
   }
@@ -128,6 +144,14 @@ export class PageMap extends PageStore<KvStoreClient> {
   /**
    * First the current value of every key, then every change, until the signal aborts or the store is closed. A value
    * that is not text has `file`, however small it is.
+   *
+   * @example
+   * ```ts
+   * import { open } from "@lattice/browser";
+   *
+   * const notes = await open("notes");
+   * for await (const { key, value } of notes.watch({ prefix: "trips/" })) console.log(key, value);
+   * ```
    */
   async *watch(range?: MapRange): AsyncGenerator<MapChange, void> {
     for await (const change of this.#map.watch(range))

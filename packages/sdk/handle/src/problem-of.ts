@@ -1,7 +1,21 @@
 import { adviceIn, codeIn, LatticeError, reasonOf, say, type Reason } from "@lattice/model/errors";
 import type { Problem } from "./types.ts";
 
-/** Says what has gone wrong as a code with data and advice. If no closer code fits, it is that of the error. */
+/**
+ * Says what has gone wrong as a code with data and advice. If no closer code fits, it is that of the error.
+ *
+ * @example
+ * ```ts
+ * import { problemOf } from "@lattice/app";
+ *
+ * try {
+ *   await team.leave();
+ * } catch (error) {
+ *   const { code, text } = problemOf(error);
+ *   console.log(code === "phrase-needed" ? "Enter your recovery phrase first." : text);
+ * }
+ * ```
+ */
 export function problemOf(error: unknown): Problem {
   const { code, details } = LatticeError.from(error);
   return { ...problemIn(reasonOf(error), code), ...(details["detail"] && { detail: details["detail"] }) };

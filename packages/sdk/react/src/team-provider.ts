@@ -61,6 +61,22 @@ export interface Joining {
   readonly error: LatticeError | undefined;
 }
 
+/**
+ * Opens the team of an app, and gives it to the components below.
+ *
+ * @example
+ * ```tsx
+ * import { TeamProvider, useTeam } from "@lattice/react";
+ *
+ * const Title = () => <h1>{useTeam(app).name}</h1>;
+ *
+ * const page = (
+ *   <TeamProvider app={app} fallback={<p>Loading…</p>} noTeam={<p>Ask Ann for an invite.</p>}>
+ *     <Title />
+ *   </TeamProvider>
+ * );
+ * ```
+ */
 export function TeamProvider<Schema extends AppSchema>(props: TeamProviderProps<Schema>): ReactElement {
   const { options = {}, fallback, noTeam = createElement(AskForInvite), asksToJoin, children } = props;
   const [app, given] = [props.app as App | undefined, props.team as Team | undefined];
@@ -100,7 +116,19 @@ export function TeamProvider<Schema extends AppSchema>(props: TeamProviderProps<
   return createElement(TeamContext.Provider, { value }, view);
 }
 
-/** Returns the team of the nearest provider of this app. */
+/**
+ * Returns the team of the nearest provider of this app.
+ *
+ * @example
+ * ```tsx
+ * import { useTeam } from "@lattice/react";
+ *
+ * function AddTask() {
+ *   const { tasks } = useTeam(app).tables;
+ *   return <button onClick={() => tasks.insert({ title: "New task" })}>Add</button>;
+ * }
+ * ```
+ */
 export function useTeam<Schema extends AppSchema>(app: App<Schema>): Team<Schema> {
   const nearest = useProvided("useTeam");
   let found: Provided | undefined = nearest;
@@ -114,7 +142,23 @@ export function useTeam<Schema extends AppSchema>(app: App<Schema>): Team<Schema
   );
 }
 
-/** Works anywhere in a provider, also in its `fallback` and `noTeam`. */
+/**
+ * Returns the calls that join, create or open a team, and their progress. Works anywhere in a provider, also in its
+ * `fallback` and `noTeam`.
+ *
+ * @example
+ * ```tsx
+ * import { useJoin } from "@lattice/react";
+ *
+ * // For `noTeam` of a provider with `asksToJoin`.
+ * function Welcome() {
+ *   const { invite, join, isJoining, error } = useJoin();
+ *   if (error) return <p role="alert">{error.message}</p>;
+ *   if (!invite) return <p>Ask Ann for an invite.</p>;
+ *   return <button disabled={isJoining} onClick={() => join(invite)}>Join</button>;
+ * }
+ * ```
+ */
 export function useJoin(): Joining {
   const { session } = useProvided("useJoin");
   const { invite, isJoining, isRetrying, progress, error } = useSyncExternalStore(

@@ -46,7 +46,19 @@ interface Draft {
   readonly isComposing: boolean;
 }
 
-/** Returns the props of an input that shows and writes one field of a row. */
+/**
+ * Returns the props of an input that shows and writes one field of a row.
+ *
+ * @example
+ * ```tsx
+ * import { useField, useRow, useTeam } from "@lattice/react";
+ *
+ * function Title({ id }: { id: string }) {
+ *   const task = useRow(useTeam(app).tables.tasks, id);
+ *   return <input aria-label="Title" {...useField(task, "title")} />;
+ * }
+ * ```
+ */
 export function useField<Own extends Editable>(given: Own | undefined, name: TextName<Own>): FieldProps;
 /** The same for a row that may not exist yet. The first keystroke inserts it, so its other fields need defaults. */
 export function useField<Own extends Fields>(

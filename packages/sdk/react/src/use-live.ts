@@ -4,12 +4,37 @@ import { useContext, useSyncExternalStore } from "react";
 import { awaitReplacement, suspend } from "./suspend.ts";
 import { TeamContext } from "./team-context.ts";
 
-/** Suspends until the value is ready or has a preview, and throws its error to an error boundary. */
+/**
+ * Reads a live value, and renders again when it changes. Suspends until the value is ready or has a preview, and throws
+ * its error to an error boundary.
+ *
+ * @example
+ * ```tsx
+ * import { useLive, useTeam } from "@lattice/react";
+ *
+ * function Members() {
+ *   const members = useLive(useTeam(app).members);
+ *   return members.map(({ id, name }) => <p key={id}>{name}</p>);
+ * }
+ * ```
+ */
 export function useLive<Value>(live: Live<Value>): Value {
   return useValueOf(live, useSnapshot(live));
 }
 
-/** Never suspends or throws. */
+/**
+ * Like {@link useLive}, but returns the value with `isReady` and `error`. Never suspends or throws.
+ *
+ * @example
+ * ```tsx
+ * import { useSnapshot, useTeam } from "@lattice/react";
+ *
+ * function Saved() {
+ *   const { value, isReady } = useSnapshot(useTeam(app).status);
+ *   return isReady && <p>{value.isSaved ? "Saved" : "Only on this device"}</p>;
+ * }
+ * ```
+ */
 export function useSnapshot<Shot extends Snapshot<unknown>>(live: Live<Shot["value"], Shot>): Shot {
   return useSyncExternalStore(live.subscribe, live.getSnapshot, live.getSnapshot);
 }

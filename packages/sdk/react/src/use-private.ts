@@ -13,7 +13,7 @@ import { useLive } from "./use-live.ts";
 const shared = new WeakMap<object, unknown>();
 const OPENING = { value: undefined, isReady: false, error: undefined };
 
-/** Suspends until they are open. Undefined while the device has no account. */
+/** Returns the person's private tables. Suspends until they are open. Undefined while the device has no account. */
 export function usePrivate<Schema extends AppSchema>(
   account: Account<Schema>,
 ): PrivateTables<Schema> | undefined {

@@ -17,8 +17,18 @@ const NOTHING: Live<undefined> = {
 };
 
 /**
- * Suspends until the first result. When the query changes, the previous one shows until the new one is ready. The query and
- * its filter may be written inline.
+ * Reads the matching rows, and renders again when they change. Suspends until the first result. When the query changes,
+ * the previous one shows until the new one is ready. The query and its filter may be written inline.
+ *
+ * @example
+ * ```tsx
+ * import { useRows, useTeam } from "@lattice/react";
+ *
+ * function OpenTasks() {
+ *   const tasks = useRows(useTeam(app).tables.tasks, { where: { isDone: false }, orderBy: "rank" });
+ *   return tasks.map(({ id, title }) => <p key={id}>{title}</p>);
+ * }
+ * ```
  */
 export function useRows<Own extends Fields>(table: Table<Own>, query: Query<Own> = {}): readonly Row<Own>[] {
   const wanted = table.query(query);
@@ -38,7 +48,10 @@ export function useRows<Own extends Fields>(table: Table<Own>, query: Query<Own>
   return rows;
 }
 
-/** Undefined without an id, or if there is no such row. Suspends for a row that no query has loaded. */
+/**
+ * Reads one row, and renders again when it changes. Undefined without an id, or if there is no such row. Suspends for a
+ * row that no query has loaded.
+ */
 export function useRow<Own extends Fields>(
   table: Table<Own>,
   id: string | null | undefined,

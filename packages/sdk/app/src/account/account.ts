@@ -13,6 +13,7 @@ import type { AppSchema, Team } from "../team.ts";
 import type { RetryOptions } from "../with-retries.ts";
 
 type PrivateSchema<Schema extends AppSchema> = Schema extends {
+  /** The person's devices, phrase and private tables. */
   readonly account: { readonly tables: infer Tables extends AppSchema["tables"] };
 }
   ? { readonly tables: Tables }
@@ -64,8 +65,12 @@ export interface RemoveFromAccountOptions extends Forced {
   readonly keep?: readonly (AccountDevice | string)[] | undefined;
 }
 
-/** The functions need no `this`. Those that resolve with problems have done their work, and these are warnings. */
+/**
+ * A person's devices, phrase and private tables, from `app.account`. The functions need no `this`. Those that resolve
+ * with problems have done their work, and these are warnings.
+ */
 export interface Account<Schema extends AppSchema = AppSchema> {
+  /** The state of the account on this device. */
   readonly status: Live<AccountStatus>;
   /** Whether the phrase and a keeper would bring back all teams and the private tables as they are now. */
   readonly isSaved: Live<boolean>;

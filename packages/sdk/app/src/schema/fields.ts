@@ -45,6 +45,19 @@ export interface RefOptions {
   readonly onDelete?: "cascade" | undefined;
 }
 
+/**
+ * Describes a table by its fields. A field is a Standard Schema, such as one of Zod, or the result of `ref`, `setOf`,
+ * `order`, `richText` or `file`. Each row also has an `id`.
+ *
+ * @example
+ * ```ts
+ * import { setOf, table } from "@lattice/app";
+ * import { z } from "zod";
+ *
+ * const tasks = table({ title: z.string().min(1), labels: setOf(z.string()) });
+ * const posts = table({ text: z.string() }, { write: "author" });
+ * ```
+ */
 export function table<const Own extends Fields>(
   fields: Own,
   options: TableOptions = {},
@@ -75,7 +88,19 @@ export function file(): FileField {
   return { "~lattice": "file" };
 }
 
-/** The id of a row of a table. That row must exist when the field is written, but others can delete it later. */
+/**
+ * The id of a row of a table. That row must exist when the field is written, but others can delete it later.
+ *
+ * @example
+ * ```ts
+ * import { ref, table } from "@lattice/app";
+ *
+ * const comments = table({
+ *   task: ref("tasks", { onDelete: "cascade" }),
+ *   replyTo: ref("comments").optional(),
+ * });
+ * ```
+ */
 export function ref(
   table: string,
   options: RefOptions = {},

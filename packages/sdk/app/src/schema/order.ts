@@ -20,7 +20,19 @@ export const MISSING_RANK = "001";
 
 let lastMs = 0;
 
-/** A field to sort by, for drag and drop. A new row goes last, and `between` moves one. It never shows in `$conflicts`. */
+/**
+ * A field to sort by, for drag and drop. A new row goes last, and `between` moves one. It never shows in `$conflicts`.
+ *
+ * @example
+ * ```ts
+ * import { between } from "@lattice/app";
+ *
+ * // The table has the field `rank: order()`. This moves its second row to the top.
+ * const { tasks } = team.tables;
+ * const [first, second] = await tasks.list({ orderBy: "rank" });
+ * if (first && second) await tasks.update(second.id, { rank: between(undefined, first.rank) });
+ * ```
+ */
 export function order(): OrderField {
   const validate = (value: unknown = nextRank()): StandardSchemaV1.Result<string> =>
     isRank(value) ? { value } : { issues: [{ message: "expected the result of between()" }] };

@@ -5,7 +5,18 @@ import type { Field, TableDefinition } from "./fields.ts";
 /** A schema loses its methods, because their results would lose the name. */
 type Stored<Inner> = Inner extends StandardSchemaV1 ? Pick<Inner, "~standard"> : Inner;
 
-/** Renames a field or a table in the app, and keeps `name` in the data. So older versions of the app share the same values. */
+/**
+ * Renames a field or a table in the app, and keeps `name` in the data. So older versions of the app share the same values.
+ *
+ * @example
+ * ```ts
+ * import { storedAs, table } from "@lattice/app";
+ * import { z } from "zod";
+ *
+ * // The first version of the app called this field "due".
+ * const tasks = table({ dueDate: storedAs("due", z.string().optional()) });
+ * ```
+ */
 export function storedAs<Inner extends Field | TableDefinition>(name: string, inner: Inner): Stored<Inner> {
   if (typeof name !== "string" || !inner)
     throw new LatticeError(

@@ -27,43 +27,85 @@ import { totalsOf, type TotalsParts } from "./totals.ts";
 const { Change_Kind: Kind } = rowsV1;
 
 /**
- * A write shows in live queries before the call returns, and its promise resolves when it is on this device's disk. Input that
- * fails the schema throws at once. The functions need no `this`.
+ * One table of a team, from {@link Team.tables}. A write shows in live queries before the call returns, and its promise
+ * resolves when it is on this device's disk. Input that fails the schema throws at once. The functions need no `this`.
  */
 export interface Table<Own extends Fields = Fields> {
+  /** The name that the table has in the schema. */
   readonly name: string;
   /** The kind of each field, for code that works with any table. */
   readonly fields: { readonly [Name in keyof Own]: FieldSchema["kind"] };
   /** Returns the id that a row of a person needs, by default of this one: under the rule `author`, `name` with a prefix, and otherwise `name`. */
   readonly ownId: (name: string, person?: { readonly id: string }) => string;
-  /** Resolves to the id, which the promise also has at once. Rejects with `already-exists` if the given id is taken. */
+  /**
+   * Adds a row. Resolves to the id, which the promise also has at once. Rejects with `already-exists` if the given id is
+   * taken.
+   *
+   * @example
+   * ```ts
+   * const id = await team.tables.tasks.insert({ title: "Buy milk" });
+   * ```
+   */
   readonly insert: (row: NewRow<Own>) => Promise<string> & { readonly id: string };
-  /** Changes only the given fields. Rejects with `not-found` if there is no such row. */
+  /**
+   * Changes only the given fields. Rejects with `not-found` if there is no such row.
+   *
+   * @example
+   * ```ts
+   * const { tasks } = team.tables;
+   * const id = await tasks.insert({ title: "Buy milk" });
+   * await tasks.update(id, { isDone: true });
+   * ```
+   */
   readonly update: (id: string, patch: RowPatch<Own>) => Promise<void>;
-  /** Inserts the row, or sets the given fields of the one that has this id. */
+  /**
+   * Inserts the row, or sets the given fields of the one that has this id.
+   *
+   * @example
+   * ```ts
+   * // If Ann and Ben both do this offline, the team still gets one row.
+   * await team.tables.tasks.upsert({ id: "welcome", title: "Invite your team" });
+   * ```
+   */
   readonly upsert: (row: NewRow<Own> & { readonly id: string }) => Promise<void>;
-  /** An edit that another member makes at the same time keeps the row. */
+  /** Moves a row to the trash. An edit that another member makes at the same time keeps the row. */
   readonly delete: (id: string) => Promise<void>;
   /** Brings a deleted row back, whole, and the rows that it hides. */
   readonly restore: (id: string) => Promise<void>;
   /** The deleted rows, the last deleted first. The default limit is 1,000. */
   readonly trash: (options?: { readonly limit?: number | undefined }) => Live<readonly DeletedRow<Own>[]>;
-  /** Equal queries without a `filter` give the same object while it is in use. */
+  /**
+   * Returns the matching rows as a live value, which follows the writes of all members. Equal queries without a `filter`
+   * give the same object while it is in use.
+   *
+   * @example
+   * ```ts
+   * const open = team.tables.tasks.query({ where: { isDone: false }, orderBy: "title", limit: 50 });
+   * console.log(await open.ready());
+   * const stop = open.subscribe(({ value }) => console.log(value));
+   * ```
+   */
   readonly query: (query?: Query<Own>) => LiveRows<readonly Row<Own>[]>;
-  /** The value is undefined while there is no such row, or it fails the schema. */
+  /** Follows one row. The value is undefined while there is no such row, or it fails the schema. */
   readonly row: (id: string) => LiveRows<Row<Own> | undefined>;
   /**
-   * A live count and sum, which loads no rows: `comments.totals({ by: "card" })` has one for each card. It includes rows that fail
-   * the schema, and own writes once they are on disk. Equal calls give the same object while it is in use.
+   * A live count and sum, which loads no rows. It includes rows that fail the schema, and own writes once they are on disk.
+   * Equal calls give the same object while it is in use.
+   *
+   * @example
+   * ```ts
+   * const totals = await team.tables.comments.totals({ by: "task" }).ready();
+   * for (const [task, { count }] of totals) console.log(`${task} has ${count} comments`);
+   * ```
    */
   readonly totals: <By extends GroupName<Own> | undefined = undefined>(
     query?: TotalsQuery<Own, By>,
   ) => Live<Totals<Own, By>>;
-  /** Reads once. Leaves out rows that fail the schema. */
+  /** Reads the matching rows once. Leaves out rows that fail the schema. */
   readonly list: (query?: Query<Own>) => Promise<readonly Row<Own>[]>;
-  /** Reads once. Rejects with `failed-precondition` if the row fails the schema. */
+  /** Reads one row once. Rejects with `failed-precondition` if the row fails the schema. */
   readonly get: (id: string) => Promise<Row<Own> | undefined>;
-  /** Includes rows that fail the schema. */
+  /** Counts the matching rows once. Includes rows that fail the schema. */
   readonly count: (where?: Where<Own>) => Promise<number>;
 }
 
