@@ -1,6 +1,7 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
+import { headingIds } from "../../scripts/site/heading-ids.ts";
 import { PACKAGE_PARENTS } from "../../scripts/workspace.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -16,6 +17,22 @@ it.each(documents)("%s has no broken links", (file) => {
     .filter((target) => !/^[a-z]+:/.test(target) && !existsSync(join(root, dirname(file), target)));
   expect(broken).toEqual([]);
 });
+
+it.each(documents)("%s links only to headings that exist", (file) => {
+  const links = proseOf(file).matchAll(/\]\((?![a-z]+:)([^)#\s]*)#([^)\s]+)\)/g);
+  const broken = [...links].filter(([, path, id]) => {
+    const target = path === "" ? file : join(dirname(file), path!);
+    const headings = proseOf(target.endsWith(".md") ? target : join(target, "README.md")).match(
+      /(?<=^#+ ).*/gm,
+    );
+    return !headings?.map(headingIds()).includes(id!);
+  });
+  expect(broken.map(([, path, id]) => `${path}#${id}`)).toEqual([]);
+});
+
+function proseOf(file: string): string {
+  return readFileSync(join(root, file), "utf8").replaceAll(/^```[^]*?^```/gm, "");
+}
 
 /** A path in backticks that begins with a top-level folder of the repository or of a package. */
 const PATH = /`((?:packages|apps|examples|scripts|proto|docs|bench|deploy|vectors|\.ci|src|test)\/[^`\s]*)`/g;
