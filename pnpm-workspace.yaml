@@ -8,6 +8,7 @@ packages:
   - apps/*
   - examples/*
   - bench
+  - scripts/typedoc
 
 nodeVersion: 24.21.0
 verifyDepsBeforeRun: install

@@ -1,12 +1,13 @@
-import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { buildSite } from "../../scripts/site/build-site.ts";
 import { headingIds } from "../../scripts/site/heading-ids.ts";
 import { findPages } from "../../scripts/site/pages.ts";
 import { Browser, describeInBrowser, expectShown } from "../web/browser.ts";
+import { brokenLinks, pagesOf } from "./site-links.ts";
 
 const SAMPLE = {
   "README.md": "# Root",
@@ -38,20 +39,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 it.each(["site", "sample-site"])(
   "all links and anchors of the %s resolve, and none leads to Markdown",
   (site) => {
-    const files = globSync("**/*.html", { cwd: join(folder, site) }).map((path) => join(folder, site, path));
-    const pages = new Map(files.map((file) => [file, readFileSync(file, "utf8")]));
-    expect(files).toContain(join(folder, site, "index.html"));
-    const broken = [...pages].flatMap(([file, html]) =>
-      Array.from(html.matchAll(/ (?:href|src)="(?![a-z]+:)([^"]*)"/g), ([, link]) => decodeURI(link!))
-        .filter((link) => {
-          const [path = "", id] = link.split("#");
-          const target = path === "" ? file : resolve(dirname(file), path);
-          if (id !== undefined) return pages.get(target)?.includes(` id="${id}"`) !== true;
-          return target.endsWith(".md") || !(pages.has(target) || existsSync(target));
-        })
-        .map((link) => `${file.slice(folder.length)}: ${link}`),
-    );
-    expect(broken).toEqual([]);
+    const pages = pagesOf(join(folder, site));
+    expect([...pages.keys()]).toContain(join(folder, site, "index.html"));
+    expect(brokenLinks(pages)).toEqual([]);
     for (const [file, html] of pages) {
       expect(html, file).not.toMatch(/<iframe| src="[a-z]+:|<link[^>]*href="[a-z]+:/);
       expect(html.match(/<h1/g), file).toHaveLength(1);

@@ -10,7 +10,7 @@ function declared(): Set<string> {
     [
       "package.json",
       `${PACKAGE_PARENTS}/*/package.json`,
-      "{bench,bench/peers,bench/app,test/mutation}/package.json",
+      "{bench,bench/peers,bench/app,scripts/typedoc,test/mutation}/package.json",
     ],
     {
       cwd: root,
