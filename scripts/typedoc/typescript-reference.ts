@@ -1,6 +1,7 @@
 /** Generates the reference of the TypeScript packages from their built declarations. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import {
   Application,
   Converter,
@@ -10,7 +11,6 @@ import {
   type Context,
   type TypeDocOptions,
 } from "typedoc";
-import { load as addMissingExports } from "typedoc-plugin-missing-exports";
 import { root, toSlashes } from "../run.ts";
 import { packageFolder } from "../workspace.ts";
 
@@ -24,7 +24,7 @@ const OPTIONS: TypeDocOptions = {
   entryPoints: ENTRIES.map(declarationOf),
   tsconfig: join(import.meta.dirname, "tsconfig.reference.json"),
   // Many calls take options whose type the package does not export.
-  plugin: [addMissingExports],
+  plugin: [fileURLToPath(import.meta.resolve("typedoc-plugin-missing-exports"))],
   // The plugin would otherwise follow the types through the whole node.
   externalPattern: [
     "node_modules",
