@@ -35,7 +35,7 @@ it("create-a-team: Ben joins while Ann is offline", async () => {
   const { mesh, page, on } = scene("create-a-team");
   const onProgress = vi.fn();
   await page.run("app.create", { app: await on("ann") });
-  mesh.cut("ann");
+  mesh.cut(await mesh.node("ann"));
   await page.run("app.join", { app: await on("ben"), onProgress });
   expect(onProgress.mock.lastCall).toMatchObject([{ stage: "done" }]);
 });

@@ -5,15 +5,21 @@ import { z } from "zod";
 import { CodeBlocks } from "../../../../../test/docs/code-blocks.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import * as lattice from "../../src/index.ts";
-import { inMemory } from "../../src/memory.ts";
+import { inMemory, type MemberInMemory } from "../../src/memory.ts";
 import { collectionOptions } from "../../src/tanstack.ts";
 
 const { defineApp, file, ref, richText, table } = lattice;
 const titled = table({ title: z.string() });
 
 /** The members outlive their block, because the next ones use them. */
-const untilTestEnds: typeof inMemory = async (app, ...members) => {
-  const network = await inMemory(app, ...members);
+const untilTestEnds = async <
+  Schema extends lattice.AppSchema,
+  const Members extends readonly MemberInMemory[],
+>(
+  app: lattice.App<Schema>,
+  ...members: Members
+) => {
+  const network = await inMemory<Schema, Members>(app, ...members);
   onTestFinished(network.close);
   return { ...network, close: async () => undefined };
 };
