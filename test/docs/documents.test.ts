@@ -22,13 +22,17 @@ it.each(documents)("%s links only to headings that exist", (file) => {
   const links = proseOf(file).matchAll(/\]\((?![a-z]+:)([^)#\s]*)#([^)\s]+)\)/g);
   const broken = [...links].filter(([, path, id]) => {
     const target = path === "" ? file : join(dirname(file), path!);
-    const headings = proseOf(target.endsWith(".md") ? target : join(target, "README.md")).match(
-      /(?<=^#+ ).*/gm,
-    );
-    return !headings?.map(headingIds()).includes(id!);
+    return !anchorsOf(target.endsWith(".md") ? target : join(target, "README.md")).includes(id!);
   });
   expect(broken.map(([, path, id]) => `${path}#${id}`)).toEqual([]);
 });
+
+const anchors = new Map<string, readonly string[]>();
+
+function anchorsOf(file: string): readonly string[] {
+  if (!anchors.has(file)) anchors.set(file, (proseOf(file).match(/(?<=^#+ ).*/gm) ?? []).map(headingIds()));
+  return anchors.get(file)!;
+}
 
 function proseOf(file: string): string {
   return readFileSync(join(root, file), "utf8").replaceAll(/^```[^]*?^```/gm, "");
