@@ -36,13 +36,15 @@ export class UndoHistory {
   /** Counts writes, undos and redos. An undo runs a little later, and must not take back a write that was made after its call. */
   #callCount = 0;
   #lastWriteCall = 0;
+  /** Writes that the node has not answered. Each ends redo, unless it is refused. */
+  readonly #pending = new Set<Promise<Changes>>();
 
   constructor(options: UndoOptions) {
     this.#options = options;
   }
 
   get state(): UndoState {
-    return { canUndo: this.#done.length > 0, canRedo: this.#undone.length > 0 };
+    return { canUndo: this.#done.length > 0, canRedo: this.#undone.length > 0 && this.#pending.size === 0 };
   }
 
   /** Resolves when all undos and redos so far are on disk or have failed. */
@@ -58,14 +60,24 @@ export class UndoHistory {
       continues && last.call === this.#callCount
         ? last
         : { inverses: [], typing, lastMs: 0, call: ++this.#callCount };
-    this.#lastWriteCall = step.call;
     if (step !== last && this.#done.push(step) > UNDO_STEP_COUNT_MAX) this.#done.shift();
-    // Whoever made the write gets its error.
-    const settled = inverse.catch(() => []);
+    const settle = (changes: Changes): Changes => {
+      this.#pending.delete(settled);
+      if (changes.length === 0) this.#drop(step, settled);
+      return changes;
+    };
+    const settled: Promise<Changes> = inverse.then(
+      (changes) => {
+        this.#lastWriteCall = Math.max(this.#lastWriteCall, step.call);
+        this.#undone.splice(0, this.#undone.findLastIndex(({ call }) => call < step.call) + 1);
+        return settle(changes);
+      },
+      // The caller of the write gets its error.
+      () => settle([]),
+    );
+    this.#pending.add(settled);
     step.inverses.unshift(settled);
     step.lastMs = nowMs;
-    this.#undone.length = 0;
-    void settled.then((changes) => changes.length === 0 && this.#drop(step, settled));
   }
 
   /** Resolves to whether there was a step. */
@@ -86,6 +98,7 @@ export class UndoHistory {
   }
 
   async #move(from: Step[], to: Step[], call: number): Promise<boolean> {
+    if (from === this.#undone && this.#pending.size > 0) await Promise.all(this.#pending);
     const at = from.findLastIndex((step) => step.call < call);
     if (at < 0) return false;
     const step = from.splice(at, 1)[0]!;
