@@ -105,7 +105,7 @@ export interface Table<Own extends Fields = Fields> {
   readonly list: (query?: Query<Own>) => Promise<readonly Row<Own>[]>;
   /** Reads one row once. Rejects with `failed-precondition` if the row fails the schema. */
   readonly get: (id: string) => Promise<Row<Own> | undefined>;
-  /** Counts the matching rows once. Includes rows that fail the schema. */
+  /** Counts the matching rows once, as in `count({ done: true })`. Includes rows that fail the schema. */
   readonly count: (where?: Where<Own>) => Promise<number>;
 }
 
@@ -173,6 +173,10 @@ export function tableOf(schema: TableSchema, parts: TableParts): Table {
       );
     },
     async count(where) {
+      if (where?.["where"] !== undefined && !schema.fields.has("where"))
+        throw invalid(
+          `${schema.name}.count takes only the conditions: write count({ … }), not count({ where: { … } })`,
+        );
       const selection = selectionOf(schema, { where });
       const request = filterOf(schema, withDevices(selection, people));
       await writer.flush();

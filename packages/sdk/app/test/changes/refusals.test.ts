@@ -26,3 +26,9 @@ it("a write ends redo only if the node accepts it", async () => {
   void trips.insert({ title: "c" });
   expect([history.getSnapshot().value.canRedo, await redo()]).toEqual([false, false]);
 });
+
+it("count says how it differs from list", async () => {
+  await using team = await inMemory(app, "ann");
+  const counted = team.members[0].tables.trips.count({ where: { title: "a" } } as never);
+  await expect(counted).rejects.toThrow("write count({ … }), not count({ where: { … } })");
+});
