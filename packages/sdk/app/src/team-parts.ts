@@ -143,6 +143,7 @@ export class TeamParts {
       onRow: (table, id, row) => this.queries.get(table)!.noteRow(id, row),
       onStep: () => {
         answeredMs ??= performance.now();
+        for (const { invalid } of this.queries.values()) invalid.noteStep(this.follower);
         onChange();
         this.steps.notify();
       },
@@ -188,7 +189,7 @@ export class TeamParts {
     const countMin = isReady && !this.status.isCurrent ? 1 : 0;
     const unconfirmedCount = Math.max(status.unconfirmedCount, countMin) + unsavedCount;
     const invalid = this.#schemas
-      .map(({ name, storedName }) => ({ name, problems: this.queries.get(storedName)!.problems }))
+      .map(({ name, storedName }) => ({ name, problems: this.queries.get(storedName)!.invalid.problems }))
       .filter(({ problems }) => problems.size > 0);
     const all = [
       ...status.warnings.map(

@@ -216,3 +216,26 @@ it("an old version of an app says that it leaves rows out", async () => {
   await team.settled();
   expect(status.now()).toMatchObject({ invalidRowCount: 0, warnings: [] });
 });
+
+it("stops reporting invalid rows that are repaired or deleted after their query has ended", async () => {
+  const appWith = (n: z.ZodNumber) => defineApp({ tables: { costs: table({ n }) } });
+  await using team = await inMemory(appWith(z.number()), "ann", {
+    name: "ben",
+    app: appWith(z.number().max(1)),
+  });
+  const [
+    {
+      tables: { costs },
+    },
+    ben,
+  ] = team.members;
+  const countAfter = async (step: Promise<unknown>) => {
+    await step;
+    await team.settled();
+    return (await ben.status.ready()).invalidRowCount;
+  };
+  await countAfter(Promise.all(["a", "b"].map((id) => costs.insert({ id, n: 2 }))));
+  expect(await countAfter(ben.tables.costs.list())).toBe(2);
+  expect(await countAfter(costs.update("a", { n: 1 }))).toBe(1);
+  expect(await countAfter(costs.delete("b"))).toBe(0);
+});

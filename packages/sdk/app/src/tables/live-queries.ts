@@ -13,6 +13,7 @@ import { StoredRow } from "../reading/stored-row.ts";
 import type { InvalidRow, Row } from "../schema/row-types.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
 import { Overlay, type Merged, type OwnChange } from "../writing/overlay.ts";
+import { InvalidRows } from "./invalid-rows.ts";
 import { RowObjects, type RowServices } from "./row-objects.ts";
 
 export interface RowsSnapshot<Value> extends Snapshot<Value> {
@@ -63,13 +64,13 @@ export class LiveQueries {
   readonly #shared = new Map<string, Shared>();
   /** So that a component gets the same object in each render. They are forgotten with their slice. */
   readonly #lives = new Map<string, { rows?: LiveRows<readonly Row[]>; row?: LiveRows<Row | undefined> }>();
-  /** By id: the problems of the rows that have failed the schema since the team was opened. */
-  readonly problems = new Map<string, string>();
+  readonly invalid: InvalidRows;
 
   constructor(schema: TableSchema, services: QueryServices) {
     this.#schema = schema;
     this.#services = services;
     this.#overlay = new Overlay(schema, (id) => services.follower.find(schema, id));
+    this.invalid = new InvalidRows(schema);
     this.#objects = new RowObjects(schema, services);
   }
 
@@ -119,8 +120,8 @@ export class LiveQueries {
 
   noteRow(id: string, row: StoredRow | undefined): void {
     this.#overlay.rebase(id, row);
-    if (typeof row?.values === "string") this.problems.set(id, row.values);
-    else this.problems.delete(id);
+    if (typeof row?.values === "string") this.invalid.problems.set(id, row.values);
+    else this.invalid.problems.delete(id);
   }
 
   #livesOf(selection: Selection): { rows?: LiveRows<readonly Row[]>; row?: LiveRows<Row | undefined> } {
