@@ -160,7 +160,7 @@ describe("undo", () => {
       sets: [{ field: "s", add: ["7"], remove: ["8", "9"] }],
     };
     const drafts: Draft[] = [
-      { kind: RESTORE, id: "c" },
+      { kind: RESTORE, id: "c", expected: { fields: "", files: [] } },
       { kind: DELETE, id: "b", expected: { fields: "", files: [] }, seen: { ids: [] } },
       { ...reverted, expected: { fields: '{"n":2,"m":2}', files: [after] } },
     ];

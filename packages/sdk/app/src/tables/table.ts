@@ -70,7 +70,7 @@ export interface Table<Own extends Fields = Fields> {
   readonly upsert: (row: NewRow<Own> & { readonly id: string }) => Promise<void>;
   /** Moves a row to the trash. An edit that another member makes at the same time keeps the row. */
   readonly delete: (id: string) => Promise<void>;
-  /** Brings a deleted row back, whole, and the rows that it hides. */
+  /** Brings a deleted row back, whole, and the rows that it hides. Rejects with `not-found` if it is erased. */
   readonly restore: (id: string) => Promise<void>;
   /** The deleted rows, the last deleted first. The default limit is 1,000. */
   readonly trash: (options?: { readonly limit?: number | undefined }) => Live<readonly DeletedRow<Own>[]>;

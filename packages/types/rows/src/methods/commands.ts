@@ -8,6 +8,7 @@ import { authorIn, authorsId, splitName } from "../rules.ts";
 import { isTime } from "../state/check-op.ts";
 import type { RowName } from "../state/keys.ts";
 import { contentsOf } from "../write/contents.ts";
+import { erasedError, isErased } from "../write/erased.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { submitDrafts, type Context } from "../write/submit.ts";
 import { assertTable } from "./known-names.ts";
@@ -68,6 +69,7 @@ export async function restore(context: Context, request: v1.RestoreRequest): Pro
   assertTable(context.read, request.table);
   return await change(context, request, (draft) => {
     if (draft.exists) throw new LatticeError("failed-precondition", `${draft.label} is not deleted`);
+    if (isErased(context, draft)) throw erasedError(draft);
     draft.restore();
     draft.assertExists();
     for (const [field, content] of contentsOf({ values: {}, unset: request.unset }))

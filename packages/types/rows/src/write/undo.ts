@@ -26,7 +26,7 @@ export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] 
     const changes = stored.existence === undefined ? [] : draft.changes();
     for (const { field, element, before, after } of changes)
       bytes += 16 + byteCount(field + field + element + before + after);
-    if (!exists && stored.exists) add(Change_Kind.RESTORE);
+    if (!exists && stored.exists) add(Change_Kind.RESTORE, { expected: { fields: "", files: [] } });
     if (changes.length > 0) add(Change_Kind.UPDATE, reverted(changes));
     if (exists && !stored.exists)
       add(Change_Kind.DELETE, {

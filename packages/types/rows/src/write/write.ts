@@ -17,6 +17,7 @@ import { REMOVED } from "../state/content.ts";
 import { rowKey, SEEN, type RowName } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { contentsOf, elementOf } from "./contents.ts";
+import { erasedError, isErased } from "./erased.ts";
 import { RowDraft, type Scope } from "./row-draft.ts";
 import { submitDrafts, type Context } from "./submit.ts";
 import { foreignWrites, undoOf } from "./undo.ts";
@@ -38,6 +39,8 @@ class Transaction {
   readonly #context: Context;
   readonly #relations: readonly Relation[];
   readonly #drafts = new Map<string, RowDraft>();
+  /** The erased rows that an undo would have restored. It skips their other changes too. */
+  readonly #skipped = new Set<RowDraft>();
 
   constructor(context: Context, relations: readonly Relation[]) {
     this.#context = context;
@@ -49,7 +52,7 @@ class Transaction {
     const open: (readonly [from: RowDraft, to: Reference])[] = [];
     for (const change of changes) {
       const draft = this.#draft(change);
-      if (!this.#begin(draft, change)) continue;
+      if (this.#skipped.has(draft) || !this.#begin(draft, change)) continue;
       this.#edit(draft, change);
       for (const to of change.references) if (!this.#draft(to).exists) open.push([draft, to]);
     }
@@ -95,6 +98,11 @@ class Transaction {
       }
       case Change_Kind.RESTORE:
         if (!draft.isDeleted) return false;
+        if (isErased(this.#context, draft)) {
+          if (expected === undefined) throw erasedError(draft);
+          this.#skipped.add(draft);
+          return false;
+        }
         draft.restore();
         return true;
       default:
