@@ -6,11 +6,11 @@ import { LineForm } from "./line-form.tsx";
 import { Members } from "./members.tsx";
 import { Online } from "./online.tsx";
 import { SavePhrase } from "./save-phrase.tsx";
-import { Orphans, Trash } from "./trash.tsx";
+import { DeleteInvalid, Orphans, Trash } from "./trash.tsx";
 
 export function Header() {
   const team = useTeam(app);
-  const { id, name, role, canWrite } = useLive(team.me);
+  const { id, name, role, canWrite, isAdmin } = useLive(team.me);
   const { isOnline, problems } = useLive(team.status);
   const { canUndo, canRedo } = useLive(team.history);
   return (
@@ -61,10 +61,11 @@ export function Header() {
         {canWrite && <Orphans />}
       </Suspense>
       {problems.map(
-        ({ code, text }) =>
+        ({ code, data, text }) =>
           code !== "orphans" && (
             <p key={text} className="note">
               {text}
+              {code === "invalid-rows" && isAdmin && <DeleteInvalid {...data} />}
             </p>
           ),
       )}

@@ -1,11 +1,17 @@
-import type { Person } from "@lattice/app";
+import { problemOf, type Person } from "@lattice/app";
 import { useLive, useRows, useTeam } from "@lattice/react";
 import { app, type Column, type Issue } from "./app.ts";
 
 export function Trash() {
   const team = useTeam(app);
   const { isAdmin } = useLive(team.me);
-  const empty = () => confirm("Erase the trash and all activity, for everybody?") && team.emptyTrash();
+  const empty = () =>
+    confirm("Erase the trash and all activity, for everybody?") &&
+    team.emptyTrash().catch(async (error: unknown) => {
+      const { text, advice } = problemOf(error);
+      if (!advice.some(({ kind }) => kind === "force")) throw error;
+      if (confirm(`${text}\n\nForce it?`)) await team.emptyTrash({ force: true });
+    });
   return (
     <>
       <Deleted name="issues" />
@@ -51,6 +57,15 @@ export function Orphans() {
       <button onClick={() => void tables[parent.table].delete(parent.id)}>Delete both</button>
     </div>
   ));
+}
+
+/** For the remains of erased rows, which somebody had edited offline. */
+export function DeleteInvalid({ table, ids }: { table: string; ids: string }) {
+  const { tables, transaction } = useTeam(app);
+  const remove = () =>
+    confirm("Reload first: a newer version may show these rows. Delete them for everybody?") &&
+    transaction(() => ids.split("\n").map((id) => tables[table as keyof typeof tables].delete(id)));
+  return <button onClick={() => void remove()}>Delete them</button>;
 }
 
 function nameOf(row?: { id: string; name?: string; title?: string; text?: string }) {

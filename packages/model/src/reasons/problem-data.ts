@@ -82,7 +82,9 @@ export interface ProblemData {
   "members-offline": { team: string };
   leaving: Nothing;
   removed: Nothing;
-  "invalid-rows": { count: number };
+  /** `ids` has the first 200, one on each line. */
+  "invalid-rows": { count: number; table: string; ids: string };
+  "deletes-unconfirmed": { members: string };
   orphans: { count: number };
   // Keepers.
   "keeper-unreachable": Nothing;

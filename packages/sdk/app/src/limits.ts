@@ -27,3 +27,9 @@ export const LATE_PREVIEW_MS = 5_000;
 export const REOPEN_PAUSE_MS = 100;
 /** The entries of a list of activity. */
 export const ACTIVITY_COUNT_DEFAULT = 50;
+
+/** How long `emptyTrash` waits for receipts. Those of devices that are online lag by about a second. */
+export const RECEIPTS_WAIT_MS = 3000;
+
+/** The ids that the problem `invalid-rows` names. */
+export const INVALID_ID_COUNT_MAX = 200;

@@ -6,14 +6,14 @@ import {
   type StoreHandle,
   type StoreStatus,
 } from "@lattice/handle";
-import { coded, counted, fromHex, LatticeError, type PubKey } from "@lattice/model";
+import { coded, counted, fromHex, LatticeError, type PubKey, type Reason } from "@lattice/model";
 import { forbiddenText, mayWriteRow, rowsV1, type RowsClient } from "@lattice/rows/client";
 import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
 import { withFileNames } from "./content/with-file-names.ts";
 import { DeletedRows } from "./deleting/deleted-rows.ts";
-import { LATE_PREVIEW_MS } from "./limits.ts";
+import { INVALID_ID_COUNT_MAX, LATE_PREVIEW_MS } from "./limits.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
 import { Watched } from "./people/watched.ts";
@@ -196,9 +196,7 @@ export class TeamParts {
         (text) => status.problems?.find((each) => each.text === text) ?? problemIn(text),
       ),
       ...this.deleted.problems.map((each) => problemIn(each)),
-      ...invalid.map(({ name, problems }) =>
-        problemIn(coded("invalid-rows", { count: problems.size }, invalidText(name, problems))),
-      ),
+      ...invalid.map(({ name, problems }) => problemIn(invalidReason(name, problems))),
     ];
     return {
       ...status,
@@ -283,9 +281,11 @@ export class TeamParts {
   }
 }
 
-function invalidText(table: string, problems: ReadonlyMap<string, string>): string {
+function invalidReason(table: string, problems: ReadonlyMap<string, string>): Reason {
   const [first] = problems.values();
-  return `${counted(problems.size, `row of "${table}" is`, `rows of "${table}" are`)} left out (for example, ${first}). A newer version of this app may have written that: reload or update it`;
+  const ids = [...problems.keys()].slice(0, INVALID_ID_COUNT_MAX).join("\n");
+  const text = `${counted(problems.size, `row of "${table}" is`, `rows of "${table}" are`)} left out (for example, ${first}). A newer version of this app may have written that: reload or update it. If that does not help, as after an erasure, set the fields or delete each row by its id`;
+  return coded("invalid-rows", { count: problems.size, table, ids }, text);
 }
 
 function closedError(): LatticeError {

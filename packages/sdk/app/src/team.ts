@@ -111,7 +111,7 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   ) => Live<Activity<Pick<Schema["tables"], Name>>>;
   /** The first 200 rows that have lost a parent without being hidden, such as a card that was moved into a deleted column. */
   readonly orphans: Live<readonly Orphan<Schema["tables"]>[]>;
-  /** For admins of a team with a window: erases all deleted rows, those that they hide, and the history. See `erase` of `StoreHandle`. */
+  /** For admins of a team with a window: erases all deleted rows, those that they hide, and the history. Without `force`, every device that may write must have confirmed the deletes. See `erase` of `StoreHandle`. */
   readonly emptyTrash: StoreHandle<RowsClient>["erase"];
   /** Stores content for a field of the kind `file()`. Content that no row gets is freed later. */
   readonly upload: (

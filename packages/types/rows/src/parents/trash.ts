@@ -1,4 +1,6 @@
 /** The methods for deleted rows, and for the rows that they hide. */
+import type { Head } from "@lattice/kvstore/internal";
+import { bytesKey, compareBytes } from "@lattice/model";
 import type { QueryContext, StateRange } from "@lattice/store";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, PAGE_COUNT_DEFAULT, REPLY_BYTES_MAX } from "../limits.ts";
@@ -6,7 +8,7 @@ import { checkStoredName } from "../names.ts";
 import { Turn } from "../select/turn.ts";
 import { REMOVED } from "../state/content.ts";
 import { below, SEEN } from "../state/keys.ts";
-import { rowMessage } from "../state/row-message.ts";
+import { existenceHeads, rowMessage } from "../state/row-message.ts";
 import { scanBatch, type Batch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { RowDraft } from "../write/row-draft.ts";
@@ -21,10 +23,17 @@ export async function trash(
   checkStoredName(table);
   const [{ read }, turn] = [context, new Turn()];
   const found: { id: string; timeMs: number }[] = [];
+  const deletions = new Map<string, Head>();
   for (let range: StateRange | undefined = below(table); range !== undefined;) {
     const batch: Batch = scanBatch(read, range);
-    for (const row of batch.rows)
-      if (!row.exists && hasValues(row.whole)) found.push({ id: row.id, timeMs: row.whole.updatedMs });
+    for (const row of batch.rows) {
+      if (row.exists || row.whole.existence === undefined) continue;
+      if (hasValues(row.whole)) found.push({ id: row.id, timeMs: row.whole.updatedMs });
+      for (const head of existenceHeads(read, row.whole)) {
+        const latest = deletions.get(bytesKey(head.author));
+        if (!latest || compareBytes(head.id, latest.id) > 0) deletions.set(bytesKey(head.author), head);
+      }
+    }
     range = batch.rest;
     if (turn.isOverAfter(batch.cost)) await context.pause?.();
   }
@@ -37,7 +46,8 @@ export async function trash(
     if ((bytes += row.bytes) > 3 * REPLY_BYTES_MAX) break;
     rows.push({ row: row.message, author: stored.existence!.shown.author });
   }
-  return { rows };
+  const ops = [...deletions.values()].flatMap(({ id }) => context.op(id) ?? []);
+  return { rows, deletions: ops.map(({ author, seq }) => ({ author, seq })) };
 }
 
 /** An erasure leaves none in a deleted row. */

@@ -918,7 +918,7 @@ export declare enum Change_Kind$Enum {
      */
     DELETE = 3,
     /**
-     * Brings a deleted row back, whole. Does nothing if the row is not deleted.
+     * Brings a deleted row back, whole. Does nothing if the row is not deleted. An erased row is an error, or is skipped with `expected`.
      *
      * @generated from protobuf enum value: KIND_RESTORE = 4;
      */
@@ -1185,6 +1185,12 @@ export interface TrashReply {
      * @generated from protobuf field: repeated lattice.rows.v1.DeletedRow rows = 1
      */
     rows: DeletedRow[];
+    /**
+     * The latest deletion by each device, among all deleted rows of the table. Leaves out those that a checkpoint covers.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.Tip deletions = 2
+     */
+    deletions: Tip[];
 }
 /**
  * @generated from protobuf message lattice.rows.v1.DeletedRow
@@ -5323,12 +5329,14 @@ export const TrashRequest = /* @__PURE__ */ new TrashRequest$Type();
 class TrashReply$Type extends MessageType<TrashReply> {
     constructor() {
         super("lattice.rows.v1.TrashReply", [
-            { no: 1, name: "rows", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => DeletedRow }
+            { no: 1, name: "rows", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => DeletedRow },
+            { no: 2, name: "deletions", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Tip }
         ]);
     }
     create(value?: PartialMessage<TrashReply>): TrashReply {
         const message = globalThis.Object.create((this.messagePrototype!));
         message.rows = [];
+        message.deletions = [];
         if (value !== undefined)
             reflectionMergePartial<TrashReply>(this, message, value);
         return message;
@@ -5340,6 +5348,9 @@ class TrashReply$Type extends MessageType<TrashReply> {
             switch (fieldNo) {
                 case /* repeated lattice.rows.v1.DeletedRow rows */ 1:
                     message.rows.push(DeletedRow.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated lattice.rows.v1.Tip deletions */ 2:
+                    message.deletions.push(Tip.internalBinaryRead(reader, reader.uint32(), options));
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -5356,6 +5367,9 @@ class TrashReply$Type extends MessageType<TrashReply> {
         /* repeated lattice.rows.v1.DeletedRow rows = 1; */
         for (let i = 0; i < message.rows.length; i++)
             DeletedRow.internalBinaryWrite(message.rows[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* repeated lattice.rows.v1.Tip deletions = 2; */
+        for (let i = 0; i < message.deletions.length; i++)
+            Tip.internalBinaryWrite(message.deletions[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
