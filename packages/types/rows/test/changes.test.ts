@@ -292,7 +292,7 @@ test("a write asks once for each new file, and plans again after the wait", asyn
   const method = rows.methods.get("write")!;
   const send = (...drafts: Draft[]) =>
     method.kind === "command" &&
-    method.run({ ...ann.commandContext(), holdFile }, { changes: drafts.map(changeOf) });
+    method.run({ ...ann.commandContext(), holdFile }, { changes: drafts.map(changeOf), relations: [] });
   await send({ fields: { n: 9 }, files });
   await send(
     { files: [fileNamed("deleted", 3)] },

@@ -243,7 +243,7 @@ describe("files", () => {
     const method = rows.methods.get("write")!;
     const context = { ...ann.commandContext(), holdFile: async ({ hash }: FileRef) => held.has(hash[0]!) };
     const send = async (draft: Draft) =>
-      method.kind === "command" && (await method.run(context, { changes: [changeOf(draft)] }));
+      method.kind === "command" && (await method.run(context, { changes: [changeOf(draft)], relations: [] }));
     await expect(send({ files: [fileNamed("b.png", 2)] })).rejects.toMatchObject({ code: "unavailable" });
     await send({ files: [fileNamed("a.png", 1)] });
     await send({ kind: DELETE });
