@@ -28,6 +28,8 @@ export async function write(store: Store, random: Prng): Promise<readonly Uint8A
   const changes = random.chance(0.2) ? twinChanges(random, word) : [issueChange(random, word)];
   const mayUndo = changes.length === 1;
   if (random.chance(0.6)) changes.push(...treeChanges(store, random, word));
+  // After pruning, a row without values can count as erased, which must not fail the other changes.
+  for (const change of changes) if (change.kind === Kind.RESTORE) change.expected = { fields: "", files: [] };
   // The reply names no intention, so the write marks itself.
   const mark = Change.create({ kind: Kind.INSERT, table: "marks", id: word });
   const { undo } = await methods.write({ changes: [...changes, mark], relations: RELATIONS });
