@@ -173,7 +173,7 @@ export function tableOf(schema: TableSchema, parts: TableParts): Table {
       );
     },
     async count(where) {
-      if (where?.["where"] !== undefined && !schema.fields.has("where"))
+      if (Object.hasOwn(where ?? {}, "where") && !schema.fields.has("where"))
         throw invalid(
           `${schema.name}.count takes only the conditions: write count({ … }), not count({ where: { … } })`,
         );
