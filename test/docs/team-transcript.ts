@@ -74,6 +74,6 @@ async function runStep(
     expect(code === 0, `${command}: ${shown}`).toBe(answer[0]?.startsWith("error: ") !== true);
   };
   // A reader of the example would wait a moment for the sync.
-  await (words.includes("list") ? until(attempt) : attempt());
+  await (words.includes("list") || words.includes("status") ? until(attempt) : attempt());
   return shown;
 }

@@ -1,4 +1,4 @@
-/** Runs the examples of docs/use/teams.md, and two longer stories that check what it says about removals. */
+/** Longer stories that check what docs/use says about teams, and the steps of docs/use/without-an-account.md. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -16,8 +16,7 @@ import {
 import { until } from "../harness/until.ts";
 import { blockOf, blocksOf, runBlock } from "./team-transcript.ts";
 
-const blocks = blocksOf("docs/use/teams.md");
-const [withAccount, withoutAccount] = [blocks.slice(0, -1), blocks.at(-1)!];
+const withoutAccount = blocksOf("docs/use/without-an-account.md")[0]!;
 
 async function startNamed<Name extends string>(
   names: readonly Name[],
@@ -44,8 +43,46 @@ it("two people with two devices each need seven commands, and one of them recove
     "phrase.txt": join(papers, "phrase.txt"),
     "bens.txt": join(papers, "bens.txt"),
   };
-  expect(withAccount[0]!.steps).toHaveLength(7);
-  for (const block of withAccount) await runBlock(block, nodes, meanings);
+  const setUp = blockOf(`
+    laptop$ lattice team create flat --keeper latticekeeper1…
+    …
+    laptop$ lattice account link --save-phrase phrase.txt --no-wait
+    latticeaccount2…
+    phone$ lattice account join latticeaccount2… --yes
+    TEAM  ID        ROLE   COPY
+    flat  …  owner  …
+    laptop$ lattice peer invite
+    lattice2…
+    ben$ lattice team join lattice2…
+    …
+    ben$ lattice account link --save-phrase bens.txt --no-wait
+    latticeaccount2…
+    tablet$ lattice account join latticeaccount2… --yes
+    TEAM  ID        ROLE    COPY
+    flat  …  writer  …
+  `);
+  const losses = blockOf(`
+    laptop$ lattice peer revoke ben --yes
+    ben: writer -> not a member
+    devices  ben
+             ben (tablet)
+    writes   flat: … kept
+             any others are cut
+    laptop$ lattice put rent 900 --wait keeper
+    new$ lattice account recover keeper.example.org --phrase-file phrase.txt
+    TEAM  ID        ROLE   COPY
+    flat  …  owner  …
+    new$ lattice get rent
+    900
+    new$ lattice account remove-device phone --since 2h --yes --phrase-file phrase.txt
+    account: phone removed
+    flat: …: owner -> not a member
+      since …
+      writes …
+    …
+  `);
+  expect(setUp.steps).toHaveLength(7);
+  for (const block of [setUp, losses]) await runBlock(block, nodes, meanings);
 });
 
 it("an owner without an account loses both devices, one to a thief, and returns with her phrase", async () => {

@@ -1,4 +1,4 @@
-/** The commands for teams and the account, beyond the story in docs/use/teams.md. */
+/** The commands for teams and the account, beyond the stories in docs/use. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";

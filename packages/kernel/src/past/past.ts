@@ -1,5 +1,5 @@
 /**
- * Reads and restores the past of stores (docs/use/history.md). Driver.
+ * Reads and restores the past of stores (docs/use/undo.md). Driver.
  *
  * The state at a time is the fold of the writes dated up to then, with today's verdicts. So a write that is cut today never
  * shows, and a late write can change the past.
