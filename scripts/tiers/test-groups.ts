@@ -52,7 +52,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       ...named("packages/keeper/test", "damage accounts/stand-ins return"),
       "packages/runtime/test/hung-backup.test.ts",
       ...named("packages/sdk", "app/test/docs/people react/test/docs"),
-      ...named("apps/cli/test", "keepers/hosting people/account-backup people/team-ids"),
+      ...named("apps/cli/test", "keepers/hosting people/account-backup people/team-ids people/words"),
     ],
   },
   {

@@ -6,15 +6,29 @@ import { problemText } from "../src/connection/call-problem.ts";
 import { RUN_COUNT_MAX, withEntries } from "../src/log/entry-run.ts";
 import type { LogEntry } from "../src/log/log-messages.ts";
 import { parseRoute, STORE_VIEWS, storePath } from "../src/routing/route.ts";
+import { listTitle, rootsText } from "../src/stores/store-nouns.ts";
 import { storeTitle, storeTree } from "../src/stores/store-tree.ts";
 import { areAllBack, withPlainError } from "../src/stores/sync-failures.ts";
 import { initialOf } from "../src/text/initial.ts";
 import { countOf, countText, sizeText } from "../src/text/numbers.ts";
 import { shownText } from "../src/text/shown-text.ts";
 import { agoText, durationText, hlcToMs, timeText } from "../src/text/times.ts";
+import { withoutMiddle } from "../src/text/without-middle.ts";
 
 it("takes the first letter or digit of a name as its initial", () => {
   expect(["ann", " (émile)", "ßa", "3b78", "😀"].map(initialOf)).toEqual(["A", "É", "S", "3", "?"]);
+});
+
+it("calls encrypted roots teams, and does not count their children", () => {
+const [team, plain] = [daemon.Store.create({ encrypted: true }), daemon.Store.create()];
+const data = { ...team, parentId: Uint8Array.of(1) };
+expect([[], [team, data], [plain], [plain, team]].map(listTitle)).toEqual(["Teams", "Teams", "Stores", "Teams and stores"]);
+expect(rootsText([plain, team, data, team])).toBe("2 teams and 1 store");
+});
+
+it("keeps both ends of a long id", () => {
+const ids = ["r00000001a41f09c2d77e3", "a41f09c2d77e3000000002", "short"];
+expect(ids.map((id) => withoutMiddle(id, { start: 9, end: 8 }))).toEqual(["r00000001…9c2d77e3", "a41f09c2d…00000002", "short"]);
 });
 
 describe("routes", () => {

@@ -31,7 +31,7 @@ describe("the first sentence about the members", () => {
   });
 
   it.each<[string, Facts]>([
-    ["Only this device has this store", { members: [] }],
+    ["Only this device has a copy", { members: [] }],
     ["lacks 4 writes", { members: [{ ...BEHIND, lackedCount: 4n }] }],
     ["has not confirmed what it has", { members: [COMPLETE, {}] }],
     ["has not confirmed your latest write", { members: [{ lackedCount: 0n }] }],

@@ -45,10 +45,10 @@ describeInBrowser("the page after a lost disk", () => {
     const link = await field.inputValue();
 
     await page.goto(await ann.answer("node", "link"));
-    await page.getByRole("button", { name: "Join a store" }).click();
+    await page.getByRole("button", { name: /^Join a (team|store)$/ }).click();
     await field.fill(link);
     await page.getByRole("dialog").getByRole("button", { name: "Join" }).click();
-    await page.getByRole("button", { name: "Open the store" }).click();
+    await page.getByRole("button", { name: "Open it" }).click();
     await expectShown(page.getByText(/^Read-only: .* connect to cat/));
     await page.getByRole("link", { name: "Members" }).click();
     await expectShown(page.getByText("owner", { exact: true }));

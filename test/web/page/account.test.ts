@@ -35,6 +35,15 @@ describeInBrowser("an account on the page", () => {
     expect(await page.locator(".store-links a").allTextContents()).toEqual([expect.stringMatching(/^flat/)]);
 
     await screen.open(laptop);
+    const recent = page.getByRole("region", { name: "Recent changes" });
+    await expectShown(recent.getByText("created the team"));
+    expect(new Set(await recent.locator(".change-place a").allTextContents())).toEqual(new Set(["flat"]));
+    await expectShown(button(page, "Write it down"));
+    await expectShown(button(page, "Show my phrase"));
+    const text = await page.locator("body").innerText();
+    expect(text.match(/phrase is only on this device/g)).toHaveLength(1);
+    expect(text).not.toMatch(/team-data|my-account|\bstores?\b/i);
+    await screen.check("team-home");
     await screen.use(button(screen.page, "Write it down"));
     await screen.use(button(dialog(), "Show my phrase"));
     await until(async () =>
@@ -49,7 +58,9 @@ describeInBrowser("an account on the page", () => {
   });
 
   it("links a device, which must agree", async () => {
-    await screen.use(button(await screen.open(laptop), "Link a device"));
+    await screen.use(button(await screen.open(laptop, "/devices"), "Link a device"));
+    await screen.type(dialog().getByLabel("Your name"), "Ann");
+    await screen.use(button(dialog(), "Continue"));
     const link = await dialog().getByRole("textbox", { name: "Link" }).inputValue();
     await screen.use(button(await screen.open(phone), "Join with an invite"));
     await dialog().getByLabel("Invite or link").fill(link);
@@ -58,6 +69,9 @@ describeInBrowser("an account on the page", () => {
     await screen.use(button(dialog(), "Join"));
     await dialog().waitFor({ state: "detached" });
     expect(await phone.answer("get", "rent")).toBe("900");
+    const own = (await screen.open(phone, "/devices")).getByRole("region", { name: "Your devices" });
+    await until(async () => expect(await own.getByRole("listitem").count()).toBe(2));
+    await screen.check("own-devices");
   });
 
   it("names the command that moves a device with an account of its own, and the link still works for it", async () => {
@@ -81,7 +95,7 @@ describeInBrowser("an account on the page", () => {
     await dialog().getByLabel("Address of a keeper").fill(keeper.running.addresses[0]!);
     await dialog().getByLabel("Recovery phrase", { exact: true }).fill(words.join(" "));
     await screen.use(button(dialog(), "Recover"));
-    await screen.use(screen.page.getByRole("list", { name: "Stores" }).getByRole("link", { name: "flat" }));
+    await screen.use(screen.page.getByRole("list", { name: "Teams" }).getByRole("link", { name: "flat" }));
     await expectShown(screen.page.getByText("rent", { exact: true }));
   });
 });

@@ -29,7 +29,7 @@ describeOnScreens("the members of a store", (screen) => {
 
   it("invites a second node, warns that only this machine can join, and sees it join", async () => {
     const page = await screen.open(ann, path);
-    await expectShown(heading("Only this device has this store"));
+    await expectShown(heading("Only this device has a copy"));
     await screen.use(button(page, "Invite"));
     await expectShown(heading("Invite to team"));
     await screen.check("invite-form");
@@ -70,7 +70,7 @@ describeOnScreens("the members of a store", (screen) => {
     expect(await dialog().getByRole("alert").count()).toBe(0);
     await screen.use(button(dialog(), "Join"));
     // The page warns that the account's phrase does not cover a store of this level.
-    await screen.use(page.getByRole("dialog").getByText("Open the store"));
+    await screen.use(page.getByRole("dialog").getByText("Open it"));
     await expectShown(page.getByText("plan", { exact: true }));
     expect(page.url()).toMatch(/\/data$/);
   });

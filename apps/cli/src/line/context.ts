@@ -6,7 +6,7 @@ import type { Session } from "../session/session.ts";
 import type { StreamSource } from "../session/subscriptions.ts";
 
 /** Returns one answer for each prompt. The terminal does not show them. */
-export type Ask = (prompts: readonly string[]) => Promise<readonly string[]>;
+export type Ask = (prompts: readonly string[], options?: { isShown: boolean }) => Promise<readonly string[]>;
 
 export interface Context {
   readonly session: Session;

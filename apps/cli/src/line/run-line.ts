@@ -184,7 +184,7 @@ function contextOf(
       return follow(context, source);
     },
     progress: (text) => (text === undefined ? progress.stop() : progress.tell(text)),
-    ask: ask && ((prompts) => progress.hiddenDuring(() => ask(prompts, signal))),
+    ask: ask && ((prompts, how) => progress.hiddenDuring(() => ask(prompts, { ...how, signal }))),
     storeQuery: query,
     stale: options.stale || given.switches.has("stale"),
     isHidden: (method) => findCommand([method]) !== undefined || halfCommand([method]) !== undefined,

@@ -6,7 +6,7 @@ import { system } from "@lattice/system";
 import { InterruptedError, ReportedError } from "../errors.ts";
 import { asksForHelp, runWords } from "../line/run-line.ts";
 import { stopOnSignal } from "../process/signals.ts";
-import { askSecretly } from "../terminal/ask-secretly.ts";
+import { askUser } from "../terminal/ask-user.ts";
 import { findCommand } from "../commands/registry.ts";
 import { streamConsole } from "../terminal/console.ts";
 import type { Invocation } from "../line/invocation.ts";
@@ -46,7 +46,7 @@ export async function runCommands(world: World, invocation: CommandInvocation): 
       streams: world,
       ...asking(world),
     }),
-    ...(console instanceof ReplConsole && { ask: (prompts, signal) => console.askSecretly(prompts, signal) }),
+    ...(console instanceof ReplConsole && { ask: (prompts, how) => console.askUser(prompts, how) }),
     dataDirectory: invocation.dataDirectory,
     typedBefore: invocation.mode === "one-shot" ? typedBefore(invocation) : [],
     env: world.env,
@@ -74,7 +74,7 @@ function opensNode({ embedded, words, dataDirectory }: Invocation): boolean {
 
 function asking(world: World): Pick<SessionOptions, "ask"> {
   if (world.input.isTTY !== true) return {};
-  return { ask: (prompts, signal) => askSecretly(world, prompts, signal) };
+  return { ask: (prompts, how) => askUser(world, prompts, how) };
 }
 
 function typedBefore({ embedded, hasOwnDataDirectory, dataDirectory, store }: Invocation): readonly string[] {

@@ -6,7 +6,7 @@
  *  2. After `close`, lines go directly to the streams.
  */
 import { createInterface, cursorTo, moveCursor, clearScreenDown, type Interface } from "node:readline";
-import { askSecretly } from "../terminal/ask-secretly.ts";
+import { askUser, type AskOptions } from "../terminal/ask-user.ts";
 import { paints, type Console } from "../terminal/console.ts";
 import type { ColorChoice, Paint } from "../print/paint.ts";
 import { ProgressLine } from "../terminal/progress-line.ts";
@@ -77,13 +77,13 @@ export class ReplConsole implements Console {
   }
 
   /** Closes the prompt's reader meanwhile, because it would show the answers and add them to the history. */
-  async askSecretly(prompts: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+  async askUser(prompts: readonly string[], options: AskOptions): Promise<readonly string[]> {
     const { handlers, history } = this.#opened!;
     const { input, errors } = this.#world;
     this.#isAsking = true;
     this.#interface?.close();
     try {
-      return await askSecretly({ input, errors, interrupt: () => handlers.interrupt() }, prompts, signal);
+      return await askUser({ input, errors, interrupt: () => handlers.interrupt() }, prompts, options);
     } finally {
       this.#isAsking = false;
       if (input.readableEnded) handlers.close();

@@ -79,7 +79,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "create-phrase": 'run "person create"',
   "give-old-phrase": 'run "person replace-phrase --phrase" with it',
   "give-phrase": 'add "--phrase"',
-  recover: 'run "person recover" with the phrase of a member',
+  recover: 'run "store import" again with --phrase ("account restore DIR" for the backup of an account)',
   "confirm-phrase": 'run "account phrase"',
   "save-account": 'run "account save"',
   "join-account": 'use "account join"',

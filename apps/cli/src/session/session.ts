@@ -4,6 +4,7 @@
 import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import type { AskOptions } from "../terminal/ask-user.ts";
 import type { Console } from "../terminal/console.ts";
 import type { Reflection } from "../node-access.ts";
 import type { BytesForm } from "../print/value.ts";
@@ -32,7 +33,7 @@ export interface SessionOptions {
   /** Standard input and output, for data of any size. Undefined at the prompt and in scripts. */
   readonly streams?: Pick<World, "input" | "output" | "errors" | "outliveReader">;
   /** Undefined without a terminal. Commands use `Context.ask`, which the progress line does not erase. */
-  readonly ask?: (prompts: readonly string[], signal: AbortSignal) => Promise<readonly string[]>;
+  readonly ask?: (prompts: readonly string[], options: AskOptions) => Promise<readonly string[]>;
   readonly dataDirectory: string;
   /** The words before a command in the user's shell: `lattice` and its flags. Empty at the prompt. */
   readonly typedBefore: readonly string[];

@@ -5,6 +5,7 @@ import type { CommandArguments } from "../commands/command.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { deliveryOf } from "../people/create-person.ts";
+import { offerName } from "../people/offer-name.ts";
 import { wantsPhrase } from "../people/phrase-flags.ts";
 import { readPhrase } from "../people/read-phrase.ts";
 import { PAGE_FLAG, pageUrl, showToken } from "../people/show-invite.ts";
@@ -55,6 +56,7 @@ export async function linkDevice(context: Context, args: CommandArguments): Prom
   const page = args.value(PAGE_FLAG.name);
   const before = page === undefined ? "" : `${pageUrl(page)}#`;
   await takePhraseOff(context, args);
+  await offerName(context, { mayAsk: !args.has("no-wait") });
   const reply = await node.linkDevice({}, { signal });
   context.progress(undefined);
   await showToken(context, reply, {
@@ -126,6 +128,7 @@ export async function recover(context: Context, args: CommandArguments): Promise
     output.note(
       'your other devices are still members: see "account status", and "account remove-device" for lost ones',
     );
+  await offerName(context, { mayAsk: false });
   if (reply.failures.length > 0)
     throw new LatticeError(
       "unavailable",

@@ -6,6 +6,7 @@ import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { isOtherDevice } from "../connection/other-device.ts";
 import { reloadStores } from "../data/queries.ts";
+import { useAttention } from "../home/use-attention.ts";
 import { Button } from "../parts/button.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Setting } from "../settings/setting.tsx";
@@ -33,6 +34,9 @@ export function AccountSettings({ account }: { readonly account: daemon.Account 
     ...(keepers.length > 0 ? [`Keep this address with the phrase: ${keepers.join(" or ")}.`] : []),
     ...(phraseSaved ? ["If you lose the phrase, run “lattice account new-phrase”."] : []),
   ];
+// The top of the page lists the others.
+const needs = useAttention().data?.needs ?? [];
+const unlisted = warnings.filter((warning) => !needs.some(({ text }) => warning.endsWith(text)));
   const verdict = saved
     ? "It brings back all your teams, with the address of a keeper."
     : copies.length > 0
@@ -42,7 +46,7 @@ export function AccountSettings({ account }: { readonly account: daemon.Account 
     <>
       <Setting
         name="Recovery phrase"
-        help={shownText([verdict, ...facts, ...warnings.map(sentence)].join(" "))}
+        help={shownText([verdict, ...facts, ...unlisted.map(sentence)].join(" "))}
         actions={here(
           <>
             {phraseSaved ? null : (

@@ -3,16 +3,24 @@ import { useEffect, useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { isCancelled } from "../connection/call-problem.ts";
 import { lattice } from "../connection/lattice.ts";
+import { useNodeStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { Warnings } from "../peers/cut-preview.tsx";
 import { QrCode } from "../peers/qr-code.tsx";
+import { NameFirst } from "../people/add-device-dialog.tsx";
 import { shownText } from "../text/shown-text.ts";
 import "../peers/members.css";
 
 export function LinkDeviceDialog({ onClose }: { readonly onClose: () => void }): ReactNode {
+// A person without a name has that of its first device, which would give "laptop (phone)".
+const hasName = Boolean(useNodeStatus().data?.person?.name);
+return <Dialog title="Link a device" onClose={onClose}>{hasName ? <DeviceLink onClose={onClose} /> : <NameFirst onClose={onClose} />}</Dialog>;
+}
+
+function DeviceLink({ onClose }: { readonly onClose: () => void }): ReactNode {
   const [link, setLink] = useState<daemon.InviteReply>();
   const [linked, setLinked] = useState<daemon.LinkedDevice>();
   const [error, setError] = useState<unknown>();
@@ -28,7 +36,7 @@ export function LinkDeviceDialog({ onClose }: { readonly onClose: () => void }):
     return () => calling.abort();
   }, []);
   return (
-    <Dialog title="Link a device" onClose={onClose}>
+<>
       {linked !== undefined ? (
         <Notice kind={linked.done ? "success" : "warning"}>
           {shownText(linked.name)}{" "}
@@ -52,6 +60,6 @@ export function LinkDeviceDialog({ onClose }: { readonly onClose: () => void }):
       <div className="form-end">
         <Button onClick={onClose}>Close</Button>
       </div>
-    </Dialog>
+</>
   );
 }

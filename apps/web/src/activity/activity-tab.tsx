@@ -11,6 +11,7 @@ import { Ago } from "../parts/time.tsx";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath, type StoreRoute } from "../routing/route.ts";
 import { isClosed, useStoreAccess } from "../stores/store-access.ts";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 import { ActivityFilters, useActivityFilter } from "./activity-filters.tsx";
 import { changeName, ChangeSentence, hasKeys } from "./change-sentence.tsx";
@@ -25,9 +26,9 @@ interface ActivityTabProps {
   readonly route: StoreRoute;
 }
 
-export function ActivityTab({ store, route }: ActivityTabProps): ReactNode {
+export function ActivityTab({ store, route }: ActivityTabProps): ReactNode { const noun = useOpenNoun();
   if (store.problem !== "") return null;
-  if (isClosed(store)) return <Lead>This store is {store.status}, so its changes cannot be shown</Lead>;
+  if (isClosed(store)) return <Lead>This {noun} is {store.status}, so its changes cannot be shown</Lead>;
   return <OpenActivity key={route.store} store={store} route={route} />;
 }
 

@@ -9,6 +9,7 @@ import { KEYS_TYPE } from "../stores/store-kinds.ts";
 import { printableText } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
+import { withoutMiddle } from "../text/without-middle.ts";
 import "./activity.css";
 
 interface ChangeSentenceProps {
@@ -17,14 +18,13 @@ interface ChangeSentenceProps {
   readonly type: string | undefined;
 }
 
-const START_CHARACTERS = 28;
-const END_CHARACTERS = 36;
+const SHOWN_CHARACTERS = { start: 28, end: 36 };
 
 export function ChangeSentence({ change, type }: ChangeSentenceProps): ReactNode {
   const { storeId, author, authorName, action, subject, text, moreCount, cut } = change;
   // The node cuts the end off a long sentence, but similar keys differ at their ends.
   const whole = (text.endsWith("…") && printableText(subject)) || text.slice(action.length + 1);
-  const rest = <UserText text={shortened(whole)} />;
+  const rest = <UserText text={withoutMiddle(whole, SHOWN_CHARACTERS)} />;
   const isKey = hasKeys(type) && subject.length > 0;
   return (
     <span className="change">
@@ -46,11 +46,4 @@ export function hasKeys(type: string | undefined): boolean {
 /** Tells the changes of one list apart. */
 export function changeName({ hash, subject }: daemon.Change): string {
   return `${toHex(hash)} ${toHex(subject)}`;
-}
-
-/** Omits the middle. */
-function shortened(text: string): string {
-  const characters = Array.from(text);
-  if (characters.length <= START_CHARACTERS + END_CHARACTERS + 1) return text;
-  return [...characters.slice(0, START_CHARACTERS), "…", ...characters.slice(-END_CHARACTERS)].join("");
 }

@@ -9,11 +9,15 @@ import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
+import { storeTitle } from "../stores/store-tree.ts";
+import { printableText } from "../text/bytes-text.ts";
 import { toHex } from "../text/hex.ts";
 import { changeName, ChangeSentence } from "./change-sentence.tsx";
 import { oneLinePerWrite } from "./one-line-per-write.ts";
 
 const WRITE_COUNT = 8;
+/** The node also lists the writes of the account and of `$columns`, which are bookkeeping. */
+const READ_COUNT = 40;
 const POLL_MS = 3_000;
 
 export function RecentChanges(): ReactNode {
@@ -21,13 +25,14 @@ export function RecentChanges(): ReactNode {
   const query = useQuery({
     queryKey: ["stores", "recent changes"],
     queryFn: async ({ signal }) =>
-      oneLinePerWrite((await lattice.store.activity({ limit: WRITE_COUNT }, { signal })).changes),
+      oneLinePerWrite((await lattice.store.activity({ limit: READ_COUNT }, { signal })).changes),
     refetchInterval: POLL_MS,
   });
-  const { data: changes = [], error } = query;
+  const { data: all = [], error } = query;
+const byId = new Map(stores.map((store) => [toHex(store.id), store]));
+const changes = all.filter(({ storeId, subject }) => byId.has(toHex(storeId)) && !printableText(subject)?.startsWith("$columns/")).slice(0, WRITE_COUNT);
   if (changes.length === 0 && error === null)
     return <LoadingUntil what="the recent changes" queries={[query]} />;
-  const types = new Map(stores.map(({ id, type }) => [toHex(id), type]));
   return (
     <section className="stack" aria-labelledby="recent-changes">
       <div className="section-head">
@@ -38,11 +43,11 @@ export function RecentChanges(): ReactNode {
         {changes.map((change) => (
           <li className="row" key={changeName(change)}>
             <span className="row-main">
-              <ChangeSentence change={change} type={types.get(toHex(change.storeId))} />
+              <ChangeSentence change={change} type={byId.get(toHex(change.storeId))!.type} />
             </span>
             <span className="row-meta change-place">
               <Link to={storePath(toHex(change.storeId), "activity")}>
-                <UserText text={change.storeName} clip />
+                <UserText text={storeTitle(byId.get(toHex(change.storeId))!)} clip />
               </Link>
               <Ago ms={Number(change.timeMs)} isPast />
             </span>

@@ -1,7 +1,8 @@
-/** The devices that may open this page. Only the node's own machine can pair and remove them. */
+/** The person's devices, and the paired ones that may open this page. Only the node's own machine can pair and unpair. */
 import { useMutation } from "@tanstack/react-query";
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { OwnDevices } from "../account/own-devices.tsx";
 import { lattice } from "../connection/lattice.ts";
 import { isOtherDevice } from "../connection/other-device.ts";
 import { signOut } from "../connection/session.ts";
@@ -29,6 +30,7 @@ export function DevicesPage(): ReactNode {
       <PageHead title="Devices">
         <SignOut />
       </PageHead>
+<OwnDevices />
       {isOtherDevice() ? (
         <Lead note="To pair or remove devices, open this page on the machine that runs the node.">
           This device is paired
@@ -37,8 +39,7 @@ export function DevicesPage(): ReactNode {
         <Devices />
       )}
       <p className="muted">
-        A paired device only opens this page. To give a device of yours its own copy of a store, open the
-        store and choose <em>Add a device</em> under <em>Members</em>.
+        A paired device only opens this page, and has no copy of its own.
       </p>
     </div>
   );

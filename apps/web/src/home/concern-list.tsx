@@ -1,10 +1,12 @@
 /** One row for each concern, with the button that deals with it. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { isOtherDevice } from "../connection/other-device.ts";
 import { Button } from "../parts/button.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
+import { useOpenDialog } from "../shell/shell-dialogs.tsx";
 import { storeTitle } from "../stores/store-tree.ts";
 import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
@@ -12,6 +14,8 @@ import { concernText } from "./concern-text.ts";
 import { CopyFiles } from "./copy-files.tsx";
 
 const STEP_COUNT = 10;
+/** All concerns of an account have one kind, so the text tells this one apart. */
+const PHRASE_UNSAVED = "the recovery phrase is only on this device";
 
 interface ConcernListProps {
   readonly concerns: readonly daemon.Concern[];
@@ -60,12 +64,14 @@ function ConcernRow({
   const id = toHex(concern.storeId);
   const link = store && linkOf(concern, id);
   const isCopy = kind === "files-only-here";
+const isPhrase = kind === "account" && text.startsWith(PHRASE_UNSAVED) && !isOtherDevice();
+const openDialog = useOpenDialog();
   // These buttons lead to the remedy.
   const hint = isCopy || kind.startsWith("member-") ? "" : concernText(remedy);
   return (
     <li className={`row concern concern-${verdict}`}>
       <div className="row-main">
-        <bdi>{concernText(text)}</bdi>
+        <bdi>{isPhrase ? PHRASE_UNSAVED : concernText(text)}</bdi>
         <div className="row-meta">
           {store === undefined ? (
             "This device"
@@ -77,6 +83,7 @@ function ConcernRow({
           {hint === "" ? null : ` · ${hint}`}
         </div>
       </div>
+{isPhrase ? <div className="row-actions"><Button onClick={() => openDialog({ kind: "phrase" })}>Write it down</Button></div> : null}
       {isCopy ? <CopyFiles store={id} /> : null}
       {link === undefined || isCopy ? null : (
         <div className="row-actions">

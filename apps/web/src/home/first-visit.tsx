@@ -21,7 +21,7 @@ export function FirstVisit({ status }: { readonly status: daemon.NodeStatus }): 
   });
   return (
     <>
-      <Lead note="Members of your stores see this name beside your changes. You can change it later.">
+      <Lead note="Members of your teams see this name beside your changes. You can change it later.">
         What should others call this device?
       </Lead>
       <form

@@ -10,6 +10,8 @@ import { PageHead } from "../parts/page-head.tsx";
 import { PhraseOffer } from "../people/phrase-offer.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { StoreList } from "../stores/store-list.tsx";
+import { listTitle } from "../stores/store-nouns.ts";
+import { storeTree } from "../stores/store-tree.ts";
 import { countText } from "../text/numbers.ts";
 import { shownText } from "../text/shown-text.ts";
 import { ConcernList } from "./concern-list.tsx";
@@ -35,7 +37,7 @@ export function HomePage(): ReactNode {
         <Problem error={error} onRetry={() => void refetch()} />
       </div>
     );
-  if (status === undefined || stores === undefined) return <Loading what="your stores" />;
+  if (status === undefined || stores === undefined) return <Loading what="your data" />;
   if (IS_INSPECTOR)
     return (
       <div className="page home">
@@ -94,9 +96,9 @@ function Summary({ status, stores, fresh }: SummaryProps): ReactNode {
       {IS_INSPECTOR ? null : <PhraseOffer status={status} />}
       <section className="stack" aria-labelledby="home-stores">
         <div className="section-head">
-          <h2 id="home-stores">Stores</h2>
-          {stores.length > STORE_COUNT_MAX ? (
-            <Link to="/stores">All {countText(stores.length)} stores</Link>
+          <h2 id="home-stores">{listTitle(stores)}</h2>
+          {storeTree(stores).length > STORE_COUNT_MAX ? (
+            <Link to="/stores">Show all</Link>
           ) : null}
         </div>
         <StoreList stores={stores} fresh={fresh} countMax={STORE_COUNT_MAX} />

@@ -2,6 +2,7 @@
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { Lead, type LeadProps } from "../parts/lead.tsx";
+import { rootsText } from "../stores/store-nouns.ts";
 import { countOf } from "../text/numbers.ts";
 import { toHex } from "../text/hex.ts";
 import { concernText } from "./concern-text.ts";
@@ -52,7 +53,8 @@ function answerOf({ attention, state, stores }: SyncLeadProps): LeadProps {
   const rootCount = stores.filter(
     ({ parentId, status }) => parentId.length === 0 && status !== "destroyed",
   ).length;
-  const aloneCount = concerns.filter(({ kind }) => kind === "alone").length;
+  const alone = new Set(concerns.filter(({ kind }) => kind === "alone").map(({ storeId }) => toHex(storeId)));
+const aloneCount = alone.size;
   if (aloneCount > 0 && aloneCount === rootCount)
     return {
       children: "Your data exists only on this device",
@@ -61,8 +63,8 @@ function answerOf({ attention, state, stores }: SyncLeadProps): LeadProps {
   if (aloneCount > 0 && aloneCount + inSyncRoots.length === rootCount)
     return {
       tone: elsewhereCount === 0 ? "good" : undefined,
-      children: "Your shared stores are in sync",
-      note: `${countOf(aloneCount, "other store exists", "other stores exist")} only on this device.${elsewhere}${offline}`,
+      children: "Everything that you share is in sync",
+      note: `Only on this device: ${rootsText(stores.filter(({ id }) => alone.has(toHex(id))))}.${elsewhere}${offline}`,
     };
   return {
     children: "Nothing needs you",

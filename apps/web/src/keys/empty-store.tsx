@@ -7,6 +7,7 @@ import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 
 interface EmptyStoreProps {
@@ -23,7 +24,7 @@ export function EmptyStore({
   onWrite,
   onUpload,
   onImport,
-}: EmptyStoreProps): ReactNode {
+}: EmptyStoreProps): ReactNode { const noun = useOpenNoun();
   const id = toHex(store.id);
   const { mayWrite, mayArrange } = useStoreAccess(id);
   const openDialog = useOpenDialog();
@@ -51,7 +52,7 @@ export function EmptyStore({
           </Offer>
           {mayArrange && !IS_INSPECTOR ? (
             <Offer
-              text="Share this store with another person or device."
+              text={`Share this ${noun} with another person or device.`}
               icon="join"
               onClick={() => openDialog({ kind: "invite", store: id })}
             >

@@ -17,6 +17,7 @@ import { navigate, useParam } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { fromHex, toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
 import { hlcToMs } from "../text/times.ts";
@@ -33,7 +34,7 @@ const FILTERS = [
 
 type PastKeysProps = StoreTabProps & { readonly atMs: number };
 
-export function PastKeys(props: PastKeysProps): ReactNode {
+export function PastKeys(props: PastKeysProps): ReactNode { const noun = useOpenNoun();
   const { store, id, methods, atMs } = props;
   const { mayWrite } = useStoreAccess(id);
   const prefix = folderOf(useParam("folder")[0]);
@@ -74,7 +75,7 @@ export function PastKeys(props: PastKeysProps): ReactNode {
         <Problem what="Could not read the past" error={error} onRetry={() => void refetch()} />
       ) : (
         <Notice kind="note">
-          The store did not exist yet. It was created on <Time ms={Date.parse(earliest)} />.
+          The {noun} did not exist yet. It was created on <Time ms={Date.parse(earliest)} />.
         </Notice>
       )}
       {data === undefined ? null : <PastBrowser {...props} />}

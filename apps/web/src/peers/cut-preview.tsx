@@ -8,6 +8,7 @@ import { Button } from "../parts/button.tsx";
 import { CheckField } from "../inputs/check-field.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { UserText } from "../parts/user-text.tsx";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { shortHex, toHex } from "../text/hex.ts";
 import { countOf, countText } from "../text/numbers.ts";
 import { sentence } from "../text/sentence.ts";
@@ -20,7 +21,7 @@ export interface CutPreviewProps {
   readonly onKeepAdmitted: (keepAdmitted: boolean) => void;
 }
 
-export function CutPreview(props: CutPreviewProps): ReactNode {
+export function CutPreview(props: CutPreviewProps): ReactNode { const noun = useOpenNoun();
   const { reply } = props;
   const stillWrites = reply.roleTo !== "" && reply.roleTo !== "reader";
   return (
@@ -41,7 +42,7 @@ export function CutPreview(props: CutPreviewProps): ReactNode {
       )}
       {reply.openInviteCount === 0 || reply.roleTo !== "" ? null : (
         <Notice kind="warning">
-          The store has {countOf(reply.openInviteCount, "open invite")}. Withdraw any that this member may
+          The {noun} has {countOf(reply.openInviteCount, "open invite")}. Withdraw any that this member may
           have seen.
         </Notice>
       )}

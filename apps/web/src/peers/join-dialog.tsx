@@ -83,7 +83,7 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
     else void join();
   };
   return (
-    <Dialog title={phrase === undefined ? "Join a store" : "Recover"} onClose={onClose}>
+    <Dialog title={phrase === undefined ? "Join a team or store" : "Recover"} onClose={onClose}>
       <form onSubmit={onSubmit}>
         <div className="field">
           <label htmlFor="join-token">
@@ -101,7 +101,7 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
           />
           <p className="field-help">
             {phrase === undefined
-              ? "Ask an admin of the store to choose Invite under Members. If you are a member already, choose Add a device there on your other device."
+              ? "Ask an admin to choose Invite under Members. If you are a member already, choose Add a device there on your other device."
               : "The keeper of any of your teams brings back all of them. So does another device of yours: give its address, or the link from its “Link a device”. For a store outside your account, ask a member for the “Link for returning members”."}
           </p>
         </div>
@@ -133,7 +133,7 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
             {sentence(text)}
           </Notice>
         ))}
-        <Problem what="Could not join the store" error={error} />
+        <Problem what="Could not join" error={error} />
         <div className="form-end">
           <Button onClick={onClose}>Cancel</Button>
           <Button
@@ -151,7 +151,7 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
               ? "Joining…"
               : isDone
                 ? progress.store
-                  ? "Open the store"
+                  ? "Open it"
                   : "Done"
                 : phrase === undefined
                   ? "Join"
@@ -165,7 +165,7 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
 
 function progressText(progress: daemon.JoinProgress | undefined): string {
   if (progress === undefined || progress.stage <= Stage.CONNECTING)
-    return "Looking for a member of the store…";
+    return "Looking for a member…";
   if (progress.stage === Stage.ADMITTED) return "You are a member. Fetching the data…";
   return `Fetching the data: ${countOf(progress.intentionCount, "write")} so far…`;
 }

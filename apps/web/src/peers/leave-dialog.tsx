@@ -4,6 +4,7 @@ import { lattice } from "../connection/lattice.ts";
 import { reloadStores, usePeers } from "../data/queries.ts";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Notice } from "../parts/notice.tsx";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { isOnlyOwner } from "./roles.ts";
 
 export interface LeaveDialogProps {
@@ -12,7 +13,7 @@ export interface LeaveDialogProps {
   readonly onClose: () => void;
 }
 
-export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode {
+export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode { const noun = useOpenNoun();
   const { data: peers = [] } = usePeers(id);
   const isNeeded = isOnlyOwner(peers);
   return (
@@ -25,13 +26,11 @@ export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode
       onClose={onClose}
     >
       <p>
-        This device sends its last writes, and then stops syncing the store and its child stores. It deletes
-        its copy after 30 days, unless some writes exist only here. Only an admin can let it back in.
+        This device sends its last writes, and then stops syncing the {noun} and its child stores. It deletes its copy after 30 days, unless some writes exist only here. Only an admin can let it back in.
       </p>
       {isNeeded ? (
         <Notice kind="warning">
-          This device is the only owner. Make another member an owner first, or destroy the store under
-          Settings.
+          This device is the only owner. Make another member an owner first, or destroy the {noun} under Settings.
         </Notice>
       ) : null}
     </ConfirmDialog>

@@ -140,7 +140,7 @@ function InviteToShare({ invite, isForDevice }: Pick<MadeInviteProps, "invite" |
           </div>
         </li>
         <li>
-          <strong>On the other device,</strong> open Lattice, choose <em>Join a store</em>, and paste it.
+          <strong>On the other device,</strong> open Lattice, choose <em>Join</em>, and paste it.
         </li>
         <li>
           <strong>Keep this device online</strong> until the other one has joined.

@@ -10,6 +10,7 @@ import { toastDone } from "../parts/toast.ts";
 import { personOf } from "../people/people.ts";
 import { usePreview } from "../people/use-preview.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 import { shownText } from "../text/shown-text.ts";
 import { AtRisk, SinceField, sinceMsOf } from "./cut-fields.tsx";
@@ -26,7 +27,7 @@ export interface RoleDialogProps {
   readonly onClose: () => void;
 }
 
-export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDialogProps): ReactNode {
+export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDialogProps): ReactNode { const noun = useOpenNoun();
   // Whether a change cuts writes depends on the role that the member has now.
   const peer = usePeers(id).data?.find((each) => toHex(each.peer) === toHex(opened.peer)) ?? opened;
   const access = useStoreAccess(id);
@@ -80,8 +81,7 @@ export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDial
     >
       {isRevocation ? (
         <p>
-          This member stops syncing this store and all stores with the same root. It keeps the data that it
-          has.
+          This member stops syncing this {noun} and all stores with the same root. It keeps the data that it has.
         </p>
       ) : (
         <SelectField label="Role" value={role} options={rolesUpTo(access.role)} onChange={setRole} />

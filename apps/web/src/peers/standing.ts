@@ -66,7 +66,7 @@ export function overallOf(status: daemon.StoreStatus, standings: readonly Standi
     (files) => `${files} damaged or missing on this device`,
   );
   if (standings.length === 0) {
-    const [text, ...more] = [...lost, "Only this device has this store"];
+    const [text, ...more] = [...lost, "Only this device has a copy"];
     return { tone: lost.length > 0 ? "problem" : "plain", text, more };
   }
   const risks = [...lost, ...risksOf(status)];

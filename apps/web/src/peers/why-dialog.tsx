@@ -10,6 +10,7 @@ import { Lead } from "../parts/lead.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 import { sentence } from "../text/sentence.ts";
 import { conclude } from "./conclusion.ts";
@@ -38,11 +39,11 @@ export function WhyDialog({ id, member, standings, onClose }: WhyDialogProps): R
 }
 
 /** The address may name this device, or somebody who has been removed since. */
-function Nobody({ id, member }: { readonly id: string; readonly member: string }): ReactNode {
+function Nobody({ id, member }: { readonly id: string; readonly member: string }): ReactNode { const noun = useOpenNoun();
   const former = useFormerMembers(id).find(({ peer }) => toHex(peer) === member);
   const isSelf = usePeers(id).data?.some(({ peer, self }) => self && toHex(peer) === member);
   if (isSelf === true) return <Lead note="Choose another member to check.">That member is this device</Lead>;
-  if (former === undefined) return <Lead>This store has no such member</Lead>;
+  if (former === undefined) return <Lead>This {noun} has no such member</Lead>;
   return (
     <Lead tone="warning" note="It does not sync until an admin readmits it under Former members.">
       <UserText text={memberName(former)} clip /> is no longer a member

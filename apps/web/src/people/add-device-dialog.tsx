@@ -87,7 +87,7 @@ function UpgradeFirst({ id, onClose }: StepProps): ReactNode {
   );
 }
 
-function NameFirst({ onClose }: Pick<StepProps, "onClose">): ReactNode {
+export function NameFirst({ onClose }: Pick<StepProps, "onClose">): ReactNode {
   const [name, setName] = useState("");
   const rename = useMutation({ mutationFn: () => renamePerson(name.trim()) });
   return (

@@ -9,6 +9,7 @@ import { toastDone } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { Warnings } from "../peers/cut-preview.tsx";
 import { memberName } from "../peers/member-name.ts";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 import { personOf } from "./people.ts";
 import { usePreview } from "./use-preview.tsx";
@@ -20,7 +21,7 @@ interface HandOverDialogProps {
   readonly onClose: () => void;
 }
 
-export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): ReactNode {
+export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): ReactNode { const noun = useOpenNoun();
   const member = toHex(peer.peer);
   const name = memberName(personOf(peer));
   const { reply, isCurrent, phrase, status } = usePreview({
@@ -28,12 +29,12 @@ export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): Reac
     inputs: ["hand-over", member],
     isEnabled: true,
     dryRun: (given) => lattice.store.handOver({ store: id, member, phrase: given, dryRun: true }),
-    whyPhrase: "This device alone cannot hand over the store.",
+    whyPhrase: `This device alone cannot hand over the ${noun}.`,
   });
   const confirm = async (): Promise<void> => {
     const done = await lattice.store.handOver({ store: id, member, phrase });
     await reloadStores();
-    toastDone(`Handed the store over to ${name}.`, done);
+    toastDone(`Handed the ${noun} over to ${name}.`, done);
   };
   return (
     <ConfirmDialog
@@ -45,8 +46,7 @@ export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): Reac
       onClose={onClose}
     >
       <p>
-        <UserText text={name} /> becomes the only owner of this store and all stores with the same root. You
-        and all other owners become admins.
+        <UserText text={name} /> becomes the only owner of this {noun} and all stores with the same root. You and all other owners become admins.
       </p>
       <Notice kind="warning">The new owner can then remove you.</Notice>
       {status}

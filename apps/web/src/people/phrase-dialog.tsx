@@ -102,7 +102,7 @@ function Explanation({ isReplacing }: { readonly isReplacing: boolean }): ReactN
     <>
       <p>
         A recovery phrase is twelve words that you keep on paper. With it, you can remove a stolen device, and
-        return to your stores after you have lost all devices.
+        return to your teams after you have lost all devices.
       </p>
       {isReplacing || hasStores ? (
         <Notice kind="warning">
@@ -185,7 +185,7 @@ function EnterPhrase({ onSave, onBack }: SaveProps): ReactNode {
     >
       <p>
         One phrase can protect the stores of all your devices. This step fetches no store: to get one back,
-        choose <em>Join</em> under <em>Stores</em>.
+        choose <em>Join</em> in the sidebar.
       </p>
       <PhraseField value={phrase} onChange={setPhrase} autoFocus />
     </StepForm>

@@ -2,7 +2,6 @@
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { isOtherDevice } from "../connection/other-device.ts";
-import { useAccount } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";
@@ -16,16 +15,6 @@ export function PhraseOffer({ status }: { readonly status: daemon.NodeStatus }):
   // Another node may use this address later.
   const node = toHex(status.publicKey);
   const [declinedFor, setDeclinedFor] = useState(readDeclined);
-  const { state, phraseSaved } = useAccount().data ?? {};
-  if (state === "active" && !phraseSaved && !isOtherDevice())
-    return (
-      <Notice
-        kind="warning"
-        actions={<Button onClick={() => openDialog({ kind: "phrase" })}>Write it down</Button>}
-      >
-        Your <strong>recovery phrase</strong> is only on this device.
-      </Notice>
-    );
   if (declinedFor === node || status.person?.hasPhrase === true || isOtherDevice()) return null;
   const decline = (): void => {
     setDeclinedFor(node);

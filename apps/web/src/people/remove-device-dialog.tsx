@@ -2,7 +2,7 @@
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
-import { reloadStores, usePeers } from "../data/queries.ts";
+import { reloadStores, useAccount, usePeers } from "../data/queries.ts";
 import { CheckField } from "../inputs/check-field.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { toastDone } from "../parts/toast.ts";
@@ -10,6 +10,7 @@ import { UserText } from "../parts/user-text.tsx";
 import { AtRisk, SinceField, sinceMsOf } from "../peers/cut-fields.tsx";
 import { CutPreview, Warnings } from "../peers/cut-preview.tsx";
 import { memberName } from "../peers/member-name.ts";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 import { isOwn, personIdOf } from "./people.ts";
 import { usePreview } from "./use-preview.tsx";
@@ -20,7 +21,7 @@ interface RemoveDeviceDialogProps {
   readonly onClose: () => void;
 }
 
-export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProps): ReactNode {
+export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProps): ReactNode { const noun = useOpenNoun();
   const device = toHex(peer.peer);
   const [since, setSince] = useState<string>();
   const [keep, setKeep] = useState<readonly string[]>([]);
@@ -54,6 +55,7 @@ export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProp
       !other.self &&
       (keep.includes(toHex(other.peer)) || reply?.devices.includes(other.name) === true),
   );
+const isInAccount = useAccount().data?.devices.some((each) => toHex(each.peer) === device);
   const name = memberName(peer);
   const confirm = async (): Promise<void> => {
     const done = await send(false, phrase);
@@ -70,8 +72,8 @@ export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProp
       onClose={onClose}
     >
       <p>
-        That device stops syncing this store and all stores with the same root. It keeps the data that it has.
-        {isOwn(peer) ? " If it has other stores of yours, remove it there too." : null}
+        That device stops syncing this {noun} and all stores with the same root. It keeps the data that it has.
+        {isInAccount ? " To remove it from all your teams, run “lattice account remove-device” instead." : isOwn(peer) ? " If it has other stores of yours, remove it there too." : null}
       </p>
       {status}
       {reply === undefined && since === undefined ? null : <SinceField since={since} onChange={setSince} />}

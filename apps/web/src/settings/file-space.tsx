@@ -9,6 +9,7 @@ import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { LoadingUntil } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { countOf, countText, sizeText } from "../text/numbers.ts";
 import { Setting, SettingGroup } from "./setting.tsx";
 
@@ -20,7 +21,7 @@ const FETCH_MODES = [
   { fetch: "always", label: "Always" },
 ] as const;
 
-export function FileSpace({ id, diskBytes }: { readonly id: string; readonly diskBytes: bigint }): ReactNode {
+export function FileSpace({ id, diskBytes }: { readonly id: string; readonly diskBytes: bigint }): ReactNode { const noun = useOpenNoun();
   const query = useQuery({
     queryKey: [...keys.store(id), "space"],
     queryFn: ({ signal }) => lattice.store.listFiles({ store: id, limit: 1 }, { signal }),
@@ -31,7 +32,7 @@ export function FileSpace({ id, diskBytes }: { readonly id: string; readonly dis
     <SettingGroup title="Files and space">
       <Setting
         name="On this device"
-        help={`The store takes ${sizeText(diskBytes)}. ${files === undefined ? "" : filesText(files)}`}
+        help={`The ${noun} takes ${sizeText(diskBytes)}. ${files === undefined ? "" : filesText(files)}`}
       >
         <LoadingUntil what="the files" queries={[query]} />
         {files === undefined ? <Problem error={error} onRetry={() => void refetch()} /> : null}

@@ -13,6 +13,7 @@ import { Problem } from "../parts/notice.tsx";
 import { toastDone } from "../parts/toast.ts";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 import { countOf, sizeText } from "../text/numbers.ts";
 import { Setting, SettingGroup } from "./setting.tsx";
@@ -24,7 +25,7 @@ interface KeepersProps {
   readonly mayChange: boolean;
 }
 
-export function Keepers({ id, mayChange }: KeepersProps): ReactNode {
+export function Keepers({ id, mayChange }: KeepersProps): ReactNode { const noun = useOpenNoun();
   const { data, error, refetch } = useQuery({
     queryKey: [...keys.store(id), "keepers"],
     queryFn: ({ signal }) => lattice.store.listKeepers({ store: id }, { signal }),
@@ -37,7 +38,7 @@ export function Keepers({ id, mayChange }: KeepersProps): ReactNode {
     <SettingGroup title="Keepers">
       <Setting
         name={countOf(keepers.length, "keeper")}
-        help="A keeper is a server that holds and syncs the store while members are offline. It cannot read it."
+        help={`A keeper is a server that holds and syncs the ${noun} while members are offline. It cannot read it.`}
       >
         {data === undefined ? <Problem error={error} onRetry={() => void refetch()} /> : null}
       </Setting>

@@ -10,6 +10,7 @@ import { TextField } from "../inputs/text-field.tsx";
 import { toast } from "../parts/toast.ts";
 import { useEdit } from "../inputs/use-edit.tsx";
 import { UserText } from "../parts/user-text.tsx";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 import { Setting } from "./setting.tsx";
 
@@ -18,7 +19,7 @@ interface NameSettingProps {
   readonly mayRename: boolean;
 }
 
-export function NameSetting({ store, mayRename }: NameSettingProps): ReactNode {
+export function NameSetting({ store, mayRename }: NameSettingProps): ReactNode { const noun = useOpenNoun();
   const id = toHex(store.id);
   const { draft, set, forget, warning } = useEdit<string>({
     key: `store-name.${id}`,
@@ -31,7 +32,7 @@ export function NameSetting({ store, mayRename }: NameSettingProps): ReactNode {
       const { warnings } = await lattice.store.setName({ store: id, name });
       await reloadStores();
       forget();
-      toast({ text: "Renamed the store for all members." });
+      toast({ text: `Renamed the ${noun} for all members.` });
       return warnings;
     },
   });
@@ -40,7 +41,7 @@ export function NameSetting({ store, mayRename }: NameSettingProps): ReactNode {
     return (
       <Setting
         name="Name"
-        help={store.name === "" ? "This store has no name." : <UserText text={store.name} />}
+        help={store.name === "" ? `This ${noun} has no name.` : <UserText text={store.name} />}
       />
     );
   const isBlocked = !mayRename || rename.isPending || name === store.name || warning !== null;
@@ -57,7 +58,7 @@ export function NameSetting({ store, mayRename }: NameSettingProps): ReactNode {
     <li className="row setting">
       <form className="row-main setting-form" onSubmit={onSubmit}>
         <TextField
-          label="Name of the store"
+          label={`Name of the ${noun}`}
           dir="auto"
           value={name}
           readOnly={rename.isPending}
@@ -69,7 +70,7 @@ export function NameSetting({ store, mayRename }: NameSettingProps): ReactNode {
       </form>
       <div className="stack setting-more">
         {rename.isPending ? null : warning}
-        <Problem what="Could not rename the store" error={rename.error} />
+        <Problem what={`Could not rename the ${noun}`} error={rename.error} />
         {rename.data?.map((text) => (
           <Notice key={text} kind="warning">
             <UserText text={text} />

@@ -12,6 +12,7 @@ import { PersonSettings } from "../people/person-settings.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { accessOf, isClosed } from "../stores/store-access.ts";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 import { BackupLead } from "./backup-lead.tsx";
 import { ChildStores } from "./child-stores.tsx";
@@ -71,13 +72,13 @@ export function SettingsTab({ store, onAction }: SettingsTabProps): ReactNode {
   );
 }
 
-function ClosingActions({ store, onAction }: SettingsTabProps): ReactNode {
+function ClosingActions({ store, onAction }: SettingsTabProps): ReactNode { const noun = useOpenNoun();
   const offered = useStoreActions(store);
   const siblings = useChildren(toHex(store.parentId));
   const actions = (Object.keys(offered) as StoreAction[]).filter((action) => offered[action]);
   const firstStep =
     store.parentId.length === 0
-      ? "leave the store under Members"
+      ? `leave the ${noun} under Members`
       : "stop fetching it in the settings of its parent";
   return (
     <>

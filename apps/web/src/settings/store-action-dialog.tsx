@@ -10,6 +10,7 @@ import { Notice } from "../parts/notice.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { memberNames } from "../peers/member-name.ts";
 import { navigate } from "../routing/navigation.tsx";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 import { ACTION_TEXTS, type StoreAction } from "./store-actions.ts";
 import { storeTitle } from "../stores/store-tree.ts";
@@ -30,7 +31,7 @@ function StatusDialog({
   action,
   store,
   onClose,
-}: DialogProps & { readonly action: Exclude<StoreAction, "delete"> }): ReactNode {
+}: DialogProps & { readonly action: Exclude<StoreAction, "delete"> }): ReactNode { const noun = useOpenNoun();
   const [id, title] = [toHex(store.id), storeTitle(store)];
   const { verb, effect } = ACTION_TEXTS[action];
   const [typed, setTyped] = useState("");
@@ -48,7 +49,7 @@ function StatusDialog({
       <p>{effect}</p>
       {outdated.length === 0 || action === "unarchive" ? null : (
         <Notice kind="warning">
-          The store stays open on these members until they update: <strong>{memberNames(outdated)}</strong>.
+          The {noun} stays open on these members until they update: <strong>{memberNames(outdated)}</strong>.
         </Notice>
       )}
       {isFinal ? <TextField label={`Type "${title}" to confirm`} value={typed} onChange={setTyped} /> : null}

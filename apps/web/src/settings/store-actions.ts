@@ -11,17 +11,17 @@ export const ACTION_TEXTS: Readonly<Record<StoreAction, { readonly verb: string;
     archive: {
       verb: "Archive",
       effect:
-        "Closes this store and its child stores for all members. The data stays, and an admin can open it again.",
+        "Closes it and its child stores for all members. The data stays, and an admin can open it again.",
     },
-    unarchive: { verb: "Unarchive", effect: "Opens this store again for all members." },
+    unarchive: { verb: "Unarchive", effect: "Opens it again for all members." },
     destroy: {
       verb: "Destroy",
       effect:
-        "Closes this store and its child stores for all members. This cannot be undone. Each member then deletes its own copy.",
+        "Closes it and its child stores for all members. This cannot be undone. Each member then deletes its own copy.",
     },
     delete: {
       verb: "Delete this copy",
-      effect: "Deletes this store and its child stores from this device. Other members keep their copies.",
+      effect: "Deletes it and its child stores from this device. Other members keep their copies.",
     },
   };
 

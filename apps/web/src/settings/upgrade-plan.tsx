@@ -6,6 +6,7 @@ import { lattice } from "../connection/lattice.ts";
 import { keys } from "../data/queries.ts";
 import { CheckField } from "../inputs/check-field.tsx";
 import { UserText } from "../parts/user-text.tsx";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { shortHex, toHex } from "../text/hex.ts";
 import { sentence } from "../text/sentence.ts";
 
@@ -38,7 +39,7 @@ interface UpgradePlanProps {
   readonly onAccept: (isAccepted: boolean) => void;
 }
 
-export function UpgradePlan({ plan, isAccepted, onAccept }: UpgradePlanProps): ReactNode {
+export function UpgradePlan({ plan, isAccepted, onAccept }: UpgradePlanProps): ReactNode { const noun = useOpenNoun();
   const { gains, members } = plan;
   return (
     <>
@@ -50,7 +51,7 @@ export function UpgradePlan({ plan, isAccepted, onAccept }: UpgradePlanProps): R
         </ul>
       )}
       {members.length === 0 ? (
-        <p className="muted">The store has no other members.</p>
+        <p className="muted">The {noun} has no other members.</p>
       ) : (
         <ul className="plain-list" aria-label="Members">
           {members.map(({ peer, name, readiness }) => (

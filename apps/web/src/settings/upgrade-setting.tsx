@@ -9,18 +9,19 @@ import { LoadingUntil } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";
 import { storeTitle } from "../stores/store-tree.ts";
+import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { toHex } from "../text/hex.ts";
 import { Setting } from "./setting.tsx";
 import { isEverybodyReady, UpgradePlan, useUpgradePlan } from "./upgrade-plan.tsx";
 
-export function UpgradeSetting({ store }: { readonly store: daemon.Store }): ReactNode {
+export function UpgradeSetting({ store }: { readonly store: daemon.Store }): ReactNode { const noun = useOpenNoun();
   const [isOpen, setOpen] = useState(false);
   const query = useUpgradePlan(toHex(store.id));
   const { data: plan, error } = query;
   const isNeeded = plan !== undefined && (plan.schemaTo > plan.schemaFrom || plan.levelTo > plan.levelFrom);
   const help = isNeeded
     ? "Newer features are off, so that members with older software can keep up."
-    : "The store uses everything that this device supports.";
+    : `The ${noun} uses everything that this device supports.`;
   return (
     <Setting
       name="Upgrade"
@@ -42,12 +43,12 @@ interface UpgradeDialogProps {
   readonly onClose: () => void;
 }
 
-function UpgradeDialog({ store, plan, onClose }: UpgradeDialogProps): ReactNode {
+function UpgradeDialog({ store, plan, onClose }: UpgradeDialogProps): ReactNode { const noun = useOpenNoun();
   const [isAccepted, setAccepted] = useState(false);
   const upgrade = async (): Promise<void> => {
     await lattice.store.upgrade({ store: toHex(store.id) });
     await reloadStores();
-    toast({ text: "Upgraded the store." });
+    toast({ text: `Upgraded the ${noun}.` });
   };
   return (
     <ConfirmDialog

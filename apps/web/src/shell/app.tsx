@@ -185,17 +185,17 @@ function OpenDialog({ dialog, shortcuts, onClose }: OpenDialogProps): ReactNode 
 
 function shortcutsOf(openDialog: (dialog: ShellDialog) => void): readonly Shortcut[] {
   return [
-    { keys: "Ctrl K", what: "find a store, key, member or page", run: () => openDialog({ kind: "palette" }) },
+    { keys: "Ctrl K", what: "find a team, store, key, member or page", run: () => openDialog({ kind: "palette" }) },
     { keys: "/", what: "search on this page", run: focusSearch },
     { keys: "g h", what: "home", run: () => navigate("/") },
-    { keys: "g s", what: "stores", run: () => navigate("/stores") },
+    { keys: "g s", what: "teams and stores", run: () => navigate("/stores") },
     { keys: "g e", what: "events", run: () => navigate("/events") },
     ...(IS_INSPECTOR
       ? []
       : [
           { keys: "g c", what: "cluster", run: () => navigate("/cluster") },
           { keys: "c", what: "create a store", run: () => openDialog({ kind: "create" }) },
-          { keys: "j", what: "join a store", run: () => openDialog({ kind: "join" }) },
+          { keys: "j", what: "join a team or store", run: () => openDialog({ kind: "join" }) },
           { keys: "r", what: "restore a backup", run: () => openDialog({ kind: "restore" }) },
         ]),
     { keys: "[", what: "previous tab", run: () => stepTab(-1) },

@@ -41,11 +41,11 @@ export function Palette({ shortcuts, onClose }: PaletteProps): ReactNode {
         className="palette-input"
         type="text"
         role="combobox"
-        aria-label="Name of a store, key, member or command"
+        aria-label="Name of a team, store, key, member or command"
         aria-expanded={destinations.length > 0}
         aria-controls={listId}
         aria-activedescendant={chosen === undefined ? undefined : `${listId}-${destinations.indexOf(chosen)}`}
-        placeholder="Store, key, member or command"
+        placeholder="Team, store, key, member or command"
         value={text}
         onChange={(event) => {
           setText(event.target.value);

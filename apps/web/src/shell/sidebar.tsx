@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { BASE, IS_INSPECTOR } from "../connection/inspector.ts";
+import { listTitle, usualNoun } from "../stores/store-nouns.ts";
 import { shownText } from "../text/shown-text.ts";
 import type { daemon } from "@lattice/proto";
 import { useNodeStatus, useStores } from "../data/queries.ts";
@@ -16,11 +17,12 @@ import { useOpenDialog } from "./shell-dialogs.tsx";
 const SECTIONS: readonly {
   readonly path: string;
   readonly page: Route["page"];
-  readonly label: string;
+  /** Default: the title of the list of stores. */
+readonly label?: string;
   readonly icon: IconName;
 }[] = [
   { path: "/", page: "home", label: "Home", icon: "home" },
-  { path: "/stores", page: "stores", label: "Stores", icon: "stores" },
+  { path: "/stores", page: "stores", icon: "stores" },
   { path: "/events", page: "events", label: "Events", icon: "events" },
   ...(IS_INSPECTOR
     ? []
@@ -34,13 +36,15 @@ const SECTIONS: readonly {
 export function Sidebar({ onMove }: { readonly onMove: () => void }): ReactNode {
   const { data: status, error } = useNodeStatus();
   const route = useRoute();
+ const { data: stores = [] } = useStores();
+ const [title, noun] = [listTitle(stores), usualNoun(stores)];
   const openDialog = useOpenDialog();
   return (
     <div className="sidebar-inner">
       <NodeMark status={status} isAway={error !== null} />
       <nav aria-label="Places">
         <ul className="places">
-          {SECTIONS.map(({ path, page, label, icon }) => (
+          {SECTIONS.map(({ path, page, label = title, icon }) => (
             <li key={path}>
               <Link to={path} onClick={onMove} aria-current={route.page === page ? "page" : undefined}>
                 <Icon name={icon} />
@@ -52,24 +56,24 @@ export function Sidebar({ onMove }: { readonly onMove: () => void }): ReactNode 
         </ul>
       </nav>
       <div className="sidebar-head">
-        <h2 id="sidebar-stores">Stores</h2>
+        <h2 id="sidebar-stores">{title}</h2>
         {IS_INSPECTOR ? null : (
           <>
             {" "}
             <button
               type="button"
               className="button button-quiet button-icon"
-              aria-label="Create a store"
-              title="Create a store"
-              onClick={() => openDialog({ kind: "create" })}
+              aria-label={`Create a ${noun}`}
+              title={`Create a ${noun}`}
+              onClick={() => openDialog({ kind: noun === "team" ? "team" : "create" })}
             >
               <Icon name="plus" />
             </button>
             <button
               type="button"
               className="button button-quiet button-icon"
-              aria-label="Join a store"
-              title="Join a store"
+              aria-label={`Join a ${noun}`}
+              title={`Join a ${noun}`}
               onClick={() => openDialog({ kind: "join" })}
             >
               <Icon name="join" />

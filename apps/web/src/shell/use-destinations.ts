@@ -4,6 +4,7 @@ import { lattice } from "../connection/lattice.ts";
 import { useStores } from "../data/queries.ts";
 import { navigate, useRoute } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
+import { nounOf } from "../stores/store-nouns.ts";
 import { storeTitle, storeTree } from "../stores/store-tree.ts";
 import { toHex } from "../text/hex.ts";
 import type { Shortcut } from "./shortcuts.ts";
@@ -32,6 +33,7 @@ export function useDestinations(
   const places = storeTree(stores).map(({ store, id, depth }) => ({
     id,
     title: storeTitle(store),
+noun: nounOf(store),
     isRoot: depth === 0,
   }));
   const isOpen = ({ id }: Place): number => Number(route.page === "store" && id.startsWith(route.store));
@@ -44,7 +46,7 @@ export function useDestinations(
     gcTime: 0,
   });
   const known = [
-    ...places.map(({ id, title }) => ({ label: title, note: "store", run: () => navigate(storePath(id)) })),
+    ...places.map(({ id, title, noun }) => ({ label: title, note: noun, run: () => navigate(storePath(id)) })),
     ...shortcuts
       .filter(({ keys }) => !["Ctrl K", "/", "u"].includes(keys))
       .map(({ keys, what, run }) => ({ label: what, note: keys, run })),

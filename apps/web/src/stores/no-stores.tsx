@@ -40,7 +40,7 @@ export function NoStores({
         <div className="card">
           <h3>Got an invite?</h3>
           <p className="muted">
-            Paste it, or the link from your other device, and this device gets its own copy of that store.
+            Paste it, or the link from your other device, and this device gets its own copy of the team.
           </p>
           <Button icon="join" onClick={() => before(() => openDialog({ kind: "join" }))}>
             Join with an invite

@@ -9,6 +9,7 @@ import { toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
 import { shownText } from "../text/shown-text.ts";
 import { kindOf } from "./store-kinds.ts";
+import { listTitle } from "./store-nouns.ts";
 import { storeTitle, storeTree, type StoreBranch } from "./store-tree.ts";
 import "./stores.css";
 
@@ -22,7 +23,7 @@ export function StoreList({ stores, fresh, countMax }: StoreListProps): ReactNod
   const stateOf = statesOf(fresh);
   let root = "";
   return (
-    <ul className="rows" aria-label="Stores">
+    <ul className="rows" aria-label={listTitle(stores)}>
       {storeTree(stores)
         .slice(0, countMax)
         .map((branch) => {

@@ -70,7 +70,7 @@ export function StorePage({ route }: { readonly route: StoreRoute }): ReactNode 
             {found.length > 1 ? "Several stores match" : "No store matches"} with <code>{route.store}</code>.
           </p>
           <Link className="button" to="/stores">
-            Show all stores
+            Show all teams and stores
           </Link>
         </Empty>
       </div>

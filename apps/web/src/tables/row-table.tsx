@@ -14,12 +14,14 @@ import { useParam } from "../routing/navigation.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { shownText } from "../text/shown-text.ts";
+import { withoutMiddle } from "../text/without-middle.ts";
 import { FieldValue } from "./field-value.tsx";
 import { RowDialog } from "./row-dialog.tsx";
 import { useRowFilter } from "./row-filter.tsx";
 import type { Row, Table } from "./row-messages.ts";
 
 const PAGE_ROW_COUNT = 100;
+const ID_CHARACTERS = { start: 9, end: 8 };
 
 export function RowTable({ id, methods, table }: StoreTabProps & { readonly table: Table }): ReactNode {
   const filter = useRowFilter(table);
@@ -78,11 +80,11 @@ export function RowTable({ id, methods, table }: StoreTabProps & { readonly tabl
                           <td>
                             <Button
                               variant="quiet"
-                              className="row-id"
+                              title={shownText(row.id)}
                               aria-label={`Open row ${shownText(row.id)}`}
                               onClick={() => setOpenId(row.id)}
                             >
-                              <UserText text={row.id} clip />
+                              <UserText text={withoutMiddle(row.id, ID_CHARACTERS)} clip />
                             </Button>
                           </td>
                           <Cells store={id} row={row} columns={columns} />

@@ -6,7 +6,7 @@ import type { Wording } from "@lattice/model/errors";
 
 export const PAGE_WORDING: Wording = {
   force: "select the checkbox to continue anyway",
-  "list-stores": "the page Stores",
+  "list-stores": "the sidebar",
   "show-history": "the tab Activity",
 
   "list-members": "see the tab Members",

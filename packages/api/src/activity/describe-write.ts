@@ -51,7 +51,7 @@ export function describeWrite(node: Node, store: Store, intention: Intention): D
   const op = decodeOps(intention)?.op;
   switch (op?.oneofKind) {
     case "genesis":
-      return sentence("store", "created", "the store");
+      return sentence("store", "created", wholeText(node, store));
     case "system":
       return describeSystemOp(op.system, { node, store, id: intention.id, author: intention.author });
     case "app":
@@ -63,13 +63,28 @@ export function describeWrite(node: Node, store: Store, intention: Intention): D
   }
 }
 
-/** Whether the write records the name of a new root store or of its creator. To people, that is part of creating it. */
-export function isPartOfCreation(store: Store, intention: Intention): boolean {
+/** Whether the write names a new root store or its creator, or adds its first device or its data store. To people, that is part of creating it. */
+export function isPartOfCreation(node: Node, store: Store, intention: Intention): boolean {
   const { seq, author } = intention;
+  const op = decodeOps(intention)?.op;
+  if (op?.oneofKind === "genesis") return store === dataOf(node, store);
+  if (op?.oneofKind === "system" && op.system.op.oneofKind === "childAdd") {
+    const data = dataOf(node, store);
+    return (
+      data !== undefined && equalBytes(op.system.op.childAdd.genesisBody, data.history.genesis.intention.body)
+    );
+  }
   const isEncrypted = cipherOf(store) !== undefined;
   if (seq > (isEncrypted ? ENCRYPTED_CREATION_SEQ_MAX : 2) || store.parent !== undefined) return false;
-  if (!equalBytes(author, store.history.genesis.intention.author)) return false;
-  const kind = kindOf(intention);
+  const [{ system }, creator, kind] = [store, store.history.genesis.intention.author, kindOf(intention)];
+  // A phrase creates a team, and admits the device that does the rest.
+  const isByPhrase = isEncrypted && system.kindOf(creator) === KeyKind.RECOVERY;
+  if (isByPhrase && kind === "admit")
+    return equalBytes(author, creator) && isFirstOfItsKind(store, intention);
+  const device = isByPhrase
+    ? system.keysOf(creator).find((key) => system.kindOf(key) === KeyKind.UNSPECIFIED)
+    : creator;
+  if (device === undefined || !equalBytes(author, device)) return false;
   if (!isEncrypted) return kind === (seq === 1 ? "setName" : "setMemberName");
   return (kind === "setName" || kind === "setMemberName") && isFirstOfItsKind(store, intention);
 }
@@ -189,11 +204,11 @@ function describeSystemOp(
         return sentence("members", "noted", `that ${nameOf(op.stepDown.member)} has left`);
       return op.stepDown.role > 0
         ? sentence("members", "stepped down", `to ${roleName(op.stepDown.role)}`)
-        : sentence("members", "left", "the store");
+        : sentence("members", "left", wholeText(node, store));
     case "setMemberName":
       return sentence("members", "took", `the name "${openName(op.setMemberName.name)}"`);
     case "setName":
-      return sentence("store", "named", `the store "${openName(op.setName.name)}"`);
+      return sentence("store", "named", `${wholeText(node, store)} "${openName(op.setName.name)}"`);
     case "childAdd":
       return sentence("store", "added", `the child store "${openName(op.childAdd.alias)}"`);
     case "setStatus": {
@@ -256,9 +271,19 @@ function endOfRole(members: SystemState, key: PubKey, id: IntentionId): Uint8Arr
   return ends.sort(compareBytes).at(-1) ?? new Uint8Array(0);
 }
 
+function wholeText(node: Node, store: Store): string {
+  return store.parent === undefined && dataOf(node, store) ? "the team" : "the store";
+}
+
+/** The child with the data of the team that a store belongs to. */
+function dataOf(node: Node, store: Store): Store | undefined {
+  return node.dataChildOf(node.entryOf(node.rootOf(store)))?.store;
+}
+
 function storeText(node: Node, store: Store, genesisHash: Uint8Array): string {
-  if (equalBytes(storeIdOf(genesisHash as Hash), store.id)) return "the store";
+  if (equalBytes(storeIdOf(genesisHash as Hash), store.id)) return wholeText(node, store);
   const entry = node.entries().find(({ row }) => equalBytes(row.genesisHash, genesisHash));
+  if (entry?.store && entry.store === dataOf(node, store)) return "the team's data";
   const name = entry ? node.storeName(entry) : store.system.child(genesisHash as Hash)?.alias;
   return name ? `the child store "${name}"` : "a child store";
 }

@@ -222,7 +222,7 @@ function changesOf(
   { intention, prefix }: { intention: Intention; prefix: Uint8Array },
 ): daemon.Change[] {
   const described = describeWrite(node, store, intention);
-  if (described === undefined || isPartOfCreation(store, intention)) return [];
+  if (described === undefined || isPartOfCreation(node, store, intention)) return [];
   const { id, author, hash, timestamp } = intention;
   const matching =
     prefix.length === 0
@@ -234,11 +234,14 @@ function changesOf(
   const isVoid = store.system.voidReason(id) && !isKeeperChange(store, id);
   if (!cut && (isVoid || store.state?.poisonReason(id))) return [];
   const listed = matching.slice(0, ACTIVITY.batchChangeCount);
+  const members = node.membersOf(store);
+  // The key of the phrase signs the first write of a team, but nobody has typed the phrase for that.
+  const isFirst = store.parent === undefined && equalBytes(id, store.history.genesis.intention.id);
   return listed.map((effect, at) => ({
     storeId: store.id,
     storeName,
     author,
-    authorName: node.membersOf(store).memberName(author),
+    authorName: isFirst ? members.personName(author) : members.memberName(author),
     timeMs: BigInt(hlcToMs(timestamp)),
     kind: described.kind,
     action: effect.action,

@@ -37,14 +37,20 @@ export function findReturner(member: string, system: SystemState): PubKey {
   const phrase = system
     .allKeys()
     .find((key) => toHex(key) === member && system.kindOf(key) === KeyKind.RECOVERY);
-  return phrase && !hasGoneAlone(system, phrase) ? phrase : findPerson(member, system, "readmit");
+  return phrase && !hasGoneAlone(system, phrase)
+    ? phrase
+    : findPerson(member, system, { purpose: "readmit" });
 }
 
 /**
  * Returns a key of the named person. A name means a former member only if no present one has it, and the other way round for a
  * readmission.
  */
-export function findPerson(member: string, system: SystemState, purpose: string): PubKey {
+export function findPerson(
+  member: string,
+  system: SystemState,
+  { purpose, account }: { purpose: string; account?: SystemState | undefined },
+): PubKey {
   const [present, former] = [namedIn(system, system.members()), namedIn(system, system.formerMembers())];
   const [first, second] = purpose === "readmit" ? [former, present] : [present, former];
   const hasName = ({ name, personName, fullName }: Named): boolean =>
@@ -56,11 +62,19 @@ export function findPerson(member: string, system: SystemState, purpose: string)
     purpose,
   );
   const { fullName, personName } = found[0];
-  if (fullName === member && personName !== member && purpose !== "readmit")
+  if (fullName === member && personName !== member && purpose !== "readmit") {
+    const remove = account?.isMember(found[0].key)
+      ? advice(
+          "remove-from-account",
+          "remove the device",
+          memberLabel({ key: found[0].key, name: account.deviceName(found[0].key) }),
+        )
+      : advice("remove-device", "remove the device", member);
     throw new LatticeError(
       "invalid-argument",
-      reason`"${member}" is one device: name "${personName}" to ${purpose} the whole person, or ${advice("remove-device", "remove the device", member)}`,
+      reason`"${member}" is one device: name "${personName}" to ${purpose} the whole person, or ${remove}`,
     );
+  }
   // The name of a person must not bring back a device that was removed alone.
   const whole = found.find(({ key }) => !hasGoneAlone(system, key));
   const isByName = purpose === "readmit" && personName === member;

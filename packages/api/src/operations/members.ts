@@ -25,7 +25,10 @@ export const members: Operations<"members"> = {
     optional: { phrase: "", evictAdmitted: false, force: false },
     async run(node, request, { signal }) {
       const [role, root] = [parseRole(request.role), rootOf(node, request)];
-      const member = findPerson(request.member, root.system, "change the role of");
+      const member = findPerson(request.member, root.system, {
+        purpose: "change the role of",
+        account: accountOf(node),
+      });
       if (root.system.isFormerMember(member) && root.system.devicesOf(member).length === 0)
         throw new LatticeError(
           "failed-precondition",
@@ -41,7 +44,7 @@ export const members: Operations<"members"> = {
     optional: { phrase: "", evictAdmitted: false },
     async run(node, request, { signal }) {
       const root = rootOf(node, request);
-      const member = findPerson(request.member, root.system, "revoke");
+      const member = findPerson(request.member, root.system, { purpose: "revoke", account: accountOf(node) });
       const removal = { ...cutOf(request), member, force: request.force, signal };
       return toRoleReply(root, member, await node.service(RoleChanges).remove(root, removal));
     },
@@ -66,7 +69,10 @@ export const members: Operations<"members"> = {
     optional: { phrase: "" },
     async run(node, request, { signal }) {
       const root = rootOf(node, request);
-      const member = findPerson(request.member, root.system, "hand over to");
+      const member = findPerson(request.member, root.system, {
+        purpose: "hand over to",
+        account: accountOf(node),
+      });
       const handing = { member, phrase: request.phrase, isDryRun: request.dryRun, signal };
       return toRoleReply(root, member, await node.service(RoleChanges).handOver(root, handing));
     },
@@ -133,6 +139,10 @@ export const members: Operations<"members"> = {
 
 function rootOf(node: NodeCore, { store }: daemon.StoreRequest): Store {
   return node.rootOf(node.open(store));
+}
+
+function accountOf(node: NodeCore): Store["system"] | undefined {
+  return node.entries().find((entry) => node.isOfAccount(entry))?.store?.system;
 }
 
 function cutOf(request: Omit<daemon.RoleRequest, "member" | "role">): Omit<RoleRequest, "member" | "role"> {

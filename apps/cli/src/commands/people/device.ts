@@ -1,5 +1,9 @@
 /** Commands for the devices of a person. Each is a member of the store, unlike those that are paired with the web page. */
+import { equalBytes } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
 import { explainOldNode } from "../../compat/old-node.ts";
+import type { Context } from "../../line/context.ts";
+import { offerName } from "../../people/offer-name.ts";
 import { PAGE_FLAG, showInvite } from "../../people/show-invite.ts";
 import { storeKey } from "../../session/store-key.ts";
 import type { Command } from "../command.ts";
@@ -22,6 +26,9 @@ export const ownDeviceCommands: readonly Command[] = [
         create: (store) => client.store.addDevice({ store }, { signal }).catch(explainOldNode),
       });
       output.note("the device that joins with it acts as you, so give it to nobody else");
+      await offerName(context, { mayAsk: false });
+      if ((await accountDevices(context)).length > 0)
+        output.note('this invite is for one store; "account link" adds a device to all your teams');
     },
   },
   {
@@ -54,16 +61,30 @@ export const ownDeviceCommands: readonly Command[] = [
     summary: "Remove a device, and the devices that it has added; an older one needs --phrase",
     positionals: [{ name: "device", completes: "device" }],
     flags: [KEEP_FLAG, ...CUT_FLAGS, FORCE_FLAG],
-    run: (context, args) =>
-      changeRole(context, args, {
+    async run(context, args) {
+      let removed: Uint8Array = new Uint8Array(0);
+      await changeRole(context, args, {
         removes: "device",
-        send: ({ store }, cut) => {
+        send: async ({ store }, cut) => {
           const request = { device: args.text("device"), keep: [...args.values("keep")] };
-          return store.revokeDevice(
+          const reply = await store.revokeDevice(
             { ...cut, ...request, force: args.has("force") },
             { signal: context.signal },
           );
+          removed = reply.peer;
+          return reply;
         },
-      }),
+      });
+      if ((await accountDevices(context)).some(({ peer }) => equalBytes(peer, removed)))
+        context.output.note(
+          'the device stays in your account; "account remove-device" removes it from all your teams',
+        );
+    },
   },
 ];
+
+async function accountDevices({ client, signal }: Context): Promise<daemon.AccountDevice[]> {
+  // An older node has no accounts, and the command must not fail over a hint.
+  const account = await (await client()).node.getAccount({}, { signal }).catch(() => undefined);
+  return account?.state === "active" ? account.devices : [];
+}

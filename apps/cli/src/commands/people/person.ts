@@ -60,7 +60,9 @@ export const personCommands: readonly Command[] = [
     async run(context, args) {
       const token = args.maybeText("link") ?? (await linkOfCopy(context));
       if (tokenKind(token) !== "link")
-        throw new UsageError('LINK must start with "latticelink1": ask any member to run "peer link"');
+        throw new UsageError(
+          'LINK must start with "latticelink1": ask any member to run "peer link", or use "account recover" if you have an account',
+        );
       const { readPhrase } = await import("../../people/read-phrase.ts");
       await join(context, { token, phrase: await readPhrase(context, args), force: args.has("force") });
       context.output.note(
@@ -73,6 +75,8 @@ export const personCommands: readonly Command[] = [
 async function linkOfCopy(context: Context): Promise<string> {
   const [{ store }, { signal }] = [await context.client(), context];
   if ((await store.list({}, { signal })).stores.length === 0)
-    throw new UsageError('give a LINK from "peer link" on any member, or run "store import BACKUP" first');
+    throw new UsageError(
+      'give a LINK from "peer link" on any member, or run "store import BACKUP" first; if you have an account, use "account recover"',
+    );
   return (await store.link({ store: storeKey(await context.store()) }, { signal })).link;
 }

@@ -1,0 +1,18 @@
+/** A person without a name has that of the first device, so others would see the second one as "laptop (desktop)". */
+import type { Context } from "../line/context.ts";
+import { oneLine } from "../print/text.ts";
+
+/** Asks a user at a terminal for a name, or else says how to set one. */
+export async function offerName(context: Context, { mayAsk }: { mayAsk: boolean }): Promise<void> {
+  const [{ node }, { ask, output, session, signal }] = [await context.client(), context];
+  const status = await node.getStatus({}, { signal });
+  if (status.person?.name) return;
+  if (mayAsk && ask !== undefined && session.options.console.isTerminal && !output.json) {
+    output.note(
+      `others see your name before that of each device, as in "Ann (${oneLine(status.name) || "laptop"})"`,
+    );
+    const name = (await ask(["Your name (Enter skips this): "], { isShown: true }))[0]!.trim();
+    if (name !== "") return void (await node.renamePerson({ name }, { signal }));
+  }
+  output.note('others know you by the name of your first device; "person rename NAME" gives you your own');
+}

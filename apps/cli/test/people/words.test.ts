@@ -1,0 +1,60 @@
+/** The names and hints that a user with an account reads. */
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { IN_PROCESS, newNode, temporaryDirectory } from "../../../../test/harness/daemons/index.ts";
+import { until } from "../../../../test/harness/until.ts";
+import { RealNode } from "../real-node.ts";
+
+async function started(name: string) {
+  const node = newNode(IN_PROCESS);
+  await node.start();
+  await node.answer("node", "set-name", name);
+  return node;
+}
+
+it("speaks of teams and of the account to a user who has them", async () => {
+  const [laptop, desktop, spare, other] = [
+    await started("laptop"),
+    await started("desktop"),
+    await started("spare"),
+    await started("other"),
+  ];
+  const [paper, backup] = [join(temporaryDirectory(), "paper"), join(temporaryDirectory(), "flat.lattice")];
+  await laptop.answer("team", "create", "flat", "--type", "rows");
+  expect(await laptop.answer("store", "activity")).toMatch(/^\S+ +laptop created the team$/);
+  const link = await laptop.run(["account", "link", "--save-phrase", paper, "--no-wait"]);
+  expect(link.err).toContain('"person rename NAME"');
+  await laptop.answer("person", "rename", "ann");
+  await desktop.answer("account", "join", link.out.trim(), "--yes");
+  expect((await desktop.run(["account", "link", "--no-wait"])).err).not.toContain("person rename");
+  await until(async () =>
+    expect((await laptop.run(["peer", "revoke", "ann (desktop)"])).err).toContain(
+      'run "account remove-device desktop"',
+    ),
+  );
+  expect((await laptop.run(["device", "remove", "desktop", "--dry-run"])).err).toContain(
+    '"account remove-device"',
+  );
+  expect((await laptop.run(["device", "add"])).err).toContain('"account link"');
+
+  expect(await laptop.answer("store", "export", backup)).toMatch(/^exported \d+ writes/);
+  expect((await spare.run(["store", "import", backup])).err).toContain('"store import" again with --phrase');
+  await spare.answer("store", "import", backup, "--phrase-file", paper);
+  await other.answer("team", "join", await laptop.answer("peer", "link"), "--phrase-file", paper);
+  for (const node of [spare, other])
+    expect(await node.answer("device", "list")).toMatch(/owner .*this device/);
+});
+
+it("asks at a terminal for the person's name before it links a second device", async () => {
+  const [laptop, desktop] = [await RealNode.serving("laptop"), await RealNode.serving("desktop")];
+  await laptop.answer("team create flat");
+  await laptop.answer("account phrase --save-phrase -", { env: { LATTICE_PHRASE: "" } });
+  const { input, output, exit } = laptop.start(["account", "link"], { terminal: "full", merge: true });
+  await output.until((text) => text.includes("Your name"));
+  input.write("Cara\r");
+  await output.until((text) => text.includes("within ten minutes"));
+  expect(output.text).toContain("Cara");
+  await desktop.answer(`account join ${/latticeaccount2[\w-]+/.exec(output.text)![0]} --yes`);
+  expect(await exit).toBe(0);
+  expect(await desktop.answer("store activity")).toContain("Cara (desktop)");
+});
