@@ -79,12 +79,16 @@ export function isPartOfCreation(node: Node, store: Store, intention: Intention)
   const [{ system }, creator, kind] = [store, store.history.genesis.intention.author, kindOf(intention)];
   // A phrase creates a team, and admits the device that does the rest.
   const isByPhrase = isEncrypted && system.kindOf(creator) === KeyKind.RECOVERY;
-  if (isByPhrase && kind === "admit")
-    return equalBytes(author, creator) && isFirstOfItsKind(store, intention);
   const device = isByPhrase
     ? system.keysOf(creator).find((key) => system.kindOf(key) === KeyKind.UNSPECIFIED)
     : creator;
-  if (device === undefined || !equalBytes(author, device)) return false;
+  if (device === undefined) return false;
+  if (isByPhrase && op?.oneofKind === "system" && op.system.op.oneofKind === "admit")
+    return (
+      equalBytes(author, creator) &&
+      equalBytes(intention.id, system.standingOf(device)?.terms[0]?.id ?? new Uint8Array(0))
+    );
+  if (!equalBytes(author, device)) return false;
   if (!isEncrypted) return kind === (seq === 1 ? "setName" : "setMemberName");
   return (kind === "setName" || kind === "setMemberName") && isFirstOfItsKind(store, intention);
 }
