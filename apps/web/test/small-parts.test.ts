@@ -20,15 +20,24 @@ it("takes the first letter or digit of a name as its initial", () => {
 });
 
 it("calls encrypted roots teams, and does not count their children", () => {
-const [team, plain] = [daemon.Store.create({ encrypted: true }), daemon.Store.create()];
-const data = { ...team, parentId: Uint8Array.of(1) };
-expect([[], [team, data], [plain], [plain, team]].map(listTitle)).toEqual(["Teams", "Teams", "Stores", "Teams and stores"]);
-expect(rootsText([plain, team, data, team])).toBe("2 teams and 1 store");
+  const [team, plain] = [daemon.Store.create({ encrypted: true }), daemon.Store.create()];
+  const data = { ...team, parentId: Uint8Array.of(1) };
+  expect([[], [team, data], [plain], [plain, team]].map(listTitle)).toEqual([
+    "Teams",
+    "Teams",
+    "Stores",
+    "Teams and stores",
+  ]);
+  expect(rootsText([plain, team, data, team])).toBe("2 teams and 1 store");
 });
 
 it("keeps both ends of a long id", () => {
-const ids = ["r00000001a41f09c2d77e3", "a41f09c2d77e3000000002", "short"];
-expect(ids.map((id) => withoutMiddle(id, { start: 9, end: 8 }))).toEqual(["r00000001…9c2d77e3", "a41f09c2d…00000002", "short"]);
+  const ids = ["r00000001a41f09c2d77e3", "a41f09c2d77e3000000002", "short"];
+  expect(ids.map((id) => withoutMiddle(id, { start: 9, end: 8 }))).toEqual([
+    "r00000001…9c2d77e3",
+    "a41f09c2d…00000002",
+    "short",
+  ]);
 });
 
 describe("routes", () => {

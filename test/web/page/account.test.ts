@@ -25,7 +25,7 @@ describeInBrowser("an account on the page", () => {
 
   it("begins with a team, which shows its data under one name, and has the phrase written down", async () => {
     const page = await screen.open(laptop);
-    await screen.use(button(page, "Create a team"));
+    await screen.use(button(page.getByRole("main"), "Create a team"));
     await screen.type(dialog().getByLabel("Name"), "flat");
     await screen.type(dialog().getByLabel("Token of a keeper"), keeper.token());
     await screen.use(button(dialog(), "Create"));

@@ -78,7 +78,11 @@ describeOnScreens("the data of other types", (screen) => {
       await inMenu(`insert drinks --new ${row}`);
     const page = await screen.open(ada, path);
     const expectIds = (...ids: string[]) =>
-      until(async () => expect(await page.locator(".row-id").allInnerTexts()).toEqual(ids));
+      until(async () =>
+        expect(
+          await page.getByRole("button", { name: /^Open row/, includeHidden: true }).allInnerTexts(),
+        ).toEqual(ids),
+      );
     await page.getByLabel("Sort by").selectOption("-price");
     await expectIds("c", "a", "b");
     await screen.type(page.getByRole("searchbox"), "cafe");

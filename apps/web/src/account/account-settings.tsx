@@ -34,9 +34,9 @@ export function AccountSettings({ account }: { readonly account: daemon.Account 
     ...(keepers.length > 0 ? [`Keep this address with the phrase: ${keepers.join(" or ")}.`] : []),
     ...(phraseSaved ? ["If you lose the phrase, run “lattice account new-phrase”."] : []),
   ];
-// The top of the page lists the others.
-const needs = useAttention().data?.needs ?? [];
-const unlisted = warnings.filter((warning) => !needs.some(({ text }) => warning.endsWith(text)));
+  // The top of the page lists the others.
+  const needs = useAttention().data?.needs ?? [];
+  const unlisted = warnings.filter((warning) => !needs.some(({ text }) => warning.endsWith(text)));
   const verdict = saved
     ? "It brings back all your teams, with the address of a keeper."
     : copies.length > 0

@@ -15,9 +15,13 @@ import { shownText } from "../text/shown-text.ts";
 import "../peers/members.css";
 
 export function LinkDeviceDialog({ onClose }: { readonly onClose: () => void }): ReactNode {
-// A person without a name has that of its first device, which would give "laptop (phone)".
-const hasName = Boolean(useNodeStatus().data?.person?.name);
-return <Dialog title="Link a device" onClose={onClose}>{hasName ? <DeviceLink onClose={onClose} /> : <NameFirst onClose={onClose} />}</Dialog>;
+  // A person without a name has that of its first device, which would give "laptop (phone)".
+  const hasName = Boolean(useNodeStatus().data?.person?.name);
+  return (
+    <Dialog title="Link a device" onClose={onClose}>
+      {hasName ? <DeviceLink onClose={onClose} /> : <NameFirst onClose={onClose} />}
+    </Dialog>
+  );
 }
 
 function DeviceLink({ onClose }: { readonly onClose: () => void }): ReactNode {
@@ -36,7 +40,7 @@ function DeviceLink({ onClose }: { readonly onClose: () => void }): ReactNode {
     return () => calling.abort();
   }, []);
   return (
-<>
+    <>
       {linked !== undefined ? (
         <Notice kind={linked.done ? "success" : "warning"}>
           {shownText(linked.name)}{" "}
@@ -60,6 +64,6 @@ function DeviceLink({ onClose }: { readonly onClose: () => void }): ReactNode {
       <div className="form-end">
         <Button onClick={onClose}>Close</Button>
       </div>
-</>
+    </>
   );
 }

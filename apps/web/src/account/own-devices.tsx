@@ -13,11 +13,16 @@ export function OwnDevices(): ReactNode {
   const { data: account, error, refetch } = useAccount();
   const openDialog = useOpenDialog();
   if (account === undefined)
-    return error === null ? <Loading what="your devices" /> : <Problem error={error} onRetry={() => void refetch()} />;
+    return error === null ? (
+      <Loading what="your devices" />
+    ) : (
+      <Problem error={error} onRetry={() => void refetch()} />
+    );
   if (account.state !== "active")
     return (
       <p className="muted">
-        This device is in no account. Each store lists your devices under <em>Members</em>, where <em>Add a device</em> gives another one its own copy.
+        This device is in no account. Each store lists your devices under <em>Members</em>, where{" "}
+        <em>Add a device</em> gives another one its own copy.
       </p>
     );
   const { devices, phraseSaved } = account;

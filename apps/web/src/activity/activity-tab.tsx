@@ -26,9 +26,15 @@ interface ActivityTabProps {
   readonly route: StoreRoute;
 }
 
-export function ActivityTab({ store, route }: ActivityTabProps): ReactNode { const noun = useOpenNoun();
+export function ActivityTab({ store, route }: ActivityTabProps): ReactNode {
+  const noun = useOpenNoun();
   if (store.problem !== "") return null;
-  if (isClosed(store)) return <Lead>This {noun} is {store.status}, so its changes cannot be shown</Lead>;
+  if (isClosed(store))
+    return (
+      <Lead>
+        This {noun} is {store.status}, so its changes cannot be shown
+      </Lead>
+    );
   return <OpenActivity key={route.store} store={store} route={route} />;
 }
 

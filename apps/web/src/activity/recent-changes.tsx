@@ -29,8 +29,12 @@ export function RecentChanges(): ReactNode {
     refetchInterval: POLL_MS,
   });
   const { data: all = [], error } = query;
-const byId = new Map(stores.map((store) => [toHex(store.id), store]));
-const changes = all.filter(({ storeId, subject }) => byId.has(toHex(storeId)) && !printableText(subject)?.startsWith("$columns/")).slice(0, WRITE_COUNT);
+  const byId = new Map(stores.map((store) => [toHex(store.id), store]));
+  const changes = all
+    .filter(
+      ({ storeId, subject }) => byId.has(toHex(storeId)) && !printableText(subject)?.startsWith("$columns/"),
+    )
+    .slice(0, WRITE_COUNT);
   if (changes.length === 0 && error === null)
     return <LoadingUntil what="the recent changes" queries={[query]} />;
   return (

@@ -30,7 +30,7 @@ export function DevicesPage(): ReactNode {
       <PageHead title="Devices">
         <SignOut />
       </PageHead>
-<OwnDevices />
+      <OwnDevices />
       {isOtherDevice() ? (
         <Lead note="To pair or remove devices, open this page on the machine that runs the node.">
           This device is paired
@@ -38,9 +38,7 @@ export function DevicesPage(): ReactNode {
       ) : (
         <Devices />
       )}
-      <p className="muted">
-        A paired device only opens this page, and has no copy of its own.
-      </p>
+      <p className="muted">A paired device only opens this page, and has no copy of its own.</p>
     </div>
   );
 }

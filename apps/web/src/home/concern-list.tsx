@@ -64,8 +64,8 @@ function ConcernRow({
   const id = toHex(concern.storeId);
   const link = store && linkOf(concern, id);
   const isCopy = kind === "files-only-here";
-const isPhrase = kind === "account" && text.startsWith(PHRASE_UNSAVED) && !isOtherDevice();
-const openDialog = useOpenDialog();
+  const isPhrase = kind === "account" && text.startsWith(PHRASE_UNSAVED) && !isOtherDevice();
+  const openDialog = useOpenDialog();
   // These buttons lead to the remedy.
   const hint = isCopy || kind.startsWith("member-") ? "" : concernText(remedy);
   return (
@@ -83,7 +83,11 @@ const openDialog = useOpenDialog();
           {hint === "" ? null : ` · ${hint}`}
         </div>
       </div>
-{isPhrase ? <div className="row-actions"><Button onClick={() => openDialog({ kind: "phrase" })}>Write it down</Button></div> : null}
+      {isPhrase ? (
+        <div className="row-actions">
+          <Button onClick={() => openDialog({ kind: "phrase" })}>Write it down</Button>
+        </div>
+      ) : null}
       {isCopy ? <CopyFiles store={id} /> : null}
       {link === undefined || isCopy ? null : (
         <div className="row-actions">

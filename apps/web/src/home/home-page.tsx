@@ -97,9 +97,7 @@ function Summary({ status, stores, fresh }: SummaryProps): ReactNode {
       <section className="stack" aria-labelledby="home-stores">
         <div className="section-head">
           <h2 id="home-stores">{listTitle(stores)}</h2>
-          {storeTree(stores).length > STORE_COUNT_MAX ? (
-            <Link to="/stores">Show all</Link>
-          ) : null}
+          {storeTree(stores).length > STORE_COUNT_MAX ? <Link to="/stores">Show all</Link> : null}
         </div>
         <StoreList stores={stores} fresh={fresh} countMax={STORE_COUNT_MAX} />
       </section>

@@ -54,7 +54,7 @@ function answerOf({ attention, state, stores }: SyncLeadProps): LeadProps {
     ({ parentId, status }) => parentId.length === 0 && status !== "destroyed",
   ).length;
   const alone = new Set(concerns.filter(({ kind }) => kind === "alone").map(({ storeId }) => toHex(storeId)));
-const aloneCount = alone.size;
+  const aloneCount = alone.size;
   if (aloneCount > 0 && aloneCount === rootCount)
     return {
       children: "Your data exists only on this device",

@@ -24,7 +24,8 @@ export function EmptyStore({
   onWrite,
   onUpload,
   onImport,
-}: EmptyStoreProps): ReactNode { const noun = useOpenNoun();
+}: EmptyStoreProps): ReactNode {
+  const noun = useOpenNoun();
   const id = toHex(store.id);
   const { mayWrite, mayArrange } = useStoreAccess(id);
   const openDialog = useOpenDialog();

@@ -34,7 +34,8 @@ const FILTERS = [
 
 type PastKeysProps = StoreTabProps & { readonly atMs: number };
 
-export function PastKeys(props: PastKeysProps): ReactNode { const noun = useOpenNoun();
+export function PastKeys(props: PastKeysProps): ReactNode {
+  const noun = useOpenNoun();
   const { store, id, methods, atMs } = props;
   const { mayWrite } = useStoreAccess(id);
   const prefix = folderOf(useParam("folder")[0]);

@@ -21,7 +21,8 @@ export interface CutPreviewProps {
   readonly onKeepAdmitted: (keepAdmitted: boolean) => void;
 }
 
-export function CutPreview(props: CutPreviewProps): ReactNode { const noun = useOpenNoun();
+export function CutPreview(props: CutPreviewProps): ReactNode {
+  const noun = useOpenNoun();
   const { reply } = props;
   const stillWrites = reply.roleTo !== "" && reply.roleTo !== "reader";
   return (

@@ -164,8 +164,7 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
 }
 
 function progressText(progress: daemon.JoinProgress | undefined): string {
-  if (progress === undefined || progress.stage <= Stage.CONNECTING)
-    return "Looking for a member…";
+  if (progress === undefined || progress.stage <= Stage.CONNECTING) return "Looking for a member…";
   if (progress.stage === Stage.ADMITTED) return "You are a member. Fetching the data…";
   return `Fetching the data: ${countOf(progress.intentionCount, "write")} so far…`;
 }

@@ -13,7 +13,8 @@ export interface LeaveDialogProps {
   readonly onClose: () => void;
 }
 
-export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode { const noun = useOpenNoun();
+export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode {
+  const noun = useOpenNoun();
   const { data: peers = [] } = usePeers(id);
   const isNeeded = isOnlyOwner(peers);
   return (
@@ -26,11 +27,13 @@ export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode
       onClose={onClose}
     >
       <p>
-        This device sends its last writes, and then stops syncing the {noun} and its child stores. It deletes its copy after 30 days, unless some writes exist only here. Only an admin can let it back in.
+        This device sends its last writes, and then stops syncing the {noun} and its child stores. It deletes
+        its copy after 30 days, unless some writes exist only here. Only an admin can let it back in.
       </p>
       {isNeeded ? (
         <Notice kind="warning">
-          This device is the only owner. Make another member an owner first, or destroy the {noun} under Settings.
+          This device is the only owner. Make another member an owner first, or destroy the {noun} under
+          Settings.
         </Notice>
       ) : null}
     </ConfirmDialog>

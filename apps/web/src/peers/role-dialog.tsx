@@ -27,7 +27,8 @@ export interface RoleDialogProps {
   readonly onClose: () => void;
 }
 
-export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDialogProps): ReactNode { const noun = useOpenNoun();
+export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDialogProps): ReactNode {
+  const noun = useOpenNoun();
   // Whether a change cuts writes depends on the role that the member has now.
   const peer = usePeers(id).data?.find((each) => toHex(each.peer) === toHex(opened.peer)) ?? opened;
   const access = useStoreAccess(id);
@@ -81,7 +82,8 @@ export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDial
     >
       {isRevocation ? (
         <p>
-          This member stops syncing this {noun} and all stores with the same root. It keeps the data that it has.
+          This member stops syncing this {noun} and all stores with the same root. It keeps the data that it
+          has.
         </p>
       ) : (
         <SelectField label="Role" value={role} options={rolesUpTo(access.role)} onChange={setRole} />

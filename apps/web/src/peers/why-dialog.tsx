@@ -39,7 +39,8 @@ export function WhyDialog({ id, member, standings, onClose }: WhyDialogProps): R
 }
 
 /** The address may name this device, or somebody who has been removed since. */
-function Nobody({ id, member }: { readonly id: string; readonly member: string }): ReactNode { const noun = useOpenNoun();
+function Nobody({ id, member }: { readonly id: string; readonly member: string }): ReactNode {
+  const noun = useOpenNoun();
   const former = useFormerMembers(id).find(({ peer }) => toHex(peer) === member);
   const isSelf = usePeers(id).data?.some(({ peer, self }) => self && toHex(peer) === member);
   if (isSelf === true) return <Lead note="Choose another member to check.">That member is this device</Lead>;

@@ -21,7 +21,8 @@ interface HandOverDialogProps {
   readonly onClose: () => void;
 }
 
-export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): ReactNode { const noun = useOpenNoun();
+export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): ReactNode {
+  const noun = useOpenNoun();
   const member = toHex(peer.peer);
   const name = memberName(personOf(peer));
   const { reply, isCurrent, phrase, status } = usePreview({
@@ -46,7 +47,8 @@ export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): Reac
       onClose={onClose}
     >
       <p>
-        <UserText text={name} /> becomes the only owner of this {noun} and all stores with the same root. You and all other owners become admins.
+        <UserText text={name} /> becomes the only owner of this {noun} and all stores with the same root. You
+        and all other owners become admins.
       </p>
       <Notice kind="warning">The new owner can then remove you.</Notice>
       {status}

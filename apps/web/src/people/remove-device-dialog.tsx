@@ -21,7 +21,8 @@ interface RemoveDeviceDialogProps {
   readonly onClose: () => void;
 }
 
-export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProps): ReactNode { const noun = useOpenNoun();
+export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProps): ReactNode {
+  const noun = useOpenNoun();
   const device = toHex(peer.peer);
   const [since, setSince] = useState<string>();
   const [keep, setKeep] = useState<readonly string[]>([]);
@@ -55,7 +56,7 @@ export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProp
       !other.self &&
       (keep.includes(toHex(other.peer)) || reply?.devices.includes(other.name) === true),
   );
-const isInAccount = useAccount().data?.devices.some((each) => toHex(each.peer) === device);
+  const isInAccount = useAccount().data?.devices.some((each) => toHex(each.peer) === device);
   const name = memberName(peer);
   const confirm = async (): Promise<void> => {
     const done = await send(false, phrase);
@@ -72,8 +73,13 @@ const isInAccount = useAccount().data?.devices.some((each) => toHex(each.peer) =
       onClose={onClose}
     >
       <p>
-        That device stops syncing this {noun} and all stores with the same root. It keeps the data that it has.
-        {isInAccount ? " To remove it from all your teams, run “lattice account remove-device” instead." : isOwn(peer) ? " If it has other stores of yours, remove it there too." : null}
+        That device stops syncing this {noun} and all stores with the same root. It keeps the data that it
+        has.
+        {isInAccount
+          ? " To remove it from all your teams, run “lattice account remove-device” instead."
+          : isOwn(peer)
+            ? " If it has other stores of yours, remove it there too."
+            : null}
       </p>
       {status}
       {reply === undefined && since === undefined ? null : <SinceField since={since} onChange={setSince} />}

@@ -21,7 +21,8 @@ const FETCH_MODES = [
   { fetch: "always", label: "Always" },
 ] as const;
 
-export function FileSpace({ id, diskBytes }: { readonly id: string; readonly diskBytes: bigint }): ReactNode { const noun = useOpenNoun();
+export function FileSpace({ id, diskBytes }: { readonly id: string; readonly diskBytes: bigint }): ReactNode {
+  const noun = useOpenNoun();
   const query = useQuery({
     queryKey: [...keys.store(id), "space"],
     queryFn: ({ signal }) => lattice.store.listFiles({ store: id, limit: 1 }, { signal }),

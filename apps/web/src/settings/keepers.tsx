@@ -25,7 +25,8 @@ interface KeepersProps {
   readonly mayChange: boolean;
 }
 
-export function Keepers({ id, mayChange }: KeepersProps): ReactNode { const noun = useOpenNoun();
+export function Keepers({ id, mayChange }: KeepersProps): ReactNode {
+  const noun = useOpenNoun();
   const { data, error, refetch } = useQuery({
     queryKey: [...keys.store(id), "keepers"],
     queryFn: ({ signal }) => lattice.store.listKeepers({ store: id }, { signal }),

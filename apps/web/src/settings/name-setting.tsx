@@ -19,7 +19,8 @@ interface NameSettingProps {
   readonly mayRename: boolean;
 }
 
-export function NameSetting({ store, mayRename }: NameSettingProps): ReactNode { const noun = useOpenNoun();
+export function NameSetting({ store, mayRename }: NameSettingProps): ReactNode {
+  const noun = useOpenNoun();
   const id = toHex(store.id);
   const { draft, set, forget, warning } = useEdit<string>({
     key: `store-name.${id}`,

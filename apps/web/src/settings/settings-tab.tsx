@@ -72,7 +72,8 @@ export function SettingsTab({ store, onAction }: SettingsTabProps): ReactNode {
   );
 }
 
-function ClosingActions({ store, onAction }: SettingsTabProps): ReactNode { const noun = useOpenNoun();
+function ClosingActions({ store, onAction }: SettingsTabProps): ReactNode {
+  const noun = useOpenNoun();
   const offered = useStoreActions(store);
   const siblings = useChildren(toHex(store.parentId));
   const actions = (Object.keys(offered) as StoreAction[]).filter((action) => offered[action]);

@@ -31,7 +31,8 @@ function StatusDialog({
   action,
   store,
   onClose,
-}: DialogProps & { readonly action: Exclude<StoreAction, "delete"> }): ReactNode { const noun = useOpenNoun();
+}: DialogProps & { readonly action: Exclude<StoreAction, "delete"> }): ReactNode {
+  const noun = useOpenNoun();
   const [id, title] = [toHex(store.id), storeTitle(store)];
   const { verb, effect } = ACTION_TEXTS[action];
   const [typed, setTyped] = useState("");

@@ -39,7 +39,8 @@ interface UpgradePlanProps {
   readonly onAccept: (isAccepted: boolean) => void;
 }
 
-export function UpgradePlan({ plan, isAccepted, onAccept }: UpgradePlanProps): ReactNode { const noun = useOpenNoun();
+export function UpgradePlan({ plan, isAccepted, onAccept }: UpgradePlanProps): ReactNode {
+  const noun = useOpenNoun();
   const { gains, members } = plan;
   return (
     <>

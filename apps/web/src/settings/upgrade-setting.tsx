@@ -14,7 +14,8 @@ import { toHex } from "../text/hex.ts";
 import { Setting } from "./setting.tsx";
 import { isEverybodyReady, UpgradePlan, useUpgradePlan } from "./upgrade-plan.tsx";
 
-export function UpgradeSetting({ store }: { readonly store: daemon.Store }): ReactNode { const noun = useOpenNoun();
+export function UpgradeSetting({ store }: { readonly store: daemon.Store }): ReactNode {
+  const noun = useOpenNoun();
   const [isOpen, setOpen] = useState(false);
   const query = useUpgradePlan(toHex(store.id));
   const { data: plan, error } = query;
@@ -43,7 +44,8 @@ interface UpgradeDialogProps {
   readonly onClose: () => void;
 }
 
-function UpgradeDialog({ store, plan, onClose }: UpgradeDialogProps): ReactNode { const noun = useOpenNoun();
+function UpgradeDialog({ store, plan, onClose }: UpgradeDialogProps): ReactNode {
+  const noun = useOpenNoun();
   const [isAccepted, setAccepted] = useState(false);
   const upgrade = async (): Promise<void> => {
     await lattice.store.upgrade({ store: toHex(store.id) });

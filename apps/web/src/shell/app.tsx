@@ -185,7 +185,11 @@ function OpenDialog({ dialog, shortcuts, onClose }: OpenDialogProps): ReactNode 
 
 function shortcutsOf(openDialog: (dialog: ShellDialog) => void): readonly Shortcut[] {
   return [
-    { keys: "Ctrl K", what: "find a team, store, key, member or page", run: () => openDialog({ kind: "palette" }) },
+    {
+      keys: "Ctrl K",
+      what: "find a team, store, key, member or page",
+      run: () => openDialog({ kind: "palette" }),
+    },
     { keys: "/", what: "search on this page", run: focusSearch },
     { keys: "g h", what: "home", run: () => navigate("/") },
     { keys: "g s", what: "teams and stores", run: () => navigate("/stores") },

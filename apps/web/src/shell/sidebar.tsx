@@ -18,7 +18,7 @@ const SECTIONS: readonly {
   readonly path: string;
   readonly page: Route["page"];
   /** Default: the title of the list of stores. */
-readonly label?: string;
+  readonly label?: string;
   readonly icon: IconName;
 }[] = [
   { path: "/", page: "home", label: "Home", icon: "home" },
@@ -36,8 +36,8 @@ readonly label?: string;
 export function Sidebar({ onMove }: { readonly onMove: () => void }): ReactNode {
   const { data: status, error } = useNodeStatus();
   const route = useRoute();
- const { data: stores = [] } = useStores();
- const [title, noun] = [listTitle(stores), usualNoun(stores)];
+  const { data: stores = [] } = useStores();
+  const [title, noun] = [listTitle(stores), usualNoun(stores)];
   const openDialog = useOpenDialog();
   return (
     <div className="sidebar-inner">

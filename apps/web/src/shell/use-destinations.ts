@@ -33,7 +33,7 @@ export function useDestinations(
   const places = storeTree(stores).map(({ store, id, depth }) => ({
     id,
     title: storeTitle(store),
-noun: nounOf(store),
+    noun: nounOf(store),
     isRoot: depth === 0,
   }));
   const isOpen = ({ id }: Place): number => Number(route.page === "store" && id.startsWith(route.store));
@@ -46,7 +46,11 @@ noun: nounOf(store),
     gcTime: 0,
   });
   const known = [
-    ...places.map(({ id, title, noun }) => ({ label: title, note: noun, run: () => navigate(storePath(id)) })),
+    ...places.map(({ id, title, noun }) => ({
+      label: title,
+      note: noun,
+      run: () => navigate(storePath(id)),
+    })),
     ...shortcuts
       .filter(({ keys }) => !["Ctrl K", "/", "u"].includes(keys))
       .map(({ keys, what, run }) => ({ label: what, note: keys, run })),

@@ -7,12 +7,15 @@ import type { StoreTabProps } from "./store-tab-props.ts";
 import { useOpenNoun } from "./use-open-noun.ts";
 
 /** Takes the place of the data of an archived store. Drafts stay readable. */
-export function ClosedData({ store, id, item }: StoreTabProps): ReactNode { const noun = useOpenNoun();
+export function ClosedData({ store, id, item }: StoreTabProps): ReactNode {
+  const noun = useOpenNoun();
   return (
     <>
       <UnsavedDraft id={id} draftKey={entryDraftKey(id)} />
       <UnsavedDraft id={id} draftKey={valueDraftKey(id, item ?? "")} />
-      <Empty>This {noun} is {store.status}, so its data is closed. You can still see its members.</Empty>
+      <Empty>
+        This {noun} is {store.status}, so its data is closed. You can still see its members.
+      </Empty>
     </>
   );
 }

@@ -29,5 +29,8 @@ export function rootsText(stores: readonly daemon.Store[]): string {
 }
 
 function rootsByNoun(stores: readonly daemon.Store[]): Partial<Record<StoreNoun, daemon.Store[]>> {
-  return Object.groupBy(stores.filter(({ parentId }) => parentId.length === 0), nounOf);
+  return Object.groupBy(
+    stores.filter(({ parentId }) => parentId.length === 0),
+    nounOf,
+  );
 }

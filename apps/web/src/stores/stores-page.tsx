@@ -16,15 +16,19 @@ export function StoresPage(): ReactNode {
   const { data: stores, error, refetch } = useStores();
   const fresh = useFreshAttention();
   const openDialog = useOpenDialog();
-const hasTeams = usualNoun(stores ?? []) === "team";
+  const hasTeams = usualNoun(stores ?? []) === "team";
   const actions = IS_INSPECTOR ? null : (
     <>
       <Button icon="join" onClick={() => openDialog({ kind: "join" })}>
         Join
       </Button>
-{hasTeams ? <Button onClick={() => openDialog({ kind: "create" })}>Create a store</Button> : null}
-<Button variant="primary" icon="plus" onClick={() => openDialog({ kind: hasTeams ? "team" : "create" })}>
-{hasTeams ? "Create a team" : "Create"}
+      {hasTeams ? <Button onClick={() => openDialog({ kind: "create" })}>Create a store</Button> : null}
+      <Button
+        variant="primary"
+        icon="plus"
+        onClick={() => openDialog({ kind: hasTeams ? "team" : "create" })}
+      >
+        {hasTeams ? "Create a team" : "Create"}
       </Button>
     </>
   );
