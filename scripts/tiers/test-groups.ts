@@ -76,7 +76,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       ...named("packages/consensus/cluster/test", "server/auth-bypass server/transcripts watch/*"),
       // Processes and browsers.
       ...named("test", "crash/crash cluster/compat/compat reach/second-machine keeper/in-fleet/processes"),
-      ...named("test/docs", "readme-terminal machines-document site"),
+      ...named("test/docs", "readme-terminal machines-document site/site"),
       ...named("test/e2e", "files zip-file"),
       ...named("test/released", "data-of-* mesh"),
       ...named("test/packaging", "browser-bundle git-dependency package-*"),

@@ -8,7 +8,7 @@ import { formatTime, peerName } from "./value.ts";
 export function windowRows(window: daemon.Window, { paint = plainPaint }: RenderOptions): string[][] {
   const { checkpointMs, checkpointer, keepMs, erasedUntilMs } = window;
   const by = checkpointer.length === 0 ? "" : peerName({ peer: checkpointer, name: window.checkpointerName });
-  const kept = window.keepsForever ? "for ever" : `for ${durationText(Number(keepMs ?? window.windowMs))}`;
+  const kept = window.keepsForever ? "forever" : `for ${durationText(Number(keepMs ?? window.windowMs))}`;
   const checkpoint = `${window.checkpoint}, ${formatTime(checkpointMs, "ms")}, covers ${counted(window.coveredCount, "write")}`;
   const erasure = window.isErasureHeld
     ? 'this node keeps the erased writes; "node doctor" says why'

@@ -6,7 +6,7 @@ import { transform } from "esbuild";
 import { act, createElement as h, Suspense, type FunctionComponent } from "react";
 import { expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
-import { CodeBlocks } from "../../../../test/docs/code-blocks.ts";
+import { CodeBlocks } from "../../../../test/harness/docs/code-blocks.ts";
 import { render, usePage } from "./page.ts";
 
 usePage();

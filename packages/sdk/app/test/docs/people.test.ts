@@ -2,7 +2,7 @@
 import { LocalDevice } from "@lattice/handle/host";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
-import { CodeBlocks } from "../../../../../test/docs/code-blocks.ts";
+import { CodeBlocks } from "../../../../../test/harness/docs/code-blocks.ts";
 import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
 import { defineApp, table, type App, type AppSchema, type Team } from "../../src/index.ts";
 import { passwordManager } from "../members/password-manager.ts";

@@ -2,7 +2,7 @@
 import * as tanstack from "@tanstack/db";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
-import { CodeBlocks } from "../../../../../test/docs/code-blocks.ts";
+import { CodeBlocks } from "../../../../../test/harness/docs/code-blocks.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import * as lattice from "../../src/index.ts";
 import { inMemory, type MemberInMemory } from "../../src/memory.ts";

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { buildSite } from "../../scripts/site/build-site.ts";
-import { headingIds } from "../../scripts/site/heading-ids.ts";
-import { findPages } from "../../scripts/site/pages.ts";
-import { Browser, describeInBrowser, expectShown } from "../web/browser.ts";
+import { buildSite } from "../../../scripts/site/build-site.ts";
+import { headingIds } from "../../../scripts/site/heading-ids.ts";
+import { findPages } from "../../../scripts/site/pages.ts";
+import { Browser, describeInBrowser, expectShown } from "../../web/browser.ts";
 import { brokenLinks, pagesOf } from "./site-links.ts";
 
 const SAMPLE = {

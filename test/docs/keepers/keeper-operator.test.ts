@@ -3,12 +3,18 @@ import { execSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { isAlive } from "../../packages/storage/src/lock-owner.ts";
-import { freePort, IN_PROCESS, newKeeper, startNode, temporaryDirectory } from "../harness/daemons/index.ts";
-import { BUCKET_KEYS, HAS_ENGINES, Postgres, Seaweed } from "../harness/engines/index.ts";
-import { until } from "../harness/until.ts";
-import { patternOf, type ConsoleBlock } from "./console-blocks.ts";
-import { blocksOf } from "./team-transcript.ts";
+import { isAlive } from "../../../packages/storage/src/lock-owner.ts";
+import {
+  freePort,
+  IN_PROCESS,
+  newKeeper,
+  startNode,
+  temporaryDirectory,
+} from "../../harness/daemons/index.ts";
+import { BUCKET_KEYS, HAS_ENGINES, Postgres, Seaweed } from "../../harness/engines/index.ts";
+import { until } from "../../harness/until.ts";
+import { patternOf, type ConsoleBlock } from "../console-blocks.ts";
+import { blocksOf } from "../team-transcript.ts";
 
 async function scene(page: string, data = "/var/lib/lattice-keeper") {
   const [root, metrics] = [temporaryDirectory(), await freePort()];

@@ -1,8 +1,8 @@
 /** Runs the examples for a team in docs/run/keepers.md and move-to-another-keeper.md. */
 import { it, onTestFinished } from "vitest";
-import { keeperToken, openKeeper } from "../../packages/runtime/src/keeper/index.ts";
-import { IN_PROCESS, newNode, temporaryDirectory } from "../harness/daemons/index.ts";
-import { blocksOf, runBlock } from "./team-transcript.ts";
+import { keeperToken, openKeeper } from "../../../packages/runtime/src/keeper/index.ts";
+import { IN_PROCESS, newNode, temporaryDirectory } from "../../harness/daemons/index.ts";
+import { blocksOf, runBlock } from "../team-transcript.ts";
 
 async function startKeeper(): Promise<{ key: string; token: string }> {
   const dataDirectory = temporaryDirectory();

@@ -6,21 +6,21 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { decodeKeeperToken } from "../../packages/node/src/features/secrecy/keepers/keeper-token.ts";
-import { decodeInviteToken, decodeStoreLink } from "../../packages/systemstore/src/index.ts";
-import { versionOf } from "../../packages/proof/testkit/src/clusters/index.ts";
+import { decodeKeeperToken } from "../../../packages/node/src/features/secrecy/keepers/keeper-token.ts";
+import { decodeInviteToken, decodeStoreLink } from "../../../packages/systemstore/src/index.ts";
+import { versionOf } from "../../../packages/proof/testkit/src/clusters/index.ts";
 import {
   expectRefusal,
   LATTICE,
   newNode,
   temporaryDirectory,
   type Daemon,
-} from "../harness/daemons/index.ts";
-import { until } from "../harness/until.ts";
-import { Namespace, OBSTACLE } from "../reach/namespace.ts";
-import { RunningProgram, type Command } from "./running-program.ts";
+} from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
+import { Namespace, OBSTACLE } from "../../reach/namespace.ts";
+import { RunningProgram, type Command } from "../running-program.ts";
 
-const ROOT = join(import.meta.dirname, "../..");
+const ROOT = join(import.meta.dirname, "../../..");
 const RECIPE = /^## From an empty server[^]*?^##/m.exec(
   readFileSync(join(ROOT, "docs/run/start-a-keeper.md"), "utf8"),
 )![0];

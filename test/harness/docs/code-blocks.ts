@@ -13,7 +13,7 @@ export class CodeBlocks {
 
   /** The scope also replaces the imports. */
   constructor(page: string, scope: Scope) {
-    const text = readFileSync(new URL(`../../docs/build/${page}.md`, import.meta.url), "utf8");
+    const text = readFileSync(new URL(`../../../docs/build/${page}.md`, import.meta.url), "utf8");
     this.#blocks = Array.from(text.matchAll(/^```\w+\n([^]*?)^```/gm), ([, code]) =>
       code!.replaceAll(/^import .*/gm, ""),
     );

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { buildSite } from "../../scripts/site/build-site.ts";
-import { addTypeScriptReference } from "../../scripts/typedoc/typescript-reference.ts";
+import { buildSite } from "../../../scripts/site/build-site.ts";
+import { addTypeScriptReference } from "../../../scripts/typedoc/typescript-reference.ts";
 import { brokenLinks, pagesOf } from "./site-links.ts";
 
 it("the site leads to a reference with comments and examples, whose links resolve", async () => {
