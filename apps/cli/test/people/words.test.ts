@@ -56,5 +56,5 @@ it("asks at a terminal for the person's name before it links a second device", a
   expect(output.text).toContain("Cara");
   await desktop.answer(`account join ${/latticeaccount2[\w-]+/.exec(output.text)![0]} --yes`);
   expect(await exit).toBe(0);
-  expect(await desktop.answer("store activity")).toContain("Cara (desktop)");
+  expect(await desktop.answer("store activity")).toContain('Cara (desktop) took the device name "desktop"');
 });

@@ -78,7 +78,8 @@ export function isPartOfCreation(node: Node, store: Store, intention: Intention)
   if (seq > (isEncrypted ? ENCRYPTED_CREATION_SEQ_MAX : 2) || store.parent !== undefined) return false;
   const [{ system }, creator, kind] = [store, store.history.genesis.intention.author, kindOf(intention)];
   // A phrase creates a team, and admits the device that does the rest.
-  const isByPhrase = isEncrypted && system.kindOf(creator) === KeyKind.RECOVERY;
+  const isByPhrase =
+    isEncrypted && system.kindOf(creator) === KeyKind.RECOVERY && dataOf(node, store) !== undefined;
   const device = isByPhrase
     ? system.keysOf(creator).find((key) => system.kindOf(key) === KeyKind.UNSPECIFIED)
     : creator;
@@ -209,8 +210,14 @@ function describeSystemOp(
       return op.stepDown.role > 0
         ? sentence("members", "stepped down", `to ${roleName(op.stepDown.role)}`)
         : sentence("members", "left", wholeText(node, store));
-    case "setMemberName":
-      return sentence("members", "took", `the name "${openName(op.setMemberName.name)}"`);
+    case "setMemberName": {
+      const isOfDevice = op.setMemberName.isOfPerson !== true && members.isPersonNamed(author);
+      return sentence(
+        "members",
+        "took",
+        `the ${isOfDevice ? "device name" : "name"} "${openName(op.setMemberName.name)}"`,
+      );
+    }
     case "setName":
       return sentence("store", "named", `${wholeText(node, store)} "${openName(op.setName.name)}"`);
     case "childAdd":
