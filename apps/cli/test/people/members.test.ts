@@ -61,7 +61,7 @@ test("an older device needs the phrase to be removed, and --keep spares one that
 
 test("a name means a person or a device, and never the other by accident", async () => {
   const { laptop } = await openTeam();
-  expect(await laptop.refusal("device remove ben --yes")).toContain("no such device");
+  expect(await laptop.refusal("device remove ben --yes")).toContain('no such device; did you mean "ben (');
   expect(await laptop.refusal("peer revoke ben (ben) --yes")).toContain('is one device: name "ben"');
   await laptop.answer("device remove ben (ben) --yes");
   expect(await laptop.answer("peer readmit ben (ben)")).toContain("-> writer");

@@ -136,7 +136,11 @@ export function findDevice(
     ...system.devicesOf(self).map((key) => system.deviceName(key)),
     ...groups[0]!.map(({ key }) => fullNameOf(system, key)),
   ];
-  const hint = didYouMean(word, labels) || reason`; ${advice("list-devices", "see the list of devices")}`;
+  // For the name of a person, the nearest word could be a device of somebody else.
+  const ofPerson = labels.find((label) => label.startsWith(`${word} (`));
+  const hint =
+    (ofPerson === undefined ? didYouMean(word, labels) : `; did you mean "${ofPerson}"?`) ||
+    reason`; ${advice("list-devices", "see the list of devices")}`;
   throw new LatticeError("not-found", reason`cannot ${purpose} "${word}": no such device${hint}`);
 }
 

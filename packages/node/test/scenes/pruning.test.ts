@@ -291,7 +291,9 @@ windowScene("a checkpoint waits for another member, unless it is forced", ["writ
   await expect(ann.client.store.prune(NOTES)).rejects.toThrow("no other member is reachable");
   await ben.start();
   await expect(ben.client.store.prune(NOTES)).rejects.toMatchObject({ code: "permission-denied" });
-  await expect(ann.client.store.prune({ store: "team" })).rejects.toThrow("has no window");
+  await expect(ann.client.store.prune({ store: "team" })).rejects.toThrow(
+    /has no window.*original keeps its past/,
+  );
 });
 
 windowScene("rivals settle on the later one, and lose no write", ["admin"], async (mesh, ann, ben) => {

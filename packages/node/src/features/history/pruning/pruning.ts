@@ -377,6 +377,6 @@ function assertWindow({ history }: Store): void {
   if (history.windowMs !== undefined) return;
   throw new LatticeError(
     "failed-precondition",
-    reason`this store keeps its whole history, because it has no window: ${advice("copy-with-window", "copy it into a store with one")}`,
+    reason`this store keeps its whole history, because it has no window: ${advice("copy-with-window", "copy it into a store with one")}; the original keeps its past until every device has deleted it`,
   );
 }

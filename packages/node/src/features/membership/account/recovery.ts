@@ -59,6 +59,6 @@ export function blameKeeper(cause: unknown): never {
   if (codeIn(reasonOf(cause))?.code === "keeper-restored")
     throw new LatticeError("not-found", reasonOf(cause), { cause });
   if (LatticeError.from(cause).code !== "invite-invalid") throw cause;
-  const text = reason`the keeper or device has no account with this phrase: check the phrase, or try another device of yours or the keeper of another team; if a team has changed its keeper, get its link from a member and ${advice("join-team", "join")} with it and the phrase, which brings back the team but no private tables, and then ${advice("save-account", "save the account")}`;
+  const text = reason`the keeper or device has no account with this phrase: check the phrase, or try another device of yours or the keeper of another team; if a team has no keeper or another one, get its link from a member and ${advice("join-team", "join")} with it and the phrase, which brings back the team but no private tables, and then ${advice("save-account", "save the account")}`;
   throw new LatticeError("not-found", coded("account-not-found", {}, text), { cause });
 }

@@ -7,6 +7,7 @@
  */
 import {
   advice,
+  equalBytes,
   formatStoreId,
   isHash,
   LatticeError,
@@ -193,14 +194,17 @@ export class Lifecycle implements NodeFeature {
   /** Refuses to delete a root while no other member knows that it is destroyed, or that this node has left it. */
   #assertAnnounced({ row, store }: Entry, root: Store): void {
     if (store !== root) return;
-    const isDestroyed = root.system.statusOf(row.genesisHash)?.status === STATUS.destroyed;
+    const ending = root.system.statusOf(row.genesisHash);
+    const isDestroyed = ending?.status === STATUS.destroyed;
     const isUnannounced = isDestroyed
       ? this.#options.membership.holdersOf(root).length > 1 && this.#options.holdings.hasUnsentWrites(root)
       : row.leaving !== undefined && row.leaving.leftMs === undefined;
     if (!isUnannounced) return;
-    const news = isDestroyed
-      ? "no other member knows yet that the store is destroyed"
-      : "no member has confirmed yet that this node leaves";
+    const news = !isDestroyed
+      ? "no member has confirmed yet that this node leaves"
+      : equalBytes(ending.by, root.author)
+        ? "no other member knows yet that the store is destroyed"
+        : "no other copy is known to have this node's last writes";
     throw new LatticeError(
       "failed-precondition",
       reason`${news}: let it sync first, or ${advice("force", "force it")}`,

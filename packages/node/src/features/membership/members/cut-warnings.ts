@@ -150,7 +150,7 @@ export function unseenWarnings(
     coded(
       "members-offline",
       { team: teamName(root) },
-      reason`not connected: ${holders}; writes of ${names} that have reached only them are cut, even those from before the removal or its time. If such earlier ones turn up, this node warns, and you can ${keep}`,
+      reason`not connected: ${holders}; writes of ${names} that have reached only them are cut, even those from before the removal or its time. If such earlier ones turn up, ${roster.can(author, "admin") ? "this node warns, and you" : "an admin"} can ${keep}`,
     ),
   ];
 }

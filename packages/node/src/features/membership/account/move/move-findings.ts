@@ -23,7 +23,7 @@ export function moveWarnings(own: OwnAccount, former: Store): Reason[] {
   const isLate = (root: Store): boolean =>
     !keysAtHand(own.notes, root).some((key) => root.roster.mayRevoke(key, root.author));
   const teams = own.teams().filter(isLate).map(teamName).join(", ");
-  const left = reason`still in the old account: ${devices}; to move each one, ${advice("link-device", "make a link")} here, and ${advice("bring-teams", "bring its teams along")} when it joins`;
+  const left = reason`still in the old account: ${devices}; to move each one that you still have, ${advice("link-device", "make a link")} here, and ${advice("bring-teams", "bring its teams along")} when it joins`;
   const late = `in ${teams}, the old phrase still works, and the new one can remove only the devices that you add from now on`;
   const lacksToken = own.notesOf(former).ownKeepers.size > 0 && own.notes.ownKeepers.size === 0;
   const token = reason`the keeper's token stays with the old account: ${advice("keep-account", "give this one a token of its own")}`;
