@@ -29,7 +29,7 @@ async function scene(page: string, data = "/var/lib/lattice-keeper") {
   const blocks = blocksOf(`docs/run/${page}.md`);
   expect(blocks).not.toEqual([]);
 
-  async function follow({ steps }: ConsoleBlock, { server = keeper, bucket = "" } = {}): Promise<void> {
+  async function runSteps({ steps }: ConsoleBlock, { server = keeper, bucket = "" } = {}): Promise<void> {
     let last = "";
     for (const { prompt, command, answer } of steps) {
       const meanings: Record<string, string> = { "latticekeeper1…": last, GENERATION: last, BUCKET: bucket };
@@ -65,43 +65,43 @@ async function scene(page: string, data = "/var/lib/lattice-keeper") {
     return await ben.answer("get", "rent");
   }
 
-  return { root, keeper, ann, blocks, follow, createTeam, rentOnKeeper };
+  return { root, keeper, ann, blocks, runSteps, createTeam, rentOnKeeper };
 }
 
 it.each(["manage-customers", "monitor-a-keeper"])("%s prints what it says", async (page) => {
-  const { blocks, follow } = await scene(page);
-  for (const block of blocks) await follow(block);
+  const { blocks, runSteps } = await scene(page);
+  for (const block of blocks) await runSteps(block);
 });
 
 it("back-up-a-keeper: a member sends what the backup lacks", async () => {
-  const { root, keeper, blocks, follow, createTeam, rentOnKeeper } = await scene("back-up-a-keeper");
+  const { root, keeper, blocks, runSteps, createTeam, rentOnKeeper } = await scene("back-up-a-keeper");
   const invite = await createTeam();
-  for (const block of blocks.slice(0, -1)) await follow(block);
+  for (const block of blocks.slice(0, -1)) await runSteps(block);
   const copier = readFileSync(join(root, "keeper/lattice.lock"), "utf8");
   await keeper.kill();
   // Like systemd, wait for the child process that writes the backup.
   await until(() => !isAlive(copier));
   rmSync(keeper.dataDirectory, { recursive: true });
-  await follow(blocks.at(-1)!);
+  await runSteps(blocks.at(-1)!);
   expect(await rentOnKeeper(invite)).toBe("900");
 });
 
 it.runIf(HAS_ENGINES)("grow-a-keeper: a team moves into a database and back", async () => {
   const [postgres, seaweed] = await Promise.all([Postgres.start(), Seaweed.start()]);
   onTestFinished(async () => void (await Promise.all([postgres.close(), seaweed.close()])));
-  const { root, keeper, ann, blocks, follow, createTeam, rentOnKeeper } = await scene(
+  const { root, keeper, ann, blocks, runSteps, createTeam, rentOnKeeper } = await scene(
     "grow-a-keeper",
     "/var/lib/old",
   );
   const [invite, bucket] = [await createTeam(), await seaweed.createBucket()];
   const env = { ...BUCKET_KEYS, LATTICE_KEEPER_DATABASE: await postgres.createDatabase() };
   const server = newKeeper({ directory: join(root, "lattice-keeper"), port: keeper.port, env });
-  for (const block of blocks.slice(0, -1)) await follow(block, { server, bucket });
+  for (const block of blocks.slice(0, -1)) await runSteps(block, { server, bucket });
   await server.start("--bucket", bucket);
   await until(async () => (await ann.answer("keeper", "list")).includes("online"));
   await ann.answer("put", "rent", "900", "--wait", "keeper");
   await Promise.all([ann.stop(), server.stop()]);
-  await follow(blocks.at(-1)!, { server, bucket });
+  await runSteps(blocks.at(-1)!, { server, bucket });
   await newKeeper({ directory: join(root, "new"), port: keeper.port }).start();
   expect(await rentOnKeeper(invite)).toBe("900");
 });

@@ -33,7 +33,7 @@ function scene(name: string) {
 
 it("create-a-team: Ben joins while Ann is offline", async () => {
   const { mesh, page, on } = scene("create-a-team");
-  const onProgress = vi.fn();
+  const onProgress = vi.fn<(value: unknown) => void>();
   await page.run("app.create", { app: await on("ann") });
   mesh.cut(await mesh.node("ann"));
   await page.run("app.join", { app: await on("ben"), onProgress });

@@ -36,7 +36,7 @@ export function scene() {
       status,
       found: (team: string) => app.create({ name: team, token: keeper.token({ account: team }) }),
       teamNames: async () => (await status()).teams.map((each) => `${each.name}: ${each.state}`),
-      async savePhrase() {
+      savePhrase: async () => {
         const phrase = (await app.account.showPhrase())!;
         await app.account.confirmPhrase(phrase);
         return phrase;
