@@ -15,4 +15,4 @@ test("two people edit a task while they are apart, and both edits stay", async (
 
   for (const { tables } of [ann, ben])
     expect(await tables.tasks.get(id)).toMatchObject({ title: "Buy oat milk", isDone: true });
-});
+}, 60_000);

@@ -102,7 +102,6 @@ it("activity: the list names who changed a card", async () => {
   await ann["cards"]!.insert({ id: "roof", column: "todo" });
   await settled();
   await ben["cards"]!.update("roof", { column: "done" });
-  await (
-    await show(page.find("function History"))
-  ).shows(["ben changed column", "ann added column"].join(""));
+  const history = await show(page.find("function History"));
+  await history.shows(["ben changed column", "ann added column"].join(""));
 });
