@@ -4311,7 +4311,7 @@ class WriteRequest$Type extends MessageType<WriteRequest> {
     constructor() {
         super("lattice.rows.v1.WriteRequest", [
             { no: 1, name: "changes", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Change },
-            { no: 2, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation }
+            { no: 2, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation, options: { "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<WriteRequest>): WriteRequest {
@@ -4759,7 +4759,7 @@ class FollowRequest$Type extends MessageType<FollowRequest> {
             { no: 1, name: "tables", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "queries", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Query },
             { no: 3, name: "since", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 4, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation }
+            { no: 4, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation, options: { "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<FollowRequest>): FollowRequest {
@@ -5095,7 +5095,7 @@ export const Relation = /* @__PURE__ */ new Relation$Type();
 class FollowOrphansRequest$Type extends MessageType<FollowOrphansRequest> {
     constructor() {
         super("lattice.rows.v1.FollowOrphansRequest", [
-            { no: 1, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation }
+            { no: 1, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation, options: { "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<FollowOrphansRequest>): FollowOrphansRequest {
@@ -5438,7 +5438,7 @@ export const DeletedRow = /* @__PURE__ */ new DeletedRow$Type();
 class DeleteHiddenRequest$Type extends MessageType<DeleteHiddenRequest> {
     constructor() {
         super("lattice.rows.v1.DeleteHiddenRequest", [
-            { no: 1, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation }
+            { no: 1, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation, options: { "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<DeleteHiddenRequest>): DeleteHiddenRequest {
@@ -5999,7 +5999,7 @@ class TotalsRequest$Type extends MessageType<TotalsRequest> {
             { no: 3, name: "defaults", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "object" } },
             { no: 4, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 5, name: "sum", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 6, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation }
+            { no: 6, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation, options: { "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<TotalsRequest>): TotalsRequest {
