@@ -13,8 +13,8 @@
  *
  * `mesh.device("ann")` has the disk, the clock and a client of the API. steps.ts and client-steps.ts have the usual steps.
  *
- * Time runs by itself whenever the test waits, except while files are read or written. So do not wait for sockets,
- * programs or real timers while a mesh exists, and take the time from `mesh.clock`.
+ * Time runs by itself whenever the test waits, except while files are read or written. So any amount of it may pass
+ * during a wait for a socket, a program or a real timer. Take the time from `mesh.clock`.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,7 @@
 /** Simulated time that runs by itself: whenever nothing else can run, it goes to the next event. */
 import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
 import { EventQueue, settled, type Scheduler } from "../../../packages/proof/sim/src/scheduler.ts";
+import { DEADLINE_MS } from "../until.ts";
 
 /** Timers of nodes never end, so time would run on behind a test that waits in vain. */
 const STUCK_MS = 20 * 60_000;
@@ -12,6 +13,8 @@ export class SimulatedTime implements Scheduler {
   readonly #queue = new EventQueue();
   readonly #held = new Set<Promise<unknown>>();
   #stuckAtMs = STUCK_MS;
+  /** The real time at which that moment has passed. */
+  #stuckSinceMs: number | undefined;
   #isStopped = false;
   /** Real storage also continues its work in later turns of the event loop, which no list shows. */
   hasRealDisks = false;
@@ -31,6 +34,7 @@ export class SimulatedTime implements Scheduler {
 
   pass(ms: number): Promise<void> {
     this.#stuckAtMs = Math.max(this.#stuckAtMs, this.nowMs + ms + STUCK_MS);
+    this.#stuckSinceMs = undefined;
     return new Promise((resolve) => void this.after(ms, "pause", resolve));
   }
 
@@ -50,8 +54,16 @@ export class SimulatedTime implements Scheduler {
       if (this.hasRealDisks) await nextTurn();
       if (this.#held.size > 0) await Promise.allSettled(this.#held);
       else if (isRealWorkPending() || (await this.#queue.step()) === undefined) await delay(1);
-      if (this.nowMs > this.#stuckAtMs) throw new Error("the test waits for something that never happens");
+      if (this.nowMs > this.#stuckAtMs) await this.#slowDown();
     }
+  }
+
+  /** Apps have real timers, and a fast machine simulates many minutes during one of them. So only real time can show a hang. */
+  async #slowDown(): Promise<void> {
+    this.#stuckSinceMs ??= performance.now();
+    if (performance.now() - this.#stuckSinceMs > DEADLINE_MS)
+      throw new Error("the test waits for something that never happens");
+    await delay(1);
   }
 }
 
