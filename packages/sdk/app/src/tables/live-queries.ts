@@ -107,9 +107,13 @@ export class LiveQueries {
     return this.#schema.name;
   }
 
-  /** For a row that no query has loaded. Undefined if it fails the schema. */
+  /** For a row that no query has loaded. Undefined if it fails the schema, which is reported unless it is deleted. */
   objectOf(message: rowsV1.Row | undefined): Row | undefined {
     const stored = message && new StoredRow(this.#schema, message);
+    if (typeof stored?.values === "string" && stored.message.tips.length > 0) {
+      this.invalid.problems.set(stored.id, stored.values);
+      this.invalid.noteStep(this.#services.follower);
+    }
     return typeof stored?.values === "object" ? this.#objects.of(stored) : undefined;
   }
 

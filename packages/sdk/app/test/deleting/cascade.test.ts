@@ -1,3 +1,4 @@
+import { rowsV1 } from "@lattice/rows/client";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
 import { until } from "../../../../../test/harness/until.ts";
@@ -107,6 +108,22 @@ describe("a ref that cascades", () => {
     expect(await ann.orphans.ready()).toMatchObject([
       { row: { title: "late" }, parent: { id: "a", row: undefined } },
     ]);
+  });
+
+  it("names an orphan that fails the schema, although no query has met it", async () => {
+    const { ann, ben, settled } = await scene();
+    const status = await watched(ann.status);
+    await ben.tablesStore.client.write({
+      changes: [{ kind: rowsV1.Change_Kind.INSERT, table: "cards", id: "c", fields: '{"list":"gone"}' }],
+    });
+    await settled();
+    expect(status.now().problems).toMatchObject([
+      { code: "orphans" },
+      { code: "invalid-rows", data: { table: "cards", ids: "c" } },
+    ]);
+    await ben.tables.cards.delete("c");
+    await settled();
+    expect(status.now().problems).toEqual([]);
   });
 
   it("corrects a saved preview", async () => {
