@@ -115,6 +115,20 @@ describe("deleting a parent", () => {
     expect(await shown(ann)).toBe("b<a late<a");
   });
 
+  it.each<[string, Draft[], string, number | undefined]>([
+    ["reports a row that it would change, and that another has moved in", [], "a b<new c", 1],
+    ["changes the rows that it moves out", [{ id: "b", fields: { in: "new" } }], "a b c", undefined],
+  ])("by an undo %s", async (_, moves, wanted, n) => {
+    const [ann, ben] = await tree();
+    const edits = ["b", "c"].map((id) => ({ id, fields: { n: 1 } }));
+    const undo = await related(ann, { kind: INSERT, id: "new" }, ...edits, ...moves);
+    ben.pull(ann);
+    await write(ben, { id: "b", fields: { in: "new" } });
+    ann.pull(ben);
+    await related(ann, ...undo);
+    expect([await shown(ann), await fieldsOf(ann, "c")]).toEqual([wanted, { in: "b", n }]);
+  });
+
   it("has not seen a write that reuses a number after a backup, or a time after a wrong clock", () => {
     const none = { tips: [], deleteIds: [], marks: [] };
     const mark = { device: "aa", seq: 5, timeMs: 50 };

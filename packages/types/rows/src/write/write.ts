@@ -9,11 +9,11 @@ import {
   type WriteRequest,
 } from "../gen/lattice/rows/v1/rows.ts";
 import { parseJson, parseObject } from "../json.ts";
-import { checkFieldName } from "../names.ts";
+import { checkFieldName, idProblem } from "../names.ts";
 import { graphOf } from "../parents/hidden.ts";
 import { marksFor, uncovered, type Mark } from "../parents/seen.ts";
 import { shownName } from "../rules.ts";
-import { REMOVED } from "../state/content.ts";
+import { isValue, REMOVED, valueOf } from "../state/content.ts";
 import { rowKey, SEEN, type RowName } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { contentsOf, elementOf } from "./contents.ts";
@@ -41,6 +41,8 @@ class Transaction {
   readonly #drafts = new Map<string, RowDraft>();
   /** The erased rows that an undo would have restored. It skips their other changes too. */
   readonly #skipped = new Set<RowDraft>();
+  /** The parents that an undo or a redo deletes. */
+  readonly #undoneParents = new Set<RowDraft>();
 
   constructor(context: Context, relations: readonly Relation[]) {
     this.#context = context;
@@ -63,7 +65,23 @@ class Transaction {
         `"${shownName(to.table)}" has no row "${to.id}", to which ${from.label} refers`,
       );
     }
-    return [...this.#drafts.values()];
+    return [...this.#drafts.values()].filter((draft) => !this.#wouldHideSharedRow(draft));
+  }
+
+  /** A delete hides the rows that its own write changes. So an undo leaves those of others as they are. */
+  #wouldHideSharedRow(draft: RowDraft): boolean {
+    if (this.#undoneParents.size === 0 || !draft.exists) return false;
+    const above = new Set([draft]);
+    for (const each of above) {
+      if (this.#undoneParents.has(each)) return foreignWrites(draft.stored, this.#context).length > 0;
+      for (const { table, field, parent } of this.#relations) {
+        const content = each.exists && table === each.stored.table ? each.content(field) : REMOVED;
+        const id = isValue(content) ? valueOf(content) : undefined;
+        if (typeof id === "string" && idProblem(id) === undefined)
+          above.add(this.#draft({ table: parent, id }));
+      }
+    }
+    return false;
   }
 
   #draft(name: RowName): RowDraft {
@@ -115,6 +133,7 @@ class Transaction {
 
   #noteSeen(draft: RowDraft, isUndo: boolean): void {
     if (!this.#relations.some(({ parent }) => parent === draft.stored.table)) return;
+    if (isUndo) this.#undoneParents.add(draft);
     const graph = graphOf(this.#context, this.#relations);
     const tips = uncovered(draft.elements(SEEN), graph.tipsBelow(draft.stored));
     for (const mark of marksFor(isUndo ? this.#ownWork(tips) : tips)) draft.add(SEEN, mark);
