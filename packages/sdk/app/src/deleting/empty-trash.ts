@@ -1,5 +1,5 @@
 import type { Holding } from "@lattice/handle";
-import { advice, coded, LatticeError, reason, toHex } from "@lattice/model";
+import { advice, checkOptions, coded, LatticeError, reason, toHex } from "@lattice/model";
 import { RECEIPTS_WAIT_MS } from "../limits.ts";
 import type { TeamParts } from "../team-parts.ts";
 import type { Team } from "../team.ts";
@@ -11,6 +11,7 @@ export async function emptyTrash(
   parts: TeamParts,
   options: Parameters<Team["emptyTrash"]>[0] = {},
 ): Promise<void> {
+  checkOptions("emptyTrash", options, { force: "boolean?" });
   const { store, tablesStore, relations } = parts;
   await parts.flush();
   const { role } = parts.people.me();
@@ -22,7 +23,7 @@ export async function emptyTrash(
       "the team has no window, so its trash cannot be erased: team.copy() leaves the trash out",
     );
   if (options.force !== true) await untilDeletesConfirmed(parts, options.signal);
-  await tablesStore.client.deleteHidden({ relations });
+  await tablesStore.client.deleteHidden({ relations }, { signal: options.signal });
   await tablesStore.erase(options);
 }
 

@@ -69,3 +69,22 @@ it("needs force only for deletes that a writer lacks, and names the rows that th
   await team.settled();
   expect([await days.count(), await invalid()]).toEqual([0, []]);
 });
+
+it.each([
+  ["an aborted signal", { force: true, signal: AbortSignal.abort() }, "cancelled"],
+  ["an invalid option", { force: "yes" as never }, "force"],
+])("leaves the hidden rows with their parent after %s", async (_, options, text) => {
+  await using team = await inMemory(app, "ann");
+  const [
+    {
+      tables: { trips, days },
+      emptyTrash,
+    },
+  ] = team.members;
+  const trip = await trips.insert({ title: "a" });
+  await days.insert({ title: "a", trip });
+  await trips.delete(trip);
+  await expect(emptyTrash(options)).rejects.toThrow(text);
+  await trips.restore(trip);
+  expect(await days.count()).toBe(1);
+});
