@@ -12,8 +12,8 @@ type Definition = JsonStoreDefinition<any, any, unknown>;
 type Payload = { op: string };
 
 const TABLE = "json";
-/** Finds the ids of writes. A node ignores any other text that looks like one. */
-const ID = /(?<![\da-f])[\da-f]{80}(?![\da-f])/g;
+/** Finds the ids of writes in JSON, also after an escape that ends in a hex digit. A node ignores any other text that looks like one. */
+const ID = /(?<=[^\da-f]|\\[bf]|\\u....)[\da-f]{80}(?![\da-f])/g;
 
 /**
  * Throws `invalid-argument` if the definition is invalid.
@@ -167,10 +167,7 @@ function valueOf(definition: Definition, read: StateReader | undefined): string 
 
 function* idsInState(read: StateReader): Iterable<Uint8Array> {
   for (const row of read.table(TABLE).range())
-    for (const [id] of JSON.stringify(decodeEntry(row))
-      .replace(/\\(u....|.)/g, " ")
-      .matchAll(ID))
-      yield fromHex(id)!;
+    for (const [id] of JSON.stringify(decodeEntry(row)).matchAll(ID)) yield fromHex(id)!;
 }
 
 function readerOf(read: StateReader | undefined): JsonStateReader {

@@ -54,8 +54,8 @@ it("keeps the validator's words out of the state", () => {
   expect([...replica.refused.values()]).toEqual(["the operation fails its schema"]);
 });
 
-it("replaces the ids in an operation", () => {
-  const about = (digit: string) => tags.json.encode({ tag: `of:${digit.repeat(80)}` });
+it.each([":", "\0", "\f", "\\"])("replaces an id that follows %j in an operation", (separator) => {
+  const about = (digit: string) => tags.json.encode({ tag: `of${separator}${digit.repeat(80)}` });
   expect(tags.replaceIds!(about("a"), (id) => id.map(() => 0xbb))).toEqual(about("b"));
 });
 
