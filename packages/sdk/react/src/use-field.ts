@@ -75,12 +75,13 @@ export function useField(first: unknown, second: string, third?: string): FieldP
 /** Stands in for a missing row. A keystroke must not replace one that was deleted meanwhile, or that this app cannot show. */
 function useRowToBe(table: Table | undefined, id: string): Editable<object> | undefined {
   const found = useRow(table!, table && id);
-  const [shownId, setShownId] = useState<string>();
-  if (found !== undefined && shownId !== id) setShownId(id);
+  const [shown, setShown] = useState<{ readonly table: Table | undefined; readonly id: string }>();
+  const wasShown = shown?.id === id && shown.table === table;
+  if (found !== undefined && !wasShown) setShown({ table, id });
   if (table === undefined || found !== undefined) return found;
   return {
     id,
-    $check: () => (shownId === id ? "it was deleted" : table.row(id).getSnapshot().invalid[0]?.problem),
+    $check: () => (wasShown ? "it was deleted" : table.row(id).getSnapshot().invalid[0]?.problem),
     $set: (patch) => table.upsert({ ...patch, id }),
   };
 }

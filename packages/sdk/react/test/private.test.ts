@@ -1,4 +1,5 @@
 import { defineApp, table, type PrivateTables } from "@lattice/app";
+import { inMemory } from "@lattice/app/memory";
 import { memoryDevices } from "@lattice/handle/memory";
 import { kvstore } from "@lattice/kvstore";
 import { TeamProvider, useField, usePrivate, type FieldProps } from "@lattice/react";
@@ -47,4 +48,23 @@ it("shares the private tables, inserts a row at the first keystroke, and follows
   await until(() =>
     expect([...opened].map(({ history }) => history.getSnapshot().error?.code)).toEqual(["closed", "closed"]),
   );
+});
+
+it("does not take the missing row of another table for a deleted one", async () => {
+  const notes = table({ text: z.string() });
+  await using team = await inMemory(defineApp({ tables: { notes, drafts: notes } }), "ann");
+  const [{ tables }] = team.members;
+  await tables.notes.insert({ id: "card", text: "a" });
+  let field: FieldProps;
+  function Note({ name }: { name: keyof typeof tables }) {
+    field = useField(tables[name], "card", "text");
+    return `[${field.value}]`;
+  }
+  const page = await render(h(Suspense, null, h(Note, { name: "notes" })));
+  await page.shows("[a]");
+  page.show(h(Suspense, null, h(Note, { name: "drafts" })));
+  await page.shows("[]");
+  act(() => field.onChange({ currentTarget: { value: "b" } }));
+  expect(await tables.drafts.get("card")).toMatchObject({ text: "b" });
+  page.show(null);
 });
