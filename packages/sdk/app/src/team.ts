@@ -1,17 +1,17 @@
 /** What an app has after it has joined: the tables of one store, and the people who share them. */
-import {
-  type DryRun,
-  type InviteInfo,
-  type InviteOptions,
-  type KeeperOptions,
-  type PhraseOptions,
-  type Problem,
-  type RemoveDeviceOptions,
-  type Role,
-  type StoreHandle,
-  type StoreStatus,
-  type SyncedOptions,
-  type TransferOptions,
+import type {
+  DryRun,
+  InviteInfo,
+  InviteOptions,
+  KeeperOptions,
+  PhraseOptions,
+  Problem,
+  RemoveDeviceOptions,
+  Role,
+  StoreHandle,
+  StoreStatus,
+  SyncedOptions,
+  TransferOptions,
 } from "@lattice/handle";
 import type { LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";

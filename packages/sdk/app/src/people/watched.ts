@@ -3,6 +3,7 @@ import { LatticeError } from "@lattice/model";
 import { Listeners, type LiveSource, type Snapshot } from "@lattice/store/live";
 import { later } from "../later.ts";
 import { LINGER_MS, RETRY_MS } from "../limits.ts";
+import { storeClosed } from "../reading/live-reads.ts";
 
 export interface WatchedOptions<Value> {
   readonly empty: Value;
@@ -89,7 +90,7 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
         else [this.#age, this.#isAhead] = ["current", false];
         if (!this.#isAhead) this.#set({ value, isReady: true, error: undefined });
       }
-      throw new LatticeError("closed", "the store is closed: open the team again");
+      throw storeClosed();
     } catch (caught) {
       if (isOver()) return;
       const error = LatticeError.from(caught);

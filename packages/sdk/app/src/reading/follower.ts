@@ -13,6 +13,7 @@ import type { Methods } from "@lattice/store";
 import { later } from "../later.ts";
 import { RETRY_MS } from "../limits.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
+import { storeClosed } from "./live-reads.ts";
 import type { RowSlice } from "./row-slice.ts";
 import { StoredRow } from "./stored-row.ts";
 
@@ -199,7 +200,7 @@ export class Follower {
       this.#endStep(waiterCount);
       [step, waiterCount] = [{ results: new Map(), changes: [] }, 0];
     }
-    throw new LatticeError("closed", "the store is closed: open the team again");
+    throw storeClosed();
   }
 
   #served(isRefused: boolean = this.#refusal !== undefined): RowSlice[] {
