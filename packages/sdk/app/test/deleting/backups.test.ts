@@ -2,7 +2,6 @@ import { LocalDevice } from "@lattice/handle/host";
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
-import { exported, imported } from "../../../../node/test/backups.ts";
 import { defineApp, ref, table, type Team } from "../../src/index.ts";
 import { settleReads } from "../../src/team-parts.ts";
 import { MESH_OPTIONS } from "../mesh-app.ts";
@@ -13,8 +12,24 @@ const tables = {
 };
 const app = defineApp({ tables, window: "30d" });
 type Board = Team<typeof app.schema>;
+type Node = Awaited<ReturnType<Mesh["node"]>>;
 
-function appOn(node: Awaited<ReturnType<Mesh["node"]>>) {
+const { signal } = new AbortController();
+
+async function exported(node: Node) {
+  const { header, batches } = await node.exporter.begin(node.open("notes"), { acceptAhead: false, signal });
+  const all = [];
+  for await (const batch of batches) all.push(batch);
+  return { header, batches: all };
+}
+
+async function imported({ importer }: Node, { header, batches }: Awaited<ReturnType<typeof exported>>) {
+  importer.check(header);
+  for (const batch of batches) await importer.add(header.stores[batch.storeIndex]!, batch, signal);
+  await importer.finish(header);
+}
+
+function appOn(node: Node) {
   const running = { node, close: async () => undefined };
   return app.on({ device: new LocalDevice({ start: async () => running, erase: () => undefined }) });
 }
