@@ -13,11 +13,13 @@ export function windowRows(window: daemon.Window, { paint = plainPaint }: Render
   const erasure = window.isErasureHeld
     ? 'this node keeps the erased writes; "node doctor" says why'
     : `this node deletes the erased writes at ${formatTime(erasedUntilMs, "ms")}`;
+  // Erased archives have their own time, unless the owner has chosen one for all.
+  const hasOneTime = erasedUntilMs === 0n || window.keepsForever || keepMs !== undefined;
   return [
     ["window", durationText(Number(window.windowMs))],
     ["checkpoint", checkpointMs === 0n ? "none yet" : checkpoint],
     ["checkpointer", by],
-    ["archives", `${window.archiveCount}, each kept ${kept}`],
+    ["archives", hasOneTime ? `${window.archiveCount}, each kept ${kept}` : String(window.archiveCount)],
     ["erasure", erasedUntilMs === 0n ? "" : erasure],
   ].flatMap(([label, text]) => (text === "" ? [] : [[paint("faint", label!), text!]]));
 }

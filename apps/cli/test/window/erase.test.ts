@@ -29,3 +29,13 @@ it("names no time for an erasure that this node holds back", () => {
   expect(rowOf(false)).toContain("deletes the erased writes at 1970");
   expect(rowOf(true)).toBe('this node keeps the erased writes; "node doctor" says why');
 });
+
+it.each([
+  [{}, "1, each kept for 30 days"],
+  [{ erasedUntilMs: 1n }, "1"],
+  [{ erasedUntilMs: 1n, keepsForever: true }, "1, each kept forever"],
+  [{ erasedUntilMs: 1n, keepMs: 172_800_000n }, "1, each kept for 2 days"],
+])("gives archives a time only if it holds for the erased ones: %o", (fields, text) => {
+  const window = daemon.Window.create({ windowMs: 2_592_000_000n, archiveCount: 1, ...fields });
+  expect(windowRows(window, { verbose: false })).toContainEqual(["archives", text]);
+});
