@@ -52,6 +52,19 @@ async function expectTeams(device: Device, ...teams: string[]): Promise<void> {
   }
 }
 
+it.each(["link", "phrase"])("a new device knows at once that the first has the team, by %s", async (way) => {
+  await using mesh = new Mesh();
+  const [laptop, desktop] = [await started(mesh, "laptop"), await started(mesh, "desktop")];
+  await createTeam(laptop, "flat");
+  const phrase = await savePhrase(laptop);
+  const { token: link } = await laptop.client.node.linkDevice({});
+  const { node } = desktop.client;
+  const { account } = await (way === "link"
+    ? node.joinAccount({ link })
+    : node.recoverAccount({ phrase, keeper: link }));
+  expect(account!.teams[0]!.copies.map((key) => toHex(key))).toEqual([toHex(laptop.node.self)]);
+});
+
 it.each(["link", "phrase and a team's link", "phrase and the account's link"])(
   "replaces each dead device from the last one, by %s",
   async (way) => {

@@ -7,6 +7,7 @@ import type { JoinChoices } from "../joining/joining.ts";
 import { missingTeams } from "./account-findings.ts";
 import { ticketOfLink } from "./account-link.ts";
 import { enterAccount } from "./enter-account.ts";
+import { awaitReceipts } from "./sources/holders.ts";
 import type { Upkeep } from "./upkeep.ts";
 
 /** Waits for a device to use a link. `isDone` says whether all teams have admitted it, and their keepers know that. */
@@ -61,6 +62,7 @@ export async function joinByLink(
   const isDone = await upkeep.until(isThere, { timeoutMs: LINK_WAIT_MS, signal });
   const over = signal ?? new AbortController().signal;
   await Promise.all([own.open(), ...own.teams()].map((root) => own.ports.custody.catchUp(root, over)));
+  await awaitReceipts(own);
   return { isDone };
 }
 

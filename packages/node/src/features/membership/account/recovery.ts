@@ -5,6 +5,7 @@ import { RETIRED_NOTICE_MS } from "../../../limits.ts";
 import type { JoinChoices } from "../joining/joining.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { enterAccount } from "./enter-account.ts";
+import { awaitReceipts } from "./sources/holders.ts";
 import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
 import type { TeamFailure } from "./team-entry.ts";
 import type { Upkeep } from "./upkeep.ts";
@@ -47,6 +48,7 @@ export async function recover(
       untilMs: own.ports.clock.now() + RETIRED_NOTICE_MS,
     };
     await upkeep.settle(...own.teams());
+    await awaitReceipts(own);
     return failures;
   } finally {
     entry.recoveryCount -= 1;

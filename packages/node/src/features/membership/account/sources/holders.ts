@@ -22,6 +22,13 @@ export function devicesWithAll(own: OwnAccount, root: Store): Promise<PubKey[]> 
   return completeHolders(own, root, { among: otherDevices(own), fetchFiles });
 }
 
+/** Gives the other devices a moment to confirm the first writes of a new one, in the teams that only they can hold. */
+export async function awaitReceipts(own: OwnAccount): Promise<void> {
+  const { custody, membership } = own.ports;
+  const unkept = own.teams().filter((root) => membership.keepersOf(root).length === 0);
+  await Promise.all(unkept.map((root) => custody.refresh(root)));
+}
+
 /** Whether another device syncs the team. It may lack the latest writes, as any device does that is off for a night. */
 export function hasSecondDevice(own: OwnAccount, root: Store): boolean {
   const { receipts, lastSeen } = own.ports;
