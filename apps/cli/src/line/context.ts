@@ -5,7 +5,7 @@ import type { Output } from "../terminal/output.ts";
 import type { Session } from "../session/session.ts";
 import type { StreamSource } from "../session/subscriptions.ts";
 
-/** Returns one answer for each prompt. The terminal does not show them. */
+/** Returns one answer for each prompt. The terminal hides them by default. */
 export type Ask = (prompts: readonly string[], options?: { isShown: boolean }) => Promise<readonly string[]>;
 
 export interface Context {

@@ -2,7 +2,7 @@
 import type { Context } from "../line/context.ts";
 import { oneLine } from "../print/text.ts";
 
-/** Asks a user at a terminal for a name, or else says how to set one. */
+/** Asks a user at a terminal for a name, with the login name as the default. Others read how to set one. */
 export async function offerName(context: Context, { mayAsk }: { mayAsk: boolean }): Promise<void> {
   const [{ node }, { ask, output, session, signal }] = [await context.client(), context];
   const status = await node.getStatus({}, { signal });
@@ -11,8 +11,12 @@ export async function offerName(context: Context, { mayAsk }: { mayAsk: boolean 
     output.note(
       `others see your name before that of each device, as in "Ann (${oneLine(status.name) || "laptop"})"`,
     );
-    const name = (await ask(["Your name (Enter skips this): "], { isShown: true }))[0]!.trim();
-    if (name !== "") return void (await node.renamePerson({ name }, { signal }));
+    const { env } = session.options;
+    const login = oneLine(env["USER"] || env["USERNAME"] || "");
+    const prompt = login === "" ? "Your name: " : `Your name [${login}]: `;
+    let name = "";
+    while (name === "") name = (await ask([prompt], { isShown: true }))[0]!.trim() || login;
+    return void (await node.renamePerson({ name }, { signal }));
   }
   output.note('others know you by the name of your first device; "person rename NAME" gives you your own');
 }

@@ -28,7 +28,7 @@ export function accountLines(account: daemon.Account, paint: Paint): string[] {
           ? "no: not on a keeper"
           : "no",
     ],
-    copies: copies.length === 0 ? [] : [`everything is also on ${namesOf(copies)}`],
+    copies: copies.length === 0 ? [] : [`everything is also on ${namesOf(copies, devices)}`],
     phrase: [phraseSaved ? "written down" : "only on this device"],
     keepers: keepers.map(oneLine),
     devices: devices.map(
@@ -51,10 +51,18 @@ function copyText(
   if (state === "ended") return "destroyed, or this device was removed";
   if (saved) return "on a keeper";
   const holders = devices.filter(({ peer }) => copies.some((each) => equalBytes(each, peer)));
-  if (holders.length > 0) return `also on ${namesOf(holders)}`;
+  if (holders.length > 0) return `also on ${namesOf(holders, devices)}`;
   return devices.length > 1 ? "not all on a keeper or another device" : "not all on a keeper";
 }
 
-function namesOf(devices: readonly daemon.AccountDevice[]): string {
-  return devices.map(({ name }) => oneLine(name)).join(", ");
+function namesOf(some: readonly daemon.AccountDevice[], all: readonly daemon.AccountDevice[]): string {
+  return some
+    .map(
+      (device) => `${oneLine(device.name)}${hasNamesake(device, all) ? ` (${shortHex(device.peer)})` : ""}`,
+    )
+    .join(", ");
+}
+
+export function hasNamesake(device: daemon.AccountDevice, all: readonly daemon.AccountDevice[]): boolean {
+  return all.some((other) => other !== device && other.name === device.name);
 }

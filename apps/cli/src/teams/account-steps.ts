@@ -12,7 +12,7 @@ import { PAGE_FLAG, pageUrl, showToken } from "../people/show-invite.ts";
 import { oneLine } from "../print/text.ts";
 import { shortHex } from "../print/value.ts";
 import { rejectStraySecret } from "../line/pasted-secrets.ts";
-import { accountLines, teamLines } from "./account-lines.ts";
+import { accountLines, hasNamesake, teamLines } from "./account-lines.ts";
 import { assertConfirmed } from "./team-steps.ts";
 import { confirmMove, withMove } from "./with-move.ts";
 import { withPhrase } from "./with-phrase.ts";
@@ -56,7 +56,8 @@ export async function linkDevice(context: Context, args: CommandArguments): Prom
   const page = args.value(PAGE_FLAG.name);
   const before = page === undefined ? "" : `${pageUrl(page)}#`;
   await takePhraseOff(context, args);
-  await offerName(context, { mayAsk: !args.has("no-wait") });
+  // Scripts give these flags, and may run at a terminal.
+  await offerName(context, { mayAsk: !args.has("no-wait") && args.value("save-phrase") === undefined });
   const reply = await node.linkDevice({}, { signal });
   context.progress(undefined);
   await showToken(context, reply, {
@@ -192,7 +193,12 @@ export async function deleteAccount(context: Context, args: CommandArguments): P
   );
 }
 
-function warnOfNamesakes({ output }: Context, { teams }: daemon.Account): void {
+function warnOfNamesakes({ output }: Context, { teams, devices }: daemon.Account): void {
+  const own = devices.find(({ self }) => self);
+  if (own !== undefined && hasNamesake(own, devices))
+    output.note(
+      `another device of yours is also named "${oneLine(own.name)}"; "node set-name NAME" renames this one`,
+    );
   for (const [name, same] of Map.groupBy(
     teams.filter(({ state }) => state === "member"),
     (team) => team.name,

@@ -45,16 +45,59 @@ it("speaks of teams and of the account to a user who has them", async () => {
     expect(await node.answer("device", "list")).toMatch(/owner .*this device/);
 });
 
-it("asks at a terminal for the person's name before it links a second device", async () => {
+it.each([
+  ["Cara\r", { USER: "login" }],
+  ["\r", { USER: "Cara" }],
+])("asks at a terminal for the person's name before it links a second device: %j, %j", async (typed, env) => {
   const [laptop, desktop] = [await RealNode.serving("laptop"), await RealNode.serving("desktop")];
   await laptop.answer("team create flat");
   await laptop.answer("account phrase --save-phrase -", { env: { LATTICE_PHRASE: "" } });
-  const { input, output, exit } = laptop.start(["account", "link"], { terminal: "full", merge: true });
+  const { input, output, exit } = laptop.start(["account", "link"], { terminal: "full", merge: true, env });
   await output.until((text) => text.includes("Your name"));
-  input.write("Cara\r");
+  input.write(typed);
   await output.until((text) => text.includes("within ten minutes"));
   expect(output.text).toContain("Cara");
   await desktop.answer(`account join ${/latticeaccount2[\w-]+/.exec(output.text)![0]} --yes`);
   expect(await exit).toBe(0);
   expect(await desktop.answer("store activity")).toContain('Cara (desktop) took the device name "desktop"');
+});
+
+it("asks no name of a script that runs at a terminal", async () => {
+  const laptop = await RealNode.serving("laptop");
+  const desktop = await RealNode.serving("desktop");
+  const words = ["account", "link", "--save-phrase", join(temporaryDirectory(), "paper")];
+  const { output, exit } = laptop.start(words, {
+    terminal: "full",
+    merge: true,
+    env: { LATTICE_PHRASE: "" },
+  });
+  await output.until((text) => /within ten minutes|Your name/.test(text));
+  expect(output.text).toContain('"person rename NAME"');
+  await desktop.answer(`account join ${/latticeaccount2[\w-]+/.exec(output.text)![0]} --yes`);
+  expect(await exit).toBe(0);
+});
+
+it("tells devices of one name apart, and lets the last one delete", async () => {
+  const [first, second] = [await started("host"), await started("host")];
+  const paper = join(temporaryDirectory(), "paper");
+  const link = (): Promise<string> => first.answer("account", "link", "--save-phrase", paper, "--no-wait");
+  await first.answer("team", "create", "flat");
+  const key = /(\w+) +host \(this one/.exec(await first.answer("account", "status"))![1]!;
+  const joined = await second.run(["account", "join", await link(), "--yes"]);
+  await until(async () => expect(await second.answer("team", "list")).toContain(`also on host (${key})`));
+  expect(joined.err).toContain('also named "host"; "node set-name NAME"');
+  expect((await first.run(["account", "remove-device", "host"])).err).toMatch(
+    new RegExp(`${key}\\w+ \\(this device\\)`),
+  );
+  await second.answer("node", "set-name", "desktop");
+  await until(() => first.answer("account", "remove-device", "desktop", "--dry-run"));
+
+  await first.answer("team", "destroy", "flat", "--yes");
+  await until(async () => expect(await second.answer("store", "list")).toContain("destroyed"));
+  await until(() => first.answer("store", "delete", "flat", "--yes"));
+  await until(async () => expect((await second.run(["store", "sync", "--team", "flat"])).code).toBe(1));
+  expect((await second.run(["store", "delete", "flat", "--yes"])).err).toContain(
+    "add --force if the others have deleted their copies",
+  );
+  await second.answer("store", "delete", "flat", "--yes", "--force");
 });

@@ -43,13 +43,15 @@ export function OwnDevices(): ReactNode {
               <UserText text={name || shortHex(peer)} clip />
             </strong>
             <span className="row-meta">
+              <code>{shortHex(peer)}</code> ·{" "}
               {self ? "Serves this page" : hasEverything ? "Has everything" : "May lack writes or files"}
             </span>
           </li>
         ))}
       </ul>
       <p className="muted">
-        To remove one from all teams, run <code>lattice account remove-device NAME</code>.
+        To remove one from all teams, run <code>lattice account remove-device DEVICE</code> with its name or
+        key.
       </p>
     </section>
   );

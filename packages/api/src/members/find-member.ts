@@ -130,7 +130,7 @@ export function findDevice(
     group.filter(({ key }) => fullNameOf(system, key) === word),
   ]);
   const found = [...new Set([...byKey, ...((word !== "" && byName.find(({ length }) => length > 0)) || [])])];
-  if (found.length > 1) throw ambiguous(word, found);
+  if (found.length > 1) throw ambiguous(word, found, self);
   if (found[0] !== undefined) return found[0].key;
   const labels = [
     ...system.devicesOf(self).map((key) => system.deviceName(key)),
@@ -156,7 +156,9 @@ export function isKeyOf(word: string, key: PubKey): boolean {
   return word.length >= KEY_DIGITS_MIN && toHex(key).startsWith(word.toLowerCase());
 }
 
-function ambiguous(word: string, found: readonly Pick<Member, "key">[]): LatticeError {
-  const keys = found.map(({ key }) => toHex(key).slice(0, 16)).join(", ");
+function ambiguous(word: string, found: readonly Pick<Member, "key">[], self?: PubKey): LatticeError {
+  const keys = found
+    .map(({ key }) => toHex(key).slice(0, 16) + (self && equalBytes(key, self) ? " (this device)" : ""))
+    .join(", ");
   return new LatticeError("ambiguous", `several members match "${word}"; use one of their keys: ${keys}`);
 }

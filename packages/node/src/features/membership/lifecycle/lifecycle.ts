@@ -207,7 +207,7 @@ export class Lifecycle implements NodeFeature {
         : "no other copy is known to have this node's last writes";
     throw new LatticeError(
       "failed-precondition",
-      reason`${news}: let it sync first, or ${advice("force", "force it")}`,
+      reason`${news}: let it sync first, or ${advice("force", "force it")}${isDestroyed ? " if the others have deleted their copies" : ""}`,
     );
   }
 
