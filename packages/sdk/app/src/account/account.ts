@@ -13,7 +13,6 @@ import type { AppSchema, Team } from "../team.ts";
 import type { RetryOptions } from "../with-retries.ts";
 
 type PrivateSchema<Schema extends AppSchema> = Schema extends {
-  /** The person's devices, phrase and private tables. */
   readonly account: { readonly tables: infer Tables extends AppSchema["tables"] };
 }
   ? { readonly tables: Tables }
@@ -136,6 +135,7 @@ export interface RecoverOptions extends DeviceName, Moving {
 
 /** The members of an app that concern the account. Without the option `account`, their calls throw. */
 export interface WithAccount<Schema extends AppSchema = AppSchema> {
+  /** The person's devices, phrase and private tables. */
   readonly account: Account<Schema>;
   /** By name. `resume({ store: id })` opens one. */
   readonly teams: Live<readonly TeamInfo[]>;
