@@ -2,9 +2,10 @@
  * Ensures that one process owns a data directory. The owner locks a second file beside the lock file
  * (`lattice.lock.held`).
  *
- * The lock file itself has the owner's process id and start time. It is for people and for release 0.1.
+ * The lock file itself has the owner's process id and start time. It is for people and for release 0.1. The second
+ * file repeats them. If that one is not locked, the process that it names has ended, or owns the original of a copied directory.
  */
-import { closeSync, rmSync } from "node:fs";
+import { closeSync, ftruncateSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { LatticeError, reason, type Reason } from "@lattice/model";
 import { claimLockFile } from "./compat/claim-lock-file.ts";
 import { isAlive, ownerText, pidOf, readOwner } from "./lock-owner.ts";
@@ -27,30 +28,30 @@ export interface LockOptions {
   readonly databases?: readonly string[];
 }
 
-/** Throws `in-use` if the directory has an owner. Replaces the lock file of a process that has ended. */
+/** Throws `in-use` if the directory has an owner. Replaces the lock file of a process that has ended, and a copied one. */
 export function acquireLock(options: LockOptions): LockFile {
   const { path, databases = [] } = options;
+  const mine = ownerText(process.pid);
   const held = `${path}.held`;
   let fd = openLocked(held);
   if (fd === undefined) throw inUse(options, readOwner(path));
-  const letGo = (): void => {
+  let isClaimed = false;
+  const release = (): void => {
     if (fd === undefined) return;
-    // This must precede the unlock, so that it cannot remove the file of the next owner.
+    // This must precede the unlock, so that it cannot remove the files of the next owner.
+    if (isClaimed && readOwner(path) === mine) rmSync(path, { force: true });
     rmSync(held, { force: true });
     closeSync(fd);
     fd = undefined;
   };
   try {
-    const mine = ownerText(process.pid);
-    if (!claimLockFile(path, mine, databases)) throw inUse(options, readOwner(path));
-    return {
-      release: () => {
-        if (fd !== undefined && readOwner(path) === mine) rmSync(path, { force: true });
-        letGo();
-      },
-    };
+    const former = readFileSync(fd, "utf8");
+    isClaimed = claimLockFile(path, { mine, former, databases });
+    if (!isClaimed) throw inUse(options, readOwner(path));
+    ftruncateSync(fd, writeSync(fd, mine, 0));
+    return { release };
   } catch (error) {
-    letGo();
+    release();
     throw error;
   }
 }

@@ -1,9 +1,10 @@
 /** Only one process can own data on disk. Tests real processes: in containers, killed, and many at once. */
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
+import { ownerText } from "../src/lock-owner.ts";
 import { startChild } from "./child.ts";
 
 /** Simulates a container with its own process ids. The program ends with the first process. */
@@ -74,6 +75,26 @@ describe.skipIf(!hasContainers)("between containers", () => {
     expect(await endedBefore).toBe(true);
   });
 });
+
+it("a copy of a directory is free while the original has an owner", async () => {
+  const [original, copy] = [temporaryDirectory(), temporaryDirectory()];
+  expect(await start("directory", original).says).toBe("owner");
+  cpSync(original, copy, { recursive: true });
+  expect(await start("directory", copy).says).toBe("owner");
+  for (const each of [original, copy]) expect(await start("directory", each).says).toMatch(/^in-use: /);
+});
+
+it.runIf(process.platform === "linux")(
+  "a program that knows only the lock file keeps a directory that it took over after a crash",
+  async () => {
+    const directory = temporaryDirectory();
+    const crashed = start("directory", directory);
+    expect(await crashed.says).toBe("owner");
+    await crashed.kill();
+    writeFileSync(join(directory, "lattice.lock"), ownerText(process.pid));
+    expect(await start("directory", directory).says).toContain(`is in use by process ${process.pid}`);
+  },
+);
 
 it("processes that compete for a directory own it one at a time", async () => {
   const directory = temporaryDirectory();

@@ -6,15 +6,22 @@ import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, write
 import { isOpenElsewhere } from "../lmdb/storage-lock.ts";
 import { isSurelyAlive, readOwner } from "../lock-owner.ts";
 
+interface Claim {
+  readonly mine: string;
+  /** An owner that is known not to have this directory, even if it still runs. */
+  readonly former: string;
+  readonly databases: readonly string[];
+}
+
 /** Writes `mine` into the lock file. Returns false if release 0.1 owns the directory. */
-export function claimLockFile(path: string, mine: string, databases: readonly string[]): boolean {
+export function claimLockFile(path: string, { mine, former, databases }: Claim): boolean {
   // The lock file does not reveal an owner in another container.
   if (databases.some(isOpenElsewhere)) return false;
   for (let attempt = 1; ; attempt++) {
     create(path, mine);
     const owner = readWrittenOwner(path);
     if (owner === mine) return true;
-    if (attempt === 3 || (owner !== undefined && isSurelyAlive(owner))) return false;
+    if (attempt === 3 || (owner !== undefined && owner !== former && isSurelyAlive(owner))) return false;
     if (owner !== undefined) discard(path, owner);
   }
 }
