@@ -1,6 +1,6 @@
 /** Follows the pages of docs/run for a keeper's operator, with a real keeper. The test plays systemd. */
 import { execSync } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { isAlive } from "../../../packages/storage/src/lock-owner.ts";
@@ -77,6 +77,9 @@ it("back-up-a-keeper: a member sends what the backup lacks", async () => {
   const { root, keeper, blocks, runSteps, createTeam, rentOnKeeper } = await scene("back-up-a-keeper");
   const invite = await createTeam();
   for (const block of blocks.slice(0, -1)) await runSteps(block);
+  // A copy of the whole backup has the lock file of a running process.
+  cpSync(join(root, "keeper"), join(root, "whole"), { recursive: true });
+  expect(await keeper.answer("keeper", "verify", "--data", join(root, "whole"))).toBe("ok");
   const copier = readFileSync(join(root, "keeper/lattice.lock"), "utf8");
   await keeper.kill();
   // Like systemd, wait for the child process that writes the backup.
