@@ -25,14 +25,16 @@ const { values, positionals } = parseArgs({
 const quick = [...projectsOf("verify"), `--maxWorkers=${availableParallelism()}`];
 const ofCi: readonly Stage[] = [
   [tests("tests of CI's list", projectsOf("ci"))],
-  Object.entries(WORLDS)
-    .filter(([, { ciSeeds }]) => ciSeeds > 0)
-    .map(([world, { ciSeeds }]) => ({
-      name: `simulation: ${world}`,
-      run: () => runSearch(world, [`--seeds=${ciSeeds}`, "--jobs=1"]),
-    })),
-  // This builds the command again, so no test may run beside it.
-  [{ name: "packages", run: () => run(["node", "scripts/package.ts", "--try"]) }],
+  [
+    // This builds the command again, so no test may run beside it.
+    { name: "packages", run: () => run(["node", "scripts/package.ts", "--try"]) },
+    ...Object.entries(WORLDS)
+      .filter(([, { ciSeeds }]) => ciSeeds > 0)
+      .map(([world, { ciSeeds }]) => ({
+        name: `simulation: ${world}`,
+        run: () => runSearch(world, [`--seeds=${ciSeeds}`, "--jobs=1"]),
+      })),
+  ],
 ];
 const changed = values.changed === undefined ? [] : await changedTests(values.changed);
 

@@ -23,6 +23,9 @@ export const WORLDS: Readonly<Record<string, World>> = {
   large: { ciSeeds: 0, soakPercent: 2 },
 };
 
+/** From the sources, so that a build may run beside it. */
+const SIM = ["node", "--conditions=@lattice/source", "packages/proof/sim/src/cli/main.ts"];
+
 export interface SearchOutcome extends StepOutcome {
   /** The seeds that have broken a rule. */
   readonly failed: readonly string[];
@@ -44,8 +47,7 @@ export async function runSearch(
     failed.push(`0x${seed}`);
     console.log(`FAILED ${world}, ${line}`);
   };
-  const program = ["node", "packages/proof/sim/dist/cli/main.js", world, ...flags, "--keep"];
-  const outcome = await run(program, { signal, onLine });
+  const outcome = await run([...SIM, world, ...flags, "--keep"], { signal, onLine });
   const lines = outcome.output.split("\n");
   const [seeds, pairs, known] = [/^\d+ seeds in /, / pairs of events /, /^known faults/].map((pattern) =>
     lines.findLast((line) => pattern.test(line)),
