@@ -10,9 +10,9 @@ interface World {
 }
 
 export const WORLDS: Readonly<Record<string, World>> = {
-  life: { ciSeeds: 25, soakPercent: 25 },
+  life: { ciSeeds: 10, soakPercent: 25 },
   kernel: { ciSeeds: 30, soakPercent: 20 },
-  year: { ciSeeds: 8, soakPercent: 15 },
+  year: { ciSeeds: 4, soakPercent: 15 },
   accounts: { ciSeeds: 2, soakPercent: 10 },
   rows: { ciSeeds: 2, soakPercent: 10 },
   invites: { ciSeeds: 2, soakPercent: 4 },

@@ -6,6 +6,7 @@ import { builtStarter } from "../../../apps/create/test/built-starter.ts";
 import { withScratch } from "../../../bench/scratch.ts";
 import { buildStarter, serveStarter } from "../../../bench/visit/starter-site.ts";
 import { inviteToTasks, ROW } from "../../../bench/visit/starter-team.ts";
+import { isSoak } from "../../harness/effort.ts";
 import { until } from "../../harness/until.ts";
 import { describeInEngines } from "../engines/describe-in-engines.ts";
 import { run } from "../in-tab.ts";
@@ -126,6 +127,9 @@ describeInEngines("the starter", ({ open }) => {
     await ben.addTask("Back");
     await ann.hasTasks("Back", "Buy milk");
   });
+
+  // CI's budget has no room for the rest.
+  if (!isSoak) return;
 
   it("Ben removes a lost device, which is older, with the phrase", async () => {
     await ben.hasDevices(3);

@@ -4,6 +4,7 @@ import { OPERATIONS } from "@lattice/api/internal";
 import { kvstore } from "@lattice/kvstore";
 import { idText, LatticeError, say, toHex } from "@lattice/model";
 import { expect, it } from "vitest";
+import { isSoak } from "../../../../test/harness/effort.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { allOf } from "../../../../test/harness/nodes/steps.ts";
 import { NodeService, StoreService } from "@lattice/proto";
@@ -189,10 +190,7 @@ const DOWN = {
   "recoverAccount with teams": "throws keeper-unreachable",
 };
 
-it.each([
-  ["up", UP],
-  ["down", DOWN],
-])(
+it.each(Object.entries({ up: UP, ...(isSoak && { down: DOWN }) }))(
   "the command and apps find the same facts while the keeper is %s",
   async (state, expected) => {
     const [ofCommand, ofApps] = [await story(command, state === "up"), await story(named, state === "up")];
