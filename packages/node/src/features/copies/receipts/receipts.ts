@@ -70,32 +70,15 @@ export class Receipts implements NodeFeature {
   onHello({ store, peer, apart }: SyncSession): void {
     this.#noteAnswer(store, peer, "accepted");
     const receipt = apart && this.of(store, peer);
-    if (receipt === undefined || isWithdrawal(receipt)) return;
-    this.#saved.remove(store.id, peer);
-    this.doubt(store, peer);
-  }
-
-  /** The member's receipt stops counting until the member repeats or replaces it. */
-  doubt(store: Store, member: PubKey): void {
-    const receipt = this.of(store, member);
-    if (receipt === undefined || this.#doubted.has(receipt)) return;
+    if (receipt === undefined || isWithdrawal(receipt) || this.#doubted.has(receipt)) return;
     this.#doubted.add(receipt);
-    this.#options.holderChanges.note(store, "writes");
-    this.#checkWaiters(store);
-  }
-
-  #endDoubt(store: Store, member: PubKey): void {
-    const receipt = this.of(store, member);
-    if (receipt === undefined || !this.#doubted.has(receipt) || !this.exchangeOf(store).isFresh(member))
-      return;
-    this.#doubted.delete(receipt);
-    this.#saved.add(store.id, receipt);
+    this.#saved.remove(store.id, peer);
     this.#options.holderChanges.note(store, "writes");
   }
 
   /**
-   * Whether its member has come back without repeating it: on another checkpoint, or silent when asked. It may have been restored from
-   * a backup.
+   * Whether its member has since shown up on another checkpoint. It may have been restored from a backup, and such a session brings no
+   * new receipt that would say so.
    */
   isDoubted(receipt: Receipt): boolean {
     return this.#doubted.has(receipt);
@@ -104,15 +87,6 @@ export class Receipts implements NodeFeature {
   /** A member that has deleted a store can only refuse. */
   onRefused({ store, peer }: SyncSession): void {
     this.#noteAnswer(store, peer, "refused");
-  }
-
-  onSessionEnded({ store }: SyncSession): void {
-    for (const waiter of this.#waiters)
-      if (
-        waiter.store.isOpen &&
-        [waiter.store, this.#options.catalog.rootOf(waiter.store)?.store].includes(store)
-      )
-        waiter.check();
   }
 
   onMembersChanged(root: Store): void {
@@ -139,9 +113,8 @@ export class Receipts implements NodeFeature {
         this.#saved.save();
         void this.#options.features.emit("onAbsent", store, receipt.member);
       },
-      onFrame: (peer) => {
-        this.#endDoubt(store, peer);
-        this.#checkWaiters(store);
+      onFrame: () => {
+        for (const waiter of this.#waiters) if (waiter.store === store) waiter.check();
       },
     });
     this.#exchanges.set(store, exchange);
@@ -226,7 +199,7 @@ export class Receipts implements NodeFeature {
     return this.#saved.signedMs(receipt);
   }
 
-  /** Asks for receipts, and calls `isDone` after each one and after the end of a session. Also resolves when the time is up or the store closes. */
+  /** Asks for receipts, and calls `isDone` after each one. Also resolves when the time is up or the store closes. */
   async until(store: Store, isDone: () => boolean, { timeoutMs, signal }: WaitLimit): Promise<void> {
     if (signal?.aborted === true) throw LatticeError.from(signal.reason);
     if (isDone()) return;
@@ -250,10 +223,6 @@ export class Receipts implements NodeFeature {
       this.#waiters.delete(waiter);
       signal?.removeEventListener("abort", abort);
     });
-  }
-
-  #checkWaiters(store: Store): void {
-    for (const waiter of this.#waiters) if (waiter.store === store) waiter.check();
   }
 
   /** In a large store, members send receipts only while they are asked. Returns a function that stops asking. */

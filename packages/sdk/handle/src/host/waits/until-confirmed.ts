@@ -12,7 +12,6 @@ export async function untilConfirmed(host: Host, id: string, signal: AbortSignal
   for (;;) {
     const store = openedStore(host, id);
     await Promise.all(node.familyOf(store).open.map(async (part) => part.store.state?.rebuilt()));
-    await Promise.all(node.familyOf(store).open.map((part) => node.holdings.renewStale(part.store, signal)));
     const { unconfirmedCount, onlyHereFileCount, closed, parts: open } = await node.custody.report(store);
     const uncounted = open.map(({ path, filesProblem }) => ({ path, problem: filesProblem }));
     const failed = [...failedAmong(node, closed), ...uncounted].find(({ problem }) => problem !== "");
