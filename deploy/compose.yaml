@@ -3,7 +3,7 @@
 name: lattice
 
 x-container: &container
-  image: localhost/lattice:0.5.0
+  image: localhost/lattice:0.6.0
   pull_policy: never
   restart: unless-stopped
   user: "65532:65532"

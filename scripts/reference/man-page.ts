@@ -7,7 +7,7 @@ import { LINE_FLAGS, PROCESS_FLAGS } from "../../apps/cli/src/line/invocation.ts
 import { packageVersion } from "../../apps/cli/src/version.ts";
 
 /** Last change to the layout of the page. */
-const DATE = "2026-12-21";
+const DATE = "2027-01-03";
 
 export function manPage(): string {
   const groups = Map.groupBy(COMMANDS, (command) => command.group);

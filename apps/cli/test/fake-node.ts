@@ -28,7 +28,7 @@ export class FakeNode {
   /** Warnings in every reply of a store. */
   storeWarnings: string[] = [];
   isRunning = true;
-  version = "0.5.0";
+  version = "0.6.0";
   closeCount = 0;
   upgradeCount = 0;
   /** It cannot restore the past. */
