@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { beforeAll, expect, it } from "vitest";
 import { bundleScript } from "../../scripts/package/bundle-bindings.ts";
 import { BareEngine } from "../bindings/bare-engine.ts";
-import { isReleasedMissing, releasedPackages } from "../harness/daemons/releases.ts";
+import { releasedPackages } from "../harness/releases/index.ts";
 import { suiteDirectory, temporaryDirectory } from "../harness/temporary-directory.ts";
 import { KeeperForPages } from "../web/keeper-for-pages.ts";
 
@@ -26,72 +26,66 @@ async function start(database: string, scripts = folder) {
 }
 
 // Ann's first script writes her database. After a kill, today's goes on through an erasure, an export and a recovery.
-it.for(["today", "0.4"] as const)(
-  "shares a team that began with the script of %s",
-  async (first, { skip }) => {
-    skip(first !== "today" && isReleasedMissing);
-    const scripts =
-      first === "today"
-        ? folder
-        : join(releasedPackages(first, ["bindings"]), "node_modules/@lattice/bindings/dist/kotlin");
-    const place = temporaryDirectory();
-    let ann = await start(join(place, "ann.db"), scripts);
-    const ben = await start(join(place, "ben.db"));
-    let { object: anns } = await ann.engine.call(ann.app, "create", [
-      { name: "équipe", token: keeper.token() },
-    ]);
-    const { object: bens, name } = await ben.engine.call(ben.app, "join", [
-      await ann.engine.call(anns, "invite"),
-    ]);
-    expect(name).toBe("équipe");
+it.for(["today", "0.4"] as const)("shares a team that began with the script of %s", async (first) => {
+  const scripts =
+    first === "today"
+      ? folder
+      : join(releasedPackages(first, ["bindings"]), "node_modules/@lattice/bindings/dist/kotlin");
+  const place = temporaryDirectory();
+  let ann = await start(join(place, "ann.db"), scripts);
+  const ben = await start(join(place, "ben.db"));
+  let { object: anns } = await ann.engine.call(ann.app, "create", [
+    { name: "équipe", token: keeper.token() },
+  ]);
+  const { object: bens, name } = await ben.engine.call(ben.app, "join", [
+    await ann.engine.call(anns, "invite"),
+  ]);
+  expect(name).toBe("équipe");
 
-    await ann.engine.call(ann.app, "device.suspend");
-    const bytes = new Uint8Array(1_500_000).fill(7);
-    const photo = await ann.engine.call(anns, "upload", [{ name: "a", type: "image/png" }], { bytes });
-    const id = await ann.engine.call(anns, "tables.todos.insert", [
-      { title: "🕊", tags: ["a"], photo, after: null },
-    ]);
-    const keys = await ann.engine.call(anns, "keys", ["settings", { create: true }]);
-    await ann.engine.call(keys.object, "set", ["colour", "blue"]);
-    await ann.engine.call(anns, "status", [], { test: ({ isOnline, isSaved }) => !isOnline && !isSaved });
-    ann.engine.kill();
-    ann = await start(join(place, "ann.db"));
-    ({ object: anns } = await ann.engine.call(ann.app, "resume"));
-    await ann.engine.call(anns, "confirmed");
+  await ann.engine.call(ann.app, "device.suspend");
+  const bytes = new Uint8Array(1_500_000).fill(7);
+  const photo = await ann.engine.call(anns, "upload", [{ name: "a", type: "image/png" }], { bytes });
+  const id = await ann.engine.call(anns, "tables.todos.insert", [
+    { title: "🕊", tags: ["a"], photo, after: null },
+  ]);
+  const keys = await ann.engine.call(anns, "keys", ["settings", { create: true }]);
+  await ann.engine.call(keys.object, "set", ["colour", "blue"]);
+  await ann.engine.call(anns, "status", [], { test: ({ isOnline, isSaved }) => !isOnline && !isSaved });
+  ann.engine.kill();
+  ann = await start(join(place, "ann.db"));
+  ({ object: anns } = await ann.engine.call(ann.app, "resume"));
+  await ann.engine.call(anns, "confirmed");
 
-    const rows = await ben.engine.call(bens, "tables.todos.query", [], { test: (all) => all.length > 0 });
-    expect(rows).toMatchObject([
-      { id, title: "🕊", tags: ["a"], photo, $author: { isMe: false }, $conflicts: {} },
-    ]);
-    expect(Buffer.from(await ben.engine.call(bens, "download", [photo])).equals(bytes)).toBe(true);
-    await ben.engine.call(bens, "synced");
-    const { object: bensKeys } = await ben.engine.call(bens, "keys", ["settings", {}]);
-    expect(await ben.engine.call(bensKeys, "live")).toEqual({ colour: "blue" });
-    await expect(ben.engine.call(bens, "invite")).rejects.toMatchObject({ code: "permission-denied" });
+  const rows = await ben.engine.call(bens, "tables.todos.query", [], { test: (all) => all.length > 0 });
+  expect(rows).toMatchObject([
+    { id, title: "🕊", tags: ["a"], photo, $author: { isMe: false }, $conflicts: {} },
+  ]);
+  expect(Buffer.from(await ben.engine.call(bens, "download", [photo])).equals(bytes)).toBe(true);
+  await ben.engine.call(bens, "synced");
+  const { object: bensKeys } = await ben.engine.call(bens, "keys", ["settings", {}]);
+  expect(await ben.engine.call(bensKeys, "live")).toEqual({ colour: "blue" });
+  await expect(ben.engine.call(bens, "invite")).rejects.toMatchObject({ code: "permission-denied" });
 
-    await ann.engine.call(anns, "tablesStore.erase");
-    await ann.engine.call(anns, "tables.todos.update", [id, { title: "later" }]);
-    await ben.engine.call(bens, "tables.todos.row", [id], { test: ({ title }) => title === "later" });
-    await ann.engine.call(anns, "remove", [(await ben.engine.call(bens, "me")).key]);
-    const cara = await start(join(place, "cara.db"));
-    const { object: caras } = await cara.engine.call(cara.app, "join", [
-      await ann.engine.call(anns, "invite"),
-    ]);
-    await cara.engine.call(caras, "tables.todos.row", [id], { test: (row) => row?.title === "later" });
+  await ann.engine.call(anns, "tablesStore.erase");
+  await ann.engine.call(anns, "tables.todos.update", [id, { title: "later" }]);
+  await ben.engine.call(bens, "tables.todos.row", [id], { test: ({ title }) => title === "later" });
+  await ann.engine.call(anns, "remove", [(await ben.engine.call(bens, "me")).key]);
+  const cara = await start(join(place, "cara.db"));
+  const { object: caras } = await cara.engine.call(cara.app, "join", [await ann.engine.call(anns, "invite")]);
+  await cara.engine.call(caras, "tables.todos.row", [id], { test: (row) => row?.title === "later" });
 
-    const phrase = await ann.engine.call(ann.app, "account.showPhrase");
-    await ann.engine.call(ann.app, "account.confirmPhrase", [phrase]);
-    await ann.engine.call(ann.app, "account.isSaved", [], { test: (isSaved) => isSaved });
-    const exported = await ann.engine.call(ann.app, "account.export");
-    expect(String.fromCharCode(exported[0], exported[1])).toBe("PK");
-    await ann.engine.call(ann.app, "account.signOut");
-    expect(await ann.engine.call(ann.app, "resume")).toBe(null);
-    expect(await ann.engine.call(ann.app, "recover", [{ phrase, keeper: keeper.token() }])).toEqual([]);
-    ({ object: anns } = await ann.engine.call(ann.app, "resume"));
-    expect(await ann.engine.call(anns, "tables.todos.list")).toMatchObject([{ title: "later" }]);
-    expect([...ann.engine.logged, ...ben.engine.logged]).toEqual([]);
-  },
-);
+  const phrase = await ann.engine.call(ann.app, "account.showPhrase");
+  await ann.engine.call(ann.app, "account.confirmPhrase", [phrase]);
+  await ann.engine.call(ann.app, "account.isSaved", [], { test: (isSaved) => isSaved });
+  const exported = await ann.engine.call(ann.app, "account.export");
+  expect(String.fromCharCode(exported[0], exported[1])).toBe("PK");
+  await ann.engine.call(ann.app, "account.signOut");
+  expect(await ann.engine.call(ann.app, "resume")).toBe(null);
+  expect(await ann.engine.call(ann.app, "recover", [{ phrase, keeper: keeper.token() }])).toEqual([]);
+  ({ object: anns } = await ann.engine.call(ann.app, "resume"));
+  expect(await ann.engine.call(anns, "tables.todos.list")).toMatchObject([{ title: "later" }]);
+  expect([...ann.engine.logged, ...ben.engine.logged]).toEqual([]);
+});
 
 it("opens a database of version 1, with its account, rows, keys and files", async () => {
   const path = join(temporaryDirectory(), "lattice.db");

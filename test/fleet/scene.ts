@@ -5,7 +5,6 @@ import { setTimeout as delay } from "node:timers/promises";
 import { onTestFinished } from "vitest";
 import { versionOf } from "../../packages/proof/testkit/src/clusters/index.ts";
 import { hasContainers } from "../container.ts";
-import { isReleasedMissing } from "../harness/daemons/releases.ts";
 import { SEED } from "../harness/effort.ts";
 import { HAS_ENGINES, Postgres, Seaweed } from "../harness/engines/index.ts";
 import { CHROMIUM } from "../harness/launch-chromium.ts";
@@ -17,11 +16,7 @@ import { Fleet } from "../harness/fleet/fleet.ts";
 import { Tally } from "./tally.ts";
 
 export const HAS_PROGRAMS: boolean =
-  HAS_ENGINES &&
-  hasContainers &&
-  !isReleasedMissing &&
-  existsSync(CHROMIUM) &&
-  versionOf("caddy", "version") !== undefined;
+  HAS_ENGINES && hasContainers && existsSync(CHROMIUM) && versionOf("caddy", "version") !== undefined;
 
 /** Members then get writes only from the keeper, so it is to blame for each that a removed member has. */
 export const WITHOUT_RELAYS: readonly string[] = ["--no-relay"];

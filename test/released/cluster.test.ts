@@ -22,7 +22,7 @@ import {
 } from "../../packages/proof/testkit/src/clusters/index.ts";
 import { effort, isSoak } from "../harness/effort.ts";
 import { playAuth, sendRandomKeyRequests } from "./every-request.ts";
-import { isReleasedMissing, releasedCommand, type Release } from "../harness/daemons/releases.ts";
+import { releasedCommand, type Release } from "../harness/releases/index.ts";
 import { SteadyWrites } from "./steady-writes.ts";
 
 const FLAGS = ["--store", "notes=core:kvstore", "--verbose"];
@@ -179,7 +179,7 @@ async function loseState(cluster: ProcessCluster, member: MemberProcess): Promis
   await expectSameState(cluster);
 }
 
-describe.skipIf(isReleasedMissing)("a cluster", () => {
+describe("a cluster", () => {
   it.each([
     ["0.1", /\ncluster version 1; version 4 waits for n(2, n3|3, n2)$/],
     ["0.2", / 0\.2 +version 2$/m],

@@ -6,7 +6,6 @@ import { describe, expect, it } from "vitest";
 import {
   expectRefusal,
   IN_PROCESS,
-  isReleasedMissing,
   newNode,
   SharedStore,
   startNode,
@@ -28,7 +27,7 @@ async function pairWith(release: Release): Promise<{ ann: SharedStore; old: Shar
   return { ann: ann!, old: old!, photo: `@${path}` };
 }
 
-describe.skipIf(isReleasedMissing)("beside a released node", () => {
+describe("beside a released node", () => {
   it("release 0.1 blocks the first file, and holds a child for a node that deletes it", async () => {
     const { ann, old, photo } = await pairWith("0.1");
     expectRefusal(await ann.run(`put cat ${photo}`), "files need a newer Lattice on eve");

@@ -5,7 +5,6 @@ import { describe, expect, it } from "vitest";
 import {
   expectRefusal,
   IN_PROCESS,
-  isReleasedMissing,
   newKeeper,
   SharedStore,
   startNode,
@@ -33,7 +32,7 @@ const MEETINGS = [
   { founder: "today", others: "0.4", keeper: "0.4" },
 ] as const;
 
-describe.skipIf(isReleasedMissing)("an encrypted team", () => {
+describe("an encrypted team", () => {
   it.each(MEETINGS)("of $founder meets $others through a keeper of $keeper", async (releases) => {
     const keeper = newKeeper(KEEPERS[releases.keeper]);
     const [ben] = await Promise.all([startNode(NODES[releases.others]), keeper.start()]);

@@ -1,14 +1,8 @@
 /** An encrypted store, and the releases that know none. */
 import { describe, expect, it } from "vitest";
-import {
-  expectRefusal,
-  expectVerified,
-  IN_PROCESS,
-  isReleasedMissing,
-  newNode,
-} from "../harness/daemons/index.ts";
+import { expectRefusal, expectVerified, IN_PROCESS, newNode } from "../harness/daemons/index.ts";
 
-describe.skipIf(isReleasedMissing).each(["0.1", "0.2"] as const)("release %s", (release) => {
+describe.each(["0.1", "0.2"] as const)("release %s", (release) => {
   it("refuses the invite of an encrypted store, and leaves such a store closed and whole", async () => {
     const ann = newNode(IN_PROCESS);
     await ann.start();

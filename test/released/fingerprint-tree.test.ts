@@ -4,7 +4,7 @@ import type { Store } from "../../packages/kernel/src/index.ts";
 import { INDEX_STEP_COUNT } from "../../packages/kernel/src/base/limits.ts";
 import { idHash, SetSum, toHex, utf8 } from "../../packages/model/src/index.ts";
 import { openRuntime, type Runtime } from "../../packages/runtime/src/index.ts";
-import { isReleasedMissing, KeyValues, newNode, temporaryDirectory } from "../harness/daemons/index.ts";
+import { KeyValues, newNode, temporaryDirectory } from "../harness/daemons/index.ts";
 
 function open(dataDirectory: string): Promise<Runtime> {
   return openRuntime({ dataDirectory, listen: [{ host: "127.0.0.1" }], serve: false });
@@ -22,52 +22,48 @@ async function expectRightTree(store: Store): Promise<void> {
   });
 }
 
-it.skipIf(isReleasedMissing)(
-  "a store of release 0.1 gets its tree while it answers, and keeps it right if that release writes again",
-  async () => {
-    const directory = temporaryDirectory();
-    const released = newNode({ directory, release: "0.1" });
-    await released.start();
-    await released.answer("store", "create", "notes", "--root");
-    {
-      await using values = await KeyValues.connect(released);
-      await values.putMany(INDEX_STEP_COUNT + 100);
-    }
-    await released.kill();
+it("a store of release 0.1 gets its tree while it answers, and keeps it right if that release writes again", async () => {
+  const directory = temporaryDirectory();
+  const released = newNode({ directory, release: "0.1" });
+  await released.start();
+  await released.answer("store", "create", "notes", "--root");
+  {
+    await using values = await KeyValues.connect(released);
+    await values.putMany(INDEX_STEP_COUNT + 100);
+  }
+  await released.kill();
 
-    let count = 0;
-    {
-      await using host = await open(directory);
-      await using guest = await open(temporaryDirectory());
-      const store = host.node.open("notes");
-      const hasTree = (): boolean => store.logRows.table("fingerprints").count() > 0;
-      expect(hasTree()).toBe(false);
-      // Only a store with a peer needs a tree.
-      const { token } = await host.client.store.invite({ store: "notes" });
-      const joining = (async () => {
-        for await (const _step of guest.node.join(token));
-      })();
-      const writes: Promise<object>[] = [];
-      while (store.replica.offeredIds.isFarBehind) {
-        if (hasTree()) {
-          expect(await store.call("get", { key: utf8("many-1") })).toMatchObject({
-            value: utf8("1".repeat(20)),
-          });
-          if (writes.length === 0)
-            writes.push(store.call("put", { key: utf8("meanwhile"), value: utf8("v") }));
-        }
-        await store.turn();
-      }
-      expect(await Promise.all(writes)).toHaveLength(1);
-      await joining;
-      await expectRightTree(store);
-      await guest.close();
-      count = store.log.head.wseq;
-    }
-
-    await released.answer("--embedded", "put", "later", "v");
+  let count = 0;
+  {
     await using host = await open(directory);
-    expect(host.node.open("notes").log.head.wseq).toBe(count + 1);
-    await expectRightTree(host.node.open("notes"));
-  },
-);
+    await using guest = await open(temporaryDirectory());
+    const store = host.node.open("notes");
+    const hasTree = (): boolean => store.logRows.table("fingerprints").count() > 0;
+    expect(hasTree()).toBe(false);
+    // Only a store with a peer needs a tree.
+    const { token } = await host.client.store.invite({ store: "notes" });
+    const joining = (async () => {
+      for await (const _step of guest.node.join(token));
+    })();
+    const writes: Promise<object>[] = [];
+    while (store.replica.offeredIds.isFarBehind) {
+      if (hasTree()) {
+        expect(await store.call("get", { key: utf8("many-1") })).toMatchObject({
+          value: utf8("1".repeat(20)),
+        });
+        if (writes.length === 0) writes.push(store.call("put", { key: utf8("meanwhile"), value: utf8("v") }));
+      }
+      await store.turn();
+    }
+    expect(await Promise.all(writes)).toHaveLength(1);
+    await joining;
+    await expectRightTree(store);
+    await guest.close();
+    count = store.log.head.wseq;
+  }
+
+  await released.answer("--embedded", "put", "later", "v");
+  await using host = await open(directory);
+  expect(host.node.open("notes").log.head.wseq).toBe(count + 1);
+  await expectRightTree(host.node.open("notes"));
+});

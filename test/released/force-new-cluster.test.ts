@@ -12,7 +12,7 @@ import {
   lattice,
   type MemberProcess,
 } from "../../packages/proof/testkit/src/clusters/index.ts";
-import { isReleasedMissing, releasedCommand, type Release } from "../harness/daemons/index.ts";
+import { releasedCommand, type Release } from "../harness/daemons/index.ts";
 
 const FLAGS = ["--store", "notes=core:kvstore", "--bcrypt-cost", "4"];
 
@@ -20,7 +20,7 @@ function answer({ address }: MemberProcess, ...words: string[]): Promise<string>
   return runCluster(...words, "--endpoints", address, "--user", "root:secret");
 }
 
-test.skipIf(isReleasedMissing).each(effort<Release[]>(["0.4"], ["0.2", "0.3", "0.4"]))(
+test.each(effort<Release[]>(["0.4"], ["0.2", "0.3", "0.4"]))(
   "--force-new-cluster keeps every write, user, lease and store of release %s",
   async (release) => {
     await using cluster = await ProcessCluster.start(3, {

@@ -6,7 +6,7 @@ import { MemberProcess, type ServerProgram } from "../../packages/proof/testkit/
 import { freeSeat } from "../harness/clusters/free-seat.ts";
 import { LoneProcess } from "../harness/clusters/lone-process.ts";
 import { CURRENT, runCluster } from "../harness/clusters/programs.ts";
-import { isReleasedMissing, unpackReleasedData, type Release } from "../harness/daemons/releases.ts";
+import { unpackReleasedData, type Release } from "../harness/releases/index.ts";
 import { temporaryDirectory } from "../harness/temporary-directory.ts";
 import { until } from "../harness/until.ts";
 
@@ -31,49 +31,46 @@ export function itGoesOnInCluster(
     await ask(member, "get a --from-key"),
   ];
 
-  it.skipIf(isReleasedMissing)(
-    `a cluster member of ${release} is compacted, saved and replaced`,
-    async () => {
-      const directory = temporaryDirectory();
-      unpackReleasedData(release, directory);
-      const [old, restored] = [await LoneProcess.create(WITHOUT_INITIAL), await LoneProcess.create(CURRENT)];
-      renameSync(join(directory, "n1"), old.dataDirectory);
-      old.start();
-      await until(async () => expect(await ask(old, "status")).toMatch(/cluster version 4$/));
-      await ask(old, `member update n1 ${old.peerUrl}`);
-      await ask(old, "put later written");
-      const content = await contentOf(old);
-      expect(content).toEqual(["c1", expect.stringMatching(/color[^]*later/)]);
-      await ask(old, `compact ${revision} --physical`);
-      await expect(ask(old, `get color --rev ${revision - 1}`)).rejects.toThrow("compacted");
+  it(`a cluster member of ${release} is compacted, saved and replaced`, async () => {
+    const directory = temporaryDirectory();
+    unpackReleasedData(release, directory);
+    const [old, restored] = [await LoneProcess.create(WITHOUT_INITIAL), await LoneProcess.create(CURRENT)];
+    renameSync(join(directory, "n1"), old.dataDirectory);
+    old.start();
+    await until(async () => expect(await ask(old, "status")).toMatch(/cluster version 4$/));
+    await ask(old, `member update n1 ${old.peerUrl}`);
+    await ask(old, "put later written");
+    const content = await contentOf(old);
+    expect(content).toEqual(["c1", expect.stringMatching(/color[^]*later/)]);
+    await ask(old, `compact ${revision} --physical`);
+    await expect(ask(old, `get color --rev ${revision - 1}`)).rejects.toThrow("compacted");
 
-      const snapshot = join(directory, "later.snapshot");
-      await ask(old, `snapshot save ${snapshot}`);
-      await runCluster("snapshot", "restore", snapshot, ...restored.restoreFlags);
-      restored.start();
-      expect(await contentOf(restored)).toEqual(content);
+    const snapshot = join(directory, "later.snapshot");
+    await ask(old, `snapshot save ${snapshot}`);
+    await runCluster("snapshot", "restore", snapshot, ...restored.restoreFlags);
+    restored.start();
+    expect(await contentOf(restored)).toEqual(content);
 
-      const seat = await freeSeat("n2");
-      const newcomer = new MemberProcess({
-        program: CURRENT,
-        seat,
-        seats: [old.seat, seat],
-        isJoining: true,
-        directory,
-      });
-      onTestFinished(() => newcomer.end("SIGKILL"));
-      await ask(old, `member add ${newcomer.peerUrl}`);
-      newcomer.start();
-      expect(await contentOf(newcomer)).toEqual(content);
-      // The old member refuses until the newcomer has been connected for a while.
-      await until(
-        async () =>
-          !(await ask(newcomer, "member list")).includes(old.peerUrl.slice(7)) ||
-          (await ask(newcomer, "member remove n1")),
-      );
-      await old.ended();
-      await until(() => ask(newcomer, "put later written"));
-      expect(await contentOf(newcomer)).toEqual(content);
-    },
-  );
+    const seat = await freeSeat("n2");
+    const newcomer = new MemberProcess({
+      program: CURRENT,
+      seat,
+      seats: [old.seat, seat],
+      isJoining: true,
+      directory,
+    });
+    onTestFinished(() => newcomer.end("SIGKILL"));
+    await ask(old, `member add ${newcomer.peerUrl}`);
+    newcomer.start();
+    expect(await contentOf(newcomer)).toEqual(content);
+    // The old member refuses until the newcomer has been connected for a while.
+    await until(
+      async () =>
+        !(await ask(newcomer, "member list")).includes(old.peerUrl.slice(7)) ||
+        (await ask(newcomer, "member remove n1")),
+    );
+    await old.ended();
+    await until(() => ask(newcomer, "put later written"));
+    expect(await contentOf(newcomer)).toEqual(content);
+  });
 }

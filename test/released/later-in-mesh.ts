@@ -6,7 +6,6 @@ import { expect, it } from "vitest";
 import {
   expectRefusal,
   IN_PROCESS,
-  isReleasedMissing,
   newKeeper,
   newNode,
   SharedStore,
@@ -15,7 +14,7 @@ import {
   type Daemon,
 } from "../harness/daemons/index.ts";
 import type { KeeperDaemon } from "../harness/daemons/keeper-daemon.ts";
-import { RELEASES, unpackReleasedData, type Release } from "../harness/daemons/releases.ts";
+import { RELEASES, unpackReleasedData, type Release } from "../harness/releases/index.ts";
 import { isSoak } from "../harness/effort.ts";
 import { until } from "../harness/until.ts";
 
@@ -45,10 +44,8 @@ export function itGoesOnInMesh(team: OldTeam): void {
   const later = RELEASES.slice(RELEASES.indexOf(team.release) + 1);
   const ways = isSoak && later.length > 0 ? [[], later] : [[]];
   for (const way of ways)
-    it.skipIf(isReleasedMissing)(
-      `"${team.root}" goes on after ${[team.release, ...way, "today"].join(" -> ")}`,
-      () => expectToGoOn(team, way),
-    );
+    it(`"${team.root}" goes on after ${[team.release, ...way, "today"].join(" -> ")}`, () =>
+      expectToGoOn(team, way));
 }
 
 async function expectToGoOn(team: OldTeam, way: readonly Release[]): Promise<void> {

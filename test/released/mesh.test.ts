@@ -12,7 +12,6 @@ import {
   expectRefusal,
   expectSame,
   IN_PROCESS,
-  isReleasedMissing,
   newNode,
   startNode,
   withIdentityOf,
@@ -36,7 +35,7 @@ function withReset(text: string): string {
     );
 }
 
-describe.skipIf(isReleasedMissing)("nodes of today and of the releases", () => {
+describe("nodes of today and of the releases", () => {
   it("use each other's invites, and share writes with a spanning tree between them", async () => {
     const [eve, fay] = [newNode({ release: "0.1" }), newNode({ release: "0.1" })];
     const released = (["0.2", "0.3", "0.4"] as const).map((release) => newNode({ release }));

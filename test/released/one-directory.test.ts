@@ -9,7 +9,6 @@ import { CONTAINER, hasContainers } from "../container.ts";
 import {
   expectRefusal,
   freePort,
-  isReleasedMissing,
   newNode,
   releasedCommand,
   temporaryDirectory,
@@ -73,7 +72,7 @@ class OwningProcess extends Daemon {
   }
 }
 
-describe.skipIf(isReleasedMissing)("a data directory has only one owner", () => {
+describe("a data directory has only one owner", () => {
   /** The owner has written a key. */
   async function begin(kind: keyof typeof owners, first: Build, wrapper: readonly string[]) {
     const directory = temporaryDirectory();

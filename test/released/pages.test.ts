@@ -2,13 +2,7 @@
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import {
-  expectVerified,
-  isReleasedMissing,
-  newNode,
-  releasedPages,
-  sharedNode,
-} from "../harness/daemons/index.ts";
+import { expectVerified, newNode, releasedPages, sharedNode } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
 import { describeInBrowser } from "../web/browser.ts";
 import { failure, run } from "../web/in-tab.ts";
@@ -21,7 +15,7 @@ const APP = join(import.meta.dirname, "app.program.ts");
 const ENTRIES = `Object.fromEntries(await Array.fromAsync(notes.entries({ prefix: "k" })))`;
 const PHOTO = `new Blob(["photo ".repeat(200_000)])`;
 
-describe.skipIf(isReleasedMissing).each(["0.2", "0.3", "0.4"] as const)("beside release %s", (release) => {
+describe.each(["0.2", "0.3", "0.4"] as const)("beside release %s", (release) => {
   describeInBrowser("a site that is updated", () => {
     const node = sharedNode({ flags: ["--browsers"] });
     const [site, browser] = [new Site(), new Profile({ canGoOffline: true })];
@@ -166,7 +160,7 @@ describe.skipIf(isReleasedMissing).each(["0.2", "0.3", "0.4"] as const)("beside 
   });
 });
 
-describe.skipIf(isReleasedMissing).each(["0.3", "0.4"] as const)("beside release %s", (release) => {
+describe.each(["0.3", "0.4"] as const)("beside release %s", (release) => {
   describeInBrowser("an app that is updated", () => {
     const ISSUES = `return Promise.all((await team.tables.issues.list()).map(async ({ id, title, labels, description, scan }) => {
       const text = await description.open();

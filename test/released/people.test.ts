@@ -1,9 +1,9 @@
 /** A team that turns on people while members run the releases that know none. */
 import { describe, expect, it } from "vitest";
-import { expectRefusal, IN_PROCESS, isReleasedMissing, newNode } from "../harness/daemons/index.ts";
+import { expectRefusal, IN_PROCESS, newNode } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
 
-describe.skipIf(isReleasedMissing)("a store with people", () => {
+describe("a store with people", () => {
   it("pauses on both releases, which say so, and is right after their update", async () => {
     const [ann, phone] = [newNode(IN_PROCESS), newNode(IN_PROCESS)];
     const old = [newNode({ release: "0.1" }), newNode({ release: "0.2" })];

@@ -1,14 +1,8 @@
 /** A team in which one member runs a release that knows no windows. */
 import { describe, expect, it } from "vitest";
-import {
-  expectRefusal,
-  IN_PROCESS,
-  isReleasedMissing,
-  newNode,
-  SharedStore,
-} from "../harness/daemons/index.ts";
+import { expectRefusal, IN_PROCESS, newNode, SharedStore } from "../harness/daemons/index.ts";
 
-describe.skipIf(isReleasedMissing)("a store with a window", () => {
+describe("a store with a window", () => {
   it.each(["0.1", "0.2"] as const)(
     "stays closed on release %s, whose root goes on, and opens after the update",
     async (release) => {

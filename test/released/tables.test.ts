@@ -5,7 +5,6 @@ import { describe, expect, it } from "vitest";
 import {
   expectRefusal,
   IN_PROCESS,
-  isReleasedMissing,
   SharedStore,
   startNode,
   temporaryDirectory,
@@ -28,7 +27,7 @@ function expectSame(...nodes: Daemon[]): Promise<void> {
   );
 }
 
-describe.skipIf(isReleasedMissing)("tables of release 0.3", () => {
+describe("tables of release 0.3", () => {
   it("sync with it until they are upgraded, and keep their conflicts and authors", async () => {
     const [oldAnn, ben] = await Promise.all([startNode(OLD), startNode(OLD)]);
     await Promise.all([oldAnn.answer("node", "set-name", "ann"), ben.answer("node", "set-name", "ben")]);
@@ -71,7 +70,7 @@ describe.skipIf(isReleasedMissing)("tables of release 0.3", () => {
   });
 });
 
-describe.skipIf(isReleasedMissing)("a state that reads its snapshot in place", () => {
+describe("a state that reads its snapshot in place", () => {
   it("has the digest of release 0.4, which rebuilds it, and whose own state opens whole", async () => {
     const copying = { ...OLD, release: "0.4" } as const;
     const [ann, ben] = await Promise.all([startNode(copying), startNode(IN_PROCESS)]);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { VERSION } from "../../packages/runtime/src/version.ts";
 import { PACKAGE_PARENTS } from "../../scripts/workspace.ts";
-import { RELEASES } from "../harness/daemons/releases.ts";
+import { RELEASES } from "../harness/releases/index.ts";
 
 const root = join(import.meta.dirname, "../..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type BuildOptions } from "esbuild";
 import { packageFolder } from "../../scripts/workspace.ts";
-import { releasedPackages } from "../harness/daemons/releases.ts";
+import { releasedPackages } from "../harness/releases/index.ts";
 
 export type PageFiles = ReadonlyMap<string, Uint8Array | string>;
 

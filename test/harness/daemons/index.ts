@@ -17,7 +17,7 @@ export { freePort } from "../free-port.ts";
 export { Daemon, LATTICE } from "./daemon.ts";
 export { expectRefusal, expectSame, expectVerified } from "./expectations.ts";
 export { KeyValues } from "./key-values.ts";
-export { isReleasedMissing, releasedCommand, releasedPages, type Release } from "./releases.ts";
+export { releasedCommand, releasedPages, type Release } from "../releases/index.ts";
 export { SharedStore } from "./shared-store.ts";
 export {
   IN_PROCESS,

@@ -8,7 +8,7 @@ import { temporaryDirectory } from "../temporary-directory.ts";
 import { Daemon, type DaemonOptions } from "./daemon.ts";
 import { InProcessNode } from "./in-process-node.ts";
 import { KeeperDaemon, type KeeperOptions } from "./keeper-daemon.ts";
-import { releasedCommand, type Release } from "./releases.ts";
+import { releasedCommand, type Release } from "../releases/index.ts";
 
 interface Options extends Partial<DaemonOptions> {
   /** Default: today's build. */

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { releasedPackages } from "../daemons/releases.ts";
+import { releasedPackages } from "../releases/index.ts";
 import type { Entrance } from "./caddy.ts";
 import { Device } from "./device.ts";
 

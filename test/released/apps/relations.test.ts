@@ -2,7 +2,6 @@
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { isReleasedMissing } from "../../harness/daemons/index.ts";
 import { until } from "../../harness/until.ts";
 import { describeInBrowser } from "../../web/browser.ts";
 import { failure, run } from "../../web/in-tab.ts";
@@ -19,7 +18,7 @@ const CARDS = `(await team.tables.cards.list({ orderBy: "id" })).map(({ id, due 
 const ORPHANS = "(await team.orphans.ready()).map(({ row }) => row.id)";
 const STATES = "lives.map((live) => live.getSnapshot()).map(({ error, isReady }) => error?.code ?? isReady)";
 
-describe.skipIf(isReleasedMissing)("beside an app of release 0.4", () => {
+describe("beside an app of release 0.4", () => {
   describeInBrowser("an app with renames and relations", () => {
     const oldSite = new Site(() => appPage(join(import.meta.dirname, "older.program.ts"), "0.4"));
     const newSite = new Site(() => appPage(join(import.meta.dirname, "newer.program.ts")));

@@ -1,0 +1,50 @@
+/** Packs a release from its commit, with the scripts and the lockfile of that commit. */
+import { spawnSync } from "node:child_process";
+import { copyFileSync, mkdirSync, mkdtempDisposableSync, renameSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { root } from "../../../scripts/run.ts";
+import { RELEASE_SOURCES, type Release } from "./releases.ts";
+import { builtFolder, tarballName } from "./tarballs.ts";
+
+/** It needs `pnpm` on the PATH, where scripts/launch.mjs puts it. */
+export function buildRelease(release: Release): void {
+  const { packages } = RELEASE_SOURCES[release];
+  // Outside this checkout, so that the release finds none of today's packages in a parent folder.
+  using source = mkdtempDisposableSync(join(tmpdir(), "lattice-release-"));
+  checkOut(release, source.path);
+  runIn(source.path, ["pnpm", "install", "--frozen-lockfile"]);
+  runIn(source.path, ["pnpm", "exec", "node", "scripts/package.ts", ...packages]);
+  keepTarballs(release, join(source.path, "dist"));
+}
+
+function checkOut(release: Release, into: string): void {
+  const { commit } = RELEASE_SOURCES[release];
+  if (spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root }).status !== 0)
+    throw new Error(
+      `this checkout lacks commit ${commit} of release ${release}: run "git fetch --unshallow", or use a full clone`,
+    );
+  runIn(into, ["git", "clone", "--quiet", "--shared", "--no-checkout", root, "."]);
+  runIn(into, ["git", "checkout", "--quiet", "--detach", commit]);
+}
+
+/** The folder gets its name last, so an interrupted run leaves nothing that looks complete. */
+function keepTarballs(release: Release, from: string): void {
+  const folder = builtFolder(release);
+  const fresh = `${folder}.${process.pid}`;
+  mkdirSync(fresh, { recursive: true });
+  for (const name of RELEASE_SOURCES[release].packages) {
+    const file = tarballName(release, name);
+    copyFileSync(join(from, file), join(fresh, file));
+  }
+  rmSync(folder, { recursive: true, force: true });
+  renameSync(fresh, folder);
+}
+
+function runIn(folder: string, command: readonly [string, ...string[]]): void {
+  const [program, ...args] = command;
+  const PATH = [join(folder, "node_modules/.bin"), process.env["PATH"]].join(delimiter);
+  const env = { ...process.env, PATH, TURBO_TELEMETRY_DISABLED: "1" };
+  const { status, error, stdout, stderr } = spawnSync(program, args, { cwd: folder, env, encoding: "utf8" });
+  if (status !== 0) throw new Error(`"${command.join(" ")}" failed:\n${error?.message ?? stdout + stderr}`);
+}

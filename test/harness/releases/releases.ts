@@ -1,0 +1,32 @@
+/** The earlier releases, whose programs and data must keep working. */
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+
+export interface ReleaseSource {
+  readonly commit: string;
+  /** The version in its manifests. Release 0.2 calls itself 0.1.0 too. */
+  readonly version: string;
+  /** The packages that tests may install, without `@lattice/`. */
+  readonly packages: readonly string[];
+}
+
+const FOR_APPS = ["app", "browser", "cli", "create", "react", "runtime", "vite"];
+
+export const RELEASE_SOURCES = {
+  "0.1": { commit: "7dd3041", version: "0.1.0", packages: ["cli"] },
+  "0.2": { commit: "a12e7a6", version: "0.1.0", packages: ["browser", "cli"] },
+  "0.3": { commit: "6060278", version: "0.3.0", packages: FOR_APPS },
+  "0.4": { commit: "091333b8", version: "0.4.0", packages: [...FOR_APPS, "bindings"] },
+  "0.5": { commit: "219056ba", version: "0.5.0", packages: [...FOR_APPS, "bindings"] },
+} as const satisfies Record<string, ReleaseSource>;
+
+export type Release = keyof typeof RELEASE_SOURCES;
+
+/** Oldest first. */
+export const RELEASES = Object.keys(RELEASE_SOURCES) as readonly Release[];
+
+/** Unpacks the directories, exports and snapshots that a release has written. */
+export function unpackReleasedData(release: Release, directory: string): void {
+  const archive = join(import.meta.dirname, `../../released/data/${release}.tar.xz`);
+  execFileSync("tar", ["-xJf", archive, "-C", directory]);
+}
