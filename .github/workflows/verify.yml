@@ -1,4 +1,4 @@
-# The README's two commands and the first step of each path, on each system.
+# All tests on Linux. On each system, also the README's two commands and the first step of each path.
 # docs/run/systems.md says what is known without this.
 name: verify
 
@@ -11,6 +11,26 @@ permissions:
   contents: read
 
 jobs:
+  all-tests:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container:
+      # .ci/install needs root on Debian 12.
+      image: node:24-bookworm
+      # Tests make namespaces and mounts of their own, wait for orphans to end, and run browsers.
+      options: --privileged --init --shm-size=2g
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The earlier releases are built from their commits.
+          fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Run all tests
+        # The runner's user owns the checkout and the home folder, and Git and Firefox refuse those of others.
+        run: |
+          chown -R root: . "$HOME"
+          .ci/run
+
   verify:
     strategy:
       fail-fast: false
