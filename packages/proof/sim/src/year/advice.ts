@@ -5,6 +5,7 @@ import { Violation } from "../violation.ts";
 import type { Choices, Edge } from "./edges/edge.ts";
 import { giveUp, membersOf, type Club, type Device } from "./model.ts";
 import { DAY_MS, type Town } from "./town.ts";
+import { YearViolation } from "./year-violation.ts";
 
 const STEPS_MAX = 3;
 
@@ -141,7 +142,7 @@ export async function pursue<T>(goal: Goal<T>): Promise<{ result: T; choices: Ch
   for (;;) {
     const outcome = await attempt(await town.open(device), choices).then(
       (result) => ({ result }),
-      (error: unknown) => refusalOf(what, error),
+      (error: unknown) => refusalOf(goal, error),
     );
     if ("result" in outcome) {
       tell(
@@ -160,9 +161,10 @@ export async function pursue<T>(goal: Goal<T>): Promise<{ result: T; choices: Ch
     const steps = stepsFor(outcome, { town, device, club, choices }, { ...OF_ERRORS, ...goal.remedies });
     const step = steps.find(({ kind }) => !taken.includes(kind)) ?? steps[0];
     if (step === undefined || taken.length === STEPS_MAX)
-      throw new Violation(
+      throw new YearViolation(
         "dead end",
         `${what} on ${device.name}, after [${taken.join(", ")}]: ${lineOf(outcome)}`,
+        { device, club, goal: what, code: outcome.code },
       );
     taken.push(step.kind);
     await step.take();
@@ -251,9 +253,14 @@ function isWanted({ club, subject }: Situation & { subject: string }): boolean {
   return subject !== "" && devices.some(({ key }) => key.startsWith(subject));
 }
 
-function refusalOf(what: string, error: unknown): Problem {
+function refusalOf({ what, device, club }: Situation & { what: string }, error: unknown): Problem {
   if (error instanceof Violation) throw error;
   const { code, cause } = LatticeError.from(error);
   if (code !== "internal" && code !== "corrupt") return problemOf(error);
-  throw new Violation("error", `${what} failed with ${String(((cause ?? error) as Error).stack)}`);
+  throw new YearViolation("error", `${what} failed with ${String(((cause ?? error) as Error).stack)}`, {
+    device,
+    club,
+    goal: what,
+    code,
+  });
 }

@@ -13,7 +13,6 @@ import { assertNoWarnings } from "../life/simulate-life.ts";
 import type { LifeOutcome } from "../life/team.ts";
 import type { Events } from "../pairs.ts";
 import { settled } from "../scheduler.ts";
-import { Violation } from "../violation.ts";
 import { watchForBugs } from "../watch-for-bugs.ts";
 import { everybodyDropsBy, savePhrase as writeDown } from "./advice.ts";
 import { assertCalm, assertNothingLost } from "./checks.ts";
@@ -34,6 +33,7 @@ import { comeBack, create, join, reopenLink, write } from "./events/teams.ts";
 import { knownFaultOf } from "./known-faults.ts";
 import { Town, type Turn } from "./town.ts";
 import type { YearEvent, YearPlan } from "./year-plan.ts";
+import { YearViolation } from "./year-violation.ts";
 
 const EVENTS: Readonly<Record<YearEvent, (turn: Turn) => Promise<void>>> = {
   create,
@@ -117,7 +117,7 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
     await world.finish(endOfYear(turnOf(-2)), STUCK_MS);
     assertNoWarnings(world);
   } catch (error) {
-    const known = error instanceof Violation && knownFaultOf(town, error);
+    const known = error instanceof YearViolation && knownFaultOf(error, town);
     if (known) world.trace.meetKnownFault(known, error.message);
     else world.fail(error);
   }

@@ -1,5 +1,5 @@
 /** The people of a year, with their devices, two keepers, the network and the time. */
-import { toHex } from "@lattice/model";
+import { equalBytes, idText, toHex } from "@lattice/model";
 import { TICKET_LEVEL } from "@lattice/systemstore";
 import { SimKeeper } from "../life/keeper/sim-keeper.ts";
 import { Person } from "../life/person.ts";
@@ -15,6 +15,8 @@ const HOUR_MS = 3_600_000;
 export const DAY_MS: number = 24 * HOUR_MS;
 /** How long a person looks at a device. */
 const GLANCE_MS = 3_000;
+/** How long a keeper keeps a team that has removed it, and tells its devices of the change. */
+const RELEASED_KEEP_MS = 30 * DAY_MS;
 
 /** One event, and the source of its choices. */
 export interface Turn {
@@ -99,6 +101,7 @@ export class Town {
       host,
       edge: undefined,
       isOffline: false,
+      lastOnlineMs: this.world.wallMs,
       outranksPaper: false,
     });
     this.#wire();
@@ -122,6 +125,7 @@ export class Town {
 
   async close(...devices: readonly Device[]): Promise<void> {
     for (const device of devices) {
+      this.#noteLastOnline(device);
       await device.edge?.close();
       device.edge = undefined;
       await device.host.stop();
@@ -140,6 +144,7 @@ export class Town {
 
   goOffline(device: Device): void {
     this.world.tell(device, "is offline");
+    this.#noteLastOnline(device);
     device.isOffline = true;
     this.#wire();
   }
@@ -176,6 +181,27 @@ export class Town {
     this.keepers[1].clockError.skippedMs = this.keepers[0].clockError.skippedMs;
     for (const keeper of this.keepers) keeper.start();
     await this.world.pause(1.1 * HOUR_MS);
+    for (const club of this.clubs) this.#noteMissedMove(club);
+  }
+
+  /** Whether an open device still has a keeper for the team that the team has given up. */
+  listsFormerKeeper({ host }: Device, club: Club): boolean {
+    const { node } = host.machine;
+    const root = node?.people.roots().find(({ id }) => idText(id) === club.id);
+    return (
+      root !== undefined &&
+      node!.keepersOf(root).some((key) => !equalBytes(key, club.keeper.signer.publicKey))
+    );
+  }
+
+  #noteLastOnline(device: Device): void {
+    if (device.edge !== undefined && !device.isOffline) device.lastOnlineMs = this.world.wallMs;
+  }
+
+  #noteMissedMove({ movedAtMs, roles, missedMove }: Club): void {
+    if (movedAtMs === undefined || this.world.wallMs - movedAtMs < RELEASED_KEEP_MS) return;
+    for (const device of this.devices)
+      if (roles.has(device.human) && device.lastOnlineMs < movedAtMs) missedMove.add(device);
   }
 
   /** Two pages never reach each other. */

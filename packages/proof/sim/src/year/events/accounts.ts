@@ -1,12 +1,12 @@
 /** People lose the paper with their phrase, or get a second account by mistake. */
-import { Violation } from "../../violation.ts";
 import { look, pursue, savePhrase, type Goal } from "../advice.ts";
 import { assertNothingLost, assertOwnsRows } from "../checks.ts";
 import { rankOf, type Device } from "../model.ts";
 import type { Turn } from "../town.ts";
+import { YearViolation } from "../year-violation.ts";
 import { withAccount } from "./devices.ts";
 import { depart } from "./members.ts";
-import { askForInvite, insert, newClub } from "./teams.ts";
+import { anyAdminDevice, askForInvite, insert, newClub } from "./teams.ts";
 
 /** They may notice it when they want to leave a team. */
 export async function losePaper(turn: Turn): Promise<void> {
@@ -27,7 +27,9 @@ export async function losePaper(turn: Turn): Promise<void> {
   for (const other of human.devices.filter((each) => each !== device)) {
     const { problems } = await town.visit(other, (edge) => edge.account());
     if (!problems.some(({ advice }) => advice.some(({ kind }) => kind === "bring-teams")))
-      throw new Violation("dead end", `${other.name} does not say that it has the old phrase`);
+      throw new YearViolation("dead end", `${other.name} does not say that it has the old phrase`, {
+        device: other,
+      });
     await move(turn, { device: other, maker: device, oldPhrase: undefined });
   }
 }
@@ -40,8 +42,9 @@ export async function startSecondAccount(turn: Turn): Promise<void> {
   await town.visit(maker, () => savePhrase(town, maker).then(() => look(town, maker)));
   let club = random.pick(town.clubsOf(human));
   const role = rankOf(club, human) > 2 && random.chance(0.5) ? "admin" : "writer";
+  const inviter = random.chance(0.5) ? anyAdminDevice(turn, club) : undefined;
   const invite =
-    random.chance(0.5) && (await askForInvite(turn, club, { role, uses: role === "admin" ? 1 : 5 }));
+    inviter && (await askForInvite(turn, club, { role, uses: role === "admin" ? 1 : 5, inviter }));
   const device = town.newDevice(human);
   const edge = await town.goOnline(device);
   const name = town.next("team");
@@ -53,6 +56,7 @@ export async function startSecondAccount(turn: Turn): Promise<void> {
   for (const row of club.rows.filter((each) => each.device === device))
     [row.isConfirmed, row.isOrphan] = [true, !!invite];
   await move(turn, { device, maker, oldPhrase: random.chance(0.5) ? await edge.savePhrase() : undefined });
+  if (inviter !== undefined) club.merges.push({ device, inviter, atMs: town.world.wallMs });
   await town.visit(device, () =>
     assertNothingLost(town, device).then(() => assertOwnsRows(town, device, club)),
   );

@@ -1,10 +1,10 @@
 /** People get devices, lose them, and return with their phrase. */
 import type { Problem } from "@lattice/app";
-import { Violation } from "../../violation.ts";
 import { everybodyDropsBy, FORCE, look, pursue, savePhrase as writeDown } from "../advice.ts";
 import { assertNothingLost } from "../checks.ts";
 import { giveUp, membersOf, type Club, type Device, type Human } from "../model.ts";
 import { DAY_MS, type Town, type Turn } from "../town.ts";
+import { YearViolation } from "../year-violation.ts";
 import { depart } from "./members.ts";
 import { repeatChanges } from "./repeat-changes.ts";
 import { create, enter, newClub } from "./teams.ts";
@@ -57,7 +57,12 @@ export async function loseDevice(turn: Turn): Promise<void> {
     attempt: (edge, choices) => edge.removeDevice({ ...choices, device: lost.name, sinceMs, keep }),
   });
   if (done === undefined) return;
-  if (sinceMs > 0) town.world.trace.count("cuts with a time");
+  if (sinceMs > 0) {
+    town.world.trace.count("cuts with a time");
+    for (const { cuts, roles, former } of town.clubs)
+      if (roles.has(human) || former.has(human))
+        cuts.push({ device: lost, sinceMs, atMs: town.world.wallMs });
+  }
   if (done.result.some(({ code }) => code === "would-cut"))
     for (const club of town.clubs)
       giveUp(club, (row) => row.device === lost && row.atMs >= (sinceMs || Infinity));
@@ -85,9 +90,12 @@ async function awaitSecondCopy(turn: Turn, device: Device): Promise<void> {
   const [{ town }, { human }] = [turn, device];
   if (human.devices.length === 1) await linkDevice(turn, human);
   await everybodyDropsBy(town);
-  for (const { id, name } of town.clubsOf(human))
-    if (!(await town.visit(device, (edge) => edge.isKept(id))))
-      throw new Violation("nagging", `${device.name} names no second copy of ${name}`);
+  for (const club of town.clubsOf(human))
+    if (!(await town.visit(device, (edge) => edge.isKept(club.id))))
+      throw new YearViolation("nagging", `${device.name} names no second copy of ${club.name}`, {
+        device,
+        club,
+      });
 }
 
 /** A new machine gets everything from one that is left. */
@@ -151,9 +159,10 @@ export async function signOut(turn: Turn): Promise<void> {
   });
   if (done!.choices.force !== true) {
     if (human.uses === "plain app" && clubs.length > 1)
-      throw new Violation(
+      throw new YearViolation(
         "evicted",
         `${device.name} has deleted the only key for ${clubs[1]!.name} without a word`,
+        { device, club: clubs[1], goal: "signOut" },
       );
     human.isSaved = human.uses === "app";
     for (const row of clubs.flatMap(({ rows }) => rows)) row.isConfirmed ||= row.device === device;

@@ -1,10 +1,10 @@
 /** People change who is in a team. They do so on whatever device is at hand, whether or not it has synced. */
 import type { Role } from "@lattice/app";
-import { Violation } from "../../violation.ts";
 import { FORCE, look, pursue } from "../advice.ts";
 import type { Choices, Edge } from "../edges/edge.ts";
-import { giveUp, membersOf, rankOf, type Club, type Device, type Human } from "../model.ts";
+import { giveUp, membersOf, rankOf, type Club, type Departure, type Device, type Human } from "../model.ts";
 import type { Turn } from "../town.ts";
+import { YearViolation } from "../year-violation.ts";
 import { askForInvite, comeBack, join, write } from "./teams.ts";
 
 export async function withdraw(turn: Turn): Promise<void> {
@@ -95,10 +95,12 @@ export async function depart(turn: Turn, club: Club, device: Device): Promise<vo
     attempt: (edge, choices) => edge.leave(club.id, choices),
     remedies: { ...FORCE, "name-owner": () => nameOwner },
   });
-  part(club, device.human, { key: device.key, wasRemoved: false });
+  const departure = part(club, device.human, { key: device.key, wasRemoved: false });
+  const hasKeysLeft = done!.result.some(({ code }) => code === "keys-remain");
+  if (hasKeysLeft && device.human.hasLostPaper === true) departure.leftWithoutPhraseOn = device;
   await town.visit(device, () => look(town, device));
   const [admin] = membersOf(club, "owner");
-  if (admin === undefined || !done!.result.some(({ code }) => code === "keys-remain")) return;
+  if (admin === undefined || !hasKeysLeft) return;
   const asked = { town, club, device: admin.devices[0]!, what: "remove the rest", remedies: FORCE };
   await town.visit(asked.device, () =>
     pursue({
@@ -106,6 +108,7 @@ export async function depart(turn: Turn, club: Club, device: Device): Promise<vo
       attempt: (edge, choices) => edge.remove(club.id, { ...choices, member: device.human.name }),
     }),
   );
+  departure.wasFinishedByAdmin = true;
 }
 
 /** Mistaken input is refused. The checks at the end show that it has changed nothing. */
@@ -127,7 +130,7 @@ export async function blunder({ town, random }: Turn): Promise<void> {
   };
   for (const [what, attempt] of random.shuffled(Object.entries(blunders)).slice(0, 4))
     if (await pursue({ town, device, club, what: `blunder with ${what}`, attempt, isImpossible: () => true }))
-      throw new Violation("blunder", `${device.name} accepts ${what}`);
+      throw new YearViolation("blunder", `${device.name} accepts ${what}`, { device, club, goal: what });
 }
 
 interface Change {
@@ -177,8 +180,16 @@ function heirOf(club: Club): Human | undefined {
     .find(({ uses }) => uses !== "plain app");
 }
 
-function part(club: Club, human: Human, how: { key: string; wasRemoved: boolean }): void {
+function part(club: Club, human: Human, how: Pick<Departure, "key" | "wasRemoved">): Departure {
+  const departure = {
+    ...how,
+    role: club.roles.get(human)!,
+    wasFinishedByAdmin: false,
+    leftWithoutPhraseOn: undefined,
+  };
   club.roles.delete(human);
-  club.former.set(human, how);
+  club.returns.delete(human);
+  club.former.set(human, departure);
   giveUp(club, (row) => row.device.human === human && !row.isConfirmed);
+  return departure;
 }

@@ -1,13 +1,10 @@
 /** People create teams, enter them, and write. */
-import { Violation } from "../../violation.ts";
 import { look, pursue, savePhrase, type Goal } from "../advice.ts";
 import { assertOwnsRows } from "../checks.ts";
 import type { Edge, TableName } from "../edges/edge.ts";
 import { membersOf, type Club, type Device, type Human } from "../model.ts";
 import type { Town, Turn } from "../town.ts";
-
-/** A known fault: a device that has left without the oldest phrase counts as signed out, so it does not return with its person. */
-export const LONE_RETURN = "lone return";
+import { YearViolation } from "../year-violation.ts";
 
 const GROUP_SIZE = 20;
 
@@ -38,6 +35,11 @@ export function newClub(town: Town, { id, name, owner }: { id: string; name: str
     former: new Map(),
     groupLink: undefined,
     rows: [],
+    returns: new Map(),
+    merges: [],
+    cuts: [],
+    movedAtMs: undefined,
+    missedMove: new Set(),
   });
   return town.clubs.at(-1)!;
 }
@@ -63,12 +65,10 @@ export async function comeBack(turn: Turn, club = turn.random.pick(turn.town.clu
   const human = turn.random.pick([...club.former.keys()]);
   if (human === undefined) return;
   const hasLeftInPart = human.hasLostPaper === true && !club.former.get(human)!.wasRemoved;
-  await enter(turn, { club, human, uses: turn.random.pick([1, GROUP_SIZE]) }).catch((error: unknown) => {
-    throw hasLeftInPart && error instanceof Violation ? new Violation(LONE_RETURN, error.message) : error;
-  });
+  await enter(turn, { club, human, uses: turn.random.pick([1, GROUP_SIZE]) });
   for (const device of hasLeftInPart ? human.devices : [])
     if (!(await turn.town.visit(device, (edge) => edge.show(club.id))))
-      throw new Violation(LONE_RETURN, `${device.name} stays out`);
+      throw new YearViolation("evicted", `${device.name} stays out of ${club.name}`, { device, club });
   turn.town.world.trace.count("returns");
 }
 
@@ -108,10 +108,16 @@ export async function enter(
   });
   const shown = await (await town.goOnline(device)).show(club.id);
   if (shown === undefined)
-    throw new Violation("evicted", `${device.name} has joined ${club.name}, but is not in it`);
+    throw new YearViolation("evicted", `${device.name} has joined ${club.name}, but is not in it`, {
+      device,
+      club,
+      goal: "join",
+    });
   // A readmission by hand gives the earlier role.
   club.roles.set(human, (former && shown.people.find(({ name }) => name === human.name)?.role) || role);
   club.former.delete(human);
+  const otherDevices = human.devices.filter((each) => each !== device);
+  if (former !== undefined) club.returns.set(human, { departure: former, device, otherDevices });
   await assertOwnsRows(town, device, club);
   await arrive(turn, device, club);
 }
@@ -119,9 +125,13 @@ export async function enter(
 export async function askForInvite(
   turn: Turn,
   club: Club,
-  wanted: Parameters<Edge["invite"]>[1] = { role: "writer", uses: GROUP_SIZE },
+  { inviter, ...wanted }: Parameters<Edge["invite"]>[1] & { inviter?: Device } = {
+    role: "writer",
+    uses: GROUP_SIZE,
+  },
 ): Promise<string> {
   const invite = await askAdmin(turn, club, {
+    device: inviter,
     what: "invite",
     attempt: (edge) => edge.invite(club.id, wanted),
   });
@@ -131,15 +141,20 @@ export async function askForInvite(
 
 /** One of them opens a device, and does it. */
 export async function askAdmin<T>(
-  { town, random }: Turn,
+  turn: Turn,
   club: Club,
-  goal: Omit<Goal<T>, "town" | "device">,
+  goal: Omit<Goal<T>, "town" | "device"> & { device?: Device | undefined },
 ): Promise<T> {
-  const device = random.pick(random.pick(membersOf(club, "admin")).devices);
+  const { town } = turn;
+  const device = goal.device ?? anyAdminDevice(turn, club);
   return await town.visit(device, async () => {
     await look(town, device);
     return (await pursue({ ...goal, town, device, club }))!.result;
   });
+}
+
+export function anyAdminDevice({ random }: Turn, club: Club): Device {
+  return random.pick(random.pick(membersOf(club, "admin")).devices);
 }
 
 async function arrive(turn: Turn, device: Device, club: Club): Promise<void> {

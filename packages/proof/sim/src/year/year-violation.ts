@@ -1,0 +1,33 @@
+import type { Problem, Role } from "@lattice/app";
+import { Violation } from "../violation.ts";
+import type { Club, Device, Human, Row } from "./model.ts";
+
+export type YearCheck = "blunder" | "dead end" | "error" | "evicted" | "lost" | "nagging" | "role" | "twice";
+
+/** What a violation is about. Code decides by these facts, and never by the message. */
+export interface Facts {
+  /** The device that shows the violation. */
+  readonly device: Device;
+  readonly club?: Club | undefined;
+  /** The person that the device lists wrongly, and the role that it shows for them. */
+  readonly human?: Human;
+  readonly shownRole?: Role | undefined;
+  /** The row that the device cannot read, and the text that it shows instead. */
+  readonly row?: Row;
+  readonly shownText?: string | undefined;
+  /** The goal that has failed, as the timeline names it. */
+  readonly goal?: string;
+  /** The code of the refusal or warning. */
+  readonly code?: Problem["code"] | undefined;
+}
+
+/** A broken rule of a year. */
+export class YearViolation extends Violation {
+  declare readonly check: YearCheck;
+  readonly facts: Facts;
+
+  constructor(check: YearCheck, message: string, facts: Facts) {
+    super(check, message);
+    this.facts = facts;
+  }
+}
