@@ -7,6 +7,8 @@ import type { Town, Turn } from "../town.ts";
 import { YearViolation } from "../year-violation.ts";
 
 const GROUP_SIZE = 20;
+/** The subject of the advice to ask for an invite, if one for a group does not work. */
+const OWN_INVITE = "for one of your own";
 
 export async function create(turn: Turn): Promise<void> {
   const { town, random } = turn;
@@ -81,6 +83,7 @@ export async function enter(
   const [device, former] = [random.pick(human.devices), club.former.get(human)];
   const role = uses === 1 && !former && human.uses !== "plain app" && random.chance(0.5) ? "admin" : "writer";
   const ask = (): Promise<string> => askForInvite(turn, club, { role, uses });
+  const askForOwn = (): Promise<string> => askForInvite(turn, club, { role, uses: 1 });
   let invite = (uses > 1 && club.groupLink) || (await ask());
   const readmit = (): Promise<unknown> =>
     askAdmin(turn, club, {
@@ -102,7 +105,10 @@ export async function enter(
     what: `join ${former ? `after ${former.wasRemoved ? "a removal" : "leaving"} ` : ""}with ${uses} uses`,
     attempt: (edge, choices) => edge.join(invite, choices),
     remedies: {
-      "ask-invite": () => async () => (invite = await ask()),
+      "ask-invite":
+        ({ subject }) =>
+        async () =>
+          (invite = await (subject === OWN_INVITE ? askForOwn() : ask())),
       "ask-readmission": () => former && readmit,
     },
   });
