@@ -57,8 +57,8 @@ export class Chronicle {
   readonly checkpoints = new Map<string, KnownCheckpoint>();
   /** Whether an admin has signed a snapshot with false rows. The model cannot tell what that has. */
   hasForgery = false;
-  /** Whether a device has written a cut while it lacked the first key. */
-  hasBlindCut = false;
+  /** The cuts that devices have written while they lacked the first key. */
+  readonly blindCuts: Write[] = [];
   /** Whether a joined span has covered a write that its snapshot was not made from. */
   hasHiddenFork = false;
   /** Whether the spans of two branches have overlapped. */

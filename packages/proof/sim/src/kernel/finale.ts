@@ -152,8 +152,9 @@ async function attackAgain(turn: Turn): Promise<void> {
     const { isHostile, publicKey } = cast.key(each.author);
     const terms = system.standingOf(publicKey)?.terms ?? [];
     const isNoLongerDevice = !hadPeople && isHostile && terms.some(({ kind }) => kind !== undefined);
+    const isCutBlindly = cast.chronicle.blindCuts.some((cut) => isCutOf(cut, each));
     // The limits of encryption.md and people.md name both.
-    const isKnown = wasLocked ? cast.chronicle.hasBlindCut : verdict === "cut" && isNoLongerDevice;
+    const isKnown = wasLocked ? isCutBlindly : verdict === "cut" && isNoLongerDevice;
     if (!isKnown) throw new Violation(check, message);
     cast.trace.meetKnownFault(check, message);
   }

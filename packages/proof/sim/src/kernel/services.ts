@@ -78,7 +78,7 @@ export async function withServices<T>(
     return await use({ root, children, childCuts, roles });
   } finally {
     const added = site.noteWrites();
-    cast.chronicle.hasBlindCut ||= isBlind && added.some(({ op }) => op?.oneofKind === "cut");
+    if (isBlind) cast.chronicle.blindCuts.push(...added.filter(({ op }) => op?.oneofKind === "cut"));
     if (added.length > 0) cast.tell(user, `writes the fence or cuts: ${namesOf(added)}`);
   }
 }
