@@ -1,6 +1,6 @@
 /** Rule 5: in the end the members agree on who they are and on the data, removed devices are out, and nothing that a thief has written counts. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, toHex } from "@lattice/model";
+import { codeIn, equalBytes, say, toHex } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { calm } from "./commands/mishaps.ts";
@@ -67,14 +67,17 @@ async function correctClocks(team: Team): Promise<void> {
 /** A checkpoint may be on its way, so two members get some time to agree. */
 async function assertSameData(team: Team, one: Person, other: Person): Promise<void> {
   // Members on different checkpoints do not sync a store until an admin has decided. They must say so.
-  const hasWarned = (): boolean => [one, other].some((person) => person.warnsOf("checkpoint"));
+  const hasWarned = (store: KnownStore): boolean =>
+    [one, other]
+      .flatMap((person) => person.warningsAbout(storeOn(person, store)))
+      .some((warning) => say(warning).includes("checkpoint"));
   const differenceIn = (store: KnownStore): string[] => {
     const [own, theirs, { path }] = [storeOn(one, store), storeOn(other, store), store];
     if (own === undefined || theirs === undefined) return [];
     const [ownName, theirName] = [own, theirs].map(({ history }) =>
       toHex(history.snapshot?.ref.name ?? new Uint8Array(0)),
     );
-    if (ownName !== theirName) return hasWarned() ? [] : [`checkpoints of ${path}`];
+    if (ownName !== theirName) return hasWarned(store) ? [] : [`checkpoints of ${path}`];
     if (!own.log.head.setSum.equals(theirs.log.head.setSum)) return [`writes in ${path}`];
     return equalBytes(own.state!.digest(), theirs.state!.digest()) ? [] : [`states of ${path}`];
   };
@@ -94,11 +97,15 @@ function isToldOut({ person }: View): boolean {
 
 /** A later removal has not seen this one, and has cut it. An admin is told that the member is back. */
 function isMissed(views: readonly View[], { devices }: Removal): boolean {
-  return views.some(({ person, root }) =>
-    devices.some(({ machine }) =>
-      person.warnsOf(`has cut an earlier one of ${root.system.memberName(machine.key)}`),
-    ),
-  );
+  return views.some(({ person, root }) => {
+    const labels = devices.map(({ machine }) => person.machine.node!.labelOf(root, machine.key));
+    return person
+      .warningsAbout(root)
+      .map(codeIn)
+      .some(
+        (problem) => problem?.code === "member-doubtful" && labels.includes(String(problem.data["member"])),
+      );
+  });
 }
 
 function assertOut({ person, root: { system } }: View, { user, devices }: Removal): void {

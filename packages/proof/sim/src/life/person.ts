@@ -1,9 +1,9 @@
 /** A person at one machine, with a client for its node. It also shows what is really on the disk. */
 import { inProcessClient, methodsOfStore, nodeHandlers, type LatticeClient } from "@lattice/api";
 import { NodeFiles } from "@lattice/files";
-import { PoisonReason } from "@lattice/kernel";
+import { PoisonReason, type Store } from "@lattice/kernel";
 import { kvstore, KvStoreClient } from "@lattice/kvstore";
-import { equalBytes, formatStoreId, say, type StoreId } from "@lattice/model";
+import { equalBytes, formatStoreId, say, type Reason, type StoreId } from "@lattice/model";
 import type { StoreRow } from "@lattice/node";
 import { rows, RowsClient } from "@lattice/rows";
 import type { Methods } from "@lattice/store";
@@ -127,6 +127,12 @@ export class Person implements Holder {
 
   warnsOf(text: string): boolean {
     return this.machine.node!.warnings().some((warning) => say(warning).includes(text));
+  }
+
+  /** Only the warnings about this store. */
+  warningsAbout(store: Store | undefined): Reason[] {
+    const node = this.machine.node!;
+    return store === undefined ? [] : node.warningsOf(node.entryOf(store));
   }
 
   get isLeaving(): boolean {

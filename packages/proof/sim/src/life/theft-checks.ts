@@ -1,5 +1,5 @@
 /** A part of rule 5: after a removal, nothing that a thief has written counts. */
-import { equalBytes } from "@lattice/model";
+import { equalBytes, say } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import { isClosedStore } from "./commands/backups.ts";
 import { isReadable, versionsOf } from "./cells.ts";
@@ -25,7 +25,9 @@ export async function assertVoid(team: Team, person: Person, loot: Loot): Promis
     return await assertVoid(team, person, loot);
   }
   // Only an archive can undo what a checkpoint has made final, and none may be left. But the node must say what stays.
-  if (!DISPUTES.some((text) => person.warnsOf(text))) throw new Violation("theft", problem);
+  const warnings = person.warningsAbout(storeOn(person, write.store)).map((warning) => say(warning));
+  if (!warnings.some((line) => DISPUTES.some((text) => line.includes(text))))
+    throw new Violation("theft", problem);
   team.trace.count("thefts that stay with a warning");
 }
 
