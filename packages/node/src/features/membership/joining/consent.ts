@@ -70,7 +70,19 @@ async function byPhrase(link: StoreLink, phrase: string, join: Asker): Promise<C
   const credentials = ofPhrase(phrase, { genesisHash, heads: join.heads }, join.newcomer);
   const [{ peer: inviter, addresses }, ...others] = otherMembers(link, join.self);
   const helpers = others.map((member) => ({ ...member, admits: true }));
-  return await askMembers({ genesisHash, inviter, addresses, helpers }, credentials, join);
+  try {
+    return await askMembers({ genesisHash, inviter, addresses, helpers }, credentials, join);
+  } catch (error) {
+    // A keeper that the team has left knows no phrase of it any more, but the link may also name the present one.
+    const keepers = link.members.filter(({ isKeeper }) => isKeeper === true);
+    const members = keepers.filter(({ peer }) => !equalBytes(peer, inviter));
+    const mayHaveMoved = members.length > 0 && members.length < keepers.length;
+    if (!mayHaveMoved || LatticeError.from(error).code !== "invite-invalid") throw error;
+    return await byPhrase({ ...link, members }, phrase, join).catch((later: unknown) => {
+      // The first refusal says more than a keeper that is unreachable.
+      throw LatticeError.from(later).code === "unavailable" ? error : later;
+    });
+  }
 }
 
 async function askMembers(
