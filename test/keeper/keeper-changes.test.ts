@@ -77,7 +77,7 @@ it.each(["page", "command", "phrase"])(
     expect(await refusalOf(app.recover({ phrase, keeper }))).toEqual([
       "account-not-found",
       {},
-      "recover,save-account",
+      "join-team,save-account",
     ]);
     expect(await titlesOf(await app.join(link, { phrase }))).toEqual(["sail"]);
     await app.account.save({ phrase });
