@@ -105,8 +105,9 @@ async function joinToTheEnd(world: World, guest: CrashNode, token: string): Prom
       const { code, message } = error as { code?: string; message: string };
       world.note(`retrying the join: ${message}`);
       failures.push(`${code}: ${message}`);
-      if (message.startsWith("joined, but ")) return undefined;
       if (code !== "unavailable") break;
+      // The node has the store, and finishes the first sync by itself.
+      if (message.startsWith("joined, but ")) return undefined;
     }
   }
   throw new CrashFault("the join does not succeed", failures);
