@@ -1,4 +1,4 @@
 /** Returns content for `team.upload`, which cannot read a `Blob` of React Native. */
-export function blobOf(bytes: Uint8Array<ArrayBuffer>, type = ""): Blob {
-  return new Blob([bytes], { type });
+export function blobOf(bytes: Uint8Array, type = ""): Blob {
+  return new Blob([bytes as Uint8Array<ArrayBuffer>], { type });
 }

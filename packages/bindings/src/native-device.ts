@@ -15,10 +15,11 @@ import { openBrowserTransport } from "@lattice/net/browser";
 import { INVENTORY_TABLES, NodeCore } from "@lattice/node";
 import { rows } from "@lattice/rows";
 import type { StoreType } from "@lattice/store";
+import type { Cryptography } from "./cryptography.ts";
 import { eraseSeed, loadSeed, type KeyStore } from "./identity.ts";
 import { Database, type Sqlite } from "./sqlite/database.ts";
 import { StoreFiles } from "./sqlite/store-files.ts";
-import { useCryptography, useRandomValues, type Cryptography } from "./web/cryptography.ts";
+import { useCryptography, useRandomValues } from "./web/cryptography.ts";
 import { network } from "./web/web-socket.ts";
 
 export interface NativeDeviceOptions {

@@ -7,7 +7,7 @@ import { fromHex } from "@lattice/model";
 import { blobOf } from "../blob-of.ts";
 import type { KeyStore } from "../identity.ts";
 import { nativeDevice } from "../native-device.ts";
-import type { Cryptography } from "../web/cryptography.ts";
+import type { Cryptography } from "../cryptography.ts";
 import { appSchemaOf, type HostSchema } from "./app-schema.ts";
 import { lend, serve } from "./calls.ts";
 import { host } from "./host.ts";

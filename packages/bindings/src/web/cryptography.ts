@@ -1,15 +1,7 @@
 /** Takes the place of the two functions of noble through which all content passes. Without a JIT, those do about 0.5 MB a second. */
 import * as ciphers from "@noble/ciphers/chacha.js";
 import * as hashes from "@noble/hashes/sha2.js";
-
-/** SHA-256 and ChaCha20-Poly1305 (RFC 8439) in native code. */
-export interface Cryptography {
-  sha256(bytes: Uint8Array): Uint8Array;
-  /** The result ends with the tag. */
-  seal(key: Uint8Array, nonce: Uint8Array, aad: Uint8Array, plain: Uint8Array): Uint8Array;
-  /** Must throw if the tag is wrong. */
-  open(key: Uint8Array, nonce: Uint8Array, aad: Uint8Array, sealed: Uint8Array): Uint8Array;
-}
+import type { Cryptography } from "../cryptography.ts";
 
 const SURELY_RANDOM_BYTES = 16;
 
