@@ -6,13 +6,15 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { root, toSlashes } from "../run.ts";
 import { packageFolder } from "../workspace.ts";
+import { interchangeable } from "./interchangeable.ts";
 
 /** A comment of protobuf-ts that only repeats the declaration. They are half of the generated types. */
 const BARE_NOTE = /^ *\/\*\*\n *\* @generated [^\n]*\n *\*\/\n/gm;
 /** The same note at the end of a comment that says more. */
 const TRAILING_NOTE = /^ *\*\n *\* @generated [^\n]*\n/gm;
-const SPECIFIER = /((?:from|import) "|import\(")([^"]+)(")/g;
-const NAMES = /(?:import|export)(?: type)? \{([^}]*)\} from "([^"]+)"|import\("([^"]+)"\)\.(\w+)/g;
+/** The imports of an example in a comment must stay as users write them. */
+const SPECIFIER = /((?:from|import) "|import\(")([^"]+)(")(?<!^ *\* .*)/gm;
+const NAMES = /^(?:import|export)(?: type)? \{([^}]*)\} from "([^"]+)"|import\("([^"]+)"\)\.(\w+)/gm;
 const ALL_OF = /^export \* from "([^"]+)"/gm;
 /** All messages of a .proto file, or its clients. These are copied only if they are used, because they are large. */
 const GENERATED = /^export (?:\* as (\w+)|\{([^}]*)\}(?= from "[^"]+\.client\.ts")) from "([^"]+)";\n/gm;
@@ -82,7 +84,8 @@ export function copyDeclarations({ entries, into, external }: CopyOptions): Read
         return `${before}${path.startsWith(".") ? path : `./${path}`}${after}`;
       });
     mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, forOlderTypeScript(own.replaceAll(BARE_NOTE, "").replaceAll(TRAILING_NOTE, "")));
+    const withoutNotes = own.replaceAll(BARE_NOTE, "").replaceAll(TRAILING_NOTE, "");
+    writeFileSync(target, forOlderTypeScript(interchangeable(withoutNotes, placeOf(file))));
   }
   return new Map(entries.map((entry) => [entry, placeOf(entry)]));
 }
@@ -109,9 +112,10 @@ function packageOf(declaration: string): string {
   return declaration.slice(0, toSlashes(declaration).lastIndexOf("/dist/"));
 }
 
-/** Before 5.7, `Uint8Array` had no type argument. */
+/** Before 5.7, `Uint8Array` had no type argument. Since then, `slice` returns the kind that the web's functions require. */
 function forOlderTypeScript(text: string): string {
   return text
+    .replaceAll("Uint8Array<ArrayBuffer>", 'ReturnType<Uint8Array["slice"]>')
     .replaceAll(/\b(Uint8Array|Buffer)<(?:ArrayBuffer|ArrayBufferLike)>/g, "$1")
     .replace(/\n\/\/# sourceMappingURL=.*\n?$/, "\n");
 }
