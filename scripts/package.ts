@@ -3,6 +3,8 @@
  *
  *     pnpm package [NAME …]         packs all packages, or some
  *     pnpm package --try [JOB …]    packs what the jobs need, installs it into empty folders, and uses it. Default: starter
+ *
+ * The job `starter` also type-checks the examples of the docs: see package/examples/contexts.md.
  */
 import { parseArgs } from "node:util";
 import { buildAfresh } from "./build.ts";

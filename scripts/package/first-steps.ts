@@ -22,6 +22,14 @@ export function commandTo(purpose: string): string {
   return command;
 }
 
+/** Returns the first `npm install` of some packages in the prose of a page of docs/build. */
+export function installCommandOf(page: string): string {
+  const text = readFileSync(join(root, "docs/build", page), "utf8");
+  const [, command] = /`(npm install [^`]+)`/.exec(text) ?? [];
+  if (command === undefined) throw new Error(`${page} has no command that installs packages`);
+  return command;
+}
+
 /** Returns the files of the app in `folder` that the diffs of app.md change. A diff belongs to the last file named before it. */
 export function editedApp(folder: string): Record<string, string> {
   const files: Record<string, string> = {};

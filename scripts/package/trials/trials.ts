@@ -5,6 +5,8 @@ import { commandsOfStep, commandTo } from "../first-steps.ts";
 import { readManifest } from "../pack.ts";
 import { PACKAGES } from "../packages.ts";
 import { askGit } from "../repository.ts";
+import { CROSSINGS } from "./crossings.ts";
+import { EXAMPLE_TYPES, INSTALL_FOR_EXAMPLES, JSON_TYPE_TUTORIAL } from "./doc-examples.ts";
 import type { Installed } from "./installed.ts";
 import type { JobName } from "./jobs.ts";
 import {
@@ -50,7 +52,7 @@ const TYPES = ["typescript@5.4", "@types/node@22", "react@19.3.1", "@types/react
 const [GLOBAL, LOCAL] = [runNode("global/bin/lattice"), runNode("node_modules/.bin/lattice")];
 
 export const JOBS: Readonly<Record<JobName, readonly Trial[]>> = {
-  starter: [starter(12)],
+  starter: [starterAndDocs()],
   "npm-10": [starter(10), commandAndTutorial(10)],
   "npm-11": [starter(11), commandAndTutorial(11)],
   "npm-12": [commandAndTutorial(12)],
@@ -122,6 +124,16 @@ function starter(npm: number): Trial {
     // The last command starts the app, which is one of the uses.
     install: ["cd lattice", ...commandsOfStep("app.md", 1).slice(0, -1)],
     uses: STARTER,
+  };
+}
+
+/** The examples share the starter's installation, which has most of what they import. */
+function starterAndDocs(): Trial {
+  return {
+    ...starter(12),
+    name: "the starter and the docs' examples",
+    packages: PACKAGES,
+    uses: [...STARTER, JSON_TYPE_TUTORIAL, INSTALL_FOR_EXAMPLES, EXAMPLE_TYPES, CROSSINGS],
   };
 }
 

@@ -108,7 +108,7 @@ export async function runUses(uses: readonly Use[], where: Where): Promise<strin
     const output = await run(command, { ...where, input });
     if (expected?.test(output) === false)
       throw new Error(`${command.join(" ")}: unexpected output: ${output}`);
-    if (inspect !== undefined) notes.push(inspect(folder));
+    if (inspect !== undefined) notes.push(inspect(folder, output));
   }
   return notes;
 }

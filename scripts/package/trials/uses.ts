@@ -11,8 +11,8 @@ export interface Use {
   readonly command: readonly string[];
   readonly input?: string;
   readonly expected?: RegExp;
-  /** Checks the files that the command wrote. Returns a figure to print. */
-  readonly inspect?: (folder: string) => string;
+  /** Checks the command's output, or the files that it wrote. Returns a figure to print. */
+  readonly inspect?: (folder: string, output: string) => string;
 }
 
 export const LIBRARIES: readonly string[] = [
@@ -91,7 +91,7 @@ export const TUTORIAL: Use = {
   expected: /^3$/m,
 };
 
-function inFolder(folder: string, files: Readonly<Record<string, string>>): Record<string, string> {
+export function inFolder(folder: string, files: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(Object.entries(files).map(([file, text]) => [`${folder}/${file}`, text]));
 }
 

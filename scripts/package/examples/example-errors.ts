@@ -1,0 +1,22 @@
+import { CONTEXTS } from "./contexts.ts";
+import type { ExampleModule } from "./example-modules.ts";
+
+/** An error of tsc, with the indented lines that explain it. */
+const ERROR = /^(?:(.+?)\((\d+),\d+\): )?error (TS\d+).*(?:\n .*)*/gm;
+/** Parameters and caught errors without a type. JavaScript has no syntax for one. */
+const UNTYPED: readonly string[] = ["TS7006", "TS7031", "TS18046"];
+const UNKNOWN_NAME = "TS2304";
+
+/** Returns the errors in the output of tsc that are ours. Those of an example name its line in the document or comment. */
+export function exampleErrors(output: string, modules: readonly ExampleModule[]): string[] {
+  return [...output.matchAll(ERROR)].flatMap(([text, file = "", line, code]) => {
+    if (/node_modules\/(?!@lattice\/)(?!.*node_modules\/)/.test(file)) return [];
+    if (/\.jsx?$/.test(file) && UNTYPED.includes(code!)) return [];
+    const found = modules.find(({ path }) => path === file);
+    if (found === undefined) return text;
+    const { example, addedLines } = found;
+    const place = `${example.source}:${example.line + Number(line) - 1 - addedLines}`;
+    const hint = code === UNKNOWN_NAME ? ` Import it, or declare it in ${CONTEXTS}.` : "";
+    return `${place}: ${text.slice(text.indexOf("error TS"))}${hint}`;
+  });
+}
