@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type BuildOptions } from "esbuild";
 import { packageFolder } from "../../scripts/workspace.ts";
-import { releasedPackages } from "../harness/releases/index.ts";
+import { releasedPackages, type Release } from "../harness/releases/index.ts";
 
 export type PageFiles = ReadonlyMap<string, Uint8Array | string>;
 
@@ -29,8 +29,8 @@ export function memberPage(bundle = BUNDLE): Promise<PageFiles> {
   return files;
 }
 
-/** The program of an app with its worker. Default: today's `@lattice/app`. */
-export function appPage(main: string, release?: "0.3" | "0.4"): Promise<PageFiles> {
+/** The program of an app with its worker. Default: today's `@lattice/app`. Releases have that package from 0.3 on. */
+export function appPage(main: string, release?: Release): Promise<PageFiles> {
   const app = release && join(releasedPackages(release, ["app"]), "node_modules/@lattice/app/dist/page");
   const worker = app
     ? join(app, "page-worker.js")

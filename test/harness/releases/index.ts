@@ -3,6 +3,16 @@
  *
  *     const old = await startNode({ release: "0.4" });
  *     unpackReleasedData("0.4", temporaryDirectory());
+ *     it.each(sampleOf(releasesFrom("0.2"), ["0.2"]))("syncs with release %s", syncsWith);
  */
 export { releasedCommand, releasedPackages, releasedPages } from "./installed.ts";
-export { RELEASES, unpackReleasedData, type Release } from "./releases.ts";
+export {
+  isBefore,
+  LATEST_RELEASE,
+  RELEASES,
+  releasesFrom,
+  sampleOf,
+  unpackReleasedData,
+  type LaterRelease,
+  type Release,
+} from "./releases.ts";

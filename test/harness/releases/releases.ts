@@ -1,6 +1,7 @@
 /** The earlier releases, whose programs and data must keep working. */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
+import { effort } from "../effort.ts";
 
 export interface ReleaseSource {
   readonly commit: string;
@@ -24,6 +25,32 @@ export type Release = keyof typeof RELEASE_SOURCES;
 
 /** Oldest first. */
 export const RELEASES = Object.keys(RELEASE_SOURCES) as readonly Release[];
+
+/** A release that has packages for pages. */
+export type LaterRelease = Exclude<Release, "0.1">;
+
+export const LATEST_RELEASE = RELEASES.at(-1) as LaterRelease;
+
+/** The release `first` and all later ones, oldest first. */
+export function releasesFrom(first: LaterRelease): readonly LaterRelease[] {
+  return RELEASES.slice(RELEASES.indexOf(first)) as LaterRelease[];
+}
+
+export function isBefore(release: Release, other: Release): boolean {
+  return RELEASES.indexOf(release) < RELEASES.indexOf(other);
+}
+
+/**
+ * Chooses the releases for a test that repeats one story. Soak runs all. Other runs take the latest one, and those
+ * that differ from it in the subject of the test.
+ */
+export function sampleOf<Some extends Release>(
+  releases: readonly Some[],
+  differing: readonly NoInfer<Some>[] = [],
+): readonly Some[] {
+  const usual = releases.filter((release) => release === LATEST_RELEASE || differing.includes(release));
+  return effort(usual, releases);
+}
 
 /** Unpacks the directories, exports and snapshots that a release has written. */
 export function unpackReleasedData(release: Release, directory: string): void {
