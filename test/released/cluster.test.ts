@@ -21,11 +21,23 @@ import {
   type ServerProgram,
 } from "../../packages/proof/testkit/src/clusters/index.ts";
 import { effort, isSoak } from "../harness/effort.ts";
-import { playAuth, sendRandomKeyRequests } from "./every-request.ts";
-import { releasedCommand, type Release } from "../harness/releases/index.ts";
-import { SteadyWrites } from "./steady-writes.ts";
+import { playAuth, sendRandomKeyRequests } from "./load/every-request.ts";
+import {
+  releasedCommand,
+  RELEASES,
+  releasesFrom,
+  sampleOf,
+  type Release,
+} from "../harness/releases/index.ts";
+import { SteadyWrites } from "./load/steady-writes.ts";
 
 const FLAGS = ["--store", "notes=core:kvstore", "--verbose"];
+
+/** The status after the first member's update, for the releases with an older cluster version. */
+const MIXED_STATUS: Partial<Record<Release, RegExp>> = {
+  "0.1": /\ncluster version 1; version 4 waits for n(2, n3|3, n2)$/,
+  "0.2": / 0\.2 +version 2$/m,
+};
 
 async function startCluster(release: Release) {
   const released = lattice(releasedCommand(release));
@@ -180,17 +192,12 @@ async function loseState(cluster: ProcessCluster, member: MemberProcess): Promis
 }
 
 describe("a cluster", () => {
-  it.each([
-    ["0.1", /\ncluster version 1; version 4 waits for n(2, n3|3, n2)$/],
-    ["0.2", / 0\.2 +version 2$/m],
-    ["0.3", /\ncluster version 4$/],
-    ["0.4", /\ncluster version 4$/],
-  ] as const)(
+  it.each(sampleOf(RELEASES, ["0.1", "0.2"]))(
     "of release %s handles every request like a current member, and can be updated under load",
-    async (release, mixedStatus) => {
+    async (release) => {
       const { cluster, first, second, third } = await startCluster(release);
       await update(cluster, first);
-      await untilStatus(cluster, mixedStatus);
+      await untilStatus(cluster, MIXED_STATUS[release] ?? /\ncluster version 4$/);
       const [theirs, ours] = await playAuth(cluster.addresses);
       expect(ours).toBe(theirs);
       await expectSameState(cluster);
@@ -212,7 +219,7 @@ describe("a cluster", () => {
 });
 
 function describeRepairsAndDowngrades(): void {
-  it.each(["0.3", "0.4"] as const)(
+  it.each(releasesFrom("0.3"))(
     "of release %s exchanges its state with a current member, repairs it, and lets it be downgraded",
     async (release) => {
       const { cluster, released, first } = await expectStatesExchanged(release);

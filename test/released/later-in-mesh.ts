@@ -87,7 +87,11 @@ class Story {
     if (hasExport) await this.#import(`${root}.lattice`, phrase);
     const keeper = hasKeeper ? await this.#keeper() : undefined;
     if (keeper) await this.#backUp(keeper);
-    const [ada, ben, dan] = await Promise.all([this.#node(owner), this.#node("ben"), this.#node("dan")]);
+    const [ada, ben, newcomer] = await Promise.all([
+      this.#node(owner),
+      this.#node("ben"),
+      this.#node("newcomer"),
+    ]);
     // All have other ports than they had then.
     const { addresses } = await ben.node.json<{ addresses: string[] }>("node", "status");
     await ada.answer(`peer connect 127.0.0.1:${addresses.at(-1)!.split("/")[4]}`);
@@ -104,15 +108,15 @@ class Story {
     expect((await new SharedStore(ben.node, store).run(line)).out).not.toMatch(shown);
     await ben.node.stop();
 
-    await ada.admit(dan);
+    await ada.admit(newcomer);
     await ada.answer("store upgrade --yes");
-    await this.#write(dan, "joined");
-    await this.#expectWhole(ada, dan);
+    await this.#write(newcomer, "joined");
+    await this.#expectWhole(ada, newcomer);
 
     await ada.answer(`store export ${this.#path("later.lattice")}`);
     const link = await ada.answer("peer link");
     if (keeper) await ada.answer("store wait keeper");
-    await Promise.all([ada.node.stop(), dan.node.stop()]);
+    await Promise.all([ada.node.stop(), newcomer.node.stop()]);
     if (keeper) await this.#recoverFromBackup(keeper, [link, ...phrase]);
     await this.#import("later.lattice", phrase);
   }
@@ -150,7 +154,7 @@ class Story {
     await keeper.answer("keeper", "backup");
     await keeper.answer("keeper", "verify");
     const copy = temporaryDirectory();
-    cpSync(globSync(this.#path("backup/generations/*")).sort().at(-1)!, copy, { recursive: true });
+    cpSync(globSync(this.#path("keeper-backup/generations/*")).sort().at(-1)!, copy, { recursive: true });
     await keeper.answer("keeper", "verify", "--data", copy);
     return copy;
   }
@@ -193,7 +197,7 @@ class Story {
 
   async #keeper(release?: Release): Promise<KeeperDaemon> {
     const keeper = newKeeper({ release, directory: this.#path("keeper") });
-    await keeper.start("--backup", this.#path("backup"));
+    await keeper.start("--backup", this.#path("keeper-backup"));
     return keeper;
   }
 

@@ -1,10 +1,10 @@
 /** Sends every kind of request that changes the state of a cluster, each to the next member. */
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
-import { effort } from "../harness/effort.ts";
-import { playTranscript } from "../../packages/consensus/cluster/test/etcd/transcript.ts";
-import { batches, type Command } from "../../packages/consensus/mvcc/test/commands.ts";
-import { CallFailure, calls, EtcdClient } from "../../packages/proof/testkit/src/clusters/index.ts";
+import { effort } from "../../harness/effort.ts";
+import { playTranscript } from "../../../packages/consensus/cluster/test/etcd/transcript.ts";
+import { batches, type Command } from "../../../packages/consensus/mvcc/test/commands.ts";
+import { CallFailure, calls, EtcdClient } from "../../../packages/proof/testkit/src/clusters/index.ts";
 
 /** The outcome of such a call is unknown. */
 const UNAVAILABLE = 14;
@@ -69,7 +69,7 @@ const DISABLE = `
 export async function playAuth(
   addresses: readonly string[],
 ): Promise<readonly [theirs: string, ours: string]> {
-  const file = new URL("../../packages/consensus/cluster/test/transcripts/auth.txt", import.meta.url);
+  const file = new URL("../../../packages/consensus/cluster/test/transcripts/auth.txt", import.meta.url);
   const transcript = readFileSync(file, "utf8") + DISABLE;
   const clients = addresses.map((address) => new EtcdClient(address));
   let count = 0;

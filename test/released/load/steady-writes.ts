@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { until } from "../harness/until.ts";
+import { until } from "../../harness/until.ts";
 
 /** Without a pace, the load takes the processors from the member that is starting. */
 const INTERVAL_MS = 50;
