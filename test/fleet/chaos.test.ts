@@ -1,8 +1,9 @@
 /** A keeper on three machines under random faults. `LATTICE_FLEET_MINUTES` sets how long they last: ten in soak, otherwise two. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { effort } from "../harness/effort.ts";
-import { Devices, KINDS } from "./devices/devices.ts";
+import { effort, SEED } from "../harness/effort.ts";
+import { releasesFrom } from "../harness/releases/index.ts";
+import { Devices } from "./devices/devices.ts";
 import { Faults, FAULTS } from "./faults.ts";
 import { HAS_PROGRAMS, openScene, WITHOUT_RELAYS, type Scene } from "./scene.ts";
 import { Team } from "./team.ts";
@@ -21,13 +22,14 @@ const STEPS_MIN = {
 };
 
 describe.skipIf(!HAS_PROGRAMS)("a keeper whose machines and database fail", () => {
-  const devices = new Devices();
+  const releases = releasesFrom("0.4");
+  const devices = new Devices(releases[SEED % releases.length]!);
 
   it(
     "loses nothing that it has confirmed, and sends nothing to removed members",
     { timeout: (MINUTES + 18) * 60_000 },
     async () => {
-      const scene = await openScene(devices, WITHOUT_RELAYS);
+      const scene = await openScene(devices, { flags: WITHOUT_RELAYS });
       const standby = await scene.postgres.addStandby();
       onTestFinished(() => standby.close());
       const lasting = await Team.create(scene, 0);
@@ -39,7 +41,7 @@ describe.skipIf(!HAS_PROGRAMS)("a keeper whose machines and database fail", () =
       await Promise.all([
         faults.run(MINUTES * 60_000, standby).finally(() => (isOver = true)),
         lasting.work(goesOn),
-        ...KINDS.map(async (_, turn) => {
+        ...devices.kinds.map(async (_, turn) => {
           while (goesOn()) teams.push(await liveAndVanish(await Team.create(scene, turn), faults));
         }),
       ]);
@@ -48,13 +50,13 @@ describe.skipIf(!HAS_PROGRAMS)("a keeper whose machines and database fail", () =
       await lasting.destroyDevices();
       await scene.fleet.replaceMachines();
       await Promise.all(
-        KINDS.map(async () => {
+        devices.kinds.map(async () => {
           while (teams.length > 0) await teams.shift()!.expectAllRecover();
         }),
       );
       console.log(`${takeoverCount} takeovers\n${scene.tally.toString()}`);
       expect(takeoverCount).toBeGreaterThanOrEqual(2 * MINUTES);
-      expectEnough(scene);
+      expectEnough(scene, devices);
     },
   );
 });
@@ -86,8 +88,8 @@ function takeoversIn(log: string): number {
   return count;
 }
 
-function expectEnough({ tally, fleet }: Scene): void {
-  const steps = KINDS.flatMap((kind) =>
+function expectEnough({ tally, fleet }: Scene, { kinds }: Devices): void {
+  const steps = kinds.flatMap((kind) =>
     Object.entries(STEPS_MIN).map(([step, count]) => [`${kind} ${step}`, count] as const),
   );
   for (const [event, count] of [...steps, ...FAULTS.map((fault) => [fault, 1] as const)])

@@ -5,10 +5,11 @@ import { HAS_PROGRAMS, openScene, WITHOUT_RELAYS } from "./scene.ts";
 import { Team } from "./team.ts";
 
 describe.skipIf(!HAS_PROGRAMS)("a process that has lost its team", () => {
-  const devices = new Devices();
+  // These are the oldest devices with accounts. The rolling update has those of the latest release.
+  const devices = new Devices("0.4");
 
   it("passes no write to a member who was removed elsewhere", async () => {
-    const scene = await openScene(devices, WITHOUT_RELAYS);
+    const scene = await openScene(devices, { flags: WITHOUT_RELAYS });
     const { fleet } = scene;
     const [first, ...others] = fleet.machines;
     await Promise.all(others.map((machine) => machine.stop()));

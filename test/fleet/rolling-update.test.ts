@@ -1,13 +1,15 @@
 import { describe, expect, it } from "vitest";
+import { effort } from "../harness/effort.ts";
+import { LATEST_RELEASE } from "../harness/releases/index.ts";
 import { Devices } from "./devices/devices.ts";
 import { HAS_PROGRAMS, openScene } from "./scene.ts";
 import { Team } from "./team.ts";
 
-describe.skipIf(!HAS_PROGRAMS)("a keeper that is updated one process at a time", () => {
-  const devices = new Devices();
+describe.skipIf(!HAS_PROGRAMS)(`a keeper of ${LATEST_RELEASE} that is updated one process at a time`, () => {
+  const devices = new Devices(LATEST_RELEASE);
 
   it("hands over its teams, and fails no write", { timeout: 900_000 }, async () => {
-    const scene = await openScene(devices);
+    const scene = await openScene(devices, { release: LATEST_RELEASE });
     const { fleet } = scene;
     const teams = await Promise.all([0, 2].map((turn) => Team.create(scene, turn)));
     await Promise.all(teams.map((team) => team.admit("Ben")));
@@ -16,14 +18,14 @@ describe.skipIf(!HAS_PROGRAMS)("a keeper that is updated one process at a time",
 
     let isOver = false;
     const update = async (): Promise<void> => {
-      for (const machine of fleet.machines) {
+      // In a second round, today's processes hand over to each other.
+      for (const machine of effort(fleet.machines, [...fleet.machines, ...fleet.machines])) {
         fleet.note(`${machine.name} gets SIGTERM`);
         await machine.stop();
         expect(machine.exitCode).toBe(0);
         expect(await owners(), "no team waits for a lease to end").not.toContain(machine.name);
         await Promise.all(teams.map((team) => team.work((round) => round < 1)));
-        // A new container has a new disk.
-        machine.wipe();
+        machine.update();
         await machine.start();
       }
     };

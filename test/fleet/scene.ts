@@ -12,7 +12,7 @@ import { temporaryDirectory } from "../harness/temporary-directory.ts";
 import { seededNumbers } from "../seeded-numbers.ts";
 import type { Device } from "../harness/fleet/device.ts";
 import type { Devices } from "./devices/devices.ts";
-import { Fleet } from "../harness/fleet/fleet.ts";
+import { Fleet, type FleetOptions } from "../harness/fleet/fleet.ts";
 import { Tally } from "./tally.ts";
 
 export const HAS_PROGRAMS: boolean =
@@ -33,13 +33,16 @@ export interface Scene {
 }
 
 /** Three processes with their engines, until the end of the test. A failed test leaves their log behind. */
-export async function openScene(devices: Devices, flags: readonly string[] = []): Promise<Scene> {
+export async function openScene(
+  devices: Devices,
+  options: Pick<FleetOptions, "flags" | "release"> = {},
+): Promise<Scene> {
   const [directory, resources, tally] = [temporaryDirectory(), new AsyncDisposableStack(), new Tally()];
   onTestFinished(() => resources.disposeAsync());
   const seaweed = resources.adopt(await Seaweed.start(), (server) => server.close());
   const postgres = resources.adopt(await Postgres.start(), (server) => server.close());
   const fleet = resources.use(
-    await Fleet.open({ directory, count: 3, engines: { postgres, seaweed }, hasCables: true, flags }),
+    await Fleet.open({ directory, count: 3, engines: { postgres, seaweed }, hasCables: true, ...options }),
   );
   onTestFinished(({ task }) => {
     if (task.result?.state !== "fail") return;

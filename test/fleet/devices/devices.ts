@@ -2,6 +2,7 @@ import { join } from "node:path";
 import type { BrowserContext } from "playwright-core";
 import { afterAll, beforeAll } from "vitest";
 import { launchChromium } from "../../harness/launch-chromium.ts";
+import type { Release } from "../../harness/releases/index.ts";
 import { suiteDirectory } from "../../harness/temporary-directory.ts";
 import { appPage } from "../../web/page-files.ts";
 import { Site } from "../../web/site.ts";
@@ -9,19 +10,19 @@ import type { Entrance } from "../../harness/fleet/caddy.ts";
 import { Device } from "../../harness/fleet/device.ts";
 import { nodeDevice } from "../../harness/fleet/node-device.ts";
 
-export const KINDS = ["page", "node of 0.4", "page of 0.4", "node"] as const;
-
 const PROGRAM = join(import.meta.dirname, "page.program.ts");
 
-/** Makes new devices, for all tests of the `describe` that creates it. */
+/** Makes new devices of today and of one release, for all tests of the `describe` that creates it. */
 export class Devices {
-  readonly #sites = {
-    page: new Site(() => appPage(PROGRAM)),
-    "page of 0.4": new Site(() => appPage(PROGRAM, "0.4")),
-  };
+  readonly kinds: readonly string[];
+  readonly #release: Release;
+  readonly #site = new Site(() => appPage(PROGRAM));
+  readonly #releasedSite = new Site(() => appPage(PROGRAM, this.#release));
   #chromium!: BrowserContext;
 
-  constructor() {
+  constructor(release: Release) {
+    this.kinds = ["page", `node of ${release}`, `page of ${release}`, "node"];
+    this.#release = release;
     const directory = suiteDirectory();
     beforeAll(async () => {
       this.#chromium = await launchChromium(directory, {
@@ -34,12 +35,13 @@ export class Devices {
 
   /** The kinds take turns. */
   async open(entrance: Entrance, turn: number): Promise<Device> {
-    const kind = KINDS[turn % KINDS.length]!;
+    const kind = this.kinds[turn % this.kinds.length]!;
     if (kind === "node") return nodeDevice(entrance);
-    if (kind === "node of 0.4") return nodeDevice(entrance, "0.4");
+    if (kind === `node of ${this.#release}`) return nodeDevice(entrance, this.#release);
+    const site = kind === "page" ? this.#site : this.#releasedSite;
     // Such a page has its own storage, which ends with it.
     const page = await this.#chromium.browser()!.newPage();
-    await page.goto(this.#sites[kind].url(), { timeout: 0 });
+    await page.goto(site.url(), { timeout: 0 });
     return new Device(kind, page);
   }
 }

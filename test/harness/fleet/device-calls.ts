@@ -1,4 +1,4 @@
-/** What a person does with an app. It runs in pages and in Node, on today's packages and on those of release 0.4. */
+/** What a person does with an app. It runs in pages and in Node, on today's packages and on those of the releases from 0.4 on. */
 import type * as Sdk from "../../../packages/sdk/app/src/index.ts";
 
 /** The SHA-256 of each row's file, by the row's title. It is empty for a row without one. */

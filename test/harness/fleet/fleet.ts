@@ -4,6 +4,7 @@ import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { BUCKET_KEYS, sql, type Postgres, type Seaweed } from "../engines/index.ts";
 import { freePort } from "../free-port.ts";
+import { releasedCommand, type Release } from "../releases/index.ts";
 import { startCaddy, type Entrance } from "./caddy.ts";
 import { Machine } from "./machine.ts";
 import { Network, type Host, type Plug } from "./network.ts";
@@ -16,6 +17,8 @@ export interface FleetOptions {
   /** Puts a `network` behind the processes, which costs time. */
   readonly hasCables?: boolean;
   readonly flags?: readonly string[];
+  /** The processes run this release until their update. Default: today's build. */
+  readonly release?: Release | undefined;
 }
 
 const OWNERS = "select t.id, p.address from lattice.teams t join lattice.processes p on p.id = t.owner";
@@ -82,7 +85,7 @@ export class Fleet {
   }
 
   async #open(): Promise<void> {
-    const { directory, count, flags = [] } = this.#options;
+    const { directory, count, flags = [], release } = this.#options;
     const hosts = Array.from({ length: count }, (_, at) => ({ name: `k${at + 1}`, ip: `127.0.1.${at + 1}` }));
     const [nodePort, pagePort, healthPort] = [await freePort(), await freePort(), await freePort()];
     const upstreams = hosts.map(({ ip }) => `${ip}:${pagePort}`);
@@ -103,6 +106,7 @@ export class Fleet {
       const machine = new Machine({
         ...{ name, keys, env: BUCKET_KEYS, logFile: this.logFile, wrapper: plug?.wrapper ?? [] },
         directory: join(directory, name),
+        program: release && releasedCommand(release),
         metrics: `${ip}:${healthPort}`,
         flags: [`--listen=${ip}:${nodePort}`, ...common, ...engines],
       });

@@ -1,7 +1,7 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Daemon, type DaemonOptions } from "../daemons/daemon.ts";
+import { Daemon, LATTICE, type DaemonOptions } from "../daemons/daemon.ts";
 import { until } from "../until.ts";
 
 interface MachineOptions extends DaemonOptions {
@@ -15,6 +15,7 @@ interface MachineOptions extends DaemonOptions {
 /** One process of a keeper, with its disk. */
 export class Machine extends Daemon {
   protected override readonly mode = "keeper";
+  declare protected program: string;
   readonly name: string;
   readonly #options: MachineOptions;
 
@@ -40,6 +41,12 @@ export class Machine extends Daemon {
       appendFileSync(this.#options.logFile, String(text).replace(/^(?=.)/gm, `${this.name} `)),
     );
     return child;
+  }
+
+  /** The next start runs today's code on an empty disk, as a new container does. */
+  update(): void {
+    this.program = LATTICE;
+    this.wipe();
   }
 
   /** Leaves only the keys, as on a new machine. */

@@ -3,14 +3,14 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { releasedPackages } from "../releases/index.ts";
+import { releasedPackages, type Release } from "../releases/index.ts";
 import type { Entrance } from "./caddy.ts";
 import { Device } from "./device.ts";
 
 const TODAY = join(import.meta.dirname, "../../../packages/sdk/app");
 
 /** A node in a process of its own. It does not listen, so it reaches other members only through the keeper. */
-export function nodeDevice({ authority }: Entrance, release?: "0.4"): Device {
+export function nodeDevice({ authority }: Entrance, release?: Release): Device {
   const folder = mkdtempSync(join(tmpdir(), "lattice-device-"));
   const child = fork(join(import.meta.dirname, "node.program.ts"), [folder], {
     cwd: release ? releasedPackages(release, ["app", "runtime"]) : TODAY,
