@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { beforeAll, expect, it } from "vitest";
 import { bundleScript } from "../../scripts/package/bundle-bindings.ts";
 import { BareEngine } from "../bindings/bare-engine.ts";
-import { releasedPackages } from "../harness/releases/index.ts";
+import { releasedPackages, releasesFrom, sampleOf } from "../harness/releases/index.ts";
 import { suiteDirectory, temporaryDirectory } from "../harness/temporary-directory.ts";
 import { KeeperForPages } from "../web/keeper-for-pages.ts";
 
@@ -13,6 +13,8 @@ const SCHEMA = {
   tables: { todos: { fields: { title: "string", tags: "set", photo: "file", after: "ref todos?" } } },
   account: { keeper: null, tables: {} },
 };
+
+const FIRST_SCRIPTS = ["today", ...sampleOf(releasesFrom("0.4"))] as const;
 
 const folder = suiteDirectory();
 const keeper = new KeeperForPages();
@@ -26,7 +28,7 @@ async function start(database: string, scripts = folder) {
 }
 
 // Ann's first script writes her database. After a kill, today's goes on through an erasure, an export and a recovery.
-it.for(["today", "0.4"] as const)("shares a team that began with the script of %s", async (first) => {
+it.for(FIRST_SCRIPTS)("shares a team that began with the script of %s", async (first) => {
   const scripts =
     first === "today"
       ? folder

@@ -210,6 +210,8 @@ describe("a cluster", () => {
       await run([second, CURRENT], [third, CURRENT]);
       await untilStatus(cluster, /\ncluster version 4$/);
       await expectSame();
+      // The requests above have run at this cluster version already, unless the update has raised it.
+      if (!isSoak && MIXED_STATUS[release] === undefined) return;
       await sendRandomKeyRequests(cluster.addresses, 4);
       await expectSameState(cluster);
     },

@@ -12,6 +12,7 @@ import {
   temporaryDirectory,
   type Release,
 } from "../harness/daemons/index.ts";
+import { releasesFrom, sampleOf } from "../harness/releases/index.ts";
 import { until } from "../harness/until.ts";
 
 async function pairWith(release: Release): Promise<{ ann: SharedStore; old: SharedStore; photo: string }> {
@@ -36,7 +37,7 @@ describe("beside a released node", () => {
     expect(await old.child.answer("get a")).toBe("1");
   });
 
-  it.each(["0.2", "0.3", "0.4"] as const)(
+  it.each(sampleOf(releasesFrom("0.2"), ["0.2"]))(
     "release %s exchanges files, and stops counting once it has deleted a child",
     async (release) => {
       const { ann, old, photo } = await pairWith(release);
@@ -53,7 +54,7 @@ describe("beside a released node", () => {
     },
   );
 
-  it.each(["0.2", "0.3"] as const)(
+  it.each(sampleOf(releasesFrom("0.2"), ["0.2", "0.3"]))(
     "a backup of release %s with a destroyed child restores the others",
     async (release) => {
       const old = new SharedStore(newNode({ release }), "team");

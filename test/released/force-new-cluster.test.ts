@@ -4,7 +4,6 @@ import { Etcd3 } from "etcd3";
 import { expect, onTestFinished, test } from "vitest";
 import { ProcessCluster } from "../harness/clusters/process-cluster.ts";
 import { CURRENT, runCluster } from "../harness/clusters/programs.ts";
-import { effort } from "../harness/effort.ts";
 import { until } from "../harness/until.ts";
 import {
   calls,
@@ -12,7 +11,7 @@ import {
   lattice,
   type MemberProcess,
 } from "../../packages/proof/testkit/src/clusters/index.ts";
-import { releasedCommand, type Release } from "../harness/daemons/index.ts";
+import { releasedCommand, releasesFrom, sampleOf } from "../harness/releases/index.ts";
 
 const FLAGS = ["--store", "notes=core:kvstore", "--bcrypt-cost", "4"];
 
@@ -20,7 +19,7 @@ function answer({ address }: MemberProcess, ...words: string[]): Promise<string>
   return runCluster(...words, "--endpoints", address, "--user", "root:secret");
 }
 
-test.each(effort<Release[]>(["0.4"], ["0.2", "0.3", "0.4"]))(
+test.each(sampleOf(releasesFrom("0.2")))(
   "--force-new-cluster keeps every write, user, lease and store of release %s",
   async (release) => {
     await using cluster = await ProcessCluster.start(3, {

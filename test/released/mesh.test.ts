@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { isForBrowsers, parseBrowserEndpoint } from "../../packages/net/src/index.ts";
 import { VERSION } from "../../packages/runtime/src/version.ts";
 import { isSoak } from "../harness/effort.ts";
+import { isBefore, RELEASES, releasesFrom, sampleOf } from "../harness/releases/index.ts";
 import { until } from "../harness/until.ts";
 import { makeContribution } from "../e2e/types/contributed-type.ts";
 import {
@@ -38,7 +39,7 @@ function withReset(text: string): string {
 describe("nodes of today and of the releases", () => {
   it("use each other's invites, and share writes with a spanning tree between them", async () => {
     const [eve, fay] = [newNode({ release: "0.1" }), newNode({ release: "0.1" })];
-    const released = (["0.2", "0.3", "0.4"] as const).map((release) => newNode({ release }));
+    const released = releasesFrom("0.2").map((release) => newNode({ release }));
     const [ann, ...others] = [newNode(IN_PROCESS), newNode(IN_PROCESS), newNode(IN_PROCESS), ...released];
     const all = [eve, fay, ann, ...others];
     await Promise.all(all.map((node) => node.start()));
@@ -47,8 +48,8 @@ describe("nodes of today and of the releases", () => {
     // The last invite names further members, in fields that release 0.1 does not know.
     for (const guest of [...others, fay]) await ann.admit(guest);
     await Promise.all(all.map((node, at) => node.answer("put", `k${at}`, "v")));
-    for (const node of all) await until(async () => expect(await node.answer("count")).toBe("8"));
-    expect((await ann.answer("store", "why")).match(/in sync/g)).toHaveLength(7);
+    for (const node of all) await until(async () => expect(await node.answer("count")).toBe(`${all.length}`));
+    expect((await ann.answer("store", "why")).match(/in sync/g)).toHaveLength(all.length - 1);
     const versionsAt = async (node: typeof ann): Promise<string[]> => {
       const { peers } = await node.json<{ peers: { software: string; outdated?: boolean }[] }>(
         "peer",
@@ -56,7 +57,8 @@ describe("nodes of today and of the releases", () => {
       );
       return [...new Set(peers.map(({ software, outdated }) => software + (outdated ? " outdated" : "")))];
     };
-    expect((await versionsAt(ann)).toSorted()).toEqual(["0.1 outdated", "0.2", "0.3.0", "0.4.0", VERSION]);
+    const versions = releasesFrom("0.3").map((release) => `${release}.0`);
+    expect(new Set(await versionsAt(ann))).toEqual(new Set(["0.1 outdated", "0.2", ...versions, VERSION]));
     for (const older of released) expect(await versionsAt(older)).toContain(VERSION);
   });
 
@@ -108,12 +110,10 @@ describe("nodes of today and of the releases", () => {
     }
   });
 
-  it.each([
-    ["3", "0.3"],
-    ["4", "0.4"],
-  ] as const)(
-    "go on together after an upgrade to level %s, if the older node has release %s",
-    async (level, release) => {
+  it.each(sampleOf(releasesFrom("0.3"), ["0.3"]))(
+    "go on together after an upgrade to the highest level of release %s",
+    async (release) => {
+      const level = release === "0.3" ? "3" : "4";
       const [ann, eve] = await Promise.all([startNode(IN_PROCESS), startNode({ release })]);
       await eve.answer("store", "create", "--root");
       await eve.admit(ann, "--role", "admin");
@@ -130,11 +130,11 @@ describe("nodes of today and of the releases", () => {
     await first.start();
     await first.answer("store", "create", "notes", "--root");
     await first.run([], "put a 1\nput b 2\ndelete a\n");
+    await first.stop();
     const digests: string[] = [];
-    for (const release of [undefined, "0.1", "0.2", "0.3", "0.4", undefined] as const) {
-      await first.stop();
-      const node = newNode({ directory: first.dataDirectory, release });
-      await node.start();
+    for (const release of [undefined, ...RELEASES, undefined]) {
+      const options = release ? { release, hasTodaysCommands: !isBefore(release, "0.3") } : IN_PROCESS;
+      const node = await startNode({ ...options, directory: first.dataDirectory });
       digests.push(await node.digest());
       expect(await node.answer("store", "verify")).toContain(digests.at(-1)!.slice(0, 8));
       expect(await node.answer("list")).toBe("KEY  VALUE\nb    2");

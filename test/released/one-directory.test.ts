@@ -15,9 +15,18 @@ import {
   Daemon,
   type Release,
 } from "../harness/daemons/index.ts";
+import { RELEASES, sampleOf } from "../harness/releases/index.ts";
 import { until } from "../harness/until.ts";
 
 type Build = Release | "today";
+
+/** `first` owns the directory, `second` is refused meanwhile, and `third` takes over after a kill. */
+interface Succession {
+  readonly kind: keyof typeof owners;
+  readonly first: Build;
+  readonly second: Build;
+  readonly third: Build;
+}
 
 interface Owner {
   readonly lock: string;
@@ -91,20 +100,16 @@ describe("a data directory has only one owner", () => {
     };
   }
 
-  // A member of today raises the cluster version, so release 0.1 cannot be the next owner.
-  const cases = [
-    { kind: "node", first: "0.1", second: "today", third: "today" },
-    { kind: "node", first: "today", second: "0.1", third: "0.1" },
-    { kind: "node", first: "today", second: "0.2", third: "0.2" },
-    { kind: "node", first: "0.3", second: "today", third: "today" },
-    { kind: "node", first: "today", second: "0.3", third: "0.3" },
-    { kind: "node", first: "today", second: "0.4", third: "0.4" },
-    { kind: "member", first: "0.4", second: "today", third: "today" },
-    { kind: "member", first: "0.3", second: "today", third: "today" },
-    { kind: "member", first: "0.2", second: "today", third: "today" },
-    { kind: "member", first: "0.1", second: "today", third: "today" },
+  // Release 0.1 has another lock, and 0.2 is the last without checksums.
+  const cases: readonly Succession[] = [
+    ...sampleOf(RELEASES, ["0.1", "0.2"]).flatMap((release): Succession[] => [
+      { kind: "node", first: release, second: "today", third: "today" },
+      { kind: "node", first: "today", second: release, third: release },
+      { kind: "member", first: release, second: "today", third: "today" },
+    ]),
+    // A member of today raises the cluster version, so release 0.1 cannot be the next owner.
     { kind: "member", first: "today", second: "0.1", third: "today" },
-  ] as const;
+  ];
 
   it.each(cases)("the first $kind ($first, then $second)", async ({ kind, first, second, third }) => {
     const owner = await begin(kind, first, []);

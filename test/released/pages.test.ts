@@ -2,7 +2,8 @@
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { expectVerified, newNode, releasedPages, sharedNode } from "../harness/daemons/index.ts";
+import { expectVerified, IN_PROCESS, newNode, releasedPages, sharedNode } from "../harness/daemons/index.ts";
+import { isBefore, releasesFrom, sampleOf, type Release } from "../harness/releases/index.ts";
 import { until } from "../harness/until.ts";
 import { describeInBrowser } from "../web/browser.ts";
 import { failure, run } from "../web/in-tab.ts";
@@ -15,7 +16,17 @@ const APP = join(import.meta.dirname, "app.program.ts");
 const ENTRIES = `Object.fromEntries(await Array.fromAsync(notes.entries({ prefix: "k" })))`;
 const PHOTO = `new Blob(["photo ".repeat(200_000)])`;
 
-describe.each(["0.2", "0.3", "0.4"] as const)("beside release %s", (release) => {
+const bundledApps = new Map<Release | "today", Promise<PageFiles>>();
+
+/** Bundles each app once. */
+function appOf(build: Release | "today"): Promise<PageFiles> {
+  const files = bundledApps.get(build) ?? appPage(APP, build === "today" ? undefined : build);
+  bundledApps.set(build, files);
+  return files;
+}
+
+// Release 0.2 has an older database, and no worker.
+describe.each(sampleOf(releasesFrom("0.2"), ["0.2"]))("beside release %s", (release) => {
   describeInBrowser("a site that is updated", () => {
     const node = sharedNode({ flags: ["--browsers"] });
     const [site, browser] = [new Site(), new Profile({ canGoOffline: true })];
@@ -129,7 +140,10 @@ describe.each(["0.2", "0.3", "0.4"] as const)("beside release %s", (release) => 
     });
 
     it("joins a node of that release, and reaches one of 0.1 through it", async () => {
-      const [second, first] = [newNode({ release }), newNode({ release: "0.1" })];
+      const [second, first] = [
+        newNode({ release, hasTodaysCommands: release !== "0.2" }),
+        newNode({ release: "0.1" }),
+      ];
       await Promise.all([second.start("--browsers"), first.start()]);
       await second.answer("store", "create", "old", "--root");
       await second.admit(first);
@@ -160,7 +174,8 @@ describe.each(["0.2", "0.3", "0.4"] as const)("beside release %s", (release) => 
   });
 });
 
-describe.each(["0.3", "0.4"] as const)("beside release %s", (release) => {
+// Release 0.3 has no accounts, and tables of schema 1.
+describe.each(sampleOf(releasesFrom("0.3"), ["0.3"]))("beside release %s", (release) => {
   describeInBrowser("an app that is updated", () => {
     const ISSUES = `return Promise.all((await team.tables.issues.list()).map(async ({ id, title, labels, description, scan }) => {
       const text = await description.open();
@@ -181,10 +196,11 @@ describe.each(["0.3", "0.4"] as const)("beside release %s", (release) => {
       { id: "2", title: "offline", labels: [], text: "", hasPhoto: true },
     ];
     // Each origin is a member of its own.
-    const annSite = new Site(() => appPage(APP, release));
+    const annSite = new Site(() => appOf(release));
     const benSite = new Site(() => annSite.files);
-    const [keeper, node, browser] = [new KeeperForPages(), sharedNode(), new Profile()];
+    const [keeper, node, browser] = [new KeeperForPages(), sharedNode(IN_PROCESS), new Profile()];
     let ann: Page;
+    let ben: Page;
 
     it("opens the encrypted tables with a window that the released app has left in IndexedDB", async () => {
       ann = await browser.open(annSite.url());
@@ -214,7 +230,7 @@ describe.each(["0.3", "0.4"] as const)("beside release %s", (release) => {
       expect(before).toMatchObject({ isEncrypted: true, tables: "app-tables", me: "Ann" });
       await browser.kill();
 
-      annSite.files = await appPage(APP);
+      annSite.files = await appOf("today");
       ann = await browser.open(annSite.url());
       expect(await run(ann, `team = await app.resume(); ${describeTeam}`)).toEqual(before);
       expect(await run(ann, ISSUES)).toEqual(ALL);
@@ -230,7 +246,7 @@ describe.each(["0.3", "0.4"] as const)("beside release %s", (release) => {
       await until(async () => expect(await onNode("get", "issues", "2")).toContain("offline"));
 
       const link = await run<string>(ann, "return team.invite()");
-      const ben = await browser.open(link.replace(annSite.url(), benSite.url()));
+      ben = await browser.open(link.replace(annSite.url(), benSite.url()));
       await run(ben, "team = await app.start()");
       await until(async () => expect(await run(ben, ISSUES)).toEqual(ALL));
       await run(ben, `await team.tables.issues.update("1", { title: "from Ben" })`);
@@ -253,15 +269,27 @@ describe.each(["0.3", "0.4"] as const)("beside release %s", (release) => {
         return await browser.open(annSite.url());
       };
       expect(await run(ann, `return ${OPERATION}`)).toMatchObject({ keepers: [{ live: true }] });
-      const old = await openTab(await appPage(APP, release));
+      const old = await openTab(await appOf(release));
       expect(await run(old, CHANGES)).toEqual([true]);
       await ann.close();
       await until(async () =>
         expect(await run(old, "return await team.store.keepers()")).toMatchObject([{ isOnline: true }]),
       );
-      ann = await openTab(await appPage(APP));
+      ann = await openTab(await appOf("today"));
       expect(await run(ann, CHANGES)).toEqual([true]);
-      expect(await failure(ann, OPERATION)).toMatch(/^unimplemented: .*reload all tabs/);
+      if (isBefore(release, "0.5"))
+        expect(await failure(ann, OPERATION)).toMatch(/^unimplemented: .*reload all tabs/);
+      else expect(await run(ann, `return ${OPERATION}`)).toMatchObject({ keepers: [{ live: true }] });
+    });
+
+    // From release 0.5 on, such a page reads the snapshot in place.
+    it("opens, with nobody else online, the tables of a released page that has joined after a checkpoint", async () => {
+      const before = await run(ben, `await team.flush(); ${ISSUES}`);
+      await Promise.all([browser.kill(), node.stop(), keeper.stop()]);
+      benSite.files = await appOf("today");
+      ben = await browser.open(benSite.url());
+      expect(await run(ben, `team = await app.resume(); ${ISSUES}`)).toEqual(before);
+      expect(before).toHaveLength(ALL.length);
     });
   });
 });

@@ -14,12 +14,12 @@ import {
   ROOT,
 } from "../../packages/consensus/cluster/test/restore/sample-data.ts";
 import { lattice } from "../../packages/proof/testkit/src/clusters/index.ts";
-import { releasedCommand } from "../harness/daemons/index.ts";
+import { releasedCommand, RELEASES, sampleOf } from "../harness/releases/index.ts";
 import { temporaryDirectory } from "../harness/temporary-directory.ts";
 
 const AS_ROOT = ["--user", `root:${ROOT.password}`];
 
-it.each(["0.1", "0.3", "0.4"] as const)(
+it.each(sampleOf(RELEASES, ["0.1"]))(
   "snapshots of release %s restore, and both commands save its format",
   async (release) => {
     const directory = temporaryDirectory();

@@ -1,4 +1,4 @@
-/** Tables that release 0.3 has made, before and after they get schema 2, and snapshots that release 0.4 copies. */
+/** Tables that release 0.3 has made, before and after they get schema 2, and snapshots that later releases copy or read in place. */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -11,6 +11,7 @@ import {
   withIdentityOf,
   type Daemon,
 } from "../harness/daemons/index.ts";
+import { releasesFrom, sampleOf } from "../harness/releases/index.ts";
 import { until } from "../harness/until.ts";
 
 const OLD = { release: "0.3", hasTodaysCommands: true } as const;
@@ -71,34 +72,38 @@ describe("tables of release 0.3", () => {
 });
 
 describe("a state that reads its snapshot in place", () => {
-  it("has the digest of release 0.4, which rebuilds it, and whose own state opens whole", async () => {
-    const copying = { ...OLD, release: "0.4" } as const;
-    const [ann, ben] = await Promise.all([startNode(copying), startNode(IN_PROCESS)]);
-    await ann.answer("store", "create", "team", "--root", "--encrypt");
-    await ann.answer("store", "create", "tables", "--store", "team", "--type", "rows", "--window", "1h");
-    await tablesAt(ann).answer("insert issues --new id=a1 title=first");
-    await tablesAt(ann).answer("insert issues id=a2 title=second");
-    await tablesAt(ann).answer("store erase --yes");
-    await ann.admit(ben, "--store", "team");
-    await until(() => tablesAt(ben).answer("get issues a1"));
-    await expectSame(ann, ben);
-    await tablesAt(ben).answer("update issues a2 title=changed --wait all");
-    await expectSame(ann, ben);
-    const digest = await tablesAt(ann).digest();
-    await Promise.all([ann.stop(), ben.stop()]);
+  // Release 0.4 rebuilds such a state as a copy. Later releases keep it.
+  it.each(sampleOf(releasesFrom("0.4"), ["0.4"]))(
+    "has the digest of release %s, and opens whole there and back",
+    async (release) => {
+      const released = { ...OLD, release };
+      const [ann, ben] = await Promise.all([startNode(released), startNode(IN_PROCESS)]);
+      await ann.answer("store", "create", "team", "--root", "--encrypt");
+      await ann.answer("store", "create", "tables", "--store", "team", "--type", "rows", "--window", "1h");
+      await tablesAt(ann).answer("insert issues --new id=a1 title=first");
+      await tablesAt(ann).answer("insert issues id=a2 title=second");
+      await tablesAt(ann).answer("store erase --yes");
+      await ann.admit(ben, "--store", "team");
+      await until(() => tablesAt(ben).answer("get issues a1"));
+      await expectSame(ann, ben);
+      await tablesAt(ben).answer("update issues a2 title=changed --wait all");
+      await expectSame(ann, ben);
+      const digest = await tablesAt(ann).digest();
+      await Promise.all([ann.stop(), ben.stop()]);
 
-    const directory = ben.dataDirectory;
-    const copiesFirstRow = (): boolean =>
-      globSync(join(directory, "stores/*/state/state.db")).some((file) =>
-        readFileSync(file).includes('"first"'),
-      );
-    expect(copiesFirstRow()).toBe(false);
-    for (const options of [copying, IN_PROCESS]) {
-      const node = await startNode({ ...options, directory });
-      expect(await tablesAt(node).answer("list issues")).toMatch(/a1 +first.*\na2 +changed/);
-      expect(await tablesAt(node).digest()).toBe(digest);
-      await node.stop();
-      expect(copiesFirstRow()).toBe(true);
-    }
-  });
+      const directory = ben.dataDirectory;
+      const copiesFirstRow = (): boolean =>
+        globSync(join(directory, "stores/*/state/state.db")).some((file) =>
+          readFileSync(file).includes('"first"'),
+        );
+      expect(copiesFirstRow()).toBe(false);
+      for (const options of [released, IN_PROCESS]) {
+        const node = await startNode({ ...options, directory });
+        expect(await tablesAt(node).answer("list issues")).toMatch(/a1 +first.*\na2 +changed/);
+        expect(await tablesAt(node).digest()).toBe(digest);
+        await node.stop();
+        expect(copiesFirstRow()).toBe(release === "0.4");
+      }
+    },
+  );
 });

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
+import { LATEST_RELEASE } from "../../harness/releases/index.ts";
 import { until } from "../../harness/until.ts";
 import { describeInBrowser } from "../../web/browser.ts";
 import { failure, run } from "../../web/in-tab.ts";
@@ -22,9 +23,11 @@ describe("beside an app of release 0.4", () => {
   describeInBrowser("an app with renames and relations", () => {
     const oldSite = new Site(() => appPage(join(import.meta.dirname, "older.program.ts"), "0.4"));
     const newSite = new Site(() => appPage(join(import.meta.dirname, "newer.program.ts")));
+    const latestSite = new Site(() => appPage(join(import.meta.dirname, "newer.program.ts"), LATEST_RELEASE));
     const [keeper, browser] = [new KeeperForPages(), new Profile()];
     let old: Page;
     let next: Page;
+    let owner: Page;
 
     it("edits the same values, and counts and lists the old app's writes", async () => {
       old = await browser.open(oldSite.url());
@@ -75,8 +78,21 @@ describe("beside an app of release 0.4", () => {
       await shows(tab, STATES, Array(5).fill("unimplemented"));
       await shows(tab, "(await team.tables.columns.list()).length", 2);
       await old.close();
+      owner = tab;
       await shows(tab, STATES, Array(5).fill(true));
       await shows(tab, "lives[0].getSnapshot().value.length", 2);
+      expect(browser.errors).toEqual([]);
+    });
+
+    it(`needs no reload while a tab of release ${LATEST_RELEASE} leads, which hides the same rows`, async () => {
+      const link = await run<string>(owner, "return team.invite()");
+      const leader = await browser.open(link.replace(oldSite.url(), latestSite.url()));
+      await run(leader, "team = await app.start()");
+      await shows(leader, TASKS, ["a4", "b3"]);
+      latestSite.files = new Map([...latestSite.files, ...newSite.files]);
+      const tab = await browser.open(latestSite.url());
+      await run(tab, `team = await app.resume(); await team.tables.columns.delete("x")`);
+      for (const page of [tab, leader, next]) await shows(page, TASKS, ["b3"]);
       expect(browser.errors).toEqual([]);
     });
   });
