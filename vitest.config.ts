@@ -1,8 +1,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
-import { SlowestFirst } from "./scripts/tiers/slowest-first.ts";
-import { TEST_GROUPS } from "./scripts/tiers/test-groups.ts";
+import { testFiles, TEST_GROUPS } from "./scripts/tiers/test-groups.ts";
 
 // Tests run against the sources of every package; only what starts the built binary needs a build first.
 const conditions = ["@lattice/source", "node"];
@@ -13,8 +12,7 @@ process.env["NODE_COMPILE_CACHE"] ??= join(import.meta.dirname, "node_modules/.c
 // Some tests run examples that listen on all interfaces. They must send nothing into this machine's network.
 process.env["LATTICE_DISCOVERY"] = process.env["LATTICE_PORT_MAPPING"] = "off";
 
-/** An `exclude` replaces the default. Without this, the search for tests follows the links between packages for minutes. */
-const installed = "**/node_modules/**";
+const groupsByFile = testFiles();
 
 /**
  * Most time of a small test goes into loading the packages, so test files share their workers. Node loads the sources
@@ -40,17 +38,15 @@ export default defineConfig({
     // A guard against tests that hang, not a limit of speed: machines are shared and sometimes slow.
     testTimeout: 300_000,
     hookTimeout: 300_000,
-    sequence: { sequencer: SlowestFirst },
     setupFiles: ["test/set-up-worker.ts"],
     // Many tests wait for processes and elections, so a core has time for more than one file.
     maxWorkers: Math.max(4, availableParallelism()),
-    projects: TEST_GROUPS.map(({ name, files, isIsolated = false }, at) => ({
+    projects: TEST_GROUPS.map((group) => ({
       extends: true,
       test: {
-        name,
-        include: [...files],
-        exclude: [installed, ...TEST_GROUPS.slice(0, at).flatMap((earlier) => earlier.files)],
-        ...(!isIsolated && shared),
+        name: group.name,
+        include: [...groupsByFile.keys()].filter((file) => groupsByFile.get(file) === group),
+        ...(group.isIsolated !== true && shared),
       },
     })),
   },

@@ -1,15 +1,12 @@
 /**
- *     pnpm verify                 the static checks, and the tests that need nothing but Node
- *     pnpm verify --all           adds CI's list of tests, searches with fixed seeds, and the starter's packages
+ *     pnpm verify                 the static checks, and the quick tests
+ *     pnpm verify --all           adds all other tests except soak's, searches with fixed seeds, and a trial of the packages
  *     pnpm verify --changed REF   adds the test files that are new or edited since that commit
  *     pnpm verify FILE …          the static checks, and only these tests
- *
- * `--record` saves the seconds of each test file, for the budget.
  */
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { run } from "./run.ts";
-import { checkBudget, recordSeconds } from "./tiers/budget.ts";
 import { runStages, type Stage, type Step } from "./tiers/run-steps.ts";
 import { runTests } from "./tiers/run-tests.ts";
 import { runSearch, WORLDS } from "./tiers/searches.ts";
@@ -18,13 +15,14 @@ import { filesOf, projectsOf } from "./tiers/test-groups.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { all: { type: "boolean" }, record: { type: "boolean" }, changed: { type: "string" } },
+  options: { all: { type: "boolean" }, changed: { type: "string" } },
 });
 
 // These tests hardly wait, so more workers than cores would only load the packages more often.
 const quick = [...projectsOf("verify"), `--maxWorkers=${availableParallelism()}`];
 const ofCi: readonly Stage[] = [
-  [tests("tests of CI's list", projectsOf("ci"))],
+  [{ name: "earlier releases", run: () => run(["node", "test/released/prepare.ts"]) }],
+  [tests("other tests", projectsOf("ci"))],
   [
     // This builds the command again, so no test may run beside it.
     { name: "packages", run: () => run(["node", "scripts/package.ts", "--try"]) },
@@ -41,23 +39,14 @@ const changed = values.changed === undefined ? [] : await changedTests(values.ch
 if (!values.all) console.log("CI and soak run further tests; CONTRIBUTING.md describes them.\n");
 const isOk = await runStages([
   ...STATIC_CHECKS,
-  [tests("tests", positionals.length > 0 ? positionals : quick)],
+  [positionals.length > 0 ? tests("tests", positionals) : tests("quick tests", quick)],
   ...(values.all ? ofCi : []),
   changed.length > 0 ? [tests("changed tests", [...changed, "--no-file-parallelism"])] : [],
-  // It comes last, to see what this run has recorded.
-  [{ name: "budget", run: async () => checkBudget(filesOf("ci")) }],
 ]);
 if (!isOk) process.exitCode = 1;
 
 function tests(name: string, args: readonly string[]): Step {
-  return {
-    name,
-    run: async () => {
-      const outcome = await runTests(args);
-      if (values.record) recordSeconds(outcome.secondsByFile);
-      return outcome;
-    },
-  };
+  return { name, run: () => runTests(args) };
 }
 
 /** Leaves out those that run anyway. */

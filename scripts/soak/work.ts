@@ -23,15 +23,15 @@ export interface Work {
 
 /** A part is a world, or whole names from the path of a test. No parts mean all that CI leaves untried. */
 export function workOf(parts: readonly string[]): Work {
-  const tiers = testFiles();
-  const all = [...tiers.keys(), ...Object.keys(PACKAGE_JOBS).map((name) => TRIAL_PREFIX + name)];
+  const groups = testFiles();
+  const all = [...groups.keys(), ...Object.keys(PACKAGE_JOBS).map((name) => TRIAL_PREFIX + name)];
   const isAll = parts.length === 0;
   const worlds = Object.keys(WORLDS).filter((world) => isAll || parts.includes(world));
   const named = new Set(
     isAll ? all : parts.flatMap((part) => (worlds.includes(part) ? [] : testsOf(part, all))),
   );
   const isUntried = (test: string): boolean =>
-    isTrial(test) || tiers.get(test) === "soak" || varies(join(root, test));
+    isTrial(test) || groups.get(test)?.tier === "soak" || varies(join(root, test));
   return {
     tests: shuffled([...named].filter((test) => !isAll || isUntried(test))),
     worlds: shuffled(worlds),

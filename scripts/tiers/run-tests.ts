@@ -14,7 +14,6 @@ const FILE_LINE = /^file (\w+) in ([\d.]+) s: (\S+)(.*)/;
 export interface TestsOutcome extends StepOutcome {
   /** The files with a test that has failed, or that must not be skipped. */
   readonly failed: readonly string[];
-  readonly secondsByFile: ReadonlyMap<string, number>;
 }
 
 /** `args` are those of `vitest run`. Names each failing file at once. */
@@ -40,7 +39,6 @@ export async function runTests(args: readonly string[], options: RunOptions = {}
     summary: slowestFiles(secondsByFile),
     failures: report === undefined ? [] : failuresIn(report, root),
     failed,
-    secondsByFile,
   };
   // A failed hook skips the tests of its file.
   const skipped = (report === undefined ? [] : wronglySkipped(report, root)).filter(

@@ -1,6 +1,12 @@
-/** Which tier runs which test files. Each group is a project of vitest, and a file belongs to the first group that names it. */
+/**
+ * Which tier runs which test files. CI runs all except those of soak-only.ts, and `pnpm verify` only the quick ones.
+ * Each group is a project of vitest, and a file belongs to the first group that names it.
+ */
 import { globSync } from "node:fs";
 import { root, toSlashes } from "../run.ts";
+import { testsIn } from "./patterns.ts";
+import { NOT_QUICK, QUICK } from "./quick-tests.ts";
+import { SOAK_ONLY } from "./soak-only.ts";
 
 export type Tier = "verify" | "ci" | "soak";
 
@@ -8,31 +14,17 @@ export interface TestGroup {
   readonly name: string;
   readonly tier: Tier;
   readonly files: readonly string[];
+  /** Files that match `files`, but belong to a later group. */
+  readonly except?: readonly string[];
   /** Gives each file a process of its own. */
   readonly isIsolated?: boolean;
 }
 
-const testsIn = (...folders: readonly string[]): string[] =>
-  folders.map((folder) => `${folder}/**/*.test.ts`);
-
-const named = (folder: string, names: string): string[] =>
-  names.split(" ").map((name) => `${folder}/${name}.test.ts`);
-
+/** Vitest starts the groups in the order of their names, so CI ends with the short tests of the packages. */
 export const TEST_GROUPS: readonly TestGroup[] = [
+  { name: "soak", tier: "soak", files: Object.keys(SOAK_ONLY) },
   {
-    name: "docs-and-plans",
-    tier: "verify",
-    files: [
-      ...named(
-        "test/docs",
-        "readme first-program cluster-readme apps comment-examples console-blocks documents paths tutorial",
-      ),
-      ...testsIn("test/repo", "test/vectors"),
-      "packages/proof/sim/test/regressions.test.ts",
-    ],
-  },
-  {
-    // They replace a module, use the process's only tracer, or search the whole heap, which is large in a shared worker.
+    // These files replace a module, use the process's only tracer, or search the whole heap, which is large in a shared worker.
     name: "alone",
     tier: "ci",
     isIsolated: true,
@@ -44,62 +36,9 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       "packages/storage/test/sync.test.ts",
     ],
   },
-  {
-    // CI runs the rest of their folders, but its budget has no room for these.
-    name: "long",
-    tier: "soak",
-    files: [
-      ...named("packages/keeper/test", "damage accounts/stand-ins return"),
-      "packages/runtime/test/hung-backup.test.ts",
-      ...named("packages/sdk", "app/test/docs/people react/test/docs"),
-      ...named("apps/cli/test", "keepers/hosting people/account-backup people/team-ids people/words"),
-    ],
-  },
-  {
-    // CI's list. budget.ts limits it, so adding a file may mean removing another.
-    name: "listed",
-    tier: "ci",
-    files: [
-      // Real sockets and disks.
-      ...testsIn("packages/{net,storage,files,keeper,keeper-fleet,runtime,bindings}/test"),
-      ...testsIn("packages/wire/{http,grpc-front}/test", "packages/consensus/{raft-log,raft-net}/test"),
-      ...named("packages/proof/testkit/test", "libp2p lmdb-storage grpc-channel"),
-      ...named("packages/wire", "rpc/test/grpc-server rpc/test/client system/test/semaphores"),
-      ...named("packages/sdk/app/test", "account folder keeper team"),
-      "packages/sdk/handle/test/edges.test.ts",
-      ...named("packages/proof/sim/test", "pairs parts transport"),
-      ...testsIn("apps/{cli,create}/test"),
-      // Clusters.
-      "packages/consensus/raft-node/test/tcp.test.ts",
-      ...named("packages/consensus/cluster/test", "http/gateway import/import restore/snapshots"),
-      ...named("packages/consensus/cluster/test/member", "keys membership repair versions"),
-      ...named("packages/consensus/cluster/test", "server/auth-bypass server/transcripts watch/*"),
-      // Processes and browsers.
-      ...named("test", "crash/crash cluster/compat/compat reach/second-machine keeper/in-fleet/processes"),
-      ...named("test/docs", "readme-terminal machines-document site/site"),
-      ...named("test/e2e", "files zip-file"),
-      ...named("test/released", "data-of-* mesh"),
-      ...named("test/packaging", "browser-bundle git-dependency package-*"),
-      ...named("test/web", "tracker/starter member/vectors page/home"),
-    ],
-  },
-  {
-    // A file that starts a process, a browser or a cluster belongs here, unless CI's list names it.
-    name: "system",
-    tier: "soak",
-    files: [
-      ...testsIn("test", "examples/*/test", "packages/{sdk/vite,proof/sim}/test"),
-      ...testsIn(
-        "packages/consensus/cluster/test/{client,etcd,http,import,member,repair,restore,server,warnings}",
-      ),
-      "packages/consensus/cluster/test/readme.test.ts",
-    ],
-  },
-  {
-    name: "in-process",
-    tier: "verify",
-    files: testsIn("packages/{*,{consensus,proof,sdk,types,wire}/*}/test", "apps/*/test"),
-  },
+  { name: "quick", tier: "verify", files: QUICK, except: NOT_QUICK },
+  { name: "end-to-end", tier: "ci", files: testsIn("test") },
+  { name: "packages", tier: "ci", files: testsIn("{apps,examples,packages}/*/test", "packages/*/*/test") },
 ];
 
 /** The flags that make vitest run a tier. */
@@ -108,14 +47,16 @@ export function projectsOf(tier: Tier): string[] {
 }
 
 export function filesOf(tier: Tier): string[] {
-  return [...testFiles()].flatMap(([file, own]) => (own === tier ? file : []));
+  return [...testFiles()].filter(([, group]) => group.tier === tier).map(([file]) => file);
 }
 
-/** All test files, with their tiers. */
-export function testFiles(): Map<string, Tier> {
-  return new Map(
-    TEST_GROUPS.toReversed().flatMap(({ files, tier }) =>
-      globSync(files, { cwd: root, exclude: ["**/node_modules"] }).map((file) => [toSlashes(file), tier]),
-    ),
-  );
+/** All test files, each with its group. */
+export function testFiles(): Map<string, TestGroup> {
+  const groups = new Map<string, TestGroup>();
+  for (const group of TEST_GROUPS) {
+    const exclude = ["**/node_modules", ...(group.except ?? [])];
+    const files = globSync(group.files, { cwd: root, exclude }).map(toSlashes);
+    for (const file of files.filter((each) => !groups.has(each))) groups.set(file, group);
+  }
+  return groups;
 }

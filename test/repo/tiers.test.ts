@@ -1,27 +1,42 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { root } from "../../scripts/run.ts";
-import { checkBudget } from "../../scripts/tiers/budget.ts";
-import { filesOf, TEST_GROUPS } from "../../scripts/tiers/test-groups.ts";
+import { root, toSlashes } from "../../scripts/run.ts";
+import { SOAK_ONLY } from "../../scripts/tiers/soak-only.ts";
+import { filesOf, TEST_GROUPS, testFiles } from "../../scripts/tiers/test-groups.ts";
 
-it("the budget refuses too many seconds, and a file without any", () => {
-  const seconds = { a: 1000, b: 680, c: 1 };
-  expect(checkBudget(["a", "b"], seconds).ok).toBe(true);
-  expect(checkBudget(["a", "b", "c"], seconds)).toEqual({
-    ok: false,
-    output: expect.stringContaining("1681 s"),
+const quickFiles = filesOf("verify");
+
+it("each test file of the repository belongs to a tier", () => {
+  const all = globSync("**/*.{test,spec}.{ts,tsx,mts,js,mjs}", {
+    cwd: root,
+    // The starter's own test runs in the trial of the packages.
+    exclude: ["**/node_modules", "**/dist", "apps/create/template"],
   });
-  expect(checkBudget(["d"], seconds)).toEqual({ ok: false, output: expect.stringContaining("--record d") });
+  const groups = testFiles();
+  expect(all.length).toBeGreaterThan(900);
+  expect(all.map(toSlashes).filter((file) => !groups.has(file))).toEqual([]);
 });
 
-it("each pattern of a group names a file, so that none leaves CI by a new name", () => {
-  const patterns = TEST_GROUPS.flatMap(({ files }) => files);
+it("soak alone runs only the files that its list names one by one", () => {
+  expect(filesOf("soak").toSorted()).toEqual(Object.keys(SOAK_ONLY));
+});
+
+it("each pattern of a group names a file, so that none changes its tier with its name", () => {
+  const patterns = TEST_GROUPS.flatMap(({ files, except = [] }) => [...files, ...except]);
   expect(patterns.filter((pattern) => globSync(pattern, { cwd: root }).length === 0)).toEqual([]);
 });
 
+it.each([
+  "apps/cli",
+  "packages/wire/http",
+  ...["files", "keeper", "net", "runtime", "storage"].map((name) => `packages/${name}`),
+])("`pnpm verify` has tests of %s", (folder) =>
+  expect(quickFiles.filter((file) => file.startsWith(`${folder}/`))).not.toEqual([]),
+);
+
 it("no test of `pnpm verify` skips itself on another system, which would fail the run there", () => {
-  const skipping = filesOf("verify").filter((file) =>
+  const skipping = quickFiles.filter((file) =>
     /\.(skip|run)If\(/.test(readFileSync(join(root, file), "utf8")),
   );
   expect(skipping).toEqual(["packages/proof/check/test/porcupine-data.test.ts"]);

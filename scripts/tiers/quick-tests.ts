@@ -1,0 +1,44 @@
+/** The test files of `npm test`. They are quick, need nothing but Node, and pass on Linux, macOS and Windows. */
+import { named, testsIn } from "./patterns.ts";
+
+/** The tests of these packages stay in one process, so a new file is quick unless `NOT_QUICK` names it. */
+const IN_PROCESS_PACKAGES = [
+  "packages/{api,kernel,keyring,kvstore,logstore,model,node,proto,store,sync,systemstore}/test",
+  "packages/consensus/{bbolt,etcd-proto,mvcc,raft,raft-node}/test",
+  "packages/proof/{check,testkit}/test",
+  "packages/sdk/{app,browser,handle,react}/test",
+  "packages/types/*/test",
+  "packages/wire/{http-client,rpc,system}/test",
+  "apps/web/test",
+];
+
+export const QUICK: readonly string[] = [
+  ...testsIn(...IN_PROCESS_PACKAGES, "test/repo", "test/vectors"),
+  ...testsIn(
+    "packages/consensus/cluster/test/{auth,lease,lock-election,machine,services,sessions,store,wire}",
+  ),
+  ...named("test/docs", "readme console-blocks documents example-modules installs/versions paths tutorial"),
+  // The other tests of these packages start processes, use much of the disk, or need Linux.
+  ...named(
+    "apps/cli/test",
+    "invocation keys method-roles one-shot search transcripts version-line window/erase",
+  ),
+  ...named("apps/cli/test/terminal", "colours json print tokenizer"),
+  ...named("packages/files/test", "*"),
+  ...named("packages/keeper/test", "rules/* promises"),
+  ...named("packages/net/test", "address certificates frames heartbeat peer-dialler staggered-race"),
+  ...named("packages/runtime/test", "keeper-load network-report rebuild saved-logs store-service"),
+  ...named("packages/storage/test", "flush journal journal-frame lmdb-table memtable sorted-* faults/crash"),
+  ...named("packages/wire/http/test", "conditions-and-ranges connect download json-writer metrics outcomes"),
+];
+
+/** Tests among those above that only CI runs. */
+export const NOT_QUICK: readonly string[] = [
+  // Real sockets and disks.
+  "packages/consensus/raft-node/test/tcp.test.ts",
+  ...named("packages/proof/testkit/test", "grpc-channel libp2p lmdb-storage"),
+  ...named("packages/sdk/app/test", "folder keeper team"),
+  ...named("packages/wire", "rpc/test/client rpc/test/grpc-server system/test/semaphores"),
+  // Long stories.
+  ...named("packages/sdk", "app/test/account app/test/docs/people handle/test/edges handle/test/pruning"),
+];

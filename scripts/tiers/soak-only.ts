@@ -1,0 +1,30 @@
+/** The only test files that CI does not run, each with its reason. Make a test cheaper before you add it here. */
+
+export type SoakReason = "takes over two minutes alone" | `needs ${string}`;
+
+const TOO_LONG: SoakReason = "takes over two minutes alone";
+
+/** `.ci/install` installs the programs of these files only for soak. */
+export const SOAK_ONLY: Readonly<Record<string, SoakReason>> = {
+  "packages/proof/sim/test/mutants/mutants.test.ts": TOO_LONG,
+  "test/bindings/expo.test.ts": TOO_LONG,
+  "test/bindings/native.test.ts": "needs Swift and Kotlin",
+  "test/cluster/http/patroni.test.ts": "needs Patroni",
+  "test/cluster/http/tooz.test.ts": "needs tooz",
+  "test/cluster/kubernetes/kubernetes.test.ts": "needs kube-apiserver and kubeadm",
+  "test/fleet/chaos.test.ts": TOO_LONG,
+  "test/fleet/deploy.test.ts": "needs Docker Compose",
+  "test/fresh-clone/node-20.test.ts": TOO_LONG,
+  "test/fresh-clone/node-22.test.ts": TOO_LONG,
+  "test/fresh-clone/node-24.test.ts": TOO_LONG,
+  "test/fresh-clone/node-26.test.ts": TOO_LONG,
+  "test/keeper/in-fleet/accounts.test.ts": TOO_LONG,
+  "test/keeper/in-fleet/apps.test.ts": TOO_LONG,
+  "test/keeper/in-fleet/teams.test.ts": TOO_LONG,
+  "test/packaging/image/image.test.ts": "needs kubeadm",
+  "test/packaging/registry.test.ts": TOO_LONG,
+  "test/platforms/bun.test.ts": "needs Bun",
+  "test/platforms/macos.test.ts": TOO_LONG,
+  "test/platforms/windows-packing.test.ts": "needs Wine",
+  "test/platforms/windows.test.ts": "needs Wine",
+};
