@@ -166,7 +166,7 @@ describe.runIf(HAS_ENGINES)("a keeper with a database", () => {
     expect((await stop()).err).not.toContain("restored");
     expect(await keeper(`import ${generation} ${fleet}`).answer).toMatchObject({
       code: 1,
-      out: expect.stringContaining("later changes"),
+      out: expect.stringContaining("the database has later writes of it"),
     });
 
     expect(await done(`export ${at}/new ${fleet}`)).toContain("exported 2 teams");
