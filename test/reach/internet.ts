@@ -22,6 +22,15 @@ export const test = base.extend<{ internet: Internet }>({
   },
 });
 
+let lastTurn: Promise<unknown> = Promise.resolve();
+
+/** Nodes start one at a time. Among a dozen starts, a node may not answer its first command before that gives up. */
+async function inTurn(start: () => Promise<void>): Promise<void> {
+  const turn = lastTurn.then(start);
+  lastTurn = Promise.allSettled([turn]);
+  await turn;
+}
+
 export class Internet implements Network {
   readonly core: Namespace;
   readonly directory = mkdtempSync(join(tmpdir(), "lattice-reach-"));
@@ -70,8 +79,10 @@ export class Internet implements Network {
   async member(name: string, network: Network, ...flags: string[]): Promise<Member> {
     const member = this.memberOn(await this.machine(), name);
     await member.moveTo(network);
-    await member.start(...flags);
-    await member.answer("node", "set-name", name);
+    await inTurn(async () => {
+      await member.start(...flags);
+      await member.answer("node", "set-name", name);
+    });
     return member;
   }
 
