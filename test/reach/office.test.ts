@@ -10,13 +10,13 @@ import type { Member } from "./member.ts";
 
 const OFFICE_COUNT = IS_MEASURING ? 30 : 6;
 const IDLE_PEER_COUNT = 20;
-/** When measuring, the writes and the idle time each cover two periodic comparisons. */
-const WRITE_COUNT = IS_MEASURING ? 600 : 40;
+/** The measured writes and the idle time each cover two periodic comparisons. */
+const WRITE_COUNT = 600;
 const WRITE_EVERY_MS = 100;
 const IDLE_MS = 60_000;
 
 test(
-  `${OFFICE_COUNT} members behind one router meet, and get each write about once`,
+  `${OFFICE_COUNT} members behind one router meet, and get each other's writes`,
   // Measuring takes minutes by design.
   IS_MEASURING ? { timeout: 1_200_000 } : {},
   async ({ internet }) => {
@@ -29,20 +29,28 @@ test(
       ),
     );
     await server.share(members[0]!);
-    const alone = await bytesPerWrite([server], [members[0]!], 20);
-
-    if (IS_MEASURING) await measureIdle(await gather(server, members.slice(0, IDLE_PEER_COUNT)));
+    if (IS_MEASURING) return await measure(server, members);
     await gather(server, members);
-
-    await bytesPerWrite(members, members, 30);
-    const together = await bytesPerWrite(IS_MEASURING ? members : [server], members, WRITE_COUNT);
-    figure(
-      "bytes received per member and write",
-      `${together.toFixed(0)}, ${(together / alone).toFixed(2)} × the ${alone.toFixed(0)} between two members`,
-    );
-    expect(together / alone).toBeLessThan(IS_MEASURING ? 2 : OFFICE_COUNT / 2);
+    await writeInTurns(members, members, 2 * OFFICE_COUNT);
   },
 );
+
+/**
+ * A node that stalls for a second rightly asks further peers for writes, so the bytes need an idle machine.
+ * large-team.test.ts checks the same bound in simulated time.
+ */
+async function measure(server: Member, members: Member[]): Promise<void> {
+  const alone = await writeInTurns([server], [members[0]!], 20);
+  await measureIdle(await gather(server, members.slice(0, IDLE_PEER_COUNT)));
+  await gather(server, members);
+  await writeInTurns(members, members, 30);
+  const together = await writeInTurns(members, members, WRITE_COUNT);
+  figure(
+    "bytes received per member and write",
+    `${together.toFixed(0)}, ${(together / alone).toFixed(2)} × the ${alone.toFixed(0)} between two members`,
+  );
+  expect(together / alone).toBeLessThan(2);
+}
 
 /** Lets the members join that have not yet, and waits until all are connected without a relay. */
 async function gather(server: Member, members: Member[]): Promise<Member[]> {
@@ -56,8 +64,11 @@ async function gather(server: Member, members: Member[]): Promise<Member[]> {
   return members;
 }
 
-/** Counts everything that arrives, with the headers of Ethernet, IP and QUIC. Values have 256 bytes. */
-async function bytesPerWrite(writers: Member[], readers: Member[], count: number): Promise<number> {
+/**
+ * Writes values of 256 bytes, and waits until each reader has all. Returns the bytes that a reader has received for one
+ * write, with the headers of Ethernet, IP and QUIC.
+ */
+async function writeInTurns(writers: Member[], readers: Member[], count: number): Promise<number> {
   const stores = await Promise.all(writers.map((writer) => KeyValues.connect(writer)));
   const received = () => readers.reduce((sum, reader) => sum + reader.receivedBytes(), 0);
   const total = String(Number(await writers[0]!.answer("count")) + count);
