@@ -3,7 +3,7 @@ import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promi
 
 /** A guard against hangs, not a limit of speed. It is shorter than that of a test, whose error would not name the check. */
 export const DEADLINE_MS = 120_000;
-const PAUSE_MS_MAX = 100;
+const PAUSE_MS_MAX = 250;
 
 type Check<Result> = () => Result | Promise<Result>;
 
@@ -27,7 +27,7 @@ export async function until(check: Check<unknown>): Promise<unknown> {
       failure.cause = error;
     }
     // Pauses grow with the wait, so that short waits end soon and long ones leave the processor to others.
-    await (waitedMs < 10 ? nextTurn() : delay(Math.min(waitedMs / 10, PAUSE_MS_MAX)));
+    await (waitedMs < 10 ? nextTurn() : delay(Math.min(waitedMs / 5, PAUSE_MS_MAX)));
   }
   throw failure;
 }
