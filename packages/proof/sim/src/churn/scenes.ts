@@ -46,7 +46,7 @@ function backDating(stage: Stage): Action[] {
   return [
     role(atMs, { by: 0, member: liar, role: random.pick([WRITER, ADMIN, OWNER]) }),
     ...writes(stage, { machines: [liar, liar, 1], fromMs: 200, forMs: 800 }),
-    apart(stage, { machines: [0], fromMs: 1_200, forMs: 3_000 }),
+    offline(stage, { machines: [0], fromMs: 1_200, forMs: 3_000 }),
     role(atMs + 1_500, { by: 0, member: liar, role: random.pick([NONE, NONE, READER, WRITER]) }),
     ...attacks(stage, { machine: liar, accomplice: liar, victim: 1 }),
   ];
@@ -72,7 +72,7 @@ function mutualRevocation(stage: Stage): Action[] {
   return [
     role(atMs, { by: 0, member: 1, role: ADMIN }),
     role(atMs + 300, { by: 0, member: 2, role: ADMIN }),
-    apart(stage, { machines: [1, 3], fromMs: 1_000, forMs: 3_000 }),
+    offline(stage, { machines: [1, 3], fromMs: 1_000, forMs: 3_000 }),
     role(atMs + 1_200, { by: 0, member: 2, role: OWNER }),
     role(atMs + random.between(1_200, 3_000), { by: 1, member: 2, role: lower() }),
     role(atMs + random.between(2_000, 3_000), { by: 2, member: 1, role: lower() }),
@@ -97,7 +97,7 @@ function removalWhileInviting(stage: Stage): Action[] {
   } as const;
   return [
     role(atMs, { by: 0, member: 1, role: ADMIN }),
-    ...(random.chance(0.7) ? [apart(stage, { machines: [0], fromMs: 1_000, forMs: 3_000 })] : []),
+    ...(random.chance(0.7) ? [offline(stage, { machines: [0], fromMs: 1_000, forMs: 3_000 })] : []),
     { atMs: atMs + 1_200, ...invite, role: random.pick([WRITER, ADMIN]) },
     { ...removal, ...(random.chance(0.3) && { backMs: 2_000, keepsAdmitted: random.chance(0.5) }) },
     ...writes(stage, { machines: [1, newcomer, newcomer], fromMs: 1_500, forMs: 4_000 }),
@@ -132,7 +132,7 @@ function admissionByWriter(stage: Stage): Action[] {
       role: WRITER,
       afterMs: 800,
     },
-    apart(stage, { machines: [1, newcomer], fromMs: 1_000, forMs: 5_500 }),
+    offline(stage, { machines: [1, newcomer], fromMs: 1_000, forMs: 5_500 }),
     ...(random.chance(0.5)
       ? [role(atMs + 1_500, { by: 0, member: 1, role: random.pick([NONE, READER]) })]
       : []),
@@ -154,7 +154,7 @@ function archiveWhileWriting(stage: Stage): Action[] {
 function lateRevocation(stage: Stage): Action[] {
   const { random, atMs } = stage;
   return [
-    apart(stage, { machines: [0], fromMs: 0, forMs: 5_500 }),
+    offline(stage, { machines: [0], fromMs: 0, forMs: 5_500 }),
     role(atMs + 300, { by: 0, member: 1, role: random.pick([NONE, READER]) }),
     ...writes(stage, { machines: [1, 2], fromMs: 0, forMs: 1_500 }),
     { atMs: atMs + 1_600, kind: "holiday", forMs: MONTH_MS },
@@ -192,7 +192,7 @@ function cutsByOthers(stage: Stage): Action[] {
   return [
     role(atMs, { by: 0, member: 1, role: ADMIN }),
     role(atMs + 100, { by: 0, member: 2, role: ADMIN }),
-    apart(stage, { machines: [0], fromMs: 600, forMs: 2_000 }),
+    offline(stage, { machines: [0], fromMs: 600, forMs: 2_000 }),
     {
       atMs: atMs + 800,
       kind: "create",
@@ -236,7 +236,15 @@ interface Period {
   readonly forMs: number;
 }
 
-function apart({ atMs, machineCount }: Stage, { machines, fromMs, forMs }: Period): Action {
+/** A node syncs before it writes a cut. In a silent partition, it would wait for that until the scene is over. */
+function offline(stage: Stage, period: Period): Action {
+  return { ...apart(stage, period), isNoticed: true };
+}
+
+function apart(
+  { atMs, machineCount }: Stage,
+  { machines, fromMs, forMs }: Period,
+): Action & { kind: "partition" } {
   const sides = Array.from({ length: machineCount }, (_, machine) => Number(machines.includes(machine)));
   return { atMs: atMs + fromMs, kind: "partition", sides, oneWay: false, forMs, flaps: 1 };
 }

@@ -42,6 +42,8 @@ interface Route {
   readonly label: string;
   conditions: Conditions | undefined;
   cutSinceMs: number | undefined;
+  /** Whether the sender knows of the cut, so that its dials fail without a timeout. */
+  isSevered: boolean;
   busyUntilMs: number;
 }
 
@@ -131,8 +133,17 @@ export class SimNetwork {
     });
   }
 
+  /** A cut that the hosts notice at once, like a pulled cable. Their channels break, and dials fail. */
+  sever(from: HostId, to: HostId): void {
+    this.cut(from, to);
+    this.#route(from, to).isSevered = true;
+    this.#breakBetween(from, to);
+  }
+
   heal(from: HostId, to: HostId): void {
-    this.#route(from, to).cutSinceMs = undefined;
+    const route = this.#route(from, to);
+    route.cutSinceMs = undefined;
+    route.isSevered = false;
   }
 
   get isCut(): boolean {
@@ -140,7 +151,10 @@ export class SimNetwork {
   }
 
   healAll(): void {
-    for (const route of this.#routes.values()) route.cutSinceMs = route.conditions = undefined;
+    for (const route of this.#routes.values()) {
+      route.cutSinceMs = route.conditions = undefined;
+      route.isSevered = false;
+    }
   }
 
   /** Breaks all channels between two hosts. They may reconnect at once. */
@@ -195,6 +209,8 @@ export class SimNetwork {
       if (at === ways.length) return fail();
       const { to, address } = ways[at]!;
       if (to === undefined) return void scheduler.after(HANDSHAKE_TIMEOUT_MS, `net ${host}`, fail);
+      if (this.#route(host, to).isSevered)
+        return void scheduler.after(1, `net ${host}`, () => tryNext(at + 1));
       let state: "dialling" | "answered" | "given up" = "dialling";
       const stopWaiting = scheduler.after(HANDSHAKE_TIMEOUT_MS, `net ${host}`, () => {
         state = "given up";
@@ -298,6 +314,7 @@ export class SimNetwork {
       label,
       conditions: undefined,
       cutSinceMs: undefined,
+      isSevered: false,
       busyUntilMs: 0,
     };
     this.#routes.set(label, route);

@@ -71,6 +71,8 @@ export type NetworkFault =
       readonly sides: readonly number[];
       readonly bridge?: number;
       readonly oneWay: boolean;
+      /** Channels break and dials fail at once, without a timeout. */
+      readonly isNoticed?: boolean;
       readonly forMs: number;
       /** How often the partition occurs during `forMs`. */
       readonly flaps: number;

@@ -58,7 +58,11 @@ function partition(world: World, fault: NetworkFault & { kind: "partition" }): v
         "network",
         `is partitioned: ${fault.sides.join("")}${fault.oneWay ? ", in one direction" : ""}`,
       );
-      if (!world.isRepaired) for (const [from, to] of ways) network.cut(from, to);
+      if (world.isRepaired) return;
+      for (const [from, to] of ways) {
+        if (fault.isNoticed === true) network.sever(from, to);
+        else network.cut(from, to);
+      }
     });
     world.queue.after((2 * flap + 1) * period, "heal", () => {
       world.tell("network", "is no longer partitioned");
