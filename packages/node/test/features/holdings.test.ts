@@ -62,6 +62,20 @@ describe("who holds what", () => {
     });
   });
 
+  it("is not awaited until the timeout in a store that is about to close", async () => {
+    await using mesh = new Mesh();
+    const ann = await mesh.node("ann");
+    const store = await createRoot(ann);
+    const close = store.close.bind(store);
+    let waiting: Promise<number> | undefined;
+    store.close = () => {
+      waiting ??= heldCount(ann, store);
+      return close();
+    };
+    await ann.rebuild(ann.resolve("notes"));
+    expect(await mesh.msOf(async () => expect(await waiting).toBe(1))).toBeLessThan(1_000);
+  });
+
   it("does not mistake the writes of a restored backup for those that it lost", async () => {
     await using mesh = new Mesh();
     const [first, bob, cid] = [await mesh.node("ann"), await mesh.node("bob"), await mesh.node("cid")];

@@ -16,7 +16,7 @@ import {
   type SyncSession,
 } from "@lattice/sync";
 import type { Inventory } from "../../../stores/inventory.ts";
-import { HURRY_AGAIN_MS, HURRY_AGAIN_MS_MAX } from "../../../limits.ts";
+import { HURRY_AGAIN_MS, HURRY_AGAIN_MS_MAX, RECEIPTS_REFRESH_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import { SavedReceipts } from "./saved-receipts.ts";
@@ -57,6 +57,8 @@ export class Receipts implements NodeFeature {
   readonly #withdrawals = new Set<ReadonlySet<Store>>();
   readonly #doubted = new WeakSet<Receipt>();
   readonly #waiters = new Set<Waiter>();
+  /** These stores get no more receipts, although they stay open until all features have let go of them. */
+  readonly #detached = new WeakSet<Store>();
 
   constructor(options: ReceiptsOptions) {
     this.#options = options;
@@ -214,7 +216,9 @@ export class Receipts implements NodeFeature {
     const waiter = { store, check, end };
     const abort = (): void => reject(LatticeError.from(signal?.reason));
     const stopHurrying = this.#keepHurrying(store);
-    const cancel = this.#options.clock.after(timeoutMs, end);
+    // A detached store still gets a short wait, because a caller that repeats must leave it time to close.
+    const waitMs = this.#detached.has(store) ? Math.min(timeoutMs, RECEIPTS_REFRESH_MS) : timeoutMs;
+    const cancel = this.#options.clock.after(waitMs, end);
     this.#waiters.add(waiter);
     signal?.addEventListener("abort", abort);
     await promise.finally(() => {
@@ -239,6 +243,7 @@ export class Receipts implements NodeFeature {
   }
 
   detach(store: Store): void {
+    this.#detached.add(store);
     for (const waiter of this.#waiters) if (waiter.store === store) waiter.end();
   }
 
