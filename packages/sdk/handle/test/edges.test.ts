@@ -4,7 +4,6 @@ import { OPERATIONS } from "@lattice/api/internal";
 import { kvstore } from "@lattice/kvstore";
 import { idText, LatticeError, say, toHex } from "@lattice/model";
 import { expect, it } from "vitest";
-import { isSoak } from "../../../../test/harness/effort.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { allOf } from "../../../../test/harness/nodes/steps.ts";
 import { NodeService, StoreService } from "@lattice/proto";
@@ -190,7 +189,7 @@ const DOWN = {
   "recoverAccount with teams": "throws keeper-unreachable",
 };
 
-it.each(Object.entries({ up: UP, ...(isSoak && { down: DOWN }) }))(
+it.each(Object.entries({ up: UP, down: DOWN }))(
   "the command and apps find the same facts while the keeper is %s",
   async (state, expected) => {
     const [ofCommand, ofApps] = [await story(command, state === "up"), await story(named, state === "up")];
