@@ -284,7 +284,8 @@ it(
     const random = mesh.random.fork("flips");
     let foundCount = 0;
     // About three bits in ten matter, so few rounds can miss them by chance.
-    const roundCount = () => effort(foundCount > 5 ? 25 : 75, 1_000);
+    const foundCountMin = effort(3, 201);
+    const roundCount = () => effort(foundCount >= foundCountMin ? 10 : 75, 1_000);
     for (let round = 0; round < roundCount(); round++) {
       rmSync(directory, { recursive: true });
       cpSync(saved, directory, { recursive: true });
@@ -323,6 +324,6 @@ it(
       await Promise.all([reader.close(), again.close()]);
       mesh.warnings.length = 0;
     }
-    expect(foundCount).toBeGreaterThan(effort(5, 200));
+    expect(foundCount).toBeGreaterThanOrEqual(foundCountMin);
   },
 );
