@@ -1,6 +1,6 @@
 /**
  * Changes of members and stores reach a member that was offline. Ann acts, while Ben, whom most changes concern, is
- * offline. Soak repeats that with the bystander Cara.
+ * offline. Then the bystander Cara is offline, so that the changes reach Ben while he is connected.
  * The cases use several root stores, each with a child and a grandchild, so that they all share one restart.
  */
 import { beforeAll, describe, expect, it } from "vitest";
@@ -11,7 +11,6 @@ import {
   SharedStore,
   type Daemon,
 } from "../../../../test/harness/daemons/index.ts";
-import { effort } from "../../../../test/harness/effort.ts";
 import { until } from "../../../../test/harness/until.ts";
 
 interface Team {
@@ -168,7 +167,7 @@ const REFUSED: readonly (readonly [line: string, says: string | RegExp])[] = [
   ["store sync-children a,,b", "invalid pattern"],
 ];
 
-describe.each(effort<(keyof Team)[]>(["ben"], ["ben", "cara"]))("while %s is offline", (offline) => {
+describe.each(["ben", "cara"] as const)("while %s is offline", (offline) => {
   const nodes = { ann: sharedNode(IN_PROCESS), ben: sharedNode(IN_PROCESS), cara: sharedNode(IN_PROCESS) };
   const teams = new Map<string, Team>();
 
