@@ -13,65 +13,66 @@ import {
 } from "../../packages/keeper/test/accounts/account-scene.ts";
 import { started } from "../../packages/keeper/test/scene.ts";
 import { adviceIn, codeIn, say } from "../../packages/model/src/index.ts";
+import { effort } from "../harness/effort.ts";
 import type { Device } from "../harness/nodes/device.ts";
 import { Mesh } from "../harness/nodes/mesh.ts";
 import { allOf } from "../harness/nodes/steps.ts";
 
 const LONG = { timeout: 600_000 };
-const NAMES = Array.from({ length: 42 }, (_, at) => `browser ${at + 1}`);
+/** Each later recovery retires a device. Without that, the 30th would find no room. */
+const ROOMY_COUNT = 27;
+const NAMES = Array.from({ length: effort(31, 42) }, (_, at) => `browser ${at + 1}`);
+/** A person retires their own devices, so an owner takes the same steps as a writer. */
+const WAYS = ["a writer's account", "a writer's link", ...effort([], ["an owner's account"])];
 
-it.each(["an owner's account", "a writer's account", "a writer's link"])(
-  "recovers 42 times with %s",
-  LONG,
-  async (way) => {
-    await using mesh = new Mesh();
-    const { laptop, phrase: hers } = await founder(mesh);
-    const first = way.includes("owner") ? laptop : await invited(mesh, laptop, "flat", "ben");
-    const phrase = first === laptop ? hers : await savePhrase(first);
-    const phone = await linked(mesh, first, "phone");
-    const { link } = await laptop.client.store.link({ store: "flat" });
-    const inviteGroup = () => laptop.client.store.invite({ store: "flat", role: "writer", uses: 5 });
-    await inviteGroup();
-    for (const each of [laptop, first, phone]) await each.stop();
-    const recover = async ({ node, client }: Device): Promise<string[]> => {
-      if (way.includes("link"))
-        return ((await allOf(node.join(link, { phrase }))).at(-1)!.warnings ?? []).map((each) => say(each));
-      const { account, failures } = await client.node.recoverAccount({
-        phrase,
-        keeper: mesh.keeper().address(),
-      });
-      expect(failures).toEqual([]);
-      return account!.warnings;
-    };
-    const [retired, reader] = [[] as string[], mesh.device(NAMES[0]!)];
-    for (const [at, name] of NAMES.entries()) {
-      mesh.skip(60_000);
-      const device = await started(mesh, name);
-      retired.push(
-        ...(await recover(device)).flatMap((line) => /silent device (.*) was/.exec(line)?.[1] ?? []),
-      );
-      expect(findingsOf(device).includes("devices, and only")).toBe(at + 3 >= 24);
-      await read(device, "flat", "of");
-      await write(device, "flat", name);
-      await device.stop();
-      if (at !== 5) continue;
-      await reader.start();
-      await mesh.pass(5_000);
-      await reader.stop();
-    }
-    expect(new Set(retired).size).toBe(15);
-    for (const device of new Set([laptop, first, phone, reader])) {
-      await device.start();
-      await mesh.pass(5_000);
-      await write(device, "flat", "back");
-      for (const name of NAMES) expect(await read(device, "flat", name)).toBe("v");
-    }
-    expect(NAMES.filter((name) => !devicesIn(laptop, "flat").includes(name)).sort()).toEqual(retired.sort());
-    expect(findingsOf(laptop)).toContain("the link for a group has ended");
-    await inviteGroup();
-    expect(findingsOf(laptop)).not.toMatch(/link for a group|was removed/);
-  },
-);
+it.each(WAYS)(`recovers ${NAMES.length} times with %s`, LONG, async (way) => {
+  await using mesh = new Mesh();
+  const { laptop, phrase: hers } = await founder(mesh);
+  const first = way.includes("owner") ? laptop : await invited(mesh, laptop, "flat", "ben");
+  const phrase = first === laptop ? hers : await savePhrase(first);
+  const phone = await linked(mesh, first, "phone");
+  const { link } = await laptop.client.store.link({ store: "flat" });
+  const inviteGroup = () => laptop.client.store.invite({ store: "flat", role: "writer", uses: 5 });
+  await inviteGroup();
+  for (const each of [laptop, first, phone]) await each.stop();
+  const recover = async ({ node, client }: Device): Promise<string[]> => {
+    if (way.includes("link"))
+      return ((await allOf(node.join(link, { phrase }))).at(-1)!.warnings ?? []).map((each) => say(each));
+    const { account, failures } = await client.node.recoverAccount({
+      phrase,
+      keeper: mesh.keeper().address(),
+    });
+    expect(failures).toEqual([]);
+    return account!.warnings;
+  };
+  const [retired, reader] = [[] as string[], mesh.device(NAMES[0]!)];
+  for (const [at, name] of NAMES.entries()) {
+    mesh.skip(60_000);
+    const device = await started(mesh, name);
+    retired.push(
+      ...(await recover(device)).flatMap((line) => /silent device (.*) was/.exec(line)?.[1] ?? []),
+    );
+    expect(findingsOf(device).includes("devices, and only")).toBe(at + 3 >= 24);
+    await read(device, "flat", "of");
+    await write(device, "flat", name);
+    await device.stop();
+    if (at !== 5) continue;
+    await reader.start();
+    await mesh.pass(5_000);
+    await reader.stop();
+  }
+  expect(new Set(retired).size).toBe(NAMES.length - ROOMY_COUNT);
+  for (const device of new Set([laptop, first, phone, reader])) {
+    await device.start();
+    await mesh.pass(5_000);
+    await write(device, "flat", "back");
+    for (const name of NAMES) expect(await read(device, "flat", name)).toBe("v");
+  }
+  expect(NAMES.filter((name) => !devicesIn(laptop, "flat").includes(name)).sort()).toEqual(retired.sort());
+  expect(findingsOf(laptop)).toContain("the link for a group has ended");
+  await inviteGroup();
+  expect(findingsOf(laptop)).not.toMatch(/link for a group|was removed/);
+});
 
 it("does not call a full account saved, and the advice makes room", LONG, async () => {
   await using mesh = new Mesh();
