@@ -7,6 +7,8 @@ import { seedOf, seedsFrom } from "../src/seed.ts";
 
 const SEEDS = effort(4, 8);
 const RARE_SEEDS_MAX = 100;
+/** These have the rarest events. If that changes, the test goes on with other seeds. */
+const LIKELY_SEEDS = [18n, 25n].map(seedOf);
 
 const planOf = (seed: number): RaftPlan => makeClusterPlan(seedOf(BigInt(seed)));
 
@@ -46,7 +48,7 @@ describe("a simulated cluster of whole servers", () => {
       ...["members restored", "majorities wiped", "store ops overtaken"],
       "timelines damaged",
     ]).difference(total);
-    for (const seed of [...seedsFrom(seedOf(1n), RARE_SEEDS_MAX)].slice(SEEDS)) {
+    for (const seed of new Set([...LIKELY_SEEDS, ...seedsFrom(seedOf(1n), RARE_SEEDS_MAX)])) {
       if (missing.size === 0) break;
       const { violation, counts } = await simulateCluster(makeClusterPlan(seed));
       expect(violation).toBeUndefined();
