@@ -48,7 +48,27 @@ function abort(signal: AbortSignal, reason: unknown): AbortSignal {
 
 const cancellation = (): Error => new DOMException("the call was cancelled", "AbortError");
 
-// An app may pass a signal of React Native, which lacks this method.
-const given = (globalThis as { AbortSignal?: { prototype: object } }).AbortSignal?.prototype;
-if (given !== undefined && !("throwIfAborted" in given))
-  Object.assign(given, { throwIfAborted: Reflect.get(AbortSignal.prototype, "throwIfAborted") });
+/** The engine's own class, which code outside this bundle uses. */
+interface HostSignals {
+  new (): object;
+  readonly prototype: object;
+  any?: (sources: readonly object[]) => object;
+}
+
+/** Lets the engine's signals and ours be used together. */
+export function adaptHostSignals(host: HostSignals): void {
+  // An app may pass a signal of React Native, which lacks this method.
+  if (!("throwIfAborted" in host.prototype))
+    Object.assign(host.prototype, { throwIfAborted: Reflect.get(AbortSignal.prototype, "throwIfAborted") });
+
+  // An app's store type combines our signal with one of its own. The engine lacks `any`, or refuses signals of others.
+  const anyOfHost = host.any?.bind(host);
+  host.any = (given) => {
+    const sources = [...given];
+    const areOfHost = sources.every((source) => source instanceof host);
+    return anyOfHost && areOfHost ? anyOfHost(sources) : AbortSignal.any(sources as AbortSignal[]);
+  };
+}
+
+const host = (globalThis as { AbortSignal?: HostSignals }).AbortSignal;
+if (host !== undefined) adaptHostSignals(host);
