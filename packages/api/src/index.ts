@@ -1,3 +1,4 @@
+export { LatticeError } from "@lattice/model";
 export { nodeHandlers } from "./node-handlers.ts";
 export type { DeviceAccess, ProcessFacts } from "./node-service.ts";
 export {

@@ -1,3 +1,4 @@
+export { LatticeError } from "@lattice/model";
 export { assertMayUseSchema } from "./state/agreement.ts";
 export * from "#on-disk";
 export { admit, parseRole, type RoleName } from "./embed/admit.ts";

@@ -13,6 +13,7 @@ export type {
   StoreInfo,
   StoreStatus,
 } from "@lattice/handle";
+export { LatticeError } from "@lattice/model";
 export { loadStoreTypes, type LoadStoreTypesOptions } from "./load-store-types.ts";
 export { openMap, type OpenMapOptions, type SharedMap } from "./open-map.ts";
 export { openRuntime, type Runtime } from "./open-runtime.ts";
