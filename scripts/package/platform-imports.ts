@@ -22,7 +22,12 @@ export async function bundlePlatformImports(
         ...(await bundle({ name, entries, outdir, isForBrowsers: true, withSources: true })).packages,
       );
     }
-    imports[`#${folder}`] = { browser: `./dist/${folder}-browser.js`, default: `./dist/${folder}-node.js` };
+    const withoutNode = `./dist/${folder}-browser.js`;
+    imports[`#${folder}`] = {
+      "react-native": withoutNode,
+      browser: withoutNode,
+      default: `./dist/${folder}-node.js`,
+    };
   }
   return { imports, packages };
 }

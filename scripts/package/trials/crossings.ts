@@ -50,7 +50,7 @@ export const CROSSINGS_PROGRAM = `
   console.log(await notes.get("from"));
 
   const error = await node.client.store.resolve({ store: "missing" }).catch((thrown: unknown) => thrown);
-  const classes: (typeof LatticeError)[] = [LatticeError, browser.LatticeError, store.LatticeError];
+  const classes: (typeof LatticeError)[] = [LatticeError, ...[api, browser, kernel, runtime, store].map((each) => each.LatticeError)];
   console.log(classes.every((each) => error instanceof each), typeof problemOf(error).text);
   await new MemoryReplica(kvstore, { author: "ann" }).methods.count({});
 
@@ -77,4 +77,36 @@ export const CROSSINGS_PROGRAM = `
 export const CROSSINGS: Use = {
   command: ["node", "my-app/examples/crossings.ts"],
   expected: /^a folder\na phone with undefined\nthe kernel\ntrue string\n$/,
+};
+
+const FOR_PHONES = [
+  "app",
+  "app/store",
+  "app/tanstack",
+  "bindings",
+  "counter",
+  "kvstore",
+  "list",
+  "logstore",
+  "set",
+  "store",
+];
+
+/** Prints each module of Node that the libraries for phones load under the conditions of React Native. */
+export const NATIVE_IMPORTS: Use = {
+  files: () => ({
+    "my-app/native-imports.js": `
+      import { isBuiltin, registerHooks } from "node:module";
+      registerHooks({
+        resolve(name, context, next) {
+          if (isBuiltin(name)) console.log(context.parentURL, "imports", name);
+          return next(name, context);
+        },
+      });
+      for (const name of ${JSON.stringify(FOR_PHONES)}) await import("@lattice/" + name);
+      console.log("loaded");
+    `,
+  }),
+  command: ["node", "--conditions=react-native", "my-app/native-imports.js"],
+  expected: /^loaded\n$/,
 };

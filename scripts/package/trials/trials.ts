@@ -5,7 +5,7 @@ import { commandsOfStep, commandTo } from "../first-steps.ts";
 import { readManifest } from "../pack.ts";
 import { PACKAGES } from "../packages.ts";
 import { askGit } from "../repository.ts";
-import { CROSSINGS } from "./crossings.ts";
+import { CROSSINGS, NATIVE_IMPORTS } from "./crossings.ts";
 import { EXAMPLE_TYPES, INSTALL_FOR_EXAMPLES, JSON_TYPE_TUTORIAL } from "./doc-examples.ts";
 import type { Installed } from "./installed.ts";
 import type { JobName } from "./jobs.ts";
@@ -133,7 +133,7 @@ function starterAndDocs(): Trial {
     ...starter(12),
     name: "the starter and the docs' examples",
     packages: PACKAGES,
-    uses: [...STARTER, JSON_TYPE_TUTORIAL, INSTALL_FOR_EXAMPLES, EXAMPLE_TYPES, CROSSINGS],
+    uses: [...STARTER, JSON_TYPE_TUTORIAL, INSTALL_FOR_EXAMPLES, EXAMPLE_TYPES, CROSSINGS, NATIVE_IMPORTS],
   };
 }
 
