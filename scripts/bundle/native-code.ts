@@ -23,6 +23,9 @@ const NATIVE_PACKAGES: readonly NativePackage[] = [
   { name: "node-datachannel", through: [...NET, "@libp2p/webrtc"] },
 ];
 
+/** WebTransport's package names these, but the registry lacks their version. pnpm then refuses the whole installation. */
+const UNAVAILABLE = /^@matrixai\/quic-(darwin|win32)-/;
+
 /** An alias, because an absolute path would get into source maps and into the names of chunks. */
 const FINDER = '"lattice:require-through"';
 
@@ -157,10 +160,6 @@ export function nativeDependencies(bundled: readonly string[]): Record<string, s
     const manifest = readFileSync(join(findPackage(cli, [...through, name]), "package.json"), "utf8");
     return (JSON.parse(manifest) as { optionalDependencies: Record<string, string> }).optionalDependencies;
   });
-  // A Mac would install the universal one beside its own.
-  const { "@matrixai/quic-darwin-universal": _twice, ...all } = Object.assign({}, ...found) as Record<
-    string,
-    string
-  >;
-  return all;
+  const all = found.flatMap((dependencies) => Object.entries(dependencies));
+  return Object.fromEntries(all.filter(([name]) => !UNAVAILABLE.test(name)));
 }
