@@ -1,4 +1,4 @@
-/** The cheapest journey between two machines. CI runs it; soak runs the rest of this folder too. */
+/** The cheapest journey between two machines. */
 import { stopwatch } from "./figure.ts";
 import { test } from "./internet.ts";
 

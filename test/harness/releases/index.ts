@@ -13,6 +13,5 @@ export {
   releasesFrom,
   sampleOf,
   unpackReleasedData,
-  type LaterRelease,
   type Release,
 } from "./releases.ts";

@@ -7,11 +7,11 @@ export interface ReleaseSource {
   readonly commit: string;
   /** The version in its manifests. Release 0.2 calls itself 0.1.0 too. */
   readonly version: string;
-  /** The packages that tests may install, without `@lattice/`. */
+  /** The packages that tests install, without `@lattice/`. */
   readonly packages: readonly string[];
 }
 
-const FOR_APPS = ["app", "browser", "cli", "create", "react", "runtime", "vite"];
+const FOR_APPS = ["app", "browser", "cli", "runtime"];
 
 export const RELEASE_SOURCES = {
   "0.1": { commit: "7dd3041", version: "0.1.0", packages: ["cli"] },
