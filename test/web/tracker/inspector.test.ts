@@ -1,13 +1,14 @@
 /** A developer runs the starter under `vite`, and inspects it. Each test continues from the previous one. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { builtStarter } from "../../../apps/create/test/built-starter.ts";
 import { launchChromium } from "../../harness/launch-chromium.ts";
 import { until } from "../../harness/until.ts";
+import { filesIn, type PageFiles } from "../page-files.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 /** Below this package, the starter finds its dependencies. */
@@ -67,17 +68,18 @@ it("is in no build, and neither are its handlers", async () => {
     "this node knows no clusters",
     "no difference between the states",
   ];
-  const marksIn = (...folders: string[]): string[] => {
-    const texts = folders.flatMap((cwd) =>
-      globSync("**/*.{js,html}", { cwd }).map((file) => readFileSync(join(cwd, file), "utf8")),
-    );
+  const marksIn = (...builds: PageFiles[]): string[] => {
+    const texts = builds
+      .flatMap((files) => [...files])
+      .filter(([name]) => /\.(js|html)$/.test(name))
+      .map(([, content]) => String(Buffer.from(content)));
     expect(texts).not.toHaveLength(0);
     return marks.filter((mark) => texts.some((text) => text.includes(mark)));
   };
   expect(
     marksIn(
-      join(ROOT, "packages/sdk/vite/dist/inspector"),
-      join(ROOT, "packages/sdk/browser/dist/page/inspected"),
+      filesIn(join(ROOT, "packages/sdk/vite/dist/inspector")),
+      filesIn(join(ROOT, "packages/sdk/browser/dist/page/inspected")),
     ),
   ).toEqual(marks);
   expect(marksIn(await builtStarter())).toEqual([]);

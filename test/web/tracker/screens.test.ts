@@ -12,7 +12,6 @@ import { expectAccessible } from "../accessibility.ts";
 import { addAuthenticator } from "../authenticator.ts";
 import { Browser, describeInBrowser, pictures, type WatchedPage } from "../browser.ts";
 import { KeeperForPages } from "../keeper-for-pages.ts";
-import { filesIn } from "../page-files.ts";
 import { Site } from "../site.ts";
 import { StarterUser } from "./starter-user.ts";
 
@@ -28,15 +27,13 @@ const TASKS = [
 
 type User = StarterUser & { readonly watched: WatchedPage; readonly session: CDPSession };
 
-const build = async () => filesIn(await builtStarter());
-
 describeInBrowser("the screens of the starter", () => {
   // Each origin is a device of its own, and a passkey works on all ports of its host.
   const sites = {
-    ann: new Site(build),
-    ben: new Site(build),
-    empty: new Site(build),
-    linked: new Site(build),
+    ann: new Site(builtStarter),
+    ben: new Site(builtStarter),
+    empty: new Site(builtStarter),
+    linked: new Site(builtStarter),
   };
   const keeper = new KeeperForPages();
   const browser = new Browser({ reducedMotion: "reduce", isLean: false });

@@ -2,21 +2,26 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { signUp } from "../../../apps/create/template/server/sign-up.ts";
-import { builtStarter } from "../../../apps/create/test/built-starter.ts";
 import { withScratch } from "../../../bench/scratch.ts";
 import { buildStarter, serveStarter } from "../../../bench/visit/starter-site.ts";
 import { inviteToTasks, ROW } from "../../../bench/visit/starter-team.ts";
-import { isSoak } from "../../harness/effort.ts";
+import { suiteDirectory } from "../../harness/temporary-directory.ts";
 import { until } from "../../harness/until.ts";
 import { describeInEngines } from "../engines/describe-in-engines.ts";
 import { run } from "../in-tab.ts";
 import { KeeperForPages } from "../keeper-for-pages.ts";
-import { filesIn } from "../page-files.ts";
+import { filesIn, type PageFiles } from "../page-files.ts";
 import { Site } from "../site.ts";
 import { Line } from "../../harness/line.ts";
 import { StarterUser } from "./starter-user.ts";
 
-const build = async () => filesIn(await builtStarter());
+const buildFolder = suiteDirectory();
+let dist = "";
+const build = (): PageFiles => filesIn(dist);
+
+beforeAll(async () => {
+  dist = await buildStarter(join(import.meta.dirname, "../../.."), buildFolder);
+});
 
 describeInEngines("the starter", ({ open }) => {
   // Each origin is a device of its own.
@@ -60,10 +65,7 @@ describeInEngines("the starter", ({ open }) => {
 
   it("loads at most 535 kB in four rounds of requests, until its first synced row", () =>
     withScratch(async (folder) => {
-      using site = await serveStarter(
-        await buildStarter(join(import.meta.dirname, "../../.."), folder),
-        address,
-      );
+      using site = await serveStarter(dist, address);
       const tab = await open(`${site.url}#${await inviteToTasks(join(folder, "owner"), keeper.token())}`);
       const user = new StarterUser(tab);
       await user.join("Ann");
@@ -127,9 +129,6 @@ describeInEngines("the starter", ({ open }) => {
     await ben.addTask("Back");
     await ann.hasTasks("Back", "Buy milk");
   });
-
-  // CI's budget has no room for the rest.
-  if (!isSoak) return;
 
   it("Ben removes a lost device, which is older, with the phrase", async () => {
     await ben.hasDevices(3);
