@@ -138,16 +138,18 @@ describeInBrowser("the screens of the starter", () => {
     await check(ben, "Saved");
   });
 
-  it.runIf(pictures)("the picture for the docs", async () => {
-    await ann.hasStatus("Saved");
-    await ben.addTask("Borrow a ladder");
-    await ann.sees("4 open");
-    await ann.seesNo("now sign you in");
-    await ann.watched.page.setViewportSize({ width: 800, height: 470 });
-    await ann.watched.page.click("h1");
-    await ann.watched.picture("starter");
-    await ann.watched.page.setViewportSize(DESKTOP);
-  });
+  if (pictures !== undefined) {
+    it("the picture for the docs", async () => {
+      await ann.hasStatus("Saved");
+      await ben.addTask("Borrow a ladder");
+      await ann.sees("4 open");
+      await ann.seesNo("now sign you in");
+      await ann.watched.page.setViewportSize({ width: 800, height: 470 });
+      await ann.watched.page.click("h1");
+      await ann.watched.picture("starter");
+      await ann.watched.page.setViewportSize(DESKTOP);
+    });
+  }
 
   it("one click brings all his teams to an empty browser", async () => {
     await ben.open("Teams", "New team");
