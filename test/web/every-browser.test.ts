@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { sharedNode, temporaryDirectory } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
-import { describeInEngines } from "./engines/describe-in-engines.ts";
+import { describeInEngines, ENGINES } from "./engines/describe-in-engines.ts";
 import { run, type Tab } from "./in-tab.ts";
 import { builtExample } from "./page-files.ts";
 import { SANDBOXED_PATH, Site } from "./site.ts";
@@ -25,136 +25,142 @@ async function expectText(tab: Tab, text: string): Promise<void> {
   await until(async () => expect(await run(tab, "return document.body.innerText")).toContain(text));
 }
 
-describeInEngines("the main jobs", ({ home, open }) => {
-  const host = sharedNode({ hasPage: true, flags: ["--browsers"] });
-  const [site, todoSite] = [new Site(), new Site(() => builtExample("todo-page"))];
-  let tab: Tab;
+describeInEngines(
+  "the main jobs",
+  ({ home, open }) => {
+    const host = sharedNode({ hasPage: true, flags: ["--browsers"] });
+    const [site, todoSite] = [new Site(), new Site(() => builtExample("todo-page"))];
+    let tab: Tab;
 
-  const onNode = (...words: string[]): Promise<string> => host.answer(...words, "--store", "notes");
+    const onNode = (...words: string[]): Promise<string> => host.answer(...words, "--store", "notes");
 
-  beforeAll(() => host.answer("store", "create", "notes", "--root"));
+    beforeAll(() => host.answer("store", "create", "notes", "--root"));
 
-  it("a page joins by a link, writes and watches", async () => {
-    tab = await open(await onNode("peer", "invite", "--page", site.url()));
-    await run(
-      tab,
-      `notes = await lattice.join(lattice.takeInvite()); await notes.put("a", "1"); await notes.confirmed()`,
-    );
-    expect(await onNode("get", "a")).toBe("1");
-    await run(
-      tab,
-      `seen = {}; (async () => { for await (const c of notes.watch()) seen[c.key] = c.value; })()`,
-    );
-    await onNode("put", "b", "2");
-    await until(async () => expect(await run(tab, "return seen")).toEqual({ a: "1", b: "2" }));
-    expect(await run(tab, "return notes.status()")).toMatchObject({ isOnline: true, warnings: [] });
-  });
+    it("a page joins by a link, writes and watches", async () => {
+      tab = await open(await onNode("peer", "invite", "--page", site.url()));
+      await run(
+        tab,
+        `notes = await lattice.join(lattice.takeInvite()); await notes.put("a", "1"); await notes.confirmed()`,
+      );
+      expect(await onNode("get", "a")).toBe("1");
+      await run(
+        tab,
+        `seen = {}; (async () => { for await (const c of notes.watch()) seen[c.key] = c.value; })()`,
+      );
+      await onNode("put", "b", "2");
+      await until(async () => expect(await run(tab, "return seen")).toEqual({ a: "1", b: "2" }));
+      expect(await run(tab, "return notes.status()")).toMatchObject({ isOnline: true, warnings: [] });
+    });
 
-  it("a page keeps its writes while the node is away, and hands them over after a reload", async () => {
-    await host.stop();
-    await run(tab, `await notes.put("offline", "3")`);
-    await tab.goto(`${site.url()}again`);
-    expect(await run(tab, `notes = await lattice.open(); return notes.get("offline")`)).toBe("3");
-    await host.start();
-    await run(tab, `dispatchEvent(new Event("online")); await notes.confirmed()`);
-    expect(await onNode("get", "offline")).toBe("3");
-  });
+    it("a page keeps its writes while the node is away, and hands them over after a reload", async () => {
+      await host.stop();
+      await run(tab, `await notes.put("offline", "3")`);
+      await tab.goto(`${site.url()}again`);
+      expect(await run(tab, `notes = await lattice.open(); return notes.get("offline")`)).toBe("3");
+      await host.start();
+      await run(tab, `dispatchEvent(new Event("online")); await notes.confirmed()`);
+      expect(await onNode("get", "offline")).toBe("3");
+    });
 
-  it("a second tab writes through the first, and takes over when that closes", async () => {
-    const second = await open(site.url());
-    await run(second, `notes = await lattice.open(); await notes.put("tab", "4")`);
-    expect(await run(tab, `return notes.get("tab")`)).toBe("4");
-    await tab.close();
-    tab = second;
-    await run(tab, `await notes.put("tab", await notes.get("tab") + "5"); await notes.confirmed()`);
-    expect(await onNode("get", "tab")).toBe("45");
-  });
+    it("a second tab writes through the first, and takes over when that closes", async () => {
+      const second = await open(site.url());
+      await run(second, `notes = await lattice.open(); await notes.put("tab", "4")`);
+      expect(await run(tab, `return notes.get("tab")`)).toBe("4");
+      await tab.close();
+      tab = second;
+      await run(tab, `await notes.put("tab", await notes.get("tab") + "5"); await notes.confirmed()`);
+      expect(await onNode("get", "tab")).toBe("45");
+    });
 
-  it("a page reads and writes files", async () => {
-    const path = join(temporaryDirectory(), "photo");
-    writeFileSync(path, randomBytes(1_500_000));
-    await onNode("put", "photo.jpg", `@${path}`);
-    await until(async () =>
-      expect(await run(tab, `${HASH_OF} return hashOf(await notes.getFile("photo.jpg"))`)).toBe(hashOf(path)),
-    );
-    const hash = await run(
-      tab,
-      `const blob = new Blob(Array.from({ length: 20 }, () => crypto.getRandomValues(new Uint8Array(65_000))));
+    it("a page reads and writes files", async () => {
+      const path = join(temporaryDirectory(), "photo");
+      writeFileSync(path, randomBytes(1_500_000));
+      await onNode("put", "photo.jpg", `@${path}`);
+      await until(async () =>
+        expect(await run(tab, `${HASH_OF} return hashOf(await notes.getFile("photo.jpg"))`)).toBe(
+          hashOf(path),
+        ),
+      );
+      const hash = await run(
+        tab,
+        `const blob = new Blob(Array.from({ length: 20 }, () => crypto.getRandomValues(new Uint8Array(65_000))));
         await notes.putFile("scan.bin", blob); await notes.confirmed(); return hashOf(blob)`,
-    );
-    await onNode("get", "scan.bin", "--output", `${path}2`);
-    expect(hashOf(`${path}2`)).toBe(hash);
-  });
+      );
+      await onNode("get", "scan.bin", "--output", `${path}2`);
+      expect(hashOf(`${path}2`)).toBe(hash);
+    });
 
-  it("a page opens a child store of another type, and disposes of it", async () => {
-    await host.answer("store", "create", "events", "--type", "core:logstore", "--parent", "notes");
-    await run(
-      tab,
-      `events = await notes.child("events", { type: logstore });
+    it("a page opens a child store of another type, and disposes of it", async () => {
+      await host.answer("store", "create", "events", "--type", "core:logstore", "--parent", "notes");
+      await run(
+        tab,
+        `events = await notes.child("events", { type: logstore });
         await events.client.append({ content: model.utf8("one") }); await events.confirmed();
         await events[Symbol.asyncDispose]()`,
-    );
-    expect(await host.answer("read", "--store", "events")).toContain("one");
-    await expect(run(tab, "await events.client.count({})")).rejects.toThrow(/^closed/);
-  });
+      );
+      expect(await host.answer("read", "--store", "events")).toContain("one");
+      await expect(run(tab, "await events.client.count({})")).rejects.toThrow(/^closed/);
+    });
 
-  it("a page that may not store data says so", async () => {
-    const sandboxed = await open(site.url() + SANDBOXED_PATH);
-    await expect(run(sandboxed, `await lattice.join("${await onNode("peer", "invite")}")`)).rejects.toThrow(
-      /^failed-precondition: .*allow the site to store data/,
-    );
-  });
+    it("a page that may not store data says so", async () => {
+      const sandboxed = await open(site.url() + SANDBOXED_PATH);
+      await expect(run(sandboxed, `await lattice.join("${await onNode("peer", "invite")}")`)).rejects.toThrow(
+        /^failed-precondition: .*allow the site to store data/,
+      );
+    });
 
-  it("the todo list joins and shows an item", async () => {
-    await onNode("put", "todo/1", "[ ] bread");
-    const list = await open(await onNode("peer", "invite", "--page", todoSite.url()));
-    await click(list, "bread");
-    await until(async () => expect(await onNode("get", "todo/1")).toBe("[x] bread"));
-    await expectText(list, "Online. The team has all your changes.");
-  });
+    it("the todo list joins and shows an item", async () => {
+      await onNode("put", "todo/1", "[ ] bread");
+      const list = await open(await onNode("peer", "invite", "--page", todoSite.url()));
+      await click(list, "bread");
+      await until(async () => expect(await onNode("get", "todo/1")).toBe("[x] bread"));
+      await expectText(list, "Online. The team has all your changes.");
+    });
 
-  it("the page of the node signs in, follows a key and downloads a file", async () => {
-    const page = await open(await host.answer("node", "link"));
-    // WebKit's driver opens tabs in the background, and a hidden page follows no changes.
-    await run(
-      page,
-      `Object.defineProperty(document, "visibilityState", { value: "visible" });
+    it("the page of the node signs in, follows a key and downloads a file", async () => {
+      const page = await open(await host.answer("node", "link"));
+      // WebKit's driver opens tabs in the background, and a hidden page follows no changes.
+      await run(
+        page,
+        `Object.defineProperty(document, "visibilityState", { value: "visible" });
         return document.dispatchEvent(new Event("visibilitychange", { bubbles: true }))`,
-    );
-    // The last "notes" on the home page leads to the store's activity.
-    await click(page, "notes");
-    await click(page, "Data");
-    await expectText(page, "Upload");
-    await expectText(page, "scan.bin");
-    await onNode("put", "live", "new");
-    await expectText(page, "live");
-    await click(page, "scan.bin");
-    await click(page, "Download");
-    const path = join(temporaryDirectory(), "scan");
-    await onNode("get", "scan.bin", "--output", path);
-    await until(() => expect(hashOf(join(home(), "scan.bin"))).toBe(hashOf(path)));
-  });
+      );
+      // The last "notes" on the home page leads to the store's activity.
+      await click(page, "notes");
+      await click(page, "Data");
+      await expectText(page, "Upload");
+      await expectText(page, "scan.bin");
+      await onNode("put", "live", "new");
+      await expectText(page, "live");
+      await click(page, "scan.bin");
+      await click(page, "Download");
+      const path = join(temporaryDirectory(), "scan");
+      await onNode("get", "scan.bin", "--output", path);
+      await until(() => expect(hashOf(join(home(), "scan.bin"))).toBe(hashOf(path)));
+    });
 
-  it("the page of the node downloads a backup, and reads it for an import", async () => {
-    const page = await open(await host.answer("node", "link"));
-    await click(page, "notes");
-    await click(page, "Settings");
-    await click(page, "Download a backup");
-    await expectText(page, "Sent the whole backup");
-    const saved = (): string =>
-      join(home(), readdirSync(home()).find((name) => name.endsWith(".lattice")) ?? "none");
-    await until(async () =>
-      expect(await host.answer("store", "import", "--dry-run", saved())).toContain("intact: full export"),
-    );
-    await click(page, "Import");
-    await expectText(page, "A backup (.lattice)");
-    const small = readFileSync(join(import.meta.dirname, "../../apps/cli/test/exports/full.lattice"));
-    await run(
-      page,
-      `const chosen = new DataTransfer(), field = document.querySelector("[role=dialog] [type=file]");
+    it("the page of the node downloads a backup, and reads it for an import", async () => {
+      const page = await open(await host.answer("node", "link"));
+      await click(page, "notes");
+      await click(page, "Settings");
+      await click(page, "Download a backup");
+      await expectText(page, "Sent the whole backup");
+      const saved = (): string =>
+        join(home(), readdirSync(home()).find((name) => name.endsWith(".lattice")) ?? "none");
+      await until(async () =>
+        expect(await host.answer("store", "import", "--dry-run", saved())).toContain("intact: full export"),
+      );
+      await click(page, "Import");
+      await expectText(page, "A backup (.lattice)");
+      const small = readFileSync(join(import.meta.dirname, "../../apps/cli/test/exports/full.lattice"));
+      await run(
+        page,
+        `const chosen = new DataTransfer(), field = document.querySelector("[role=dialog] [type=file]");
         chosen.items.add(new File([Uint8Array.from([${small.join()}])], "garden.lattice"));
         field.files = chosen.files; field.dispatchEvent(new Event("change", { bubbles: true }))`,
-    );
-    await expectText(page, "This is an intact backup of garden");
-  });
-});
+      );
+      await expectText(page, "This is an intact backup of garden");
+    });
+  },
+  ENGINES,
+);

@@ -8,13 +8,13 @@ import { versionOf } from "../../../packages/proof/testkit/src/clusters/index.ts
 import { until } from "../../harness/until.ts";
 import { addAuthenticator } from "../authenticator.ts";
 import { chromium } from "../engines/chromium.ts";
-import { describeInEngines, ENGINES } from "../engines/describe-in-engines.ts";
+import { describeInEngines, USUAL_ENGINES } from "../engines/describe-in-engines.ts";
 import type { Engine } from "../engines/engine.ts";
 import { run } from "../in-tab.ts";
 import { StarterUser } from "../tracker/starter-user.ts";
 import { Deployment } from "./deployment.ts";
 
-const TRUSTING_CADDY = ENGINES.map((engine): Engine => ({
+const TRUSTING_CADDY = USUAL_ENGINES.map((engine): Engine => ({
   ...engine,
   start: (home) => engine.start(home, { acceptInsecureCerts: true }),
 }));

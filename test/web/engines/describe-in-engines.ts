@@ -10,6 +10,8 @@ import { firefox } from "./firefox.ts";
 import { webkit } from "./webkit.ts";
 
 export const ENGINES = [chromium, firefox, webkit];
+/** Firefox and WebKit are slow, so most suites use them only in soak. */
+export const USUAL_ENGINES: readonly Engine[] = effort([chromium], ENGINES);
 
 interface SuiteBrowser {
   readonly engine: Engine;
@@ -18,11 +20,11 @@ interface SuiteBrowser {
   readonly open: (url: string) => Promise<Tab>;
 }
 
-/** Runs a suite once for each engine, with one browser. Firefox and WebKit are slow, so by default only soak uses them. */
+/** Runs a suite once for each engine, with one browser. */
 export function describeInEngines(
   name: string,
   body: (browser: SuiteBrowser) => void,
-  engines = effort([chromium], ENGINES),
+  engines = USUAL_ENGINES,
 ): void {
   for (const engine of engines)
     describe.skipIf(!engine.isInstalled)(`${name} in ${engine.name}`, () => {

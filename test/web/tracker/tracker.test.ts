@@ -1,11 +1,11 @@
-/** Two people use the built tracker in all three engines, with only a keeper. Each test continues from the previous one. */
+/** Two people use the built tracker, with only a keeper. Each test continues from the previous one. */
 import type { Page } from "playwright-core";
 import { afterAll, expect, it } from "vitest";
 import { until } from "../../harness/until.ts";
 import { expectAccessible } from "../accessibility.ts";
 import { pictures } from "../browser.ts";
 import { chromium } from "../engines/chromium.ts";
-import { describeInEngines, ENGINES } from "../engines/describe-in-engines.ts";
+import { describeInEngines } from "../engines/describe-in-engines.ts";
 import { run } from "../in-tab.ts";
 import { KeeperForPages } from "../keeper-for-pages.ts";
 import { builtExample, type PageFiles } from "../page-files.ts";
@@ -33,278 +33,272 @@ const ATTACH = `const canvas = Object.assign(document.createElement("canvas"), {
   Object.defineProperty(found, "files", { value: [new File([bytes], "screen.png", { type: "image/png" })] });
   found.dispatchEvent(new Event("change", { bubbles: true }))`;
 
-describeInEngines(
-  "the tracker",
-  ({ engine, open }) => {
-    // Each origin is a member of its own.
-    const [annSite, benSite, phoneSite] = [new Site(build), new Site(build), new Site(build)];
-    let benLine: Line;
-    let ann: Person;
-    let ben: Person;
-    const keeper = new KeeperForPages(async (port) => {
-      benLine = new Line(port);
-      const address = await benLine.listen();
-      annSite.policy = `connect-src 'self' ws://127.0.0.1:${port}`;
-      benSite.policy = `connect-src 'self' ${address}`;
-      return { announce: [address] };
-    });
+describeInEngines("the tracker", ({ engine, open }) => {
+  // Each origin is a member of its own.
+  const [annSite, benSite, phoneSite] = [new Site(build), new Site(build), new Site(build)];
+  let benLine: Line;
+  let ann: Person;
+  let ben: Person;
+  const keeper = new KeeperForPages(async (port) => {
+    benLine = new Line(port);
+    const address = await benLine.listen();
+    annSite.policy = `connect-src 'self' ws://127.0.0.1:${port}`;
+    benSite.policy = `connect-src 'self' ${address}`;
+    return { announce: [address] };
+  });
 
-    async function arrive(link: string, name: string): Promise<Person> {
-      const person = new Person(await open(link));
-      await person.submit("Your name", name);
-      return person;
+  async function arrive(link: string, name: string): Promise<Person> {
+    const person = new Person(await open(link));
+    await person.submit("Your name", name);
+    return person;
+  }
+
+  function setOffline(isOffline: boolean): void {
+    benSite.isDown = isOffline;
+    benLine.setCut(isOffline);
+  }
+
+  /** Checks Ann's screen in both themes. `LATTICE_WEB_PICTURES=FOLDER` saves it. */
+  async function look(name: string): Promise<void> {
+    if (engine !== chromium) return;
+    const page = ann.tab as Page;
+    for (const colorScheme of ["dark", "light"] as const) {
+      await page.emulateMedia({ colorScheme });
+      if (pictures) await page.screenshot({ path: `${pictures}/tracker-${name}-${colorScheme}.png` });
+      await expectAccessible({ page });
     }
+  }
 
-    function setOffline(isOffline: boolean): void {
-      benSite.isDown = isOffline;
-      benLine.setCut(isOffline);
-    }
+  afterAll(() => benLine.close());
 
-    /** Checks Ann's screen in both themes. `LATTICE_WEB_PICTURES=FOLDER` saves it. */
-    async function look(name: string): Promise<void> {
-      if (engine !== chromium) return;
-      const page = ann.tab as Page;
-      for (const colorScheme of ["dark", "light"] as const) {
-        await page.emulateMedia({ colorScheme });
-        if (pictures) await page.screenshot({ path: `${pictures}/tracker-${name}-${colorScheme}.png` });
-        await expectAccessible({ page });
-      }
-    }
+  it("Ann creates a team and invites Ben, who sees her and her issue", async () => {
+    ann = new Person(await open(annSite.url()));
+    await ann.fill("Keeper token", keeper.token());
+    await ann.submit("Team name", "Acme");
+    await ann.submit("Your name", "Ann");
+    await ann.click("usual columns");
+    await ann.submit("New issue in To do", "Login fails");
+    await ann.click("Login fails");
+    await ann.write("end", "on phones");
+    await until(async () => expect(await ann.text("article")).toContain("Saved with the team"));
+    await ann.click("Members");
+    await ann.click("Invite");
+    await until(async () =>
+      expect(await ann.property("dialog [readonly]", "value")).toContain(`${annSite.url()}#`),
+    );
+    const link = await run<string>(ann.tab, `return document.querySelector("dialog [readonly]").value`);
+    await ann.with("dialog[open]", "found.close()");
+    ben = await arrive(link.replace(annSite.url(), benSite.url()), "Ben");
+    await until(async () => expect(await ben.property(".board [role=img]", "title")).toBe("Ann"));
+    await until(async () => expect(await ann.property("header [role=img]", "title")).toBe("Ben"));
+  });
 
-    afterAll(() => benLine.close());
+  it("Ben starts offline, and loads the editor and the code for files for the first time", async () => {
+    await run(ben.tab, "await navigator.serviceWorker.ready");
+    await until(async () => expect(await ben.text(".board")).toContain("Login fails"));
+    setOffline(true);
+    await ben.tab.goto(`${benSite.url()}?offline`);
+    await ben.click("Login fails");
+    await until(async () => expect(await ben.text("header")).toContain("Offline"));
+    await until(async () => expect(await ben.text(".tiptap")).toContain("on phones"));
+    await ben.with("[type=file]", ATTACH);
+    await until(async () => expect(await ben.property("article img", "naturalWidth")).toBe(123));
+  });
 
-    it("Ann creates a team and invites Ben, who sees her and her issue", async () => {
-      ann = new Person(await open(annSite.url()));
-      await ann.fill("Keeper token", keeper.token());
-      await ann.submit("Team name", "Acme");
-      await ann.submit("Your name", "Ann");
-      await ann.click("usual columns");
-      await ann.submit("New issue in To do", "Login fails");
-      await ann.click("Login fails");
-      await ann.write("end", "on phones");
-      await until(async () => expect(await ann.text("article")).toContain("Saved with the team"));
-      await ann.click("Members");
-      await ann.click("Invite");
+  it("both edit the issue, and what Ben types outlasts a reload in the same moment", async () => {
+    await ann.fill("Title", "Login hangs");
+    await ann.fill("Column", "doing");
+    await ann.with("button.label", "found.click()", "bug");
+    await ann.write("start", "Only ");
+    await ben.with("button.label", "found.click()", "urgent");
+    // An editor opens only when all writes are on disk.
+    await ben.click("Close");
+    await ben.click("Login fails");
+    for (const word of [" and", " tablets"]) await ben.write("end", word);
+    for (const title of ["Login is", "Login is slow"]) await ben.fill("Title", title);
+    await ben.submit("New comment", "Seen on the train");
+    await ben.tab.goto(benSite.url());
+    await ben.click("Login is slow");
+    await until(async () =>
+      expect(await ben.text("article")).toMatch(
+        /Only on this device[^]*on phones and tablets[^]*Seen on the train/,
+      ),
+    );
+    await until(async () => expect(await ann.text("article")).toContain("Saved with the team"));
+  });
+
+  it("online again, everything merges, and the title is a conflict", async () => {
+    setOffline(false);
+    await run(ben.tab, `dispatchEvent(new Event("online"))`);
+    for (const person of [ann, ben]) {
       await until(async () =>
-        expect(await ann.property("dialog [readonly]", "value")).toContain(`${annSite.url()}#`),
-      );
-      const link = await run<string>(ann.tab, `return document.querySelector("dialog [readonly]").value`);
-      await ann.with("dialog[open]", "found.close()");
-      ben = await arrive(link.replace(annSite.url(), benSite.url()), "Ben");
-      await until(async () => expect(await ben.property(".board [role=img]", "title")).toBe("Ann"));
-      await until(async () => expect(await ann.property("header [role=img]", "title")).toBe("Ben"));
-    });
-
-    it("Ben starts offline, and loads the editor and the code for files for the first time", async () => {
-      await run(ben.tab, "await navigator.serviceWorker.ready");
-      await until(async () => expect(await ben.text(".board")).toContain("Login fails"));
-      setOffline(true);
-      await ben.tab.goto(`${benSite.url()}?offline`);
-      await ben.click("Login fails");
-      await until(async () => expect(await ben.text("header")).toContain("Offline"));
-      await until(async () => expect(await ben.text(".tiptap")).toContain("on phones"));
-      await ben.with("[type=file]", ATTACH);
-      await until(async () => expect(await ben.property("article img", "naturalWidth")).toBe(123));
-    });
-
-    it("both edit the issue, and what Ben types outlasts a reload in the same moment", async () => {
-      await ann.fill("Title", "Login hangs");
-      await ann.fill("Column", "doing");
-      await ann.with("button.label", "found.click()", "bug");
-      await ann.write("start", "Only ");
-      await ben.with("button.label", "found.click()", "urgent");
-      // An editor opens only when all writes are on disk.
-      await ben.click("Close");
-      await ben.click("Login fails");
-      for (const word of [" and", " tablets"]) await ben.write("end", word);
-      for (const title of ["Login is", "Login is slow"]) await ben.fill("Title", title);
-      await ben.submit("New comment", "Seen on the train");
-      await ben.tab.goto(benSite.url());
-      await ben.click("Login is slow");
-      await until(async () =>
-        expect(await ben.text("article")).toMatch(
-          /Only on this device[^]*on phones and tablets[^]*Seen on the train/,
+        expect(await person.text("article .note")).toMatch(
+          /(?=[^]*Ann: Login hangs)(?=[^]*Ben: Login is slow)/,
         ),
       );
-      await until(async () => expect(await ann.text("article")).toContain("Saved with the team"));
-    });
-
-    it("online again, everything merges, and the title is a conflict", async () => {
-      setOffline(false);
-      await run(ben.tab, `dispatchEvent(new Event("online"))`);
-      for (const person of [ann, ben]) {
-        await until(async () =>
-          expect(await person.text("article .note")).toMatch(
-            /(?=[^]*Ann: Login hangs)(?=[^]*Ben: Login is slow)/,
-          ),
-        );
-        await until(async () =>
-          expect(await person.property(".tiptap", "editor.getText()")).toBe("Only on phones and tablets"),
-        );
-        await until(async () =>
-          expect(await person.text(".board li small")).toMatch(
-            /^Vote\s+bug\s+urgent\s+conflict\s+Comments: 1/,
-          ),
-        );
-        await until(async () => expect(await person.text(".comment")).toMatch(/^Ben [^]*Seen on the train$/));
-        await until(async () => expect(await person.property("article img", "naturalWidth")).toBe(123));
-        await until(async () => expect(await person.text("article")).toContain("Saved with the team"));
-      }
-    });
-
-    if (engine === chromium) {
-      it("is accessible, and shows the cursors of others", async () => {
-        const page = ann.tab as Page;
-        await page.getByRole("textbox", { name: "Description" }).click();
-        await until(async () => expect(await ben.text(".collaboration-carets__label")).toBe("Ann"));
-        await look("issue");
-      });
-    }
-
-    it("Ann ends the conflict, and takes back a deletion", async () => {
-      await ann.click("Ben: Login is slow");
-      for (const person of [ann, ben]) {
-        await until(async () => expect(await person.text("article .note")).toBe(""));
-        await until(async () => expect(await person.property(TITLE, "value")).toBe("Login is slow"));
-      }
-      await ann.click("Delete");
-      await until(async () => expect(await ben.text()).not.toContain("Login is slow"));
-      await ann.click("Undo");
-      await until(async () => expect(await ben.property(TITLE, "value")).toBe("Login is slow"));
-    });
-
-    it("counts votes and views, and shows who did what", async () => {
-      for (const person of [ann, ben]) await person.click("Vote");
-      await expectText(ben, ".board [aria-pressed=true]", "Vote 2");
-      await ben.click("Vote");
-      await expectText(ann, ".board [aria-pressed=true]", "Vote 1");
-      await expectText(ann, "article", "Views: 4");
-      await expectText(
-        ben,
-        "[aria-label=Activity]",
-        /Ann restored it[^]*Ann deleted it[^]*Ben changed the labels[^]*Ann moved it to Doing[^]*Ann added it/,
-      );
-    });
-
-    it("a private note reaches only the browser that has Ann's phrase", async () => {
-      await ann.fill("Private note", "Ask Ben");
-      await ann.with("summary", "found.click()");
-      await expectText(ann, "details p", /(\w+ ){11}/);
-      const phrase = String(await ann.text("details p"));
-      await ann.submit("Type it back", phrase);
-      await expectText(ann, "details", /^$/);
-      const phone = new Person(await open(phoneSite.url()));
-      await phone.fill("Keeper token", keeper.token());
-      await phone.submit("Recovery phrase", phrase);
-      await phone.click("Login is slow");
-      await until(async () => expect(await phone.property("textarea", "value")).toBe("Ask Ben"));
-      expect(await ben.property("textarea", "value")).toBe("");
-      await phone.tab.goto("about:blank");
-    });
-
-    it("finds issues by words, label and author", async () => {
-      await ann.click("Close");
-      for (const title of ["Tidy up", "Ship"]) await ben.submit("New issue in To do", title);
-      await expectBoard([ann], "To do: Tidy up, Ship | Doing: Login is slow | Done:");
-      await ann.fill("Search", "up tidy");
-      await expectBoard([ann], "To do: Tidy up | Doing: | Done:");
-      await ann.fill("Search", "bug");
-      await expectBoard([ann], "To do: | Doing: Login is slow | Done:");
-      await ann.fill("Search", "");
-      await ben.click("Mine");
-      await expectBoard([ben], "To do: Tidy up, Ship | Doing: | Done:");
-      await ben.click("Mine");
-    });
-
-    if (engine === chromium) {
-      it("moves cards with keys, a mouse and a finger", async () => {
-        const page = ann.tab as Page;
-        const grip = (title: string) => page.getByLabel(`Move ${title}`);
-        await grip("Ship").press("ArrowUp");
-        await expectBoard([ann, ben], "To do: Ship, Tidy up | Doing: Login is slow | Done:");
-        for (const key of ["Up", "Left", "Right", "Down"]) await page.keyboard.press(`Arrow${key}`);
-        await expectBoard([ann, ben], "To do: Tidy up | Doing: Login is slow, Ship | Done:");
-
-        const cornerOf = async (label: string) => {
-          const { x, y } = (await page.getByLabel(label).boundingBox())!;
-          return { x: x + 10, y: y + 10 };
-        };
-        const gap = await cornerOf("Move Ship");
-        await grip("Tidy up").hover();
-        await page.mouse.down();
-        await page.mouse.move(gap.x, gap.y, { steps: 3 });
-        await page.mouse.up();
-        await expectBoard([ann, ben], "To do: | Doing: Login is slow, Tidy up, Ship | Done:");
-
-        const desktop = page.viewportSize()!;
-        await page.setViewportSize({ width: 390, height: 844 });
-        const session = await page.context().newCDPSession(page);
-        for (const title of ["Tidy up", "Ship"]) {
-          const [from, to] = [await cornerOf(`Move ${title}`), await cornerOf("New issue in To do")];
-          await session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [from] });
-          await session.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [to] });
-          await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
-          await expectText(ann, '[aria-label="To do"]', title);
-        }
-        await expectBoard([ann, ben], "To do: Tidy up, Ship | Doing: Login is slow | Done:");
-        expect(await ann.property("html", "scrollWidth")).toBeLessThanOrEqual(390);
-        await look("phone");
-        await page.setViewportSize(desktop);
-      });
-    }
-
-    it("reports a card that moves into a column while that is deleted", async () => {
-      setOffline(true);
-      await ben.fill("Column", "todo");
-      await ann.with('[aria-label="Delete To do"]', "found.click()");
-      await expectBoard([ann], "Doing: Login is slow | Done:");
-      setOffline(false);
-      await run(ben.tab, `dispatchEvent(new Event("online"))`);
-      for (const person of [ann, ben]) await expectText(person, "header", "“Login is slow” is in “To do”");
-      await look("orphan");
-      await ben.click("Restore both");
-      await expectBoard([ann, ben], "To do: Login is slow, Tidy up, Ship | Doing: | Done:");
-    });
-
-    it("Ben deletes an issue with Ann's vote, and she restores it and empties the trash", async () => {
-      await ben.with("article button", "found.click()", "Delete");
-      await ann.click("Trash");
-      await expectText(ann, "dialog[open]", "Login is slow deleted by Ben");
-      await look("trash");
-      await ann.click("Restore");
-      await expectText(ben, ".board", /Vote 1[^]*Comments: 1/);
-      await ben.with('[aria-label="Delete Done"]', "found.click()");
-      await expectText(ann, "dialog[open]", "Done deleted by Ben");
-      await ann.with("button", "confirm = () => true; found.click()", "Empty the trash");
-      await expectText(ann, "dialog[open]", "No deleted columns.");
-      await ann.with("dialog[open]", "found.close()");
-      await expectText(ben, "[aria-label=Activity]", /^Activity\s+Older changes are no longer kept.$/);
-    });
-
-    it("refuses an empty title", async () => {
-      await ann.click("Tidy up");
-      await ann.fill("Title", "");
       await until(async () =>
-        expect(await ann.text("article [role=alert]")).toContain("An issue needs a title."),
+        expect(await person.property(".tiptap", "editor.getText()")).toBe("Only on phones and tablets"),
       );
-    });
+      await until(async () =>
+        expect(await person.text(".board li small")).toMatch(/^Vote\s+bug\s+urgent\s+conflict\s+Comments: 1/),
+      );
+      await until(async () => expect(await person.text(".comment")).toMatch(/^Ben [^]*Seen on the train$/));
+      await until(async () => expect(await person.property("article img", "naturalWidth")).toBe(123));
+      await until(async () => expect(await person.text("article")).toContain("Saved with the team"));
+    }
+  });
 
-    it("Ben becomes a reader, and is then removed", async () => {
-      await ann.click("Members");
-      await ann.fill("Role of Ben", "reader");
-      await until(async () => expect(await ben.text("header")).toContain("You can read, but not edit."));
-      await until(async () => expect(await ben.property(TITLE, "readOnly")).toBe(true));
-      await until(async () => expect(await ben.property(".tiptap", "isContentEditable")).toBe(false));
-      expect(await ben.text(".grip")).toBe("");
-      await ann.with('[aria-label="Remove Ben"]', "confirm = () => true; found.click()");
-      await until(async () => expect(await ben.text("header")).toContain("You are no longer a member."));
-      expect(await run(ann.tab, `return document.getElementById("error").textContent`)).toBe("");
+  if (engine === chromium) {
+    it("is accessible, and shows the cursors of others", async () => {
+      const page = ann.tab as Page;
+      await page.getByRole("textbox", { name: "Description" }).click();
+      await until(async () => expect(await ben.text(".collaboration-carets__label")).toBe("Ann"));
+      await look("issue");
     });
+  }
 
-    it("shows why a link does not work", async () => {
-      await run(ann.tab, `location.hash = "lattice1nonsense"`);
-      await until(async () => expect(await ann.text("#error")).toContain("invite"));
+  it("Ann ends the conflict, and takes back a deletion", async () => {
+    await ann.click("Ben: Login is slow");
+    for (const person of [ann, ben]) {
+      await until(async () => expect(await person.text("article .note")).toBe(""));
+      await until(async () => expect(await person.property(TITLE, "value")).toBe("Login is slow"));
+    }
+    await ann.click("Delete");
+    await until(async () => expect(await ben.text()).not.toContain("Login is slow"));
+    await ann.click("Undo");
+    await until(async () => expect(await ben.property(TITLE, "value")).toBe("Login is slow"));
+  });
+
+  it("counts votes and views, and shows who did what", async () => {
+    for (const person of [ann, ben]) await person.click("Vote");
+    await expectText(ben, ".board [aria-pressed=true]", "Vote 2");
+    await ben.click("Vote");
+    await expectText(ann, ".board [aria-pressed=true]", "Vote 1");
+    await expectText(ann, "article", "Views: 4");
+    await expectText(
+      ben,
+      "[aria-label=Activity]",
+      /Ann restored it[^]*Ann deleted it[^]*Ben changed the labels[^]*Ann moved it to Doing[^]*Ann added it/,
+    );
+  });
+
+  it("a private note reaches only the browser that has Ann's phrase", async () => {
+    await ann.fill("Private note", "Ask Ben");
+    await ann.with("summary", "found.click()");
+    await expectText(ann, "details p", /(\w+ ){11}/);
+    const phrase = String(await ann.text("details p"));
+    await ann.submit("Type it back", phrase);
+    await expectText(ann, "details", /^$/);
+    const phone = new Person(await open(phoneSite.url()));
+    await phone.fill("Keeper token", keeper.token());
+    await phone.submit("Recovery phrase", phrase);
+    await phone.click("Login is slow");
+    await until(async () => expect(await phone.property("textarea", "value")).toBe("Ask Ben"));
+    expect(await ben.property("textarea", "value")).toBe("");
+    await phone.tab.goto("about:blank");
+  });
+
+  it("finds issues by words, label and author", async () => {
+    await ann.click("Close");
+    for (const title of ["Tidy up", "Ship"]) await ben.submit("New issue in To do", title);
+    await expectBoard([ann], "To do: Tidy up, Ship | Doing: Login is slow | Done:");
+    await ann.fill("Search", "up tidy");
+    await expectBoard([ann], "To do: Tidy up | Doing: | Done:");
+    await ann.fill("Search", "bug");
+    await expectBoard([ann], "To do: | Doing: Login is slow | Done:");
+    await ann.fill("Search", "");
+    await ben.click("Mine");
+    await expectBoard([ben], "To do: Tidy up, Ship | Doing: | Done:");
+    await ben.click("Mine");
+  });
+
+  if (engine === chromium) {
+    it("moves cards with keys, a mouse and a finger", async () => {
+      const page = ann.tab as Page;
+      const grip = (title: string) => page.getByLabel(`Move ${title}`);
+      await grip("Ship").press("ArrowUp");
+      await expectBoard([ann, ben], "To do: Ship, Tidy up | Doing: Login is slow | Done:");
+      for (const key of ["Up", "Left", "Right", "Down"]) await page.keyboard.press(`Arrow${key}`);
+      await expectBoard([ann, ben], "To do: Tidy up | Doing: Login is slow, Ship | Done:");
+
+      const cornerOf = async (label: string) => {
+        const { x, y } = (await page.getByLabel(label).boundingBox())!;
+        return { x: x + 10, y: y + 10 };
+      };
+      const gap = await cornerOf("Move Ship");
+      await grip("Tidy up").hover();
+      await page.mouse.down();
+      await page.mouse.move(gap.x, gap.y, { steps: 3 });
+      await page.mouse.up();
+      await expectBoard([ann, ben], "To do: | Doing: Login is slow, Tidy up, Ship | Done:");
+
+      const desktop = page.viewportSize()!;
+      await page.setViewportSize({ width: 390, height: 844 });
+      const session = await page.context().newCDPSession(page);
+      for (const title of ["Tidy up", "Ship"]) {
+        const [from, to] = [await cornerOf(`Move ${title}`), await cornerOf("New issue in To do")];
+        await session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [from] });
+        await session.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [to] });
+        await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+        await expectText(ann, '[aria-label="To do"]', title);
+      }
+      await expectBoard([ann, ben], "To do: Tidy up, Ship | Doing: Login is slow | Done:");
+      expect(await ann.property("html", "scrollWidth")).toBeLessThanOrEqual(390);
+      await look("phone");
+      await page.setViewportSize(desktop);
     });
-  },
-  ENGINES,
-);
+  }
+
+  it("reports a card that moves into a column while that is deleted", async () => {
+    setOffline(true);
+    await ben.fill("Column", "todo");
+    await ann.with('[aria-label="Delete To do"]', "found.click()");
+    await expectBoard([ann], "Doing: Login is slow | Done:");
+    setOffline(false);
+    await run(ben.tab, `dispatchEvent(new Event("online"))`);
+    for (const person of [ann, ben]) await expectText(person, "header", "“Login is slow” is in “To do”");
+    await look("orphan");
+    await ben.click("Restore both");
+    await expectBoard([ann, ben], "To do: Login is slow, Tidy up, Ship | Doing: | Done:");
+  });
+
+  it("Ben deletes an issue with Ann's vote, and she restores it and empties the trash", async () => {
+    await ben.with("article button", "found.click()", "Delete");
+    await ann.click("Trash");
+    await expectText(ann, "dialog[open]", "Login is slow deleted by Ben");
+    await look("trash");
+    await ann.click("Restore");
+    await expectText(ben, ".board", /Vote 1[^]*Comments: 1/);
+    await ben.with('[aria-label="Delete Done"]', "found.click()");
+    await expectText(ann, "dialog[open]", "Done deleted by Ben");
+    await ann.with("button", "confirm = () => true; found.click()", "Empty the trash");
+    await expectText(ann, "dialog[open]", "No deleted columns.");
+    await ann.with("dialog[open]", "found.close()");
+    await expectText(ben, "[aria-label=Activity]", /^Activity\s+Older changes are no longer kept.$/);
+  });
+
+  it("refuses an empty title", async () => {
+    await ann.click("Tidy up");
+    await ann.fill("Title", "");
+    await until(async () =>
+      expect(await ann.text("article [role=alert]")).toContain("An issue needs a title."),
+    );
+  });
+
+  it("Ben becomes a reader, and is then removed", async () => {
+    await ann.click("Members");
+    await ann.fill("Role of Ben", "reader");
+    await until(async () => expect(await ben.text("header")).toContain("You can read, but not edit."));
+    await until(async () => expect(await ben.property(TITLE, "readOnly")).toBe(true));
+    await until(async () => expect(await ben.property(".tiptap", "isContentEditable")).toBe(false));
+    expect(await ben.text(".grip")).toBe("");
+    await ann.with('[aria-label="Remove Ben"]', "confirm = () => true; found.click()");
+    await until(async () => expect(await ben.text("header")).toContain("You are no longer a member."));
+    expect(await run(ann.tab, `return document.getElementById("error").textContent`)).toBe("");
+  });
+
+  it("shows why a link does not work", async () => {
+    await run(ann.tab, `location.hash = "lattice1nonsense"`);
+    await until(async () => expect(await ann.text("#error")).toContain("invite"));
+  });
+});
