@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { effort } from "../../harness/effort.ts";
 import { CHROMIUM, launchChromium } from "../../harness/launch-chromium.ts";
 import type { Engine } from "./engine.ts";
 
@@ -8,8 +9,12 @@ export const chromium: Engine = {
   isInstalled: existsSync(CHROMIUM),
   async start(home, { acceptInsecureCerts = false } = {}) {
     const flags = acceptInsecureCerts ? ["--ignore-certificate-errors"] : [];
-    // Without a graphics card, each spinner takes much of a core.
-    const context = await launchChromium(join(home, "profile"), { reducedMotion: "reduce", flags });
+    const context = await launchChromium(join(home, "profile"), {
+      // Without a graphics card, each spinner takes much of a core.
+      reducedMotion: "reduce",
+      isLean: effort(true, false),
+      flags,
+    });
     context.on("page", (page) =>
       page.on("download", (download) => void download.saveAs(join(home, download.suggestedFilename()))),
     );

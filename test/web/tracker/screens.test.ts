@@ -3,8 +3,7 @@
  * `LATTICE_WEB_PICTURES=FOLDER` saves them all, and `starter.png` for the docs.
  */
 import { readFileSync } from "node:fs";
-import type { CDPSession } from "playwright-core";
-import { beforeAll, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { signUp } from "../../../apps/create/template/server/sign-up.ts";
 import { builtStarter } from "../../../apps/create/test/built-starter.ts";
 import { until } from "../../harness/until.ts";
@@ -25,7 +24,7 @@ const TASKS = [
   "Hand back the old keys",
 ];
 
-type User = StarterUser & { readonly watched: WatchedPage; readonly session: CDPSession };
+type User = StarterUser & { readonly watched: WatchedPage };
 
 describeInBrowser("the screens of the starter", () => {
   // Each origin is a device of its own, and a passkey works on all ports of its host.
@@ -36,7 +35,7 @@ describeInBrowser("the screens of the starter", () => {
     linked: new Site(builtStarter),
   };
   const keeper = new KeeperForPages();
-  const browser = new Browser({ reducedMotion: "reduce", isLean: false });
+  const browser = new Browser({ reducedMotion: "reduce" });
   let [ann, ben] = [] as User[] as [User, User];
   let [invite, words] = ["", ""];
 
@@ -56,7 +55,7 @@ describeInBrowser("the screens of the starter", () => {
     await addAuthenticator(session, { hasPrf: size === PHONE });
     await page.setViewportSize(size);
     await page.goto(url);
-    return Object.assign(new StarterUser(page), { watched, session });
+    return Object.assign(new StarterUser(page), { watched });
   }
 
   /** Waits for the text, and checks the screen that has it. */
@@ -86,10 +85,22 @@ describeInBrowser("the screens of the starter", () => {
     }
   }
 
-  it("Ann creates a team, in an app that can be installed", async () => {
+  describe("in the full browser", () => {
+    // The headless shell installs no apps.
+    const fullBrowser = new Browser({ reducedMotion: "reduce", isLean: false });
+
+    it("the app can be installed", async () => {
+      const { page } = await fullBrowser.open();
+      await page.goto(sites.ann.url());
+      await new StarterUser(page).sees("Welcome to my-app");
+      const session = await page.context().newCDPSession(page);
+      expect(await session.send("Page.getInstallabilityErrors")).toEqual({ installabilityErrors: [] });
+    });
+  });
+
+  it("Ann creates a team", async () => {
     ann = await visit(sites.ann.url(), DESKTOP);
     await check(ann, "Welcome to my-app");
-    expect(await ann.session.send("Page.getInstallabilityErrors")).toEqual({ installabilityErrors: [] });
     await ann.createTeam("Moving day", "Ann");
     await check(ann, "No tasks yet");
     for (const task of [...TASKS, "Mistake"]) await ann.addTask(task);
