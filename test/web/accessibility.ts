@@ -12,10 +12,16 @@ interface Violation {
 
 const AXE = readFileSync(new URL(import.meta.resolve("axe-core/axe.min.js")), "utf8");
 
-/** Checks what the page currently shows, with all rules of axe or with one. */
-export async function expectAccessible({ page }: Pick<WatchedPage, "page">, rule?: string): Promise<void> {
+/** Only these rules can give another result in another theme. */
+export const COLOR_RULES: readonly string[] = ["color-contrast", "link-in-text-block"];
+
+/** Checks what the page currently shows. Default: with all rules of axe. */
+export async function expectAccessible(
+  { page }: Pick<WatchedPage, "page">,
+  rules?: readonly string[],
+): Promise<void> {
   if (await page.evaluate('typeof axe === "undefined"')) await loadAxe(page);
-  const options = JSON.stringify({ resultTypes: ["violations"], runOnly: rule && [rule] });
+  const options = JSON.stringify({ resultTypes: ["violations"], runOnly: rules });
   const violations = await page.evaluate<axe.Result[]>(`axe.run(${options}).then((all) => all.violations)`);
   const found: Violation[] = violations.flatMap(({ id, help, nodes }) =>
     nodes.map(({ html, failureSummary }) => ({ rule: id, help, where: `${html}\n${failureSummary}` })),

@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import type { Daemon } from "../../harness/daemons/index.ts";
 import { isSoak } from "../../harness/effort.ts";
 import { until } from "../../harness/until.ts";
-import { expectAccessible } from "../accessibility.ts";
+import { COLOR_RULES, expectAccessible } from "../accessibility.ts";
 import { Browser, describeInBrowser, pictures, type WatchedPage } from "../browser.ts";
 
 /** What the tests use of an element. They compile without the browser's types. */
@@ -142,7 +142,7 @@ export class Screen {
       ? (["dark", "light"] as const)
       : (["light"] as const)) {
       await this.page.emulateMedia({ colorScheme });
-      await expectAccessible(this, colorScheme === "dark" ? "color-contrast" : undefined);
+      await expectAccessible(this, colorScheme === "dark" ? COLOR_RULES : undefined);
       if (picture !== undefined) await this.watched.picture(colorScheme === "dark" ? `${name}-dark` : name!);
     }
     expect(this.watched.complaints).toEqual([]);

@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { signUp } from "../../../apps/create/template/server/sign-up.ts";
 import { builtStarter } from "../../../apps/create/test/built-starter.ts";
 import { until } from "../../harness/until.ts";
-import { expectAccessible } from "../accessibility.ts";
+import { COLOR_RULES, expectAccessible } from "../accessibility.ts";
 import { addAuthenticator } from "../authenticator.ts";
 import { Browser, describeInBrowser, pictures, type WatchedPage } from "../browser.ts";
 import { KeeperForPages } from "../keeper-for-pages.ts";
@@ -67,7 +67,7 @@ describeInBrowser("the screens of the starter", () => {
       await watched.picture(
         `${watched.page.viewportSize()!.width}-${colorScheme}-${text.replaceAll(/\W+/g, "-")}`,
       );
-      await expectAccessible(watched);
+      await expectAccessible(watched, colorScheme === "dark" ? COLOR_RULES : undefined);
     }
     expect(await user.all("html, dialog", "scrollWidth > each.clientWidth"), text).not.toContain(true);
     if (user.clickCount > 0) expect(await user.all(":focus", "tagName"), text).toHaveLength(1);

@@ -2,7 +2,7 @@
 import type { Page } from "playwright-core";
 import { afterAll, expect, it } from "vitest";
 import { until } from "../../harness/until.ts";
-import { expectAccessible } from "../accessibility.ts";
+import { COLOR_RULES, expectAccessible } from "../accessibility.ts";
 import { pictures } from "../browser.ts";
 import { chromium } from "../engines/chromium.ts";
 import { describeInEngines } from "../engines/describe-in-engines.ts";
@@ -65,7 +65,7 @@ describeInEngines("the tracker", ({ engine, open }) => {
     for (const colorScheme of ["dark", "light"] as const) {
       await page.emulateMedia({ colorScheme });
       if (pictures) await page.screenshot({ path: `${pictures}/tracker-${name}-${colorScheme}.png` });
-      await expectAccessible({ page });
+      await expectAccessible({ page }, colorScheme === "dark" ? COLOR_RULES : undefined);
     }
   }
 
