@@ -6,11 +6,12 @@ import { beforeAll, expect, it } from "vitest";
 import { connect } from "../../../packages/api/src/index.ts";
 import { kvstoreV1 } from "../../../packages/kvstore/src/index.ts";
 import { sharedNode, type Daemon } from "../../harness/daemons/index.ts";
+import { effort } from "../../harness/effort.ts";
 import { until } from "../../harness/until.ts";
 import { expectShown } from "../browser.ts";
-import { describeOnScreens, isThorough } from "./screens.ts";
+import { describeOnScreens } from "./screens.ts";
 
-const MANY_COUNT = 100_000;
+const MANY_COUNT = effort(3_000, 100_000);
 const BATCH_COUNT = 1_000;
 const LONG = `reports/${"quarterly-figures-".repeat(20)}`;
 const TEAM: readonly Entry[] = [
@@ -143,7 +144,7 @@ describeOnScreens("the keys of a store", (screen) => {
     await page.unrouteAll();
   });
 
-  if (screen.isPhone || !isThorough) return;
+  if (screen.isPhone) return;
 
   it("takes dropped files, and works with keys that are not text", async () => {
     const id = await storeOf(ann, "bytes", [[Uint8Array.of(0xff, 0x2f, 0x00), "inside"]]);
@@ -216,7 +217,9 @@ describeOnScreens("the keys of a store", (screen) => {
   it("pages through many keys and searches them, with one page in memory", async () => {
     const many = Array.from({ length: MANY_COUNT }, (_, at): Entry => [keyAt(at), `value ${at}.`]);
     const page = await screen.open(ann, `/stores/${await storeOf(ann, "many", many)}`);
-    await expectShown(page.getByRole("heading", { name: /many has 100.000 keys/ }));
+    await expectShown(
+      page.getByRole("heading", { name: new RegExp(`many has ${MANY_COUNT / 1_000}.000 keys`) }),
+    );
     await screen.reach(button(keyAt(0)));
     await page.keyboard.press("End");
     await screen.use(button("Show the next keys"));
@@ -226,8 +229,8 @@ describeOnScreens("the keys of a store", (screen) => {
     await screen.use(button("Previous page"));
     await expectShown(button(keyAt(0)));
     await search("nowhere");
-    await search("value 99999.");
-    await until(async () => expect(await names()).toEqual([keyAt(99_999)]));
+    await search(`value ${MANY_COUNT - 1}.`);
+    await until(async () => expect(await names()).toEqual([keyAt(MANY_COUNT - 1)]));
     await expectShown(page.getByText("1 result"));
   });
 });

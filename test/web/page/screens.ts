@@ -28,8 +28,8 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 /** A control that takes more presses of Tab counts as unreachable. */
 const TAB_COUNT_MAX = 150;
 
-/** Adds what takes most of the time: the second screen, the dark colors, the whole way of the focus, and rare cases. */
-export const isThorough = isSoak || pictures !== undefined;
+/** Adds what takes most of the time: the second screen, the dark colors and the whole way of the focus. */
+const isThorough = isSoak || pictures !== undefined;
 
 interface ScreenOptions extends BrowserContextOptions {
   /** Usually the suite runs on one screen only. This chooses the phone. */
