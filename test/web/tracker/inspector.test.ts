@@ -9,6 +9,7 @@ import { builtStarter } from "../../../apps/create/test/built-starter.ts";
 import { launchChromium } from "../../harness/launch-chromium.ts";
 import { until } from "../../harness/until.ts";
 import { filesIn, type PageFiles } from "../page-files.ts";
+import { StarterUser } from "./starter-user.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 /** Below this package, the starter finds its dependencies. */
@@ -110,7 +111,7 @@ it("shows rows and authors, also after either tab reloads", async () => {
 it("lists a new member", async () => {
   for (const name of ["Members", "Invite people"]) await app.getByRole("button", { name }).last().click();
   const link = await app.getByLabel("Invite link", { exact: true }).inputValue();
-  await app.reload();
+  await new StarterUser(app).closeDialogs();
   ben = await browser.newPage();
   // Each origin is a device of its own.
   await ben.goto(link.replace("localhost", "ben.localhost"));
