@@ -2,13 +2,15 @@
 import { describe, expect, it } from "vitest";
 import { expectRefusal, IN_PROCESS, newKeeper, startNode } from "../../harness/daemons/index.ts";
 import { until } from "../../harness/until.ts";
-import { expectWhole, found, founder, nodeOf, tablesAt, teamAt } from "./kept-team.ts";
+import { FoundedTeam } from "./founded-team.ts";
+import { expectWhole, nodeOf, tablesAt, teamAt } from "./kept-team.ts";
 
 describe("an encrypted team", () => {
+  const founded = new FoundedTeam("0.3");
+
   it("keeps missed writes, which pauses a member of 0.3 until their update", async () => {
-    const keeper = newKeeper({ release: "0.3" });
-    const [ben, cara] = await Promise.all([startNode(IN_PROCESS), nodeOf("0.3"), keeper.start()]);
-    const ann = await founder("today", await keeper.token());
+    const [ben, cara] = await Promise.all([startNode(IN_PROCESS), nodeOf("0.3")]);
+    const { ann, keeper } = await founded.start();
     await ben.answer("node", "set-name", "ben");
     for (const guest of [ben, cara]) await teamAt(ann).admit(teamAt(guest));
     await Promise.all([ben, cara].map(expectWhole));
@@ -38,9 +40,8 @@ describe("an encrypted team", () => {
   });
 
   it("at level 4 names the keeper and the newcomer of 0.3 that must update", async () => {
-    const keeper = newKeeper({ release: "0.3" });
-    const [ben, old] = await Promise.all([startNode(IN_PROCESS), nodeOf("0.3"), keeper.start()]);
-    const ann = await founder("today", await keeper.token());
+    const [ben, old] = await Promise.all([startNode(IN_PROCESS), nodeOf("0.3")]);
+    const { ann, keeper } = await founded.start();
     await teamAt(ann).answer("store sync");
     expect(await teamAt(ann).answer("store upgrade --dry-run")).toMatch(/keeper \w+ +must update first/);
     await teamAt(ann).answer("store upgrade --yes");
@@ -67,14 +68,12 @@ describe("an encrypted team", () => {
   });
 
   it("at level 4 tells newcomers that a member and a keeper of 0.3 must update, and not that they are removed", async () => {
-    const keeper = newKeeper({ release: "0.3" });
     const [admin, writer, old] = await Promise.all([
       startNode(IN_PROCESS),
       startNode(IN_PROCESS),
       nodeOf("0.3"),
-      keeper.start(),
     ]);
-    const ann = await founder("today", await keeper.token());
+    const { ann, keeper } = await founded.start();
     await teamAt(ann).admit(teamAt(old));
     await teamAt(ann).answer("store upgrade --yes");
     // Release 0.3 takes the first for removed, and the second for a stranger.
@@ -98,9 +97,8 @@ describe("an encrypted team", () => {
   });
 
   it("at level 4 lets a keeper of 0.3 tell an earlier member of its removal", async () => {
-    const keeper = newKeeper({ release: "0.3" });
-    const [ben] = await Promise.all([startNode(IN_PROCESS), keeper.start()]);
-    const ann = await founder("today", await keeper.token());
+    const ben = await startNode(IN_PROCESS);
+    const { ann } = await founded.start();
     await ben.answer("node", "set-name", "ben");
     await teamAt(ann).admit(teamAt(ben));
     await teamAt(ann).answer("store upgrade --yes");
@@ -116,9 +114,8 @@ describe("an encrypted team", () => {
   });
 
   it("undoes a thief's erasure, and a member and a keeper of 0.3 follow", async () => {
-    const keeper = newKeeper({ release: "0.3" });
-    const [ben, cara] = await Promise.all([startNode(IN_PROCESS), nodeOf("0.3"), keeper.start()]);
-    const ann = await founder("today", await keeper.token());
+    const [ben, cara] = await Promise.all([startNode(IN_PROCESS), nodeOf("0.3")]);
+    const { ann } = await founded.start();
     await ben.answer("node", "set-name", "ben");
     await teamAt(ann).admit(teamAt(ben), "admin");
     await teamAt(ann).admit(teamAt(cara));
@@ -133,11 +130,9 @@ describe("an encrypted team", () => {
   });
 
   it("of 0.3 goes into an account, which is saved once its keeper is updated, beside a member of 0.3", async () => {
-    const oldKeeper = newKeeper({ release: "0.3" });
-    const [old, ben] = await Promise.all([nodeOf("0.3"), nodeOf("0.3"), oldKeeper.start()]);
-    const phrase = ["--phrase-file", await found(old, await oldKeeper.token())];
-    await old.stop();
-    const ann = await startNode({ ...IN_PROCESS, directory: old.dataDirectory });
+    const ben = await nodeOf("0.3");
+    const { ann, keeper: oldKeeper, phraseFile } = await founded.start();
+    const phrase = ["--phrase-file", phraseFile];
     await teamAt(ann).admit(teamAt(ben));
     await teamAt(ann).answer("store wait keeper");
     const { out, err } = await ann.run(["account", "save", ...phrase]);

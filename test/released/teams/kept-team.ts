@@ -28,7 +28,7 @@ export function nodeOf(build: Build): Promise<Daemon> {
 export async function founder(
   build: Build,
   keeperToken: string,
-  { others = "0.3" }: { others?: Build } = {},
+  { others }: { others: Build },
 ): Promise<Daemon> {
   const isUpdated = build === "today" && others === "0.3";
   const node = await nodeOf(isUpdated ? others : build);
