@@ -16,16 +16,17 @@ import { releasesFrom, sampleOf } from "../harness/releases/index.ts";
 import { until } from "../harness/until.ts";
 
 async function pairWith(release: Release): Promise<{ ann: SharedStore; old: SharedStore; photo: string }> {
-  const [ann, old] = [newNode(IN_PROCESS), newNode({ release })].map((node) => new SharedStore(node, "team"));
-  await Promise.all([ann!.node.start(), old!.node.start()]);
-  await old!.node.answer("node", "set-name", "eve");
-  await ann!.create();
-  await ann!.admit(old!);
-  await ann!.child.answer("put a 1");
-  await old!.child.shows("get a", /1/);
+  const ann = new SharedStore(newNode(IN_PROCESS), "team");
+  const old = new SharedStore(newNode({ release, hasTodaysCommands: release !== "0.1" }), "team");
+  await Promise.all([ann.node.start(), old.node.start()]);
+  await old.node.answer("node", "set-name", "eve");
+  await ann.create();
+  await ann.admit(old);
+  await ann.child.answer("put a 1");
+  await old.child.shows("get a", /1/);
   const path = join(temporaryDirectory(), "photo");
   writeFileSync(path, randomBytes(600_000));
-  return { ann: ann!, old: old!, photo: `@${path}` };
+  return { ann, old, photo: `@${path}` };
 }
 
 describe("beside a released node", () => {
@@ -57,7 +58,7 @@ describe("beside a released node", () => {
   it.each(sampleOf(releasesFrom("0.2"), ["0.2", "0.3"]))(
     "a backup of release %s with a destroyed child restores the others",
     async (release) => {
-      const old = new SharedStore(newNode({ release }), "team");
+      const old = new SharedStore(newNode({ release, hasTodaysCommands: true }), "team");
       await old.node.start();
       await old.create();
       await old.answer("store create zzz");
@@ -65,7 +66,8 @@ describe("beside a released node", () => {
       for (const store of [old.child, old.deep, last]) await store.answer("put a 1");
       await old.child.answer("store destroy --yes");
       const backup = join(temporaryDirectory(), "backup.lattice");
-      await old.answer(`store export ${backup}`);
+      const exported = await old.node.runProcess(["--store", "team", "store", "export", backup]);
+      expect(exported.code, exported.err).toBe(0);
       const empty = await startNode(IN_PROCESS);
       await empty.answer("store", "import", backup);
       expect(await new SharedStore(empty, "zzz").answer("get a")).toBe("1");
