@@ -1,10 +1,14 @@
-/** One person's three machines, without a keeper. Each dies in turn, and at last all of them. */
+/** One person's three machines, without a keeper. They die in turn, and at last all of them. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
+import { effort } from "../harness/effort.ts";
 import { until } from "../harness/until.ts";
 import { test } from "./internet.ts";
 import type { Member } from "./member.ts";
+
+/** The fourth machine is linked, and the fifth recovers with the phrase. The sixth is linked again. */
+const SUCCESSORS = effort(["fourth", "fifth"], ["fourth", "fifth", "sixth"]);
 
 test("no key, row or file is lost when machines die", { timeout: 900_000 }, async ({ internet }) => {
   const home = await internet.home();
@@ -27,7 +31,7 @@ test("no key, row or file is lost when machines die", { timeout: 900_000 }, asyn
   for (const name of ["second", "third"])
     alive.push(await link(alive[0]!, await internet.member(name, home)));
 
-  for (const name of ["fourth", "fifth", "sixth"]) {
+  for (const name of SUCCESSORS) {
     const dying = alive.shift()!;
     await write(dying);
     await copied(dying, alive);
