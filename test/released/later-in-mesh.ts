@@ -15,7 +15,7 @@ import {
 } from "../harness/daemons/index.ts";
 import type { KeeperDaemon } from "../harness/daemons/keeper-daemon.ts";
 import { RELEASES, unpackReleasedData, type Release } from "../harness/releases/index.ts";
-import { isSoak } from "../harness/effort.ts";
+import { effort } from "../harness/effort.ts";
 import { until } from "../harness/until.ts";
 
 /** A store, a command, and what it prints. */
@@ -37,13 +37,16 @@ export interface OldTeam {
   readonly hasKeeper?: boolean;
   /** The release has left a signed export of it. */
   readonly hasExport?: boolean;
+  /** Its owner and keeper run each later release before today's. Soak tries both ways for every team. */
+  readonly isUpdatedStepByStep?: boolean;
   readonly env?: NodeJS.ProcessEnv;
 }
 
 export function itGoesOnInMesh(team: OldTeam): void {
   const later = RELEASES.slice(RELEASES.indexOf(team.release) + 1);
-  const ways = isSoak && later.length > 0 ? [[], later] : [[]];
-  for (const way of ways)
+  const usualWay = team.isUpdatedStepByStep ? later : [];
+  const allWays = later.length > 0 ? [[], later] : [[]];
+  for (const way of effort([usualWay], allWays))
     it(`"${team.root}" goes on after ${[team.release, ...way, "today"].join(" -> ")}`, () =>
       expectToGoOn(team, way));
 }
