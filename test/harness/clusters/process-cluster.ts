@@ -40,11 +40,18 @@ export class ProcessCluster implements AsyncDisposable {
   readonly #seats = new Map<string, Seat>();
   #cluster!: TestCluster;
 
-  /** Resolves when the members n1, n2 and so on serve. */
-  static async start(size: number, launch: Launch = {}): Promise<ProcessCluster> {
+  /**
+   * Resolves when the members n1, n2 and so on serve. With the long timeout, n1 restarts after the first election. It then
+   * gets `restartOfFirst`, which saves a test another restart.
+   */
+  static async start(
+    size: number,
+    launch: Launch = {},
+    restartOfFirst: Launch = {},
+  ): Promise<ProcessCluster> {
     // A single member elects itself, whatever its timeout.
     const cluster = new ProcessCluster({ hasRealTimeout: size === 1, ...launch });
-    await cluster.#start(size);
+    await cluster.#start(size, restartOfFirst);
     return cluster;
   }
 
@@ -117,7 +124,7 @@ export class ProcessCluster implements AsyncDisposable {
   }
 
   /** Only a timeout starts the first election. So n1 begins with a short one, and hands over when it restarts. */
-  async #start(size: number): Promise<void> {
+  async #start(size: number, restartOfFirst: Launch): Promise<void> {
     this.#launches.set("n1", { hasRealTimeout: true });
     const program: ServerProgram = { name: "lattice", command: (options) => this.#command(options) };
     this.#cluster = await TestCluster.start({ program, size, directory: this.directory }).catch(
@@ -128,7 +135,7 @@ export class ProcessCluster implements AsyncDisposable {
     );
     for (const { name, seat } of this.members) this.#seats.set(name, seat);
     if (this.#usual.hasRealTimeout === true) return;
-    await this.restart(this.#get("n1"));
+    await this.restart(this.#get("n1"), restartOfFirst);
     for (const member of this.members) await this.untilServing(member);
   }
 

@@ -1,8 +1,9 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { effort } from "../../harness/effort.ts";
 import { until } from "../../harness/until.ts";
 
 /** Without a pace, the load takes the processors from the member that is starting. */
-const INTERVAL_MS = 50;
+const INTERVAL_MS = effort(200, 50);
 
 /** Writes one new key after another, at a steady pace, and remembers the acknowledged writes. */
 export class SteadyWrites {
