@@ -9,10 +9,10 @@ describe.skipIf(!HAS_PROGRAMS)("a process that has lost its team", () => {
   const devices = new Devices("0.4");
 
   it("passes no write to a member who was removed elsewhere", async () => {
-    const scene = await openScene(devices, { flags: WITHOUT_RELAYS });
+    const scene = await openScene(devices, { count: 2, flags: WITHOUT_RELAYS });
     const { fleet } = scene;
-    const [first, ...others] = fleet.machines;
-    await Promise.all(others.map((machine) => machine.stop()));
+    const [first, second] = fleet.machines;
+    await second!.stop();
     const team = await Team.create(scene, 1);
     await team.admit("Ben");
     const eve = await team.admit("Eve");

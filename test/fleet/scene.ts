@@ -32,10 +32,10 @@ export interface Scene {
   readonly newDevice: (turn: number) => Promise<Device>;
 }
 
-/** Three processes with their engines, until the end of the test. A failed test leaves their log behind. */
+/** By default, three processes with their engines and cables, until the end of the test. A failed test leaves their log behind. */
 export async function openScene(
   devices: Devices,
-  options: Pick<FleetOptions, "flags" | "release"> = {},
+  options: Partial<Pick<FleetOptions, "count" | "flags" | "hasCables" | "release">> = {},
 ): Promise<Scene> {
   const [directory, resources, tally] = [temporaryDirectory(), new AsyncDisposableStack(), new Tally()];
   onTestFinished(() => resources.disposeAsync());
