@@ -9,9 +9,10 @@ describe.skipIf(!HAS_PROGRAMS)(`a keeper of ${LATEST_RELEASE} that is updated on
   const devices = new Devices(LATEST_RELEASE);
 
   it("hands over its teams, and fails no write", { timeout: 900_000 }, async () => {
-    const scene = await openScene(devices, { release: LATEST_RELEASE });
+    const scene = await openScene(devices, { release: LATEST_RELEASE, hasCables: false });
     const { fleet } = scene;
-    const teams = await Promise.all([0, 2].map((turn) => Team.create(scene, turn)));
+    // With turn 1, a node and a page of the release write during the update, and those of today recover.
+    const teams = await Promise.all(effort([1], [0, 2]).map((turn) => Team.create(scene, turn)));
     await Promise.all(teams.map((team) => team.admit("Ben")));
     const owners = () => Promise.all(teams.map(async ({ id }) => (await fleet.ownerOf(id))?.name));
     expect(await owners()).not.toContain(undefined);
