@@ -1,4 +1,4 @@
-/** The test files of `npm test`. They are quick, need nothing but Node, and pass on Linux, macOS and Windows. */
+/** The test files of `npm test`. They are quick, and need nothing but Node, on Linux, macOS or Windows. */
 import { named, testsIn } from "./patterns.ts";
 
 /** The tests of these packages stay in one process, so a new file is quick unless `NOT_QUICK` names it. */
@@ -39,6 +39,18 @@ export const NOT_QUICK: readonly string[] = [
   ...named("packages/proof/testkit/test", "grpc-channel libp2p lmdb-storage"),
   ...named("packages/sdk/app/test", "folder keeper team"),
   ...named("packages/wire", "rpc/test/client rpc/test/grpc-server system/test/semaphores"),
-  // Long stories.
-  ...named("packages/sdk", "app/test/account app/test/docs/people handle/test/edges handle/test/pruning"),
+  // Long stories and searches, of about two seconds or more.
+  ...testsIn("packages/node/test/scenes", "packages/sdk/app/test/members"),
+  ...named("packages/api/test", "attention"),
+  ...named("packages/consensus/raft/test", "determinism"),
+  ...named("packages/kernel/test", "convergence.property ingest past/query repair/damage revocation"),
+  ...named("packages/node/test/features", "copy-store lost-log members people returns"),
+  ...named("packages/proof", "check/test/large testkit/test/describe-store testkit/test/readme"),
+  ...named("packages/sdk/app/test", "account activity/activity coming-back cuts docs/people docs/tables"),
+  ...named("packages/sdk/app/test", "live-queries lockout opening/reload"),
+  ...named("packages/sdk/handle/test", "edges people pruning"),
+  ...named("packages/sdk/react/test", "invites sessions use-field"),
+  ...named("packages/sync/test", "session-convergence session-hostile"),
+  ...named("packages/types", "list/test/list rows/test/history.property {rows,yjs}/test/contract"),
+  ...named("packages/wire/rpc/test", "descriptors"),
 ];
