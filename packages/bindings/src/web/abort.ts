@@ -52,7 +52,7 @@ const cancellation = (): Error => new DOMException("the call was cancelled", "Ab
 interface HostSignals {
   new (): object;
   readonly prototype: object;
-  any?: (sources: readonly object[]) => object;
+  any?(sources: Iterable<object>): object;
 }
 
 /** Lets the engine's signals and ours be used together. */
