@@ -46,7 +46,7 @@ export const NOT_QUICK: readonly string[] = [
   ...named("packages/kernel/test", "convergence.property ingest past/query repair/damage revocation"),
   ...named("packages/node/test/features", "copy-store lost-log members people returns"),
   ...named("packages/proof", "check/test/large testkit/test/describe-store testkit/test/readme"),
-  ...named("packages/sdk/app/test", "account activity/activity coming-back cuts docs/people docs/tables"),
+  ...named("packages/sdk/app/test", "account activity/activity coming-back cuts docs/people"),
   ...named("packages/sdk/app/test", "live-queries lockout opening/reload"),
   ...named("packages/sdk/handle/test", "edges people pruning"),
   ...named("packages/sdk/react/test", "invites sessions use-field"),
