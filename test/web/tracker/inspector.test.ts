@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { builtStarter } from "../../../apps/create/test/built-starter.ts";
+import { builtStarter } from "./built-starter.ts";
 import { launchChromium } from "../../harness/launch-chromium.ts";
 import { until } from "../../harness/until.ts";
 import { filesIn, type PageFiles } from "../page-files.ts";

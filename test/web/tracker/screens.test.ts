@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { signUp } from "../../../apps/create/template/server/sign-up.ts";
-import { builtStarter } from "../../../apps/create/test/built-starter.ts";
+import { builtStarter } from "./built-starter.ts";
 import { until } from "../../harness/until.ts";
 import { COLOR_RULES, expectAccessible } from "../accessibility.ts";
 import { addAuthenticator } from "../authenticator.ts";

@@ -1,0 +1,19 @@
+import { join } from "node:path";
+import { build } from "vite";
+
+/** Builds the template into a folder, with the packages of this repository. */
+export async function buildTemplate(outDir: string): Promise<void> {
+  // Vitest has set it to "test", which gives React's build for development.
+  const before = process.env["NODE_ENV"];
+  process.env["NODE_ENV"] = "production";
+  try {
+    await build({
+      root: join(import.meta.dirname, "../template"),
+      configLoader: "native",
+      logLevel: "error",
+      build: { outDir, emptyOutDir: true, reportCompressedSize: false },
+    });
+  } finally {
+    process.env["NODE_ENV"] = before;
+  }
+}
