@@ -1,7 +1,7 @@
 /** The test files of `npm test`. They are quick, and need nothing but Node, on Linux, macOS or Windows. */
 import { named, testsIn } from "./patterns.ts";
 
-/** The tests of these packages stay in one process, so a new file is quick unless `NOT_QUICK` names it. */
+/** Most tests of these packages stay in one process, so a file counts as quick unless `NOT_QUICK` names it. */
 const IN_PROCESS_PACKAGES = [
   "packages/{api,kernel,keyring,kvstore,logstore,model,node,proto,store,sync,systemstore}/test",
   "packages/consensus/{bbolt,etcd-proto,mvcc,raft,raft-node}/test",
@@ -18,16 +18,13 @@ export const QUICK: readonly string[] = [
     "packages/consensus/cluster/test/{auth,lease,lock-election,machine,services,sessions,store,wire}",
   ),
   ...named("test/docs", "readme console-blocks documents example-modules installs/versions paths tutorial"),
-  // The other tests of these packages start processes, use much of the disk, or need Linux.
-  ...named(
-    "apps/cli/test",
-    "invocation keys method-roles one-shot search transcripts version-line window/erase",
-  ),
-  ...named("apps/cli/test/terminal", "colours json print tokenizer"),
+  // The following packages have many tests that start processes or need Linux, so their quick ones are named.
+  ...named("apps/cli/test", "keys method-roles one-shot search transcripts version-line window/erase"),
+  ...named("apps/cli/test/terminal", "colours json print"),
   ...named("packages/files/test", "*"),
   ...named("packages/keeper/test", "rules/* promises"),
   ...named("packages/net/test", "address certificates frames heartbeat peer-dialler staggered-race"),
-  ...named("packages/runtime/test", "keeper-load network-report rebuild saved-logs store-service"),
+  ...named("packages/runtime/test", "keeper-load network-report rebuild store-service"),
   ...named("packages/storage/test", "flush journal journal-frame lmdb-table memtable sorted-* faults/crash"),
   ...named("packages/wire/http/test", "conditions-and-ranges connect download json-writer metrics outcomes"),
 ];

@@ -4,7 +4,7 @@ export type SoakReason = "takes over two minutes alone" | `needs ${string}`;
 
 const TOO_LONG: SoakReason = "takes over two minutes alone";
 
-/** `.ci/install` installs the programs of these files only for soak. */
+/** In alphabetical order. */
 export const SOAK_ONLY: Readonly<Record<string, SoakReason>> = {
   "packages/proof/sim/test/mutants/mutants.test.ts": TOO_LONG,
   "test/bindings/expo.test.ts": TOO_LONG,

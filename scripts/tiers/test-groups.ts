@@ -8,6 +8,7 @@ import { testsIn } from "./patterns.ts";
 import { NOT_QUICK, QUICK } from "./quick-tests.ts";
 import { SOAK_ONLY } from "./soak-only.ts";
 
+/** The first tier that runs a file. CI also runs the files of `verify`. */
 export type Tier = "verify" | "ci" | "soak";
 
 export interface TestGroup {
@@ -20,7 +21,6 @@ export interface TestGroup {
   readonly isIsolated?: boolean;
 }
 
-/** Vitest starts the groups in the order of their names, so CI ends with the short tests of the packages. */
 export const TEST_GROUPS: readonly TestGroup[] = [
   { name: "soak", tier: "soak", files: Object.keys(SOAK_ONLY) },
   {
@@ -37,6 +37,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     ],
   },
   { name: "quick", tier: "verify", files: QUICK, except: NOT_QUICK },
+  // Vitest starts groups in alphabetical order, so CI ends with the shorter tests of the packages.
   { name: "end-to-end", tier: "ci", files: testsIn("test") },
   { name: "packages", tier: "ci", files: testsIn("{apps,examples,packages}/*/test", "packages/*/*/test") },
 ];
