@@ -6,6 +6,9 @@ import { buildRelease } from "../harness/releases/build-release.ts";
 import { releasedCommand, RELEASES } from "../harness/releases/index.ts";
 import { tarballFolder } from "../harness/releases/tarballs.ts";
 
+// Ctrl-C ends the program that is running. This one then fails, and removes its temporary folder.
+process.on("SIGINT", () => {});
+
 try {
   for (const release of RELEASES) {
     if (tarballFolder(release) === undefined) {

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempDisposableSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
+import { askGit } from "../../../scripts/package/repository.ts";
 import { root } from "../../../scripts/run.ts";
 import { RELEASE_SOURCES, type Release } from "./releases.ts";
 import { builtFolder, tarballName } from "./tarballs.ts";
@@ -18,14 +19,20 @@ export function buildRelease(release: Release): void {
   keepTarballs(release, join(source.path, "dist"));
 }
 
+/** Git runs in this checkout, so that a partial clone fetches the files that it lacks. */
 function checkOut(release: Release, into: string): void {
   const { commit } = RELEASE_SOURCES[release];
-  if (spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root }).status !== 0)
-    throw new Error(
-      `this checkout lacks commit ${commit} of release ${release}: run "git fetch --unshallow", or use a full clone`,
-    );
-  runIn(into, ["git", "clone", "--quiet", "--shared", "--no-checkout", root, "."]);
-  runIn(into, ["git", "checkout", "--quiet", "--detach", commit]);
+  const archive = join(into, "source.tar");
+  const options = { cwd: root, encoding: "utf8" } as const;
+  const { status, error, stderr } = spawnSync("git", ["archive", `--output=${archive}`, commit], options);
+  if (status !== 0) {
+    const cause = error?.message ?? stderr.split("\n")[0];
+    const isShallow = askGit("rev-parse", "--is-shallow-repository") === "true";
+    const advice = isShallow ? 'run "git fetch --unshallow"' : "use a clone of your own, with its history";
+    throw new Error(`git cannot read commit ${commit} of release ${release} (${cause}): ${advice}`);
+  }
+  runIn(into, ["tar", "-xf", archive]);
+  rmSync(archive);
 }
 
 /** The folder gets its name last, so an interrupted run leaves nothing that looks complete. */
@@ -45,6 +52,11 @@ function runIn(folder: string, command: readonly [string, ...string[]]): void {
   const [program, ...args] = command;
   const PATH = [join(folder, "node_modules/.bin"), process.env["PATH"]].join(delimiter);
   const env = { ...process.env, PATH, TURBO_TELEMETRY_DISABLED: "1" };
-  const { status, error, stdout, stderr } = spawnSync(program, args, { cwd: folder, env, encoding: "utf8" });
+  const { status, signal, error, stdout, stderr } = spawnSync(program, args, {
+    cwd: folder,
+    env,
+    encoding: "utf8",
+  });
+  if (signal !== null) throw new Error(`"${command.join(" ")}" was ended by ${signal}`);
   if (status !== 0) throw new Error(`"${command.join(" ")}" failed:\n${error?.message ?? stdout + stderr}`);
 }

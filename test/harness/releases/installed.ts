@@ -1,9 +1,9 @@
-/** Installs the packages of a release, as its users did. */
+/** Installs the packages of a release at their first use, as its users did. */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../../scripts/run.ts";
-import type { Release } from "./releases.ts";
+import type { LaterRelease, Release } from "./releases.ts";
 import { releasedTarball } from "./tarballs.ts";
 
 /** The path of the command's program, for `node`. */
@@ -12,7 +12,7 @@ export function releasedCommand(release: Release): string {
 }
 
 /** The path of the bundle of `@lattice/browser`. */
-export function releasedPages(release: Exclude<Release, "0.1">): string {
+export function releasedPages(release: LaterRelease): string {
   return join(releasedPackages(release, ["browser"]), "node_modules/@lattice/browser/dist/index.js");
 }
 
@@ -36,7 +36,11 @@ function install(tarballs: readonly string[], folder: string): void {
     cwd: fresh,
     encoding: "utf8",
   });
-  if (status !== 0) throw new Error(`cannot install ${tarballs.join(", ")}: ${stderr}`);
+  if (status !== 0) {
+    rmSync(fresh, { recursive: true, force: true });
+    const advice = 'if a file is damaged, delete it, and run "npm run released"';
+    throw new Error(`cannot install ${tarballs.join(", ")}: ${advice}\n${stderr}`);
+  }
   try {
     renameSync(fresh, folder);
   } catch (error) {

@@ -26,7 +26,7 @@ export type Release = keyof typeof RELEASE_SOURCES;
 /** Oldest first. */
 export const RELEASES = Object.keys(RELEASE_SOURCES) as readonly Release[];
 
-/** A release that has packages for pages. */
+/** Any release after the first, which had only the command. */
 export type LaterRelease = Exclude<Release, "0.1">;
 
 export const LATEST_RELEASE = RELEASES.at(-1) as LaterRelease;

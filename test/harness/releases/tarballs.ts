@@ -19,6 +19,7 @@ export function releasedTarball(release: Release, name: string): string {
 /** The folder that has all packages of a release, if there is one. */
 export function tarballFolder(release: Release): string | undefined {
   const { commit, packages } = RELEASE_SOURCES[release];
+  // That folder has the first release at its top, and each later one under its commit.
   const shared = release === "0.1" ? SHARED : join(SHARED, commit);
   const isComplete = (folder: string): boolean =>
     packages.every((name) => existsSync(join(folder, tarballName(release, name))));
