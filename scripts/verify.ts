@@ -1,9 +1,4 @@
-/**
- *     pnpm verify                 the static checks, and the quick tests
- *     pnpm verify --all           adds all other tests except soak's, searches with fixed seeds, and a trial of the packages
- *     pnpm verify --changed REF   adds the test files that are new or edited since that commit
- *     pnpm verify FILE …          the static checks, and only these tests
- */
+/** `pnpm verify`, which `npm test` and CI run. */
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { run } from "./run.ts";
@@ -13,6 +8,17 @@ import { runSearch, WORLDS } from "./tiers/searches.ts";
 import { STATIC_CHECKS } from "./tiers/static-checks.ts";
 import { filesOf, projectsOf } from "./tiers/test-groups.ts";
 
+const HELP = `Usage: pnpm verify [FILE ...] [options]
+
+Runs the static checks and the quick tests. A FILE replaces the quick tests.
+
+  --all           add all tests except soak's, searches with fixed seeds, and a trial of the packages
+  --changed REF   add the test files, also soak's, that are new or edited since that commit`;
+
+if (process.argv.includes("--help")) {
+  console.log(HELP);
+  process.exit(0);
+}
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { all: { type: "boolean" }, changed: { type: "string" } },
@@ -20,12 +26,12 @@ const { values, positionals } = parseArgs({
 
 // These tests hardly wait, so more workers than cores would only load the packages more often.
 const quick = [...projectsOf("verify"), `--maxWorkers=${availableParallelism()}`];
-const ofCi: readonly Stage[] = [
+const stagesOfCi: readonly Stage[] = [
   [{ name: "earlier releases", run: () => run(["node", "test/released/prepare.ts"]) }],
   [tests("other tests", projectsOf("ci"))],
   [
     // This builds the command again, so no test may run beside it.
-    { name: "packages", run: () => run(["node", "scripts/package.ts", "--try"]) },
+    { name: "trial of the packages", run: () => run(["node", "scripts/package.ts", "--try"]) },
     ...Object.entries(WORLDS)
       .filter(([, { ciSeeds }]) => ciSeeds > 0)
       .map(([world, { ciSeeds }]) => ({
@@ -40,7 +46,7 @@ if (!values.all) console.log("CI and soak run further tests; CONTRIBUTING.md des
 const isOk = await runStages([
   ...STATIC_CHECKS,
   [positionals.length > 0 ? tests("tests", positionals) : tests("quick tests", quick)],
-  ...(values.all ? ofCi : []),
+  ...(values.all ? stagesOfCi : []),
   changed.length > 0 ? [tests("changed tests", [...changed, "--no-file-parallelism"])] : [],
 ]);
 if (!isOk) process.exitCode = 1;
@@ -49,7 +55,7 @@ function tests(name: string, args: readonly string[]): Step {
   return { name, run: () => runTests(args) };
 }
 
-/** Leaves out those that run anyway. */
+/** The new and edited test files, without those that this run has anyway. */
 async function changedTests(commit: string): Promise<string[]> {
   const edited = await run(["git", "diff", "--name-only", "--merge-base", commit, "--"]);
   if (!edited.ok) {

@@ -50,9 +50,11 @@ export async function runTests(args: readonly string[], options: RunOptions = {}
     ok: false,
     output: [
       ...(ok ? [] : [outcome.output]),
-      "These tests were skipped. Install the programs that they need; .ci/install lists all:",
+      "These tests were skipped, which only those of scripts/tiers/may-skip.ts may do.",
+      "If one lacks a program, install that; .ci/install lists all:",
       ...skipped,
     ].join("\n"),
+    failures: [...outcome.failures, ...skipped.map((test) => `${test}: skipped`)],
     counts: {
       ...outcome.counts,
       failed: outcome.counts.failed + skipped.length,

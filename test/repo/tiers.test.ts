@@ -8,14 +8,15 @@ import { filesOf, TEST_GROUPS, testFiles } from "../../scripts/tiers/test-groups
 const quickFiles = filesOf("verify");
 
 it("each test file of the repository belongs to a tier", () => {
-  const all = globSync("**/*.{test,spec}.{ts,tsx,mts,js,mjs}", {
+  const all = globSync("**/*.{test,spec}.{js,jsx,mjs,cjs,ts,tsx,mts,cts}", {
     cwd: root,
     // The starter's own test runs in the trial of the packages.
     exclude: ["**/node_modules", "**/dist", "apps/create/template"],
   });
   const groups = testFiles();
   expect(all.length).toBeGreaterThan(900);
-  expect(all.map(toSlashes).filter((file) => !groups.has(file))).toEqual([]);
+  const strays = all.map(toSlashes).filter((file) => !groups.has(file));
+  expect(strays, 'name each file NAME.test.ts, and put it into a folder "test" of its package').toEqual([]);
 });
 
 it("soak alone runs only the files that its list names one by one", () => {
@@ -23,7 +24,9 @@ it("soak alone runs only the files that its list names one by one", () => {
 });
 
 it("each pattern of a group names a file, so that none changes its tier with its name", () => {
-  const patterns = TEST_GROUPS.flatMap(({ files, except = [] }) => [...files, ...except]);
+  const patterns = TEST_GROUPS.flatMap(({ files, except = [] }) => [...files, ...except]).flatMap(
+    alternativesOf,
+  );
   expect(patterns.filter((pattern) => globSync(pattern, { cwd: root }).length === 0)).toEqual([]);
 });
 
@@ -41,3 +44,10 @@ it("no test of `pnpm verify` skips itself on another system, which would fail th
   );
   expect(skipping).toEqual(["packages/proof/check/test/porcupine-data.test.ts"]);
 });
+
+/** Expands braces, so that each name in them must exist. */
+function alternativesOf(pattern: string): string[] {
+  const [braces, names] = /\{(.*?)\}/.exec(pattern) ?? [];
+  if (braces === undefined) return [pattern];
+  return names!.split(",").flatMap((name) => alternativesOf(pattern.replace(braces, name)));
+}
