@@ -35,7 +35,7 @@ interface Language {
   readonly fence: string;
   /** The tests are skipped if it is not installed. */
   readonly tool: string;
-  /** Its compiler is so slow that only soak runs it. */
+  /** Its compiler is a heavy program, which only soak installs. */
   readonly isSlow?: boolean;
   /** Also contains the program of the page. */
   readonly example?: { readonly program: string; readonly client: string; readonly cases: string };

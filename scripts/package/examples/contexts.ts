@@ -5,7 +5,7 @@ import { root } from "../../run.ts";
 import { examplesInDocument, type Example } from "./find-examples.ts";
 
 export const CONTEXTS = "scripts/package/examples/contexts.md";
-/** The line of a frame that an example replaces. */
+/** A context with this line is a frame: it goes around an example, which replaces the line. */
 export const SLOT = /^ *\/\/ EXAMPLES THAT MATCH (.+)\n/m;
 
 export interface Context extends Example {

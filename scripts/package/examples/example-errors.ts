@@ -6,11 +6,13 @@ const ERROR = /^(?:(.+?)\((\d+),\d+\): )?error (TS\d+).*(?:\n .*)*/gm;
 /** Parameters and caught errors without a type. JavaScript has no syntax for one. */
 const UNTYPED: readonly string[] = ["TS7006", "TS7031", "TS18046"];
 const UNKNOWN_NAME = "TS2304";
+/** A path whose innermost package is not one of Lattice. */
+const IN_OTHER_PACKAGE = /node_modules\/(?!@lattice\/)(?!.*node_modules\/)/;
 
-/** Returns the errors in the output of tsc that are ours. Those of an example name its line in the document or comment. */
+/** Returns the errors of tsc in the examples and in Lattice's packages. Those of an example name its line in the document or comment. */
 export function exampleErrors(output: string, modules: readonly ExampleModule[]): string[] {
   return [...output.matchAll(ERROR)].flatMap(([text, file = "", line, code]) => {
-    if (/node_modules\/(?!@lattice\/)(?!.*node_modules\/)/.test(file)) return [];
+    if (IN_OTHER_PACKAGE.test(file)) return [];
     if (/\.jsx?$/.test(file) && UNTYPED.includes(code!)) return [];
     const found = modules.find(({ path }) => path === file);
     if (found === undefined) return text;

@@ -58,6 +58,7 @@ interface ModuleOptions {
 }
 
 function moduleOf(example: Example, { path, frame, scope }: ModuleOptions): ExampleModule {
+  // The middle part is the pattern that the slot captures.
   const [before = "", , after = ""] = frame?.code.split(SLOT) ?? [];
   const code = before + example.code + after;
   const own = topLevelNames(path, code);

@@ -1,4 +1,4 @@
-/** Follows the docs in the app that the starter has created. The workspace has one copy of each type, and so hides faults that users see. */
+/** Follows the docs in the app that the starter has created. There each package has its own copy of the types, unlike in the workspace. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../run.ts";

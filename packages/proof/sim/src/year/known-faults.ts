@@ -1,6 +1,7 @@
 /**
- * The dead ends that the product still has. Each has an open plan, and a year ends when it meets one.
- * An excuse needs both the rule that its fault breaks, and its cause for the very subjects of the violation.
+ * The faults that the product still has. Each has a plan with `isOpen` in regressions/year.json, and a year ends when
+ * it meets one. A violation is excused only if it breaks the rule that the fault breaks, and if the cause of that fault
+ * has happened to the device, person or row that the violation is about.
  */
 import type { Town } from "./town.ts";
 import type { YearViolation } from "./year-violation.ts";
@@ -21,12 +22,14 @@ export function knownFaultOf(violation: YearViolation, nodes: Nodes): string | u
 }
 
 /**
- * A device that has left without the oldest phrase counts as signed out, so it no longer goes with its person.
- * It stays out if they return on another device, and the others stay out if they return on this one.
+ * A person leaves a team on one device, without their oldest phrase. That device then counts as signed out. If the
+ * person returns on another device, this one stays out of the team. If they return on this one, the others stay out.
  */
 function isLoneReturn({ check, facts: { device, club, human } }: YearViolation): boolean {
   const back = club?.returns.get(device.human);
-  if (check !== "evicted" || human !== undefined || back === undefined) return false;
+  // A violation with a `human` is about somebody whom the device lists, and not about the device.
+  const isDeviceOut = check === "evicted" && human === undefined;
+  if (!isDeviceOut || back === undefined) return false;
   const { leftWithoutPhraseOn: lone } = back.departure;
   return back.otherDevices.includes(device) && (lone === device || lone === back.device);
 }
@@ -39,7 +42,10 @@ function isStayingReader({ check, facts: { club, human, shownRole } }: YearViola
   return departure.role === "reader" && human.uses !== "command";
 }
 
-/** A cut with a time reaches the admission or the last name of a second member, after that was merged into its person. */
+/**
+ * A person has joined a team twice, and the two members were merged. A later cut with a time undoes the second member's
+ * admission or its latest renaming. Its rows are then lost, or the person is listed twice.
+ */
 function isCutOfSecondMember({ check, facts }: YearViolation): boolean {
   const { club, human, row, shownText, code } = facts;
   if (club === undefined) return false;
