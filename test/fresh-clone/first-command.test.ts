@@ -1,6 +1,13 @@
 import { it } from "vitest";
 import { expectFirstCommandWorks, freshClone, shell } from "./fresh-clone.ts";
 
+it.each([
+  { node: 20, npm: 10 },
+  { node: 22, npm: 11 },
+])("the README's first command works with Node $node and npm $npm", async (versions) => {
+  await expectFirstCommandWorks(await freshClone(versions));
+});
+
 it("the README's first command works with Node 24 and npm 12, also after a needless `npm install`", async () => {
   const clone = await freshClone({ node: 24, npm: 12 });
   await expectFirstCommandWorks(clone);
